@@ -74,7 +74,7 @@ impl Placement<'_, '_, '_> {
             let Some(info) = self.mirror.nodes.get(key) else { continue };
             let leaf = tree.descend(preferences, &info.node, of_service);
             let rank = self.ranking.rank(info, load);
-            // An error does not matter for a node that the filters reject.
+            // Count score errors only for nodes that pass the filters.
             if rank == Rank::LAST
                 && let Some(first) = self.ranking.error(info, load)
                 && self.pipeline.clone().process(info, of_service)

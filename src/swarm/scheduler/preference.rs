@@ -101,7 +101,7 @@ impl Leaf {
         self.used = true;
     }
 
-    /// Sorts the nodes, best first. If the leaf was used before, `passes` first re-ranks each node or drops it by
+    /// Sorts the nodes, best first. If the leaf was used before, `passes` first re-ranks each node, or drops it by
     /// returning `None`.
     pub(super) fn order(&mut self, mut passes: impl FnMut(NodeKey) -> Option<Rank>) {
         if std::mem::replace(&mut self.used, true) {

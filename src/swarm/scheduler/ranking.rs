@@ -12,7 +12,7 @@ use crate::swarm::object::{Node, NodeKey, Task};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What Kubernetes assumes, when it scores allocation, for a container that requests no CPU or no memory.
+/// Kubernetes' default CPU and memory requests, used to score containers that request none.
 const DEFAULT_REQUESTS: [i64; 2] = [100_000_000, 200 << 20];
 
 /// The `zone` label of a node or its engine. Nodes without one share a zone.
@@ -62,7 +62,8 @@ impl Ranking {
         let tasks = u64::from(load.active);
         match &self.strategy {
             Strategy::Docker(policy) => policy.rank(info, &self.task.spec.reserved, load, self.failures(info)),
-            // Kubernetes breaks ties at random. Taking the emptier node spreads as well, without the noise.
+            // Kubernetes breaks ties at random. Preferring the node with fewer tasks spreads equally well and is
+            // deterministic.
             Strategy::LeastAllocated | Strategy::MostAllocated | Strategy::Balanced => {
                 Rank([FULL.abs_diff(self.kubernetes_score(info)), tasks, 0])
             }
@@ -120,7 +121,7 @@ impl Ranking {
         })
     }
 
-    /// From 0 to 100; the highest wins.
+    /// The Kubernetes resource score, from 0 to 100. Higher is better.
     fn kubernetes_score(&self, info: &NodeInfo) -> i64 {
         let (node, task) = (&info.node.description, &self.task.spec.reserved);
         let resources = [

@@ -1,4 +1,4 @@
-//! Every scheduling policy: the four of the closed [`Policy`] enum, the later built-in ones, and user-defined scores.
+//! All scheduling policies: the four variants of [`Policy`], further built-in policies, and user-defined scores.
 //!
 //! Only `swarm` exists in Swarm mode. docs/policies.md gives the formula and source of each.
 
@@ -55,16 +55,16 @@ pub(crate) struct ScoreInput<'a> {
 /// How a group of tasks is assigned to ranked nodes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Selection {
-    /// SwarmKit's: level the nodes from the emptiest up, then take them in turn.
+    /// SwarmKit's algorithm: level the load, starting with the least loaded node, then assign round-robin.
     Level,
-    /// Draw nodes for each task.
+    /// Sample random nodes for each task.
     Random,
-    /// Give each task the best node at that moment.
+    /// Assign each task to the currently best node.
     Greedy,
 }
 
 impl Strategy {
-    /// The exact strategy if it belongs to the policy's family, or else the policy itself.
+    /// Returns `exact` if it maps to `policy`, and otherwise `policy` itself.
     pub(crate) fn within(policy: Policy, exact: Option<&Self>) -> Self {
         exact.filter(|strategy| strategy.released_policy() == policy).map_or(Self::Docker(policy), Self::clone)
     }
@@ -112,7 +112,7 @@ impl Strategy {
         }
     }
 
-    /// The nearest [`Policy`], for released fields of that type. Only `swarm` maps to [`Policy::Swarm`].
+    /// The closest [`Policy`], for public API fields of that type. Only `swarm` maps to [`Policy::Swarm`].
     pub(crate) fn released_policy(&self) -> Policy {
         match self {
             Self::Docker(policy) => *policy,
