@@ -53,7 +53,7 @@ pub struct EventLog {
 #[derive(Clone, Debug)]
 enum Unread {
     Local(Arc<EngineEvent>),
-    /// Its attributes are built only when it is read, which most runs never do.
+    /// A store change. Its attributes are built lazily, because most runs never read them.
     Store(Stored, Time),
 }
 
@@ -115,7 +115,7 @@ impl EventLog {
 }
 
 impl Daemon<'_> {
-    /// Logs events and answers the clients that wait for them.
+    /// Logs events and notifies the waiting clients.
     pub fn events_happened(&mut self, new_events: Vec<EngineEvent>) {
         if new_events.is_empty() || !self.cx.running {
             return;
@@ -147,7 +147,7 @@ impl Daemon<'_> {
         }
     }
 
-    /// Answers with the matching events, or waits until there are some or `until` has passed.
+    /// Responds with the matching events, or waits until there are some or `until` has passed.
     pub(super) fn read_events(&mut self, request_id: RequestId, request: EventsRequest) {
         if let Err(error) = request.filters.check(&FILTERS) {
             return self.reply(request_id, Err(error.into()));
@@ -195,7 +195,7 @@ impl Daemon<'_> {
         self.reply(request_id, Ok(Response::Events(Arc::new(answer))));
     }
 
-    /// Sets a timer by the host's clock.
+    /// Sets a timer for `span` on the host's clock.
     fn wake_readers_in(&mut self, span: Duration) {
         self.outputs.push(Output::EventTimer(self.cx.now + self.cx.clock.timer(span).max(Duration::ZERO)));
     }

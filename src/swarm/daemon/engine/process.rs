@@ -460,7 +460,7 @@ impl Engine {
     }
 }
 
-/// How a process that starts now would exit if left alone: its own exit or an OOM kill, whichever comes first.
+/// The exit of a process that starts now and receives no signal: a normal exit or an OOM kill, whichever comes first.
 fn natural_exit(container: &Container, cx: &EngineContext<'_>) -> Option<ProcessExit> {
     let ends = container.program.ends.filter(|_| !container.script).map(|ending| ProcessExit {
         at: cx.now.saturating_add(ending.after),

@@ -18,7 +18,7 @@ use crate::swarm::object::{Task, TaskKey};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How long a registry takes to answer when there is nothing to download.
+/// Registry response time when there is nothing to download.
 const LOOKUP_TIME: Duration = Duration::from_millis(20);
 
 /// A pull in progress.
@@ -163,7 +163,7 @@ impl Engine {
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        // The agent falls back on the node's own copy of a tag.
+        // The agent falls back to the local copy of the tag.
         if self.custom_image(&task.spec.image).is_some() {
             return self.create_after(task, operation, Duration::ZERO, cx, out);
         }
@@ -192,7 +192,7 @@ impl Engine {
         self.preparing.insert(task.key, (operation, task));
     }
 
-    /// Drops a stopping task's interest in its image, and cancels the pull if nothing else waits for it.
+    /// Cancels the pull of a stopping task, unless another task or client waits for the same image.
     pub(super) fn cancel_pull(&mut self, task: &Task) {
         self.pull_errors.remove(&task.key);
         if self.pulls.is_empty() {
@@ -263,7 +263,7 @@ impl Engine {
     }
 }
 
-/// `docker pull` uses the host's own logins.
+/// `docker pull` uses the credentials stored on the host.
 fn client_requester<'a>(reference: &str, cx: &EngineContext<'a>) -> Requester<'a> {
     cx.registry.client(cx.host, &cx.description.hostname, reference)
 }

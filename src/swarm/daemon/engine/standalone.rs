@@ -32,7 +32,7 @@ pub struct AttachedClient {
 }
 
 impl Engine {
-    /// Starts creating a container. The client is answered when creation completes.
+    /// Starts creating a container, and responds to the client on completion.
     pub fn make_for(
         &mut self,
         client: ClientId,
@@ -113,7 +113,7 @@ impl Engine {
         self.removed_with_end(id, cx, out);
     }
 
-    /// Emits the events for a container's exit, answers its waiting clients and kills its execs.
+    /// Emits the events for a container's exit, responds to its waiting clients and kills its execs.
     pub(super) fn on_exit(&mut self, id: ContainerId, code: i32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         if container.oom_killed {
@@ -258,7 +258,7 @@ impl Engine {
         }
     }
 
-    /// Answers the clients that still wait for, or are attached to, a removed container.
+    /// Responds to the clients that still wait for, or are attached to, a removed container.
     pub(super) fn notify_removed(&mut self, container: &Container, _cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let code = match container.state {
             ContainerState::Exited { code, .. } => code,
@@ -288,7 +288,7 @@ impl Engine {
             .collect()
     }
 
-    /// Answers a client when the container exits or, with `removed`, when it is removed.
+    /// Responds to a client when the container exits or, with `removed`, when it is removed.
     pub fn wait_for(&mut self, id: ContainerId, client: ClientId, number: u64, removed: bool, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get(&id) else { return };
         match container.state {

@@ -1,7 +1,7 @@
 //! Container volumes. A volume is created on a host with the first container that mounts it. Anonymous volumes are
 //! removed with their container by the agent, `docker rm -v` or `--rm`.
 //!
-//! Volume data is stored on the host's disk ([`written`](super::written)). Source: cli.md §13; moby
+//! Volume data is stored on the host's disk (see [`filesystem`](super::filesystem)). Source: cli.md §13; moby
 //! `daemon/volumes.go`, `daemon/delete.go`.
 
 use super::filesystem::volume_path;

@@ -63,7 +63,7 @@ fn active_health_check(container: &Container) -> Option<&Health> {
 }
 
 impl Daemon<'_> {
-    /// Merges the probes since the last call into the log, in order of time.
+    /// Merges the probe events since the last call into the log, in chronological order.
     pub(super) fn add_probes(&mut self) {
         let now = self.cx.now;
         let clock_offset = self.wall() - now;

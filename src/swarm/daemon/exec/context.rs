@@ -1,4 +1,4 @@
-//! What a command in a container can read during one step.
+//! The read-only context of one step of a command in a container.
 
 use crate::engine::{Seed, Time};
 use crate::swarm::daemon::engine::{Container, Engine};

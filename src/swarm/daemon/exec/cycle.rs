@@ -6,7 +6,7 @@ use crate::swarm::daemon::engine::output::Repeat;
 
 /// The longest cycle that is detected, in sleeps.
 const MAX_CYCLE_LEN: usize = 8;
-/// After a failed search, this many sleeps pass before the next: a loop with a counter never repeats.
+/// Number of sleeps to skip after a failed search, because a loop with a counter never repeats.
 const BACKOFF: u32 = 100;
 
 /// A script that has just started to sleep.
@@ -15,11 +15,11 @@ pub(super) struct Sleeping {
     pub shell: Shell,
     pub pid: Pid,
     pub duration: Duration,
-    /// The whole lines that it wrote since the previous sleep, and whether they went to stderr.
+    /// The complete lines written since the previous sleep, each flagged if it went to stderr.
     output: Vec<(bool, String)>,
 }
 
-/// The recent states of a script that has used nothing outside itself.
+/// The recent states of a script that has not depended on external state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Detector {
     history: Vec<Sleeping>,
@@ -66,7 +66,7 @@ impl Detector {
         Some(repeat)
     }
 
-    /// Forgets the history. If it was repeating, returns the state that the script is in now, and when its sleep ends.
+    /// Clears the history. If the script was in a cycle, returns its current state and the end of its sleep.
     pub fn reset(&mut self, now: Time) -> Option<(Sleeping, Time)> {
         let history = std::mem::take(&mut self.history);
         let since = self.since.take()?;

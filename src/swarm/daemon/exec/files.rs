@@ -1,6 +1,6 @@
 //! A container's file system as its commands see it: generated files, secrets, configs, mounts, the image and its own layer.
 //!
-//! A step writes to copies, which the engine then adopts.
+//! A step writes to copies, which the engine then commits.
 //!
 //! Source: recordings docker-29/01 (resolv.conf) and 07; networking.md §3.4.
 
@@ -109,7 +109,7 @@ impl<'a> Files<'a> {
         if let Some(file) = container.file(layer, disk, path) {
             let is_default_page = file.content.starts_with(DEFAULT_PAGE_MARKER.encode_utf8(&mut [0; 4]).as_bytes());
             let content = if is_default_page { self.default_page().into_bytes().into() } else { file.content };
-            // Users' files enter the lab without their modes, and `RUN chmod` is not executed.
+            // Imported files lose their modes and `RUN chmod` is not executed, so scripts are assumed to be executable.
             let imported = || {
                 container.mount_at(path).map_or(layer.get(path).is_none(), |mount| mount.kind == "bind")
                     && container.files.iter().all(|injected| normalize_path(&injected.path) != path)
@@ -123,7 +123,7 @@ impl<'a> Files<'a> {
         let content = match path {
             "/etc/hostname" => format!("{}\n", container.hostname()),
             "/etc/hosts" => hosts(&self.cx),
-            // The third-party image in the recordings has none, so `ls -l` shows its groups as numbers.
+            // The third-party image in the recordings has no `/etc/group`, so `ls -l` shows numeric groups.
             "/etc/group" if !container.contents.name.contains('/') => "root:x:0:root\n".into(),
             "/etc/passwd" => "root:x:0:0:root:/root:/bin/sh\n".into(),
             "/etc/resolv.conf" => resolv_conf(&self.cx),
