@@ -1,4 +1,4 @@
-//! Handing the leadership to a chosen member.
+//! Leadership transfer.
 //!
 //! Follows the dissertation's section 3.10 and etcd's raft: the leader stops taking proposals, brings the member up
 //! to date, and tells it to campaign at once.
@@ -6,8 +6,8 @@
 use super::{MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts};
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
-    /// Begins to hand the leadership to a member. A follower passes the wish on to its leader. It is given up after
-    /// one election timeout.
+    /// Starts transferring leadership to a member. A follower forwards the request to its leader. The transfer is
+    /// aborted after one election timeout.
     pub fn transfer_leader(&mut self, to: MemberId) {
         match self.role {
             Role::Leader => self.begin_transfer(to),

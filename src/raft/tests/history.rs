@@ -1,6 +1,6 @@
-//! Random histories: what can happen to a group of members, one step after the other.
+//! Generates and runs random action sequences for a group.
 //!
-//! Not the judgement, which is in `properties` (the invariants) and `differential` (another library).
+//! `properties` checks them against the invariants, and `differential` against another library.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -11,32 +11,32 @@ use super::group::Reference;
 use super::group::{Crash, Draws, Group, Input, Text};
 use crate::raft::{ConfChangeKind, Config, MemberId, Message, Role, Stored};
 
-/// One step of a random history. Members are named from 1 on, messages by any number.
+/// One step of a random history. Member IDs start at 1; message indices wrap around.
 #[derive(Clone, Debug)]
 pub enum Action {
     Tick(MemberId, u32),
     TickAll(u32),
     Ready(MemberId, Crash),
     Deliver(usize),
-    /// Somebody keeps a copy of a message.
+    /// Saves a copy of a pending message.
     Duplicate(usize),
-    /// One of the copies comes, however late.
+    /// Puts a saved copy back on the network.
     Late(usize),
     Lose(usize),
-    /// Everybody works, and nothing arrives yet.
+    /// All members process their Readys; no message is delivered.
     Work,
-    /// Everybody works and every message arrives, so often.
+    /// This many rounds of processing all Readys and delivering all messages.
     Rounds(u32),
     Propose(MemberId),
-    /// Whoever leads proposes.
+    /// The current leader proposes.
     ProposeToLeader,
     Add(MemberId),
     Remove(MemberId),
-    /// Something about it changes, but not the voters.
+    /// A configuration change that leaves the voters unchanged.
     Update(MemberId),
     Campaign(MemberId),
     Transfer(MemberId, MemberId),
-    /// Members whose bit is set cannot talk to the others.
+    /// Partitions the members whose bit is set from the others.
     Part(u8),
     Crash(MemberId),
     /// A crash in which the disk loses what it had not flushed.
@@ -46,8 +46,8 @@ pub enum Action {
     Unreachable(MemberId, MemberId),
 }
 
-/// Histories of so many members and so many episodes. An episode is a single step of any kind, or a few that together
-/// lead somewhere: chance alone would seldom elect, cut off, write, compact and heal in this order.
+/// Generates histories made of episodes. An episode is a single step or a scripted sequence, because random steps would
+/// rarely elect, partition, write, compact and heal in that order.
 pub fn actions(members: MemberId, episodes: Range<usize>) -> impl Strategy<Value = Vec<Action>> {
     let id = move || 1..=members;
     let episode = prop_oneof![
@@ -61,7 +61,8 @@ pub fn actions(members: MemberId, episodes: Range<usize>) -> impl Strategy<Value
             steps
         }),
         2 => (id(), 0..3usize, 10..25u32).prop_map(|(id, lost, ticks)| {
-            // One is cut off; if it leads, it writes what nobody will hear of, and the others elect another.
+            // Isolate one member. If it leads, it appends entries that never commit while the others elect a new
+            // leader.
             let mut steps = vec![Action::Part(1 << (id - 1))];
             steps.extend(std::iter::repeat_n(Action::Propose(id), lost));
             steps.extend([Action::Rounds(1), Action::TickAll(ticks), Action::Rounds(3), Action::ProposeToLeader]);
@@ -71,7 +72,7 @@ pub fn actions(members: MemberId, episodes: Range<usize>) -> impl Strategy<Value
         2 => Just(()).prop_map(move |()| (1..=members).map(Action::Restart).collect()),
         2 => Just(()).prop_map(move |()| (1..=members).map(Action::Compact).collect()),
         2 => (id(), 3..9usize, any::<usize>(), 0..4u32).prop_map(move |(id, count, at, rounds)| {
-            // One misses entries that the others then compact away: it needs a snapshot.
+            // One member misses entries that the others compact, so it needs a snapshot.
             let mut steps = vec![Action::Part(1 << (id - 1))];
             steps.extend(std::iter::repeat_n(Action::ProposeToLeader, count));
             steps.push(Action::Rounds(3));
@@ -123,7 +124,7 @@ fn step(members: MemberId) -> impl Strategy<Value = Action> {
     ]
 }
 
-/// Copies of messages that are kept.
+/// Maximum number of saved message copies.
 const COPIES: usize = 6;
 
 /// A group in a random history.
@@ -134,17 +135,17 @@ pub struct History {
     proposals: u32,
     /// Copies of messages, at most [`COPIES`].
     copies: Vec<Message<Text>>,
-    /// Members whose removal was ever proposed: as in Swarm, an id that left does not come back.
+    /// Members whose removal was proposed. As in Swarm, their IDs are never reused.
     removed: BTreeSet<MemberId>,
 }
 
 impl History {
-    /// A group of so many members, the first of them voters; the others join later, if at all.
+    /// A group of `members` members, of which the first `voters` start as voters.
     pub fn new(members: MemberId, voters: MemberId, seed: u64, shadows: Option<Box<dyn Reference>>) -> Self {
         let mut group = Group { shadows, ..Group::default() };
         for id in 1..=members {
-            // Small windows and messages, so that short histories reach their limits; in every third group those of
-            // a swarm, so that much goes at once.
+            // Small windows and messages let short histories reach the limits. Every third seed uses Swarm's values, to
+            // exercise large batches.
             let small = Config { max_inflight: 3, max_message_size: 60, ..Config::swarm(id) };
             let config = if seed.is_multiple_of(3) { Config::swarm(id) } else { small };
             let voters: Vec<_> = (1..=voters).map(|id| (id, 0)).collect();
@@ -168,7 +169,7 @@ impl History {
         (self.parted >> (a - 1) & 1) != (self.parted >> (b - 1) & 1)
     }
 
-    /// Takes one message off the wire and delivers it, unless the wire is parted there.
+    /// Delivers one pending message, or drops it if it crosses the partition.
     fn deliver(&mut self, at: usize) {
         let message = self.group.wire.remove(at);
         if self.parts(message.from, message.to) {

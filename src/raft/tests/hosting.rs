@@ -1,5 +1,5 @@
-//! What a manager asks of the machine beyond the algorithm: its disk, snapshots on the way, leaders that leave, groups
-//! of two, and the forced new cluster.
+//! Tests of the behaviour that a manager relies on: persistence, snapshots in flight, leader removal, two-member groups
+//! and `--force-new-cluster`.
 //!
 //! Follows raft-and-security.md §1.3, §1.8, §2.10 and §4.4 of the project's reference.
 
@@ -49,7 +49,7 @@ fn a_snapshot_on_its_way_names_the_voters_of_now() {
 fn who_applies_the_removal_of_its_leader_campaigns_at_once() {
     let mut group = led_by_1(3);
     group.change(1, ConfChangeKind::RemoveMember, 1);
-    // The group's owner asks for the campaign from within its apply loop, before it advances.
+    // The harness calls `campaign` from its apply loop, before `advance`.
     let mut candidates = Vec::new();
     group.stabilize(&[1, 2, 3], &mut |id, ready| {
         if ready.soft_state.is_some_and(|(role, _)| role == Role::Candidate) {
@@ -114,7 +114,7 @@ fn the_one_that_stays_of_two_commits_alone() {
 fn the_follower_that_stays_of_two_leads_alone() {
     let mut group = led_by_1(2);
     group.change(1, ConfChangeKind::RemoveMember, 1);
-    // The owner of the removed leader stops it as soon as it has applied its own removal; what it sent arrives.
+    // The removed leader stops as soon as it applies its removal; messages it already sent are delivered.
     while group.raft(1).voters().len() == 2 {
         group.ready(1, Crash::No);
         for message in group.take(&[1, 2]) {
@@ -184,7 +184,7 @@ fn a_forced_new_cluster_keeps_what_was_committed_and_nobody_else() {
         assert_eq!(stored.force_new_cluster(1, 0), [2, 3]);
         assert_eq!((stored.voters_at_commit(), stored.removed()), (vec![1], vec![2, 3]));
         assert_eq!((stored.commit(), stored.log.last_index(), stored.log.last_term()), (4, 4, 1));
-        // Another line of history begins here.
+        // The log diverges here, so reset the invariant checker.
         group.ledger = Default::default();
         group.restart(1);
         while group.ready(1, Crash::No).is_some() {}

@@ -1,22 +1,22 @@
 //! The invariants of Raft, checked after every step of a group.
 //!
-//! The ledger remembers what must stay true for ever: who led which term, what was committed, what was applied, who
-//! voted for whom. It follows the Raft paper, figure 3, and adds the lease, CheckQuorum, durability and the rules of
-//! membership. It does not stop the test: the first broken rule stays in [`Ledger::broken`].
+//! The ledger records each term's leader, committed and applied entries, and votes. It checks the properties in figure
+//! 3 of the Raft paper, plus the lease, CheckQuorum, durability and membership rules. It does not panic: the first
+//! violation is stored in [`Ledger::broken`].
 
 use std::collections::BTreeMap;
 
 use super::group::{Machine, Node, Text};
 use crate::raft::{Entry, EntryKind, Index, Log, MemberId, Message, MessageKind, NONE, ProgressState, Role, Term};
 
-/// A rule that did not hold, and how.
+/// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Broken {
     pub rule: &'static str,
     pub how: String,
 }
 
-/// What is remembered of one incarnation of a member.
+/// The last observed state of a member since its restart.
 #[derive(Clone, Debug, Default)]
 struct Seen {
     term: Term,
@@ -25,11 +25,11 @@ struct Seen {
     applied: Index,
     /// If it leads: the term, and its log when last seen.
     leading: Option<(Term, Log<Text>)>,
-    /// The member's tick at which each other member was last heard by it as a leader.
+    /// On a leader: the tick of each member's last response.
     heard: BTreeMap<MemberId, u64>,
     lead_since: u64,
     voters: Vec<MemberId>,
-    /// The members as it last knew them.
+    /// The member's last observed voters.
     config: Option<Vec<MemberId>>,
 }
 
@@ -46,7 +46,7 @@ pub struct Ledger {
     snapshots: BTreeMap<Index, (Term, Vec<String>)>,
     votes: BTreeMap<(MemberId, Term), MemberId>,
     seen: BTreeMap<MemberId, Seen>,
-    /// The step in progress: term of the receiver before, and whether its lease forbids the vote it is asked for.
+    /// `(voter, candidate, term)` of a vote request in progress that the voter's lease forbids granting.
     leased: Option<(MemberId, MemberId, Term)>,
 }
 
@@ -62,7 +62,7 @@ impl Ledger {
         self.committed.keys().next_back().copied().unwrap_or(0)
     }
 
-    /// A member starts from its disk: what it knew in memory may be gone, its votes and its term may not.
+    /// Checks that a restarted member has the term, vote and log from its disk.
     pub fn restarted(&mut self, node: &Node) {
         self.seen.remove(&node.config.id);
         let Some(raft) = &node.raft else { return };
@@ -72,7 +72,7 @@ impl Ledger {
         self.hold("durability", kept, || format!("{} began with {state:?}, not with what its disk has", raft.id()));
     }
 
-    /// A message is about to be stepped.
+    /// Records lease and liveness information before a message is stepped.
     pub fn before_step(&mut self, node: &Node, message: &Message<Text>) {
         let Some(raft) = &node.raft else { return };
         let asked = message.kind == MessageKind::Vote && !message.campaign_transfer && message.term > raft.term();
@@ -86,7 +86,7 @@ impl Ledger {
         }
     }
 
-    /// A message leaves: what it attests is on the disk.
+    /// Checks that the vote or entries that a message acknowledges are durable.
     pub fn sent(&mut self, node: &Node, message: &Message<Text>) {
         let (disk, from, to) = (&node.disk, message.from, message.to);
         match message.kind {
@@ -101,8 +101,8 @@ impl Ledger {
                 );
             }
             MessageKind::AppendResponse if !message.reject => {
-                // In the same Ready a newer leader may already have replaced the entries. Then the old leader's term
-                // is over: a majority that elected the newer one did not have them.
+                // A newer leader may have replaced the entries within the same Ready. That is safe: the majority that
+                // elected it did not have them.
                 let (last, over) = (disk.log.last_index(), disk.hard_state.term > message.term);
                 self.hold("durability", message.index <= last || over, || {
                     format!("{from} acknowledged {} but its disk ends at {last}", message.index)
@@ -112,13 +112,13 @@ impl Ledger {
         }
     }
 
-    /// A member applies an entry: everybody who ever applies this index applies the same.
+    /// Checks that all members apply the same entry at each index.
     pub fn applied(&mut self, id: MemberId, entry: &Entry<Text>) {
         let first = self.applied.entry(entry.index).or_insert_with(|| entry.clone()).clone();
         self.hold("state machine safety", first == *entry, || format!("{id} applied {entry:?}, another {first:?}"));
     }
 
-    /// After the same index, everybody has the same state.
+    /// Checks that all members have the same state at each index.
     pub fn state_at(&mut self, id: MemberId, index: Index, state: &[String]) {
         let first = self.states.entry(index).or_insert_with(|| state.to_vec()).clone();
         self.hold("state machine safety", first == state, || {
@@ -155,7 +155,7 @@ impl Ledger {
         seen.leading = (raft.role() == Role::Leader).then(|| (raft.term(), raft.log().clone()));
     }
 
-    /// A vote may change in memory only from none to somebody; one that reached the disk is for ever.
+    /// Checks that a member never changes its vote within a term, including across restarts.
     fn check_votes(&mut self, node: &Node, raft: &Machine) {
         let (id, term, vote) = (raft.id(), raft.term(), raft.vote());
         let disk = node.disk.hard_state;
@@ -182,15 +182,15 @@ impl Ledger {
         let disk = node.disk.hard_state;
         self.hold("monotonicity", disk.term <= term && disk.commit <= commit, || format!("{id} is behind its disk"));
         let (base, last) = (raft.log().first_index() - 1, raft.last_index());
-        // A snapshot that waits to be written stands for entries that are not applied yet.
+        // An unwritten snapshot covers entries that are not applied yet.
         let covered = if raft.unstable_snapshot.is_some() { commit } else { applied };
         self.hold("ranges", base <= covered && applied <= commit && commit <= last && raft.stable() <= last, || {
             format!("{id}: base {base} <= applied {applied} <= commit {commit} <= last {last}")
         });
     }
 
-    /// Everybody's snapshots of one index are the same, and they are what was applied up to there. The log begins
-    /// where one ends, or before.
+    /// Checks that snapshots at one index agree with each other and with the applied state, and cover all compacted
+    /// entries.
     fn check_snapshot(&mut self, node: &Node, raft: &Machine) {
         let id = raft.id();
         for (snapshot, log) in
@@ -211,7 +211,7 @@ impl Ledger {
         }
     }
 
-    /// From one set of members to the next, one comes or one goes; a snapshot may bring more.
+    /// Checks that membership changes by one voter at a time, except through a snapshot.
     fn check_config(&mut self, raft: &Machine) {
         let before = self.seen.get(&raft.id()).and_then(|seen| seen.config.clone());
         let Some(before) = before.filter(|_| raft.unstable_snapshot.is_none()) else { return };
@@ -222,7 +222,7 @@ impl Ledger {
         });
     }
 
-    /// What a member believes committed is committed for everybody, and the leader had the right to say so.
+    /// Checks that committed entries agree across members and that the leader followed the commit rule.
     fn check_commit(&mut self, nodes: &BTreeMap<MemberId, Node>, raft: &Machine) {
         let (id, term, commit) = (raft.id(), raft.term(), raft.commit());
         let seen = self.seen.get(&id).map_or(0, |seen| seen.commit);
@@ -303,7 +303,7 @@ impl Ledger {
         }
         let window = 2 * u64::from(config.election_tick);
         let fresh = raft.voters().filter(|voter| {
-            // A voter never heard counts from the moment it is first looked for.
+            // A voter that has never responded counts as active from its first check.
             let heard = *seen.heard.entry(*voter).or_insert(node.ticks);
             *voter == id || node.ticks - heard.max(seen.lead_since) <= window
         });

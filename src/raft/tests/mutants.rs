@@ -1,8 +1,7 @@
-//! Each deliberate fault is caught by an invariant, in the shortest story that shows it.
+//! A minimal scenario for each mutant, showing that an invariant catches it.
 //!
-//! Every story is told twice: with honest members it breaks no rule, with the mutant it breaks the one it names. The
-//! table at the end is the list of all mutants, each with its test. That random histories find them as well is in
-//! `properties`; that another library notices them is in `differential`.
+//! Each scenario runs twice: correct members violate no invariant, and mutants violate the named one. The table at the
+//! end lists every mutant. `properties` and `differential` check that random histories also find them.
 
 use std::sync::Arc;
 
@@ -23,7 +22,7 @@ struct Story {
 }
 
 impl Story {
-    /// Tells the story with honest members and with mutants.
+    /// Runs the scenario with and without the mutant.
     fn catches(&self) {
         for fault in [None, Some(self.mutant)] {
             let mut group = (self.group)();
@@ -37,7 +36,7 @@ impl Story {
     }
 }
 
-/// Work of one member, and the arrival of what was sent to some.
+/// Processes all of a member's Readys.
 fn work(group: &mut Group, id: MemberId) {
     while group.ready(id, Crash::No).is_some() {}
 }
@@ -48,7 +47,7 @@ fn arrive(group: &mut Group, to: MemberId) {
     }
 }
 
-/// A member whose disk holds entries of these terms, and that sends one entry at a time.
+/// Starts a member whose log has entries of these terms, and that sends one entry per message.
 fn holding(group: &mut Group, id: MemberId, voters: MemberId, terms: &[Term], term: Term, commit: u64) {
     let entries: Vec<_> =
         terms.iter().zip(1..).map(|(&term, index)| Entry { term, index, kind: EntryKind::Empty }).collect();
@@ -82,7 +81,7 @@ fn figure_8() -> Group {
     group
 }
 
-/// Member 2 holds entries of a leader that is forgotten.
+/// Member 2 holds uncommitted entries from a former leader.
 fn diverged() -> Group {
     let mut group = Group::default();
     holding(&mut group, 1, 3, &[1, 3, 3], 3, 1);
@@ -211,7 +210,7 @@ stories! {
         UncappedHeartbeat breaks "committed entries agree", diverged, |group| {
             group.raft(1).campaign();
             group.stabilize(&[1, 3], &mut |_, _| {});
-            // Member 2 has heard nothing but the next heartbeat.
+            // Member 2 receives only the next heartbeat.
             group.wire.clear();
             group.tick(1);
             work(group, 1);

@@ -1,7 +1,7 @@
-//! Random networks: whatever happens, the invariants hold; and when the trouble ends, work goes on.
+//! Property tests: the invariants hold under random faults, and the group recovers when the faults end.
 //!
-//! Members tick, crash at any point of their work and restart from their disks; messages are lost, doubled, delayed
-//! and reordered; the wire is parted; members join and leave; logs are compacted. The ledger checks after each step.
+//! Members tick, crash at any point and restart from disk; messages are lost, duplicated, delayed and reordered; the
+//! network is partitioned; members join and leave; logs are compacted. The ledger checks every step.
 
 use std::panic::catch_unwind;
 
@@ -16,8 +16,8 @@ use crate::raft::{MemberId, Mutant};
 const MEMBERS: MemberId = 5;
 
 impl History {
-    /// The trouble ends: all are up, the wire is whole, and whoever was removed is stopped in the end. Soon somebody leads and
-    /// a proposal reaches everybody.
+    /// Heals the network, restarts all members and stops removed ones. Returns whether a proposal then reaches every
+    /// voter.
     fn recovers(&mut self) -> bool {
         self.parted = 0;
         (1..=MEMBERS).for_each(|id| self.group.restart(id));
@@ -28,8 +28,8 @@ impl History {
             let Some(ahead) = ahead.max_by_key(|raft| raft.applied()) else { return false };
             let voters: Vec<MemberId> = ahead.voters().collect();
             for id in 1..=MEMBERS {
-                // Not before every voter knows of the removal: in a group of two, the one that stays may still need
-                // the vote of the one that leaves.
+                // Stop a removed member only once every voter has applied the removal: in a group of two, the remaining
+                // member may still need its vote.
                 let counts = |member| self.group.nodes[member].raft.as_ref().is_some_and(|raft| knows(raft, id));
                 if knows_any(&self.group, id) && !voters.contains(&id) && !voters.iter().any(counts) {
                     self.group.crash(id);
@@ -51,7 +51,7 @@ impl History {
     }
 }
 
-/// Whether a member takes this id for a voter.
+/// Whether `raft` has `id` as a voter.
 fn knows(raft: &Machine, id: MemberId) -> bool {
     raft.progress_of(id).is_some()
 }
@@ -61,7 +61,7 @@ fn knows_any(group: &Group, id: MemberId) -> bool {
     group.nodes[&id].raft.as_ref().is_some_and(|raft| raft.voters().len() > 0)
 }
 
-/// Runs a history and tells the first rule that it broke.
+/// Runs a history and returns the first violation.
 fn run(voters: MemberId, seed: u64, actions: &[Action], mutant: Option<Mutant>) -> Result<(), Broken> {
     let mut history = History::new(MEMBERS, voters, seed, None);
     for action in actions {
@@ -90,7 +90,7 @@ proptest! {
     }
 }
 
-/// The same histories find the faults that chance can find: the search itself is worth something.
+/// Random histories detect every mutant.
 #[test]
 fn random_histories_find_broken_members() {
     use proptest::strategy::ValueTree;
@@ -102,7 +102,7 @@ fn random_histories_find_broken_members() {
         let found = (0..300).any(|seed| {
             let actions =
                 actions(MEMBERS, 8..40).new_tree(&mut runner).expect("the strategy rejects nothing").current();
-            // A member may also stop at an assertion of its own.
+            // A panic also counts as detection.
             !matches!(catch_unwind(|| run(3, seed, &actions, Some(mutant))), Ok(Ok(())))
         });
         assert!(found, "300 random histories did not find {mutant:?}");

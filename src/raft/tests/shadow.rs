@@ -1,11 +1,9 @@
-//! Members of another library that follow ours: for each of ours one of the `raft` crate, told the same, expected to be
-//! in the same state.
+//! The reference implementation: each of our members has a shadow from the `raft` crate that gets the same inputs and
+//! must reach the same state.
 //!
-//! Our members make the messages and decide when their disk has what. A [`Shadow`] gets every input that its member
-//! gets, is made to draw the same election timeout, writes when its member writes, and after each step the two are
-//! compared: role, term, vote, leader, commit, applied, every entry of the log, the voters, the counters, what a leader
-//! knows of its followers, what is on the disk, and the answers and heartbeats that leave. What a shadow sends is
-//! compared and thrown away.
+//! A [`Shadow`] uses its member's election timeout and persists when its member does. After each step the two are
+//! compared: role, term, vote, leader, commit and applied indices, log entries, voters, counters, follower progress,
+//! persisted state, and outgoing responses and heartbeats. A shadow's messages are compared and then discarded.
 //!
 //! # Where the two libraries differ
 //!
@@ -48,7 +46,7 @@ use crate::raft::{
 #[derive(Default)]
 pub struct Shadows {
     shadows: BTreeMap<MemberId, Shadow>,
-    /// What differed, in words.
+    /// A description of the first difference.
     pub broken: Option<String>,
 }
 
@@ -72,8 +70,8 @@ struct Kept {
 }
 
 impl Reference for Shadows {
-    /// A shadow for a member that starts, or that follows again after it was a removed leader: it holds nothing then
-    /// that is not on its disk.
+    /// Creates a shadow for a member that starts, or for a removed leader that became a follower. In both cases all of
+    /// the member's state is on disk.
     fn adopt(&mut self, node: &Node) {
         let Some(ours) = &node.raft else { return };
         let disk = &node.disk;
@@ -109,7 +107,7 @@ impl Reference for Shadows {
         self.shadows.remove(&id);
     }
 
-    /// The member was told something; `role` and `promotable` are what it was before.
+    /// Feeds the member's input to its shadow. `role` and `promotable` are the values before the input.
     fn give(&mut self, node: &Node, role: Role, promotable: bool, input: Input) {
         if let Some(shadow) = self.shadows.get_mut(&node.config.id) {
             shadow.take(role, promotable, input);
@@ -176,7 +174,7 @@ impl Shadow {
             message
         };
         let message = match input {
-            // Its own promotable ignores a snapshot that waits to be written.
+            // The crate's `promotable` ignores a pending snapshot.
             Input::Tick if role != Role::Leader && !promotable => {
                 raft.election_elapsed += 1;
                 return;
@@ -207,11 +205,12 @@ impl Shadow {
             Input::Unreachable(peer) => local(MessageType::MsgUnreachable, peer),
             Input::SnapshotArrived(peer, ok) => TheirMessage { reject: !ok, ..local(MessageType::MsgSnapStatus, peer) },
         };
-        // A refused proposal is an error of theirs; the comparison shows whether ours refused it as well.
+        // The crate returns an error for a dropped proposal; the comparison checks that ours dropped it too.
         let _ = raft.step(message);
     }
 
-    /// Sends, writes and applies as its member did. False if the member has gone where a shadow cannot follow.
+    /// Sends, persists and applies as its member did. Returns false if the member removed itself as leader, which the
+    /// crate cannot model.
     fn work(&mut self, node: &Node, ready: &Ready<Text>) -> Result<bool, String> {
         let sent = words(ready.messages.iter().filter_map(our_words).collect());
         let theirs = words(std::mem::take(&mut self.raft.msgs).iter().filter_map(their_words).collect());
@@ -252,7 +251,7 @@ impl Shadow {
         Ok(true)
     }
 
-    /// Writes what it would write itself. Returns the last entry written.
+    /// Persists the shadow's unstable state. Returns the last entry written.
     fn write(&mut self) -> Option<(Index, Term)> {
         let log = &mut self.raft.r.raft_log;
         let mut kept = self.shelf.0.borrow_mut();

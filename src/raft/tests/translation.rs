@@ -1,6 +1,6 @@
-//! Our entries, changes, snapshots and messages in the words of the other library.
+//! Converts our entries, configuration changes, snapshots and messages to the `raft` crate's types.
 //!
-//! Not where the two differ in what they do: that is in `shadow`.
+//! `shadow` handles differences in behaviour.
 
 use raft_rs::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, Entry as TheirEntry, EntryType};
 use raft_rs::eraftpb::{Message as TheirMessage, MessageType, Snapshot as TheirSnapshot};
@@ -26,7 +26,7 @@ pub fn their_change(change: &ConfChange) -> ConfChangeV2 {
     ConfChangeV2 { changes: vec![single].into(), ..ConfChangeV2::default() }
 }
 
-/// The bytes of an entry. Those of a change are protocol-buffer fields 2 (what) and 3 (who), as a proposal needs them.
+/// An entry's data. A configuration change is encoded as protobuf fields 2 (type) and 3 (node ID).
 fn bytes(kind: &EntryKind<Text>) -> Vec<u8> {
     match kind {
         EntryKind::Empty => Vec::new(),
@@ -100,7 +100,7 @@ pub fn their_message(message: &Message<Text>) -> TheirMessage {
     theirs
 }
 
-/// What must be the same in a message, if its kind is one that must.
+/// The fields of a message that are compared.
 pub type Words = (MessageKind, [u64; 6], [bool; 2]);
 
 pub fn words(mut messages: Vec<Words>) -> Vec<Words> {

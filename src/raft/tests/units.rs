@@ -1,4 +1,4 @@
-//! The log, the window of a follower, and the contract with the owner, each by itself.
+//! Unit tests of the log, follower progress and the Ready interface.
 
 use proptest::prelude::*;
 
@@ -49,7 +49,7 @@ fn clones_of_a_log_share_chunks_and_yet_go_their_own_ways() {
     assert_eq!(other.iter_from(400).map(|entry| entry.index).collect::<Vec<_>>(), (400..=501).collect::<Vec<_>>());
 }
 
-/// What happens to a log.
+/// An operation on a log.
 #[derive(Clone, Debug)]
 enum Edit {
     Append(usize),
@@ -59,7 +59,7 @@ enum Edit {
 }
 
 proptest! {
-    /// The log in chunks does what a plain list would do.
+    /// The chunked log behaves like a `Vec`.
     #[test]
     fn a_log_is_a_list(edits in proptest::collection::vec(prop_oneof![
         4 => (0..300usize).prop_map(Edit::Append),

@@ -69,7 +69,7 @@ pub(crate) enum Output {
     Flush,
     /// The disk has accepted a write.
     Flushed,
-    /// The answer to a call of the local daemon.
+    /// The response to a call from the local daemon.
     Answer(u64, Arc<Answer>),
     /// Part of a log stream of the local daemon.
     Log(u64, Arc<Result<LogPart, Failure>>),
@@ -196,7 +196,7 @@ impl Context<'_> {
     }
 }
 
-/// Tells an agent that there is no leader to relay its session to.
+/// The error for an agent whose session cannot be relayed because there is no leader.
 pub(crate) fn no_leader(agent: HostId) -> Body {
     let message = ToAgent::Refused { session: 0, refusal: DispatcherError::NoLeader };
     Body::ToAgent { route: Route { host: agent, via: None }, message }
