@@ -1,7 +1,7 @@
 //! Decodes request bodies by the rules of Go's `encoding/json`, which clients rely on and serde's derives do not follow:
 //! keys match in any case, and `null` or a missing key is the zero value.
 //!
-//! Keys that Docker does not know are ignored, as in Docker. Keys that it knows and the model lacks are refused.
+//! Unknown keys are ignored, as in Docker. Keys that Docker supports but the model does not are rejected.
 
 use super::not_modelled;
 use crate::swarm::api::*;
@@ -37,7 +37,7 @@ impl<'a> Field<'a> {
         ApiError::new(400, format!("invalid JSON: {} must be {description}", self.key))
     }
 
-    /// Follows a dotted path. Underscores in it are ignored, so a Rust field name finds its key.
+    /// Follows a dotted path. Underscores are ignored, so Rust field names match their JSON keys.
     fn at(mut self, path: &str) -> Decoded<Self> {
         for name in path.replace('_', "").split('.') {
             if self.value.is_null() {
@@ -126,7 +126,7 @@ impl<T: Decode> Decode for Vec<T> {
     }
 }
 
-/// `Type { field, other = "Json.Path"; fixed: value } ["Unmodelled.Path"];`
+/// Implements `Decode` for structs. Syntax: `Type { field, other = "Json.Path"; fixed: value } ["Unmodelled.Path"];`
 macro_rules! objects {
     (@path $name:ident) => { stringify!($name) };
     (@path $name:ident $path:literal) => { $path };

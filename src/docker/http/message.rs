@@ -1,4 +1,4 @@
-//! An Engine API call and its response, as an HTTP server passes them on.
+//! Engine API calls and responses, as exchanged with the HTTP server.
 
 use serde_json::{Value, json};
 
@@ -47,7 +47,7 @@ pub struct ResponseHead {
     pub follow: bool,
 }
 
-/// What has been added to a response since the previous part.
+/// One increment of a response.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct ResponsePart {
@@ -60,17 +60,17 @@ pub struct ResponsePart {
 }
 
 impl ResponsePart {
-    /// The first part of a response, still without a body.
+    /// The first part of a response, with an empty body.
     pub fn begin(status: u16, format: BodyFormat) -> Self {
         Self { head: Some(ResponseHead { status, format, follow: false }), ..Self::default() }
     }
 
-    /// A whole response with a JSON body.
+    /// A complete response with a JSON body.
     pub fn json(status: u16, value: &Value) -> Self {
         Self::begin(status, BodyFormat::Json).with(0, format!("{value}\n")).end(0)
     }
 
-    /// A whole response in Docker's error format.
+    /// A complete response in Docker's error format.
     pub fn error(status: u16, message: &str) -> Self {
         Self::json(status, &json!({ "message": message })).end(1)
     }

@@ -50,9 +50,9 @@ fn strip_version(path: &str) -> Result<&str, ApiError> {
 /// The decoded target of a request.
 #[derive(Clone, Debug)]
 pub(super) struct Query {
-    /// Without the version prefix.
+    /// The path, without the version prefix.
     pub path: String,
-    /// Nanoseconds by which the caller's calendar is ahead.
+    /// Offset of the caller's clock from the simulated one, in nanoseconds.
     pub shift: i64,
     /// The `until` parameter, in simulated time.
     pub until: Option<i64>,
@@ -143,7 +143,7 @@ impl Query {
 pub(super) fn route(method: &str, target: &str, body: &str, shift: i64) -> Result<(Request, Query), ApiError> {
     let query = Query::parse(target, shift)?;
     let json = if body.trim().is_empty() { Ok(Value::Null) } else { body.parse::<Value>() };
-    // An unknown endpoint is reported as such, whatever its body.
+    // Body errors are deferred, so that an unknown endpoint is reported first.
     let body = || json.as_ref().map(Field::root).map_err(|error| invalid(format!("invalid JSON: {error}")));
     let path: Vec<&str> = query.path.trim_matches('/').split('/').collect();
     let id = path.get(1).copied().unwrap_or_default().to_owned();
@@ -252,13 +252,13 @@ pub(super) fn route(method: &str, target: &str, body: &str, shift: i64) -> Resul
         ("POST", ["containers", _, "start"]) => Request::ContainerStart(id),
         ("POST", ["containers", _, "pause"]) => Request::ContainerPause(id),
         ("POST", ["containers", _, "unpause"]) => Request::ContainerUnpause(id),
-        // This runs the command. The server holds an exec instance back until its client starts it.
+        // This request runs the command, so the server sends it only when its client starts the exec instance.
         ("POST", ["containers", _, "exec"]) => match ExecRequest::decode(body()?)? {
             exec if exec.command.is_empty() => return Err(invalid("No exec command specified")),
             exec => Request::ContainerExec(Box::new(ExecRequest { id, ..exec })),
         },
 
-        // `docker inspect NAME` tries every kind of object and gives up at any error but this one.
+        // `docker inspect NAME` tries every kind of object and aborts on any error other than 404.
         ("GET", ["plugins", name @ .., "json"]) => {
             return Err(ApiError::new(404, format!("plugin \"{}\" not found", name.join("/"))));
         }
