@@ -2,7 +2,7 @@
 //! selected. For a global service it shows the eligible nodes.
 //!
 //! The trace records only a decision's time, the selected node and the number of nodes that each filter rejected. The
-//! caller rewinds to just before the decision, and this module queries the scheduler of that moment for the rest. A
+//! caller rewinds to just before the decision, and this module queries the scheduler in that state for the rest. A
 //! pending task is explained by the current scheduler.
 
 mod scores;
@@ -184,7 +184,7 @@ fn earlier_in_turn(world: &World, state: &State, placement: &Placement) -> Vec<(
     placement.made.iter().flat_map(|made| &made.earlier).filter_map(|(task, node)| Some((*task, key(node)?))).collect()
 }
 
-/// The leader's scheduler as its next turn will find it, since it adopts a new policy only then.
+/// A copy of the leader's scheduler with the current policy, which the real one adopts only at its next turn.
 fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
     let (_, manager) = WorldView(world).leader()?;
     let mut scheduler = manager.leader.as_ref()?.scheduler()?.clone();
@@ -391,7 +391,7 @@ fn ranking_table(
         t!(why_column_result),
     ]);
     let (scheduler, state) = scheduler(world)?;
-    // The table of the four original policies keeps its columns, which scripts may rely on.
+    // The four original policies get no score column, because scripts may rely on the table's layout.
     let mut scores = BTreeMap::new();
     let scored = !matches!(world.env.strategy(), Strategy::Docker(_));
     if scored {

@@ -13,7 +13,7 @@ pub(crate) type ElementId = (HostId, u128);
 /// Receives an element's new value, or `None` if it was removed. Unchanged elements may be reported too.
 type Sink<'a> = &'a mut dyn FnMut(ElementId, Option<ObjectRef>);
 
-/// A list, and what it held at the last poll.
+/// A tracked list, with its contents at the last poll.
 #[derive(Clone, Debug)]
 pub(crate) enum Feed {
     Tasks(Arc<State>),
@@ -80,7 +80,7 @@ impl Feed {
 pub(crate) struct Containers {
     files: bool,
     cursor: Option<u64>,
-    /// By host, sorted by id: the name and status of each container. Nothing else but its files can change.
+    /// The name and status of each container, by host and sorted by id. Only these and the files can change.
     hosts: Vec<Vec<(ContainerId, Text, ContainerStatus)>>,
 }
 

@@ -76,7 +76,7 @@ fn subject(number: usize) -> Subject {
 }
 
 impl Welcome {
-    /// Creates a menu with the built-in entries and those of `shelf`.
+    /// Creates a menu with the built-in entries and the given ones.
     pub fn new(config: &Config, shelf: MenuEntries) -> Self {
         let words = config.words;
         let file = |path: PathBuf, about: String, kind| {

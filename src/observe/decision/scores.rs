@@ -8,13 +8,13 @@ use crate::swarm::scheduler::Verdict;
 use crate::swarm::world::World;
 use std::collections::BTreeMap;
 
-/// How the scheduler saw the nodes for one task.
+/// The scheduler's evaluation of each node for one task.
 #[derive(Clone, Debug)]
 pub(crate) struct NodeScores {
     pub(crate) task: TaskKey,
     /// The name of the policy that decided.
     pub(crate) policy: String,
-    /// When it decided, or `None` while the task is Pending.
+    /// The time of the decision, or `None` while the task is Pending.
     pub(crate) decided: Option<Time>,
     pub(crate) selected: Option<NodeKey>,
     pub(crate) verdicts: BTreeMap<NodeKey, Verdict>,
@@ -24,8 +24,8 @@ pub(crate) struct NodeScores {
 }
 
 impl NodeScores {
-    /// `world` is the one just before the decision, or the current one for a Pending task. Tasks of global services are
-    /// not scored.
+    /// Computes the scores. `world` is the state just before the decision, or the current state for a Pending task.
+    /// Tasks of global services are not scored.
     pub(crate) fn of(world: &World, placement: &Placement) -> Option<Self> {
         let (scheduler, state) = scheduler(world)?;
         let task = state.tasks.get(placement.task).filter(|task| task.node.is_none())?;

@@ -16,7 +16,7 @@ use crate::tui::table::{Columns, below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
-/// The least width for two panes side by side, and for percentages beside the bars of one.
+/// Minimum width for two panes side by side, and for percentages beside a pane's bars.
 const WIDE: u16 = 56;
 
 /// The width of a metric's value.
@@ -172,7 +172,7 @@ fn usage(state: &State, node: &Node) -> ([usize; 2], usize) {
     ([percent(cpu, node.description.nano_cpus), percent(memory, node.description.memory_bytes)], draw_tasks)
 }
 
-/// What replaces the bars of a node that cannot run tasks.
+/// The status label that replaces the bars of a node that cannot run tasks.
 fn status(cx: &ViewContext<'_>, world: &World, node: &Node) -> Option<&'static str> {
     if node.status.state == NodeState::Down {
         Some("Down")
@@ -196,7 +196,7 @@ fn verdict(scores: &NodeScores, node: NodeKey, wide: bool) -> Option<(Text, Styl
     })
 }
 
-/// Notes on the border below a list how many rows do not fit. Returns the column after the note.
+/// Writes the number of hidden rows on the border below a list. Returns the next column.
 fn hidden_rows(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, list: Rect, rows: usize) -> u16 {
     match rows.saturating_sub(list.height.into()) {
         0 => list.x,
@@ -221,7 +221,7 @@ fn draw_tasks(cx: &ViewContext<'_>, scored: Option<&str>, canvas: &mut Canvas<'_
     let draw_tasks = live_tasks(cx.picture);
     let pending = draw_tasks.iter().take_while(|task| &*task.state == "pending").count();
     let title = cx.words.render(&t!(scheduler_tasks_title, count = draw_tasks.len(), pending));
-    // Indented against the node list, so that Left and Right move between the two.
+    // The list is indented relative to the node list, so that Left and Right move between the two.
     let list = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], cx.focused));
     if draw_tasks.is_empty() && cx.picture.tasks.is_some() {
         canvas.row(list, 0, &[(&cx.words.render(&t!(scheduler_no_tasks)), StyleRole::Quiet)]);
@@ -262,7 +262,7 @@ fn draw_metrics(cx: &ViewContext<'_>, state: &Metered, canvas: &mut Canvas<'_>, 
     draw(canvas, Rect { y: area.y, ..row(inside, 0) }, ["", " A ", " B "], StyleRole::Strong);
     let [a, b] = [(0, &state.runs.original), (1, &state.runs.variant)].map(|(side, run)| {
         let mut values = state.meters[side].values(run.world());
-        // The node tables already show it, and the rest then fits 24 rows.
+        // Omit the maximum load: the node tables already show it, and the other metrics then fit on a 24-row terminal.
         values.retain(|(metric, _)| *metric != Metric::MaxLoad);
         values
     });

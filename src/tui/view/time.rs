@@ -12,7 +12,7 @@ use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
-/// From this width on the selected event has a column of its own.
+/// Minimum width for showing the selected event's causes in a separate column.
 const WIDE: u16 = 100;
 
 /// Maximum number of causes shown beside the list.
