@@ -96,9 +96,9 @@ pub struct ForkOutcome {
 /// The result of entering a line at the prompt.
 #[derive(Debug)]
 pub enum EnterOutcome {
-    /// The line has started. Run until the terminal is back at its prompt.
+    /// The line has started running. Run until the terminal is back at its prompt.
     Begun,
-    /// The line was a timeline command and has completed. Show this message.
+    /// The line was a timeline command and has completed with this message.
     Told(String),
     /// The line is read-only and the past is being viewed, so it runs in a temporary copy of the session. Run the copy
     /// until its terminal is back at its prompt, show the output, and call [`Timeline::finish_aside`].
@@ -108,8 +108,8 @@ pub enum EnterOutcome {
         /// The terminal in the copy.
         terminal: TerminalId,
     },
-    /// The line would change the past. Ask the user whether to fork; if so, call [`Timeline::fork_at`] and enter the
-    /// line again.
+    /// Confirmation is needed, because the line would change the past. If the user agrees to fork, call
+    /// [`Timeline::fork_at`] and enter the line again.
     Asks,
 }
 
@@ -279,7 +279,7 @@ impl Timeline {
         self.head.put_file(path, content);
     }
 
-    /// Gives a terminal the real file that it waits for.
+    /// Supplies the real file or input line that a terminal is waiting for.
     pub fn hand_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         if let (true, Ok(line)) = (journal::echoes(&self.head, id), &content) {
             self.record_echo(id, line, self.head.position());
@@ -345,7 +345,7 @@ impl Timeline {
         Ok(EnterOutcome::Aside { session, terminal })
     }
 
-    /// Gives the viewed session a checkpoint from just before the event that a `why` command asks about, to shorten its
+    /// Gives the viewed session a checkpoint from just before the event that a `why` command explains, to shorten its
     /// replay.
     fn prepare_why(&mut self, list: &List) {
         let Some(subject_time) = self.session().replay_start_for(list) else { return };

@@ -1,5 +1,4 @@
-//! End-to-end tests of swarm settings, from init to the unlock key. The expected texts come from Docker recordings 01,
-//! 05 and 14.
+//! End-to-end tests of swarm settings, from init to the unlock key. The expected texts were recorded from Docker.
 
 use super::*;
 
@@ -254,7 +253,7 @@ fn ca_rotation_prints_progress_and_the_new_root() {
     assert!(out.ends_with(end) && status == 0, "{out}{err}");
 }
 
-/// Recorded, docker-29/05: an advertised address lasts only while the node is in that swarm.
+/// As in Docker 29, an advertised address lasts only while the node is in that swarm.
 #[test]
 fn an_advertised_address_is_forgotten_on_leaving() {
     let mut lab = machine();
@@ -263,7 +262,7 @@ fn an_advertised_address_is_forgotten_on_leaving() {
     assert!(again.contains(":2377\n") && !again.contains("1.2.3.4"), "{again}");
 }
 
-/// Recorded, docker-29/05: the Engine binds a host port for both IPv4 and IPv6, and the task reports both bindings.
+/// As in Docker 29, the Engine binds a host port for both IPv4 and IPv6, and the task reports both bindings.
 #[test]
 fn host_mode_port_is_listed_twice() {
     let mut lab = TestShell::of(&WorldConfig::swarm(7, 1, 0));
@@ -271,7 +270,7 @@ fn host_mode_port_is_listed_twice() {
     assert!(lab.out("docker service ps web").contains("*:8050->80/tcp,*:8050->80/tcp"));
 }
 
-/// Recording 12: the endpoint mode is part of each task's spec.
+/// As in Docker, the endpoint mode is part of each task's spec.
 #[test]
 fn another_endpoint_mode_replaces_the_tasks() {
     let mut lab = TestShell::new();

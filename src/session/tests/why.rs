@@ -1,4 +1,4 @@
-//! The checkpoint that `why` replays from. Its answers are tested in `tests/it/why`.
+//! Tests of the checkpoint from which `why` replays. Its explanations are tested in `tests/it/why`.
 
 use super::*;
 

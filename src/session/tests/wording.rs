@@ -1,4 +1,4 @@
-//! Which lines can still match the wording of release 0.1.0.
+//! Tests that only stored lines can match the output wording of release 0.1.0.
 
 use super::*;
 

@@ -1,19 +1,19 @@
 //! Runs read-only lines in a copy of the past, and keeps what they set: the host, the folder, variables and marks.
 //!
-//! The copy is discarded and its lines are not recorded, so the shell's state is kept beside the timeline. It ends with
-//! the return to the present, and carries over into a fork.
+//! The copy is discarded and its lines are not recorded, so the shell state is stored separately. That state is dropped
+//! on returning to the present, and carried over into a fork.
 
 use super::Timeline;
 use crate::session::{Session, Terminal, TerminalId};
 use crate::shell::quote;
 
 impl Timeline {
-    /// The state that lines entered at `id` while viewing the past have given its shell.
+    /// The shell state produced by lines entered at `id` while viewing the past.
     pub(crate) fn past_shell(&self, id: TerminalId) -> Option<&Terminal> {
         self.past_shell.as_ref().filter(|shell| self.is_past() && shell.id == id)
     }
 
-    /// The terminal `id` at the displayed moment, or a new one on its host if it could not take a line then.
+    /// Terminal `id` at the viewed moment, or a new terminal on its host if it was busy, had exited or did not exist.
     fn recorded_shell(&self, id: TerminalId) -> Terminal {
         match self.session().terminals.get(id.0) {
             Some(terminal) if terminal.is_idle() && !terminal.exited => terminal.clone(),
@@ -21,7 +21,7 @@ impl Timeline {
         }
     }
 
-    /// A copy of the displayed moment, with an additional terminal that stands in for `id`.
+    /// A copy of the viewed session, with an additional terminal that replaces `id`.
     pub(super) fn start_aside(&self, id: TerminalId) -> (Box<Session>, TerminalId) {
         let mut shell = self.past_shell(id).cloned().unwrap_or_else(|| self.recorded_shell(id));
         let mut session = Box::new(self.session().clone());
@@ -34,7 +34,7 @@ impl Timeline {
         (session, terminal)
     }
 
-    /// Keeps the effects of a line that was entered at `id` and has run in the copy of [`super::Entered::Aside`].
+    /// Keeps the effects of a line that was entered at `id` and ran in the copy from [`super::EnterOutcome::Aside`].
     pub fn finish_aside(&mut self, id: TerminalId, copy: &Session, terminal: TerminalId) {
         for mark in copy.marks.iter().skip(self.session().marks.len()) {
             self.mark(&mark.name);
