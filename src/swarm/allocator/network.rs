@@ -129,7 +129,7 @@ impl Networks {
         Ok(())
     }
 
-    /// Enables address allocation on a network whose own allocation has committed.
+    /// Enables address allocation on a network once its subnets are committed to the store.
     pub(super) fn on_allocated(&mut self, network: &Arc<Network>) {
         let Some(state) = &network.allocated else { return };
         if self.by_key.contains_key(&network.key) {

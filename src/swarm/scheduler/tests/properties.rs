@@ -1,4 +1,4 @@
-//! Property tests over random clusters and histories: every decision satisfies the invariants (`lab::check`), the
+//! Property tests over random clusters and histories: every decision satisfies the invariants (`check_decisions`), the
 //! mirror matches the store, tasks stay pending only if no node fits, and equal nodes get equal shares.
 
 use super::super::{Scheduler, Ties};
