@@ -1,8 +1,8 @@
 //! Data plane types: interfaces, DNS answers, packet paths and connections.
 //!
-//! Three planes fail independently. Managers allocate addresses, nodes gossip [`record`]s of which container has which
-//! ([`spread`], or [`gossip`] packet by packet), and each kernel forwards by its own [`view`], however stale. A dead node's
-//! containers therefore get requests until the other nodes detect the failure.
+//! Three planes fail independently. Managers allocate addresses. Nodes gossip endpoint [`record`]s ([`spread`], or
+//! [`gossip`] packet by packet). Each kernel forwards according to its node's [`view`], which may be stale, so a dead
+//! node's containers get requests until the other nodes detect the failure.
 //!
 //! [`connection`] handles retries and timeouts. Following a packet needs every host, so `world::dataplane` does it. The
 //! control plane's modules are re-exported from `networkdb`.

@@ -146,7 +146,7 @@ pub struct Connection {
     pub(crate) keepalive: bool,
     /// The container's port that accepted it.
     pub(crate) accepted_port: u16,
-    /// It is left out of `why request` and of access logs, as the requests of health checks are.
+    /// Whether it is omitted from `why request` and from access logs, as health checks are.
     pub(crate) unlisted: bool,
     /// Number of SYN retransmissions so far.
     syn_retries: u32,
@@ -229,7 +229,7 @@ impl Connection {
         self.arp_since = Some(since);
     }
 
-    /// Handles the outcome of the packet sent at `now`.
+    /// Advances the attempt, given the outcome of the packet sent at `now`.
     pub fn looked(&mut self, packet_outcome: PacketOutcome, now: Time) -> ConnectStep {
         let next = match packet_outcome {
             PacketOutcome::Taken { by: server, seen: source, port } => {

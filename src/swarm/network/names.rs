@@ -14,7 +14,7 @@ pub enum Answer {
     Addresses(Vec<Ipv4Addr>),
     /// `NXDOMAIN`.
     NoSuchName,
-    /// `SERVFAIL`: no server that could know the name is reachable.
+    /// `SERVFAIL`: no DNS server that could resolve the name is reachable.
     Failed,
 }
 

@@ -44,9 +44,9 @@ pub enum PacketOutcome {
         /// The source address that the program sees.
         seen: Ipv4Addr,
     },
-    /// The kernel completes the handshake, but no program answers.
+    /// The kernel completes the handshake, but no program responds.
     Held,
-    /// A kernel answers an echo request. This says nothing about programs.
+    /// The kernel replies to an ICMP echo request, whether or not a program listens.
     Echo,
     /// Nothing listens on the port.
     Refused,
@@ -63,7 +63,7 @@ pub enum PacketOutcome {
 /// A link on the path whose MTU is too small for the packets sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MtuBottleneck {
-    /// Size of the largest packet that arrives, in bytes.
+    /// The effective path MTU: size of the largest packet that gets through, in bytes.
     pub fits: u16,
     /// Size of the largest packet sent, in bytes.
     pub largest: u16,

@@ -52,8 +52,8 @@ pub use quiescence::settled;
 pub use records::Record;
 use std::sync::Arc;
 
-/// One start of one host's daemon. It stands in for the random id that Docker draws at each start, so a restarted
-/// daemon is a new member at the same address.
+/// A member's identity: one start of one host's daemon. It replaces the random ID that Docker generates at each start,
+/// so a restarted daemon is a new member at the same address.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Peer {
     /// The host's index, which serves as its address.

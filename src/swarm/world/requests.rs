@@ -1,7 +1,8 @@
 //! Advances the requests in the request table, from the first packet to the response or the failure.
 //!
 //! A request is modelled as a flow. The path of its first packet is computed for each transmission, and its round-trip
-//! time is drawn from the links. A server that depends on other services sends its own requests before it responds.
+//! time is sampled from the links' latencies. A server that depends on other services sends requests to them before it
+//! responds.
 //!
 //! Source: networking.md §5.3, §7.
 
@@ -97,7 +98,8 @@ impl World {
         self.after_first_packet(number, connection, sent, self.env.kernel.now());
     }
 
-    /// Records a failed lookup as a request, so that `why` can explain it. Returns its number.
+    /// Records a failed DNS lookup as a request, so that `why` can explain it. Returns its number. `for_another` marks
+    /// a subrequest.
     pub fn nameless(&mut self, from: RequestSource, name: &str, for_another: bool) -> u64 {
         let (resolver, reason) = dns::lookup_failure(&self.hosts, &self.env, from, name);
         let step = Step::new(resolver, reason);
@@ -127,7 +129,8 @@ impl World {
         }
     }
 
-    /// A request's randomness depends only on its endpoints and start time, so one more request changes no other.
+    /// A request's randomness depends only on its endpoints and start time, so adding a request does not affect any
+    /// other.
     fn request_rng(&self, connection: &Connection) -> Key {
         self.env.seed.key("request", &(connection.from, connection.to, connection.begun.nanos()))
     }

@@ -1,7 +1,7 @@
 //! Checks that response sequences recorded on a real swarm, while containers came and went, are ones that the balancer
 //! can produce.
 //!
-//! A recording shows which backend answered, but not when the node learned of each change. The test therefore tracks
+//! A recording shows which backend responded, but not when the node learned of each change. The test therefore tracks
 //! all possible balancer states and, after each response, discards those that would have picked differently. At least
 //! one must remain.
 
@@ -17,8 +17,8 @@ fn state_of(balancer: &Balancer) -> BalancerState {
     (list.collect(), balancer.last)
 }
 
-/// All states reachable before the next response in `rest`. A backend that answers later may be added now, and one that
-/// does not answer soon may be disabled or removed.
+/// All states reachable before the next response in `rest`. A backend that responds later may be added now, and one
+/// that does not respond soon may be disabled or removed.
 fn reachable_states(initial: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Balancer> {
     let mut found: BTreeMap<BalancerState, Balancer> = BTreeMap::new();
     let mut todo = initial;

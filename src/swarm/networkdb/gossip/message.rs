@@ -46,7 +46,7 @@ pub struct Packet<V> {
 /// A gossip message.
 #[derive(Clone, Debug)]
 pub enum Body<V> {
-    /// Only piggybacked updates.
+    /// Carries only piggybacked membership updates.
     Rumours,
     /// A direct probe. Only `target` replies, since another member may have its address by now.
     Ping {

@@ -37,7 +37,7 @@ impl World {
     pub(in crate::swarm::world) fn step_exec(&mut self, host: HostId, number: u32) {
         let Some(exec) = self.host(host).engine.executing(number) else { return };
         let (role, from, now) = (exec.role, RequestSource::Container(Endpoint::new(host, exec.container)), self.now());
-        // A container's own command does not need the daemon.
+        // A container's main process does not need the daemon.
         if role != Role::Main && self.host(host).is_paused() {
             return self.host_mut(host).0.defer(Event::Engine(host, EngineTimer::Exec(number)));
         }
@@ -103,7 +103,7 @@ impl World {
         reply
     }
 
-    /// Answers a connection that is not an HTTP request to an image's server. Returns whether it is one of those.
+    /// Handles a connection that is not an HTTP request to an image's built-in server. Returns whether it did.
     pub(super) fn answer_raw(
         &mut self,
         number: u64,
@@ -117,9 +117,9 @@ impl World {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return false };
         let port = (open.connection.accepted_port, false);
         let listener = container.runtime.has_socket(port) || !container.program.own;
-        // The further ports of a database or a queue often serve a web interface.
+        // A database's or queue's secondary ports often serve a web interface.
         let main_port = container.ports.as_deref().unwrap_or(&container.behaviour.listen).first();
-        // An image's `calls` and generated traffic stand for clients of whatever protocol the server has.
+        // An image's `calls` and generated load are assumed to use the server's native protocol.
         let native = matches!(open.origin, RequestOrigin::Program(..) | RequestOrigin::Load(_));
         let http = native || container.contents.speaks_http() || main_port != Some(&port.0);
         if !listener && http && open.request.method != TCP {
@@ -154,7 +154,7 @@ impl World {
             open.request = Arc::new(HttpRequest { path: path.to_owned(), ..HttpRequest::default() });
             return false;
         } else {
-            // A page without a body tells `nc` that the server's reply is unknown.
+            // A response without a body signals to `nc` that the server's reply is not modelled.
             response(200, "", path.trim().is_empty().then_some(""))
         };
         self.wait_in_stage(number, self.now() + return_delay, Stage::Done(outcome));

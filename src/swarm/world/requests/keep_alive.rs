@@ -35,8 +35,8 @@ impl World {
         true
     }
 
-    /// Sends another request on the connection of an earlier, answered request. Returns `None` if there is no such
-    /// connection.
+    /// Sends another request on the connection of an earlier request that got a response. Returns `None` if there is no
+    /// such connection.
     pub fn ask_again(
         &mut self,
         earlier: u64,
