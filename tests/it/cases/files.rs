@@ -1,4 +1,4 @@
-//! Folders, encodings and line ends of the files that users bring.
+//! Folders, encodings and line endings of user-supplied files.
 
 use super::{assert_fails, assert_has};
 use crate::support::sandbox::Sandbox;
