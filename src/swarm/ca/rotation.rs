@@ -24,7 +24,7 @@ const MIN_VALIDITY: Duration = Duration::from_hours(365 * 24);
 pub enum Reconciliation {
     /// All nodes have certificates from the new root. It replaces the old one, and both join tokens change.
     Complete,
-    /// Ask these nodes to renew. Empty if all remaining nodes have been asked.
+    /// Mark these nodes for renewal. Empty if all remaining nodes are already marked.
     Tell(Vec<NodeKey>),
 }
 

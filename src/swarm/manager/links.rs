@@ -41,8 +41,8 @@ pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut V
     cx.send(peer.host, Body::Raft(message));
 }
 
-/// Answers a member whose addition this manager has missed, such as a new leader. SwarmKit asks an active peer for the
-/// address (`resolvePeer` in raft/transport/transport.go); the model takes it from the newest store.
+/// Sends to a member whose addition this manager has missed, such as a new leader. SwarmKit gets the address from an
+/// active peer (`resolvePeer` in raft/transport/transport.go); the model takes it from the newest store.
 #[cold]
 fn send_to_unknown(message: Message<Arc<Proposal>>, peers: &Peers, cx: &mut Context<'_>) {
     let mut members = cx.lineages.iter().filter_map(|lineage| lineage.latest()).flat_map(|state| state.members.iter());

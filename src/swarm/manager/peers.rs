@@ -29,7 +29,7 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// Creates a peer, initially inactive, at tick `heard`.
+    /// Creates an inactive peer whose last contact is the given tick.
     pub fn new(host: HostId, heard: u64) -> Self {
         Self { host, active: false, failed_dials: 0, last_heard: heard, dial_at: Time::MIN }
     }

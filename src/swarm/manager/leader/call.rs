@@ -61,7 +61,7 @@ pub enum ReplyTarget {
 }
 
 impl Manager {
-    /// Answers a read from this manager's store; `None` for a request that writes.
+    /// Serves a read from this manager's store; `None` for a request that writes.
     pub(crate) fn read(
         &self,
         request: &ControlRequest,

@@ -1,6 +1,6 @@
 //! Reseeds a running manager, for tests that follow a recording of a real swarm.
 //!
-//! Only future draws change, so every run that such a test tries is one that the model could produce by itself.
+//! Only future random values change, so every run that such a test tries is one that the model could produce by itself.
 
 use crate::swarm::manager::context::Context;
 use crate::swarm::manager::{ElectionTimeoutRng, Manager};
