@@ -330,7 +330,8 @@ impl<'a> History<'a> {
     }
 
     /// Explains a task's creation if the main chain does not reach it. This happens when the task was pending, or is a
-    /// replacement that has since lost its node or used up its restart attempts.
+    /// replacement that has since lost its node or used up its restart attempts. `reported` lists the records that are
+    /// already explained.
     fn explain_creation(&self, subject: &Subject, reported: &mut Vec<usize>, out: &mut Explanation) {
         if !matches!(subject, Subject::Task { .. }) {
             return;

@@ -26,7 +26,7 @@ pub(super) enum AddressProblem {
     NetworkRemoved,
     /// The task, or its node's load balancer, is waiting for an address.
     Waiting {
-        /// Describes which of the two is waiting.
+        /// Describes whether the task or the load balancer is waiting.
         place: Text,
         /// The network whose subnet is exhausted.
         full: Option<Arc<Network>>,

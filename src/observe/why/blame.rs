@@ -425,7 +425,7 @@ impl FailureCause {
     }
 }
 
-/// Whether `named` refers to an image, either exactly or by its repository.
+/// Whether the reference `named` matches an image, either exactly or by its repository.
 pub(super) fn is_of_image(named: &str, image: &str) -> bool {
     canonical(named) == canonical(image) || named == repository(familiar(image))
 }

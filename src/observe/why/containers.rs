@@ -86,7 +86,7 @@ impl History<'_> {
         }
     }
 
-    /// For a task that ended with its host, the boot after which the managers learned of it.
+    /// For a task that ended because its host stopped, the boot after which the host reported it.
     pub(super) fn reporting_boot(&self, at: usize) -> Option<usize> {
         let TraceEvent::Task { from: Some((before, _)), state, node: Some(node), .. } = self.event_at(at) else {
             return None;
