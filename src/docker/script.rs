@@ -252,7 +252,7 @@ impl<'a> Context<'a> {
         self.output.push(Output::Err(text.into()));
     }
 
-    /// Reports a guess, or a setting that has no effect in the model. It is not part of the command's output.
+    /// Records a modelling assumption, such as a setting that has no effect. It is not part of the command's output.
     pub fn assume(&mut self, message: Text) {
         self.assumptions.push(message);
     }
@@ -286,7 +286,7 @@ impl<'a> Context<'a> {
         self.call(&ApiCall::Engine(request))
     }
 
-    /// Asks the daemon to build or distribute an image or a plugin.
+    /// Sends a build or distribution request for an image or a plugin.
     pub fn distribute(&mut self, operation: Operation) -> ApiResult<Response> {
         self.call(&ApiCall::Distribution(operation))
     }

@@ -1,4 +1,5 @@
-//! Loops that a rerun of a command body resumes, so that a command with n arguments takes time linear in n.
+//! Resumable loops. A rerun of a command body skips finished iterations, so a command with n arguments takes time
+//! linear in n.
 
 use super::{Context, Finish, OnInterrupt, Stop};
 use crate::swarm::api::Request;
@@ -7,7 +8,7 @@ use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-/// The result of an iteration. The bounds keep the auto traits of [`crate::docker::Client`].
+/// The result of an iteration. The bounds preserve the auto traits of [`crate::docker::Client`].
 pub trait Saved: Any + Debug + Send + Sync + RefUnwindSafe {}
 
 impl<T: Any + Debug + Send + Sync + RefUnwindSafe> Saved for T {}
@@ -33,7 +34,7 @@ impl Context<'_> {
         items: &[I],
         mut body: impl FnMut(&mut Context, &I, &[T]) -> Result<T, Stop>,
     ) -> Result<Arc<Vec<T>>, Stop> {
-        // A nested loop must not take the checkpoint of a later one. It starts again with the outer iteration.
+        // Hide the other checkpoints from nested loops, which restart with the outer iteration.
         let (mut later, earlier) = (std::mem::take(&mut self.resumable), std::mem::take(&mut self.checkpoints));
         let mut results: Arc<Vec<T>> = Arc::default();
         if let Some(checkpoint) = later.pop_front() {

@@ -161,7 +161,7 @@ fn help_goes_to_stdout_and_a_bare_group_to_stderr() {
     assert!(
         group.stderr.starts_with("Usage:  docker service COMMAND\n\nManage Swarm services\n\nCommands:\n  create ")
     );
-    // Docker pads short command names to a minimum width (docker-29/05).
+    // Docker pads short command names to a minimum width.
     assert!(group.stderr.contains("\n  ls          List services\n"), "{}", group.stderr);
     assert!(run("swarm join --help").stdout.contains("\n      --token string            Worker or manager join token"));
     let aliases = "\nAliases:\n  docker container ls, docker container list, docker container ps, docker ps\n";
