@@ -128,7 +128,7 @@ impl Network {
         if self.is_encrypted() { inner.saturating_sub(ESP_OVERHEAD) / 4 * 4 } else { inner }
     }
 
-    /// The size of a container's packet after encapsulation.
+    /// The size of a container's packet after VXLAN and ESP encapsulation, in bytes.
     pub fn on_the_wire(&self, packet: u16) -> u16 {
         packet.saturating_add(VXLAN_OVERHEAD).saturating_add(if self.is_encrypted() { ESP_OVERHEAD } else { 0 })
     }

@@ -44,7 +44,7 @@ pub struct ContainerAttachment {
     pub id: Id,
     /// The attached container.
     pub container: ContainerId,
-    /// The network, and the address once allocated.
+    /// The network attachment: the network, and the address once allocated.
     pub place: Attachment,
     /// The specific address that the container requested, if any.
     pub wanted: Option<Ipv4Addr>,

@@ -216,9 +216,9 @@ pub struct UpdateConfig {
     pub delay: Duration,
     /// The action when failures exceed the tolerated ratio.
     pub failure_action: FailureAction,
-    /// How long after starting a new task's termination counts as an update failure.
+    /// The period after a new task starts during which its termination counts as an update failure.
     pub monitor: Duration,
-    /// Tolerated share of failed slots, as the bits of the request's `float32`: compared exactly by [`Self::tolerates`].
+    /// The maximum failure ratio, stored as the bits of the request's `float32`. See [`Self::tolerates`].
     pub max_failure_ratio_bits: u32,
     /// Whether the old task stops before or after the new one starts.
     pub order: UpdateOrder,
@@ -259,8 +259,8 @@ pub enum FailureAction {
 /// The order in which an update stops the old task and starts the new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UpdateOrder {
-    /// The old one stops, then the new one starts.
+    /// The old task stops before the new one starts.
     StopFirst,
-    /// The new one runs, then the old one stops.
+    /// The old task stops once the new one is running.
     StartFirst,
 }

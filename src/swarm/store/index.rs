@@ -1,4 +1,5 @@
-//! The tasks of one service. Every commit works on a copy of the store, so an insertion must not copy the whole list.
+//! The index of one service's tasks. It is chunked because every commit works on a copy of the store, and an insertion
+//! must not copy the whole list.
 
 use crate::swarm::object::{Task, TaskKey, TaskState};
 use std::sync::Arc;
@@ -28,7 +29,7 @@ impl TaskCounts {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ServiceTasks {
-    /// None of these chunks is empty.
+    /// Completed chunks, none of which is empty.
     older: Arc<Vec<Arc<Chunk>>>,
     newest: Chunk,
     pub(super) counts: TaskCounts,
