@@ -132,7 +132,7 @@ pub struct ProbeResult {
 pub struct Health {
     check: HealthCheck,
     started: Time,
-    /// The results of future probes.
+    /// The predicted results of future probes.
     pub answers: ProbeBehaviour,
     status: HealthStatus,
     streak: u64,
@@ -143,7 +143,7 @@ pub struct Health {
     log_capacity: usize,
     /// The time at which probing last started or resumed, and the status at that time.
     probing_since: (Time, HealthStatus),
-    /// `answers` does not apply to probes from this time on: the command has to run.
+    /// The time from which the predicted results are stale and the command must be run again.
     expired: Option<Time>,
     /// The exit code and output of the last runs, each with the time from which it applies.
     outputs: Vec<(Time, i32, Arc<str>)>,
@@ -207,7 +207,8 @@ impl Health {
         self.expired
     }
 
-    /// Records a run of the command, which later probes repeat. If the result is new, returns the state before it.
+    /// Records a run of the command, whose result later probes repeat. If the result changed, returns the previous
+    /// state.
     pub(crate) fn report(&mut self, start: Time, duration: Duration, code: i32, output: &str) -> Option<Self> {
         self.advance(start);
         let answers =
@@ -230,7 +231,8 @@ impl Health {
         }
     }
 
-    /// The exit code and output of a probe whose result came from its command, not from a fault or an image's keys.
+    /// The exit code and output of a probe whose result came from its command, not from a fault or the image's
+    /// configured behaviour.
     pub(crate) fn run_of(&self, probe: &ProbeResult) -> Option<(i32, &str)> {
         let (_, code, output) = self.outputs.iter().rfind(|(from, ..)| *from <= probe.start)?;
         ((*code == 0) == probe.good).then_some((*code, &**output))
@@ -256,7 +258,7 @@ impl Health {
         (past.log, past.next)
     }
 
-    /// When a probe begins or ends next.
+    /// The next time at which a probe starts or ends.
     pub fn next_step(&self, now: Time) -> Option<Time> {
         let mut health = self.clone();
         health.advance(now);

@@ -60,7 +60,7 @@ pub struct ImageBehaviour {
     pub listen: Vec<u16>,
     /// Whether `listen` is unspecified, so that the container listens on whichever ports are published.
     pub guesses_ports: bool,
-    /// Time to respond to a request.
+    /// Response latency.
     pub answers_after: Duration,
     /// Bytes added to the fixed text of each response.
     pub page: i64,

@@ -25,9 +25,9 @@ const BROKEN_PIPE: i32 = 141;
 #[derive(Clone, Debug)]
 pub(super) struct Job {
     pub pid: Pid,
-    /// As `ps` shows it.
+    /// The command line, as `ps` shows it.
     pub command: String,
-    /// When it continues; [`Time::MAX`] if it waits for an event.
+    /// The next wake time, or [`Time::MAX`] if the job waits for an event.
     pub wake: Time,
     pub work: Work,
 }
@@ -39,7 +39,7 @@ pub(super) enum Work {
     Exit(i32),
     /// The image's server, which exits with this status.
     Server(i32),
-    /// A network client. It is rerun with all responses so far whenever `request` is answered.
+    /// A network client. It is rerun with all responses so far whenever `request` completes.
     Client {
         exec: Box<Exec>,
         started: Time,
@@ -67,7 +67,7 @@ impl Job {
         Self { pid, command, wake, work: Work::Exit(0) }
     }
 
-    /// It neither has a timer nor waits for a response.
+    /// Whether the job has no timer and awaits no response.
     pub fn is_idle(&self) -> bool {
         self.wake == Time::MAX && !matches!(self.work, Work::Client { .. })
     }
@@ -147,7 +147,8 @@ impl<'a> Step<'a, '_> {
         }
     }
 
-    /// Makes a `ping` that is the only program print its statistics and exit. Returns whether there is one.
+    /// Interrupts a `ping` that is the only job, so that it prints its statistics and exits. Returns whether there was
+    /// one.
     pub fn interrupt_ping(&mut self) -> bool {
         let [Job { pid, work: Work::Ping { ping, .. }, .. }] = &self.process.jobs[..] else { return false };
         let (pid, result) = (*pid, ping.statistics());
@@ -206,7 +207,7 @@ impl<'a> Step<'a, '_> {
     fn start_program(&mut self, exec: Box<Exec>) -> JobStep {
         let args: Vec<&str> = exec.argv[1..].iter().map(String::as_str).collect();
         let (name, container) = (basename(&exec.argv[0]), self.container());
-        // A health check is rerun when its container changes. A script has no such signal.
+        // A health check is rerun when its container changes. A script is not, so its result cannot be reused.
         self.depends_on_others(self.exec.role != Role::HealthCheck);
         if let Some((text, stderr)) = container.contents.reply(&exec.argv) {
             return Err(if stderr { CommandOutput::failed(0, text) } else { CommandOutput::success(text) });
@@ -289,7 +290,7 @@ impl<'a> Step<'a, '_> {
 
     fn note_connection(&mut self, (address, port): (Ipv4Addr, u16)) {
         let (container, is_local) = (self.container(), self.is_own_address(address));
-        // Without interfaces it may be on the host's network, where `localhost` reaches other containers.
+        // A container without interfaces may use the host's network, where `localhost` reaches other containers.
         let shared = self.machine.files.cx.interfaces().is_empty();
         self.depends_on_others(!is_local || shared || container.behaviour.asks().next().is_some());
         if is_local
@@ -302,7 +303,7 @@ impl<'a> Step<'a, '_> {
         }
     }
 
-    /// Neither the catalogue nor the user has described the program that the container runs.
+    /// Whether the container runs a server that neither the catalogue nor the user has described.
     fn runs_unknown_server(&self) -> bool {
         let container = self.container();
         let unknown = container.contents.name.is_empty() && *container.behaviour == ImageBehaviour::default();
@@ -367,7 +368,7 @@ impl<'a> Step<'a, '_> {
         }
         self.depends_on_others(true);
         self.print(pid, &String::from_utf8_lossy(content.get(offset..).unwrap_or(&content)))?;
-        // The pause keeps a `tail` that feeds its own file from stopping the clock.
+        // The delay prevents a `tail` that appends to its own input from looping without time advancing.
         Ok((self.now + Duration::from_secs(1), Work::Follow { path, offset: content.len() }))
     }
 
@@ -398,7 +399,7 @@ impl<'a> Step<'a, '_> {
         Ok((Time::MAX, Work::Exit(0)))
     }
 
-    /// Handles a program that the image has, or may have, and that the lab cannot run.
+    /// Assumes the behaviour of a program that the image may contain but the simulator cannot run.
     fn assume_program(&mut self, exec: &Exec) -> JobStep {
         let (container, image, program) = (self.container(), self.image(), basename(&exec.argv[0]));
         self.process.unmodelled = true;

@@ -51,10 +51,10 @@ pub(super) struct Machine<'a> {
     pub files: Files<'a>,
     pub user: User,
     pub random: Stream,
-    /// A package manager has run, so any program may exist.
+    /// Whether a package manager has run, in which case any program may exist.
     pub installed: bool,
     pub read_files: Cell<bool>,
-    /// The step used something that changes without notice: the clock, randomness or another container.
+    /// Whether the step depended on untracked state: the clock, randomness or another container.
     pub volatile: Cell<bool>,
     /// The last path that was looked up, if it was not found although the real image may have it.
     pub unknown_path: Cell<Option<String>>,

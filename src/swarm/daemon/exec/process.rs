@@ -20,7 +20,7 @@ use crate::swarm::daemon::engine::output::Repeat;
 use crate::swarm::requests::client::{JournalEntry, PendingOperation};
 use std::cell::Cell;
 
-/// The process ID of every command but the container's own.
+/// The PID of every command except the container's main process.
 pub(super) const EXEC_PID: u32 = 42;
 /// Loop iterations between the two states that are compared to recognise a busy loop.
 const SLICE: u32 = 60;
@@ -29,10 +29,10 @@ const RATE: i64 = 20;
 const BURST: i64 = 1_000;
 const SIGINT: i32 = 2;
 
-/// Why a command runs.
+/// The purpose of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// It is the container's command.
+    /// The container's main command.
     Main,
     Exec,
     HealthCheck,
@@ -47,18 +47,18 @@ pub(crate) struct Progress {
     pub assumptions: Vec<Text>,
     pub heard: Vec<JournalEntry>,
     pub requests: Vec<(Pid, PendingOperation)>,
-    /// The image's server was started with these words, and whether it replaced the shell.
+    /// The arguments with which the image's server was started, and whether it replaced the shell.
     pub server: Option<(Vec<String>, bool)>,
     /// The image's server was killed.
     pub server_stopped: bool,
-    /// The server of an unknown image is assumed to listen here too.
+    /// An additional port on which the server of an unknown image is assumed to listen.
     pub assumed_port: Option<u16>,
     pub installed: bool,
-    /// A signal for process 1.
+    /// A signal for PID 1.
     pub signal: Option<i32>,
-    /// The script repeats itself from now on, and needs no more steps.
+    /// Set if the script has entered a cycle and needs no more steps.
     pub repeat: Option<Repeat>,
-    /// The command has ended.
+    /// The exit status, once the command has finished.
     pub status: Option<i32>,
 }
 
@@ -83,18 +83,18 @@ impl Progress {
 pub(crate) struct Process {
     pub(super) shell: Shell,
     pub(super) jobs: Vec<Job>,
-    /// The request has not been handed to the shell yet.
+    /// Whether the command has yet to be passed to the shell.
     pub fresh: bool,
-    /// Signals and when they arrive.
+    /// Pending signals, with their delivery times.
     pub signals: Vec<(Time, i32)>,
     pub reads_files: bool,
-    /// Running it again may give another result, even if nothing in the container changes.
+    /// Whether a rerun may give a different result even if the container is unchanged.
     pub volatile: bool,
-    /// It needed something that is not modelled.
+    /// Whether it used a feature that is not modelled.
     pub unmodelled: bool,
-    /// It read output that the lab made up, such as the page of an image's server.
+    /// Whether it read placeholder output, such as the default page of an image's server.
     pub read_placeholder: bool,
-    /// It is in a busy loop, and continues only when something else happens to it.
+    /// Whether it is suspended in a busy loop until an external event occurs.
     spinning: bool,
     cycle: Detector,
     /// When the rate limit will have recovered completely.
@@ -122,7 +122,7 @@ impl Process {
         }
     }
 
-    /// Runs until every job waits.
+    /// Runs until every job is blocked.
     pub fn step(&mut self, cx: ExecContext<'_>, exec: &RunningExec) -> Progress {
         let ExecContext { container, now, .. } = cx;
         let machine = Machine {
@@ -156,7 +156,7 @@ impl Process {
         progress
     }
 
-    /// When it needs its next step; [`Time::MAX`] if only an event can wake it.
+    /// The time of the next step, or [`Time::MAX`] if only an event can wake the process.
     pub fn next_wake(&self) -> Time {
         self.jobs.iter().map(|job| job.wake).chain(self.signals.iter().map(|(at, _)| *at)).min().unwrap_or(Time::MAX)
     }
@@ -165,7 +165,7 @@ impl Process {
         self.cycle.is_repeating()
     }
 
-    /// Whether it reacts at once when a file changes.
+    /// Whether a file change must wake the process promptly.
     pub fn watches_files(&self) -> bool {
         self.spinning || self.jobs.iter().any(|job| matches!(job.work, Work::Follow { .. }))
     }
@@ -174,7 +174,7 @@ impl Process {
         !self.jobs.is_empty()
     }
 
-    /// Brings a repeating script up to date, because its next iteration may differ.
+    /// Advances a looping script to `now` and resumes stepping it, because its next iteration may differ.
     pub fn resume(&mut self, now: Time) {
         if let Some((state, wake)) = self.cycle.reset(now) {
             self.shell = state.shell;
@@ -339,7 +339,7 @@ impl Step<'_, '_> {
         earliest.max(self.now)
     }
 
-    /// Delivers one signal that is due. Process 1 ignores a signal that it has no handler for.
+    /// Delivers one signal that is due. PID 1 ignores signals for which it has no handler.
     fn deliver_signal(&mut self) -> bool {
         let Some(index) = self.process.signals.iter().position(|(at, _)| *at <= self.now) else { return false };
         let (_, signal) = self.process.signals.remove(index);

@@ -10,7 +10,7 @@ use crate::swarm::daemon::tree::{Tree, normalize_path};
 
 /// Programs that look up names and open connections.
 pub(super) const CLIENTS: [&str; 5] = ["curl", "getent", "nc", "nslookup", "wget"];
-/// The other programs that this module adds to the shell's.
+/// The remaining programs that this module provides in addition to the shell's built-ins.
 const OTHERS: [&str; 5] = ["ip", "pgrep", "pidof", "ping", "ps"];
 
 /// The result of looking for a program.
@@ -19,7 +19,7 @@ pub(crate) enum ProgramLookup {
     /// A shell script that was mounted, copied or written into the container.
     Script,
     Present,
-    /// The lab cannot know, and assumes that it exists.
+    /// Unknown; the program is assumed to exist.
     Unknown,
     Missing,
 }
@@ -127,7 +127,7 @@ pub(crate) fn follows_file(name: &str, args: &[impl AsRef<str>]) -> bool {
     name == "tail" && has_flag(args, &['f', 'F']) && args.iter().all(|arg| arg.as_ref() != "/dev/null")
 }
 
-/// Whether a command installs packages, or prepares that.
+/// Whether a command installs packages or updates the package index.
 pub(super) fn installs(words: &[String]) -> bool {
     matches!(basename(&words[0]), "apk" | "apt" | "apt-get" | "dnf" | "yum")
         && words.iter().any(|word| matches!(word.as_str(), "add" | "install" | "update"))

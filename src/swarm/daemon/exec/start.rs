@@ -37,7 +37,8 @@ pub(crate) fn environment(container: &Container, request: &ExecRequest) -> Envir
     Environment::new(&shell::absolute("/", dir), pairs)
 }
 
-/// Why the runtime cannot start a command in a running container: the exit status, whether the text is on stderr, and the text.
+/// The error if the runtime cannot start a command: the exit status, whether the message goes to stderr, and the
+/// message.
 pub(super) fn start_error(machine: &Machine<'_>, request: &ExecRequest) -> Option<(i32, bool, String)> {
     let contents = &machine.files.cx.container.contents;
     let user = request.user.split(':').next().unwrap_or_default();

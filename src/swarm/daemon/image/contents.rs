@@ -1,4 +1,4 @@
-//! What is inside an image: its configuration, programs and files. docs/images.md describes the fields that are keys.
+//! Image contents: configuration, programs and files. docs/images.md describes the fields that a scenario can set.
 
 use super::built_in::{self, is_listed, text};
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
@@ -24,7 +24,7 @@ pub(crate) struct Contents {
     pub skipped_run: bool,
     pub files: Tree,
     pub user: String,
-    /// The version that the tag stands for.
+    /// The version that the tag resolves to.
     pub version: String,
     pub protocol: String,
     pub base: String,
@@ -66,7 +66,8 @@ impl Contents {
         Self::built_in(reference, false)
     }
 
-    /// If a scenario has `redefined` the image, its keys alone decide ports, responses and missing tools.
+    /// The contents of a built-in image. If a scenario has `redefined` it, only the scenario's keys determine ports,
+    /// responses and missing tools.
     pub(super) fn built_in(reference: &str, redefined: bool) -> Arc<Self> {
         static UNKNOWN: LazyLock<Arc<Contents>> = LazyLock::new(|| Arc::new(Contents::default().for_tag("")));
         thread_local! {
@@ -139,7 +140,7 @@ impl Contents {
         if self.id.is_empty() { crate::swarm::daemon::registry::digest(reference) } else { self.id.clone() }
     }
 
-    /// Whether its server answers HTTP requests. Unknown servers are assumed to.
+    /// Whether its server speaks HTTP, which is assumed for unknown servers.
     pub(crate) fn speaks_http(&self) -> bool {
         matches!(self.protocol.as_str(), "" | "http")
     }

@@ -1,4 +1,4 @@
-//! The images on one host. Catalogue images are known by name only; those made in the lab carry their own data.
+//! The images on one host. Catalogue images are stored by name only; images built in the lab include their data.
 
 use super::{Catalogue, Contents, ImageBehaviour, ImageNames, canonical, familiar, repository};
 use super::{without_digest, without_registry};
@@ -41,7 +41,7 @@ pub(crate) fn full_name(reference: &str) -> String {
 }
 
 impl Engine {
-    /// The image made in the lab that a reference names on this host.
+    /// The locally built, committed or tagged image that a reference resolves to.
     pub(crate) fn custom_image(&self, reference: &str) -> Option<&Image> {
         if self.custom_images.is_empty() {
             return None;
@@ -94,12 +94,12 @@ impl Engine {
         };
     }
 
-    /// Keeps an image that only its id refers to. It is not listed.
+    /// Stores an untagged image, which is reachable only by its ID and is not listed.
     pub(crate) fn store_untagged(&mut self, image: Image) {
         self.custom_images.insert(full_name(&format!("<none>@sha256:{}", image.id())), image);
     }
 
-    /// The full names of the lab's own images that were pulled as `name@digest`.
+    /// The full names of the custom images that were pulled as `name@digest`.
     fn pinned_names(&self, name: &str) -> Vec<String> {
         self.custom_images
             .keys()

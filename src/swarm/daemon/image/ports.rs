@@ -35,7 +35,8 @@ fn ports_in(text: &str) -> Vec<u16> {
 }
 
 impl Contents {
-    /// Recognises a probe. `host_port` is where the container's server listens, if that is not the default.
+    /// Recognises a readiness probe command. `own_port` is the port of the container's server, if it is not the
+    /// default.
     pub(crate) fn probe(&self, words: &[String], env: &[String], own_port: Option<u16>) -> Option<Probe> {
         let (program, arguments) = words.split_first()?;
         let program = Some(basename(program)).filter(|name| self.lists_program(name))?;
