@@ -102,7 +102,7 @@ pub struct Step {
     pub span: (usize, usize),
     /// Suggested commands, which are optional.
     pub suggested: Vec<Line>,
-    /// A fault that the lesson injects when the student asks for it.
+    /// A fault that the lesson injects at the student's request.
     pub fault: Option<Line>,
     /// The condition that completes the step.
     pub check: Condition,

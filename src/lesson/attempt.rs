@@ -12,7 +12,7 @@ pub struct Attempt {
     pub timeline: Timeline,
     /// The student's progress.
     pub guide: Guide,
-    /// How a replay may differ from the original run.
+    /// Warnings about how the replay may differ from the original run.
     pub remarks: Vec<String>,
 }
 
@@ -44,7 +44,7 @@ impl Attempt {
         let restored = Restored::replay(recording, lesson).ok()?;
         let mut recording = restored.session.recording();
         if let Some(exited) = restored.session.terminals().iter().find(|terminal| terminal.exited) {
-            // A student who left with `exit` continues just before that line.
+            // If the student left with `exit`, resume just before that line.
             let typed_there = |input: &Input| matches!(input, Input::Typed { terminal, .. } if *terminal == exited.id);
             let last = recording.inputs.iter().rposition(|entry| typed_there(&entry.input))?;
             (recording.end, recording.fingerprint) = (recording.inputs[last].at, None);
@@ -58,12 +58,12 @@ impl Attempt {
 }
 
 impl Claim {
-    /// The claim of a recording, and its index among the inputs.
+    /// The lesson and revision that a recording declares, and the index of that input.
     pub fn of(recording: &Recording) -> Option<(usize, Self)> {
         Self::find(recording.inputs.iter().map(|entry| &entry.input))
     }
 
-    /// The student whose personal seed the recording has.
+    /// The student whose personal seed the recording uses.
     pub fn student(&self, recording: &Recording) -> Option<String> {
         super::student::owner(recording, &self.id, "")
     }

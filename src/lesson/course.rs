@@ -75,7 +75,7 @@ impl Default for Points {
 /// A common misconception.
 #[derive(Clone, Debug)]
 pub struct Misconception {
-    /// The belief in each language.
+    /// A statement of the misconception in each language.
     pub belief: BTreeMap<Language, String>,
 }
 

@@ -30,7 +30,7 @@ fn is_read_only(words: &str) -> bool {
 }
 
 impl<'a> StepView<'a> {
-    /// Creates a view of `session` for a step that started at `began`.
+    /// Creates a view of `session` for a step whose initial state is `start`.
     pub fn new(session: &'a Session, began: &'a Session) -> Self {
         Self {
             now: WorldView(session.world()),

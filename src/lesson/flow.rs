@@ -69,7 +69,7 @@ pub struct StepRecord {
 pub struct Flow {
     /// The lesson.
     pub lesson: Arc<Lesson>,
-    /// The lesson's own terminal.
+    /// The terminal that runs the lesson's commands.
     teacher: TerminalId,
     /// Number of session inputs processed.
     inputs_read: usize,
@@ -123,7 +123,7 @@ impl Flow {
         self.pending_fault.as_deref()
     }
 
-    /// The lesson's own terminal.
+    /// The terminal that runs the lesson's commands.
     pub fn teacher(&self) -> TerminalId {
         self.teacher
     }

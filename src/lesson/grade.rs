@@ -20,7 +20,7 @@ pub use attempt::{Attempt, Grader};
 pub enum Outcome {
     /// Every step was done.
     Passed,
-    /// Not every step was done.
+    /// Incomplete: not every step was done.
     Open,
     /// The recording was rejected as not authentic, for this reason.
     Refused(String),

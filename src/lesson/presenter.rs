@@ -109,7 +109,7 @@ impl LessonPresenter {
         self.next = Next::Offered;
     }
 
-    /// Whether the student has asked for the next lesson.
+    /// Whether the student has requested the next lesson.
     pub fn next_requested(&self) -> bool {
         self.next == Next::Requested
     }
@@ -163,7 +163,7 @@ impl LessonPresenter {
         switch_host.into_iter().chain(lines.iter().map(|line| self.filled(timeline, line))).collect()
     }
 
-    /// Whether the text is shown in a frame with room for a heading and a footer.
+    /// Whether the text is shown in a frame that is wide enough for a heading and a footer.
     pub fn is_framed(&self) -> bool {
         self.live && self.width >= PAGE.0
     }

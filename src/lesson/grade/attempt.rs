@@ -1,4 +1,4 @@
-//! One graded recording with its context: whose it is, how it was replayed, and what the student typed in each step.
+//! A graded recording with its student, its replay warnings, and the commands typed in each step.
 
 use super::{Grade, Outcome, score};
 use crate::i18n::{Locale, t};
@@ -14,7 +14,7 @@ pub struct Attempt {
     pub grade: Grade,
     /// The name of the file, without its extension.
     pub file: String,
-    /// What the instructor should know about the replay.
+    /// Warnings about the replay, for the instructor.
     pub remarks: Vec<String>,
     /// Its position among the student's attempts at this lesson, from 1.
     pub number: usize,
@@ -29,7 +29,7 @@ pub struct Attempt {
 pub(super) struct Activity {
     /// Each line typed, and whether it failed.
     pub lines: Vec<(String, bool)>,
-    /// Restarts of the step, and failed commands other than those that the step asks for.
+    /// Restarts of the step, plus failed commands other than its suggested and solution commands.
     pub failed_attempts: usize,
 }
 

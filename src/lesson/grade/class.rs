@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Bytes of a name that go into a file name. Two such names stay below the usual limit of 255 bytes.
+/// Maximum bytes of a name used in a file name. Two such names stay below the usual limit of 255 bytes.
 const NAME_BYTES: usize = 100;
 
 /// The whole report as pairs of file name and HTML: `class.html`, then one page per attempt.
