@@ -70,7 +70,7 @@ fn merge_keeps_warnings_and_can_make_them_failures() {
     assert_eq!(sandbox.ok("merge 1.json 2.json", ""), sandbox.ok("sweep failed-step.toml --seeds 1..2", ""));
     assert_eq!(sandbox.run("merge 1.json 2.json --strict", "").status, Some(1));
 
-    // Shards that recorded no warnings cannot pass for shards that had none.
+    // Shards from a release that did not record warnings are rejected in strict mode.
     sandbox.copy_in(&root().join("tests/compat/993ca13/shards"), "old");
     for kind in ["sweep", "compare"] {
         assert_eq!(sandbox.run(&format!("merge old/{kind}-1.json old/{kind}-2.json --strict"), "").status, Some(2));

@@ -8,7 +8,7 @@ use serde_json::Value;
 use swarmlab::scenario::run::Options;
 use swarmlab::session::MODEL;
 
-/// Keys whose values must not change. Of all others only the presence is checked.
+/// Keys whose values must not change. Other keys only have to be present.
 #[rustfmt::skip]
 const STABLE: &[&str] = &[
     "format", "scenario", "seed", "outcome", "verdict", "name", "runs", "held", "failed", "student", "lesson",

@@ -3,7 +3,7 @@
 use super::*;
 use crossterm::event::KeyCode;
 
-/// Lesson 6 after the first `lines` of the usual way through it.
+/// Lesson 6 after the first `lines` entries of `FIRST_STEPS`.
 fn after(lines: usize, language: Language) -> (Timeline, LessonPresenter) {
     let (mut timeline, mut presenter) = open_lesson(&course(), language, None);
     for line in &FIRST_STEPS[..lines] {

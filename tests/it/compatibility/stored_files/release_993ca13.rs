@@ -11,7 +11,7 @@ fn fixtures(name: &str) -> Sandbox {
     sandbox
 }
 
-/// Compares a JSON report with its namesake in `expected/`.
+/// Compares a JSON report with the file of the same name in `expected/`.
 fn assert_report(sandbox: &Sandbox, file: &str, is_stable: &dyn Fn(&str) -> bool) {
     let read = |file: &str| sandbox.read(file).parse::<Value>().unwrap();
     assert_compatible(&read(&format!("expected/{file}")), &read(file), "", is_stable);
