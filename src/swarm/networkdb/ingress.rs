@@ -9,8 +9,8 @@ use super::view::NetworkView;
 use crate::swarm::object::{PortConfig, Protocol};
 
 impl NetworkView {
-    /// The balancer index and configuration of a published port, or `None` if it is closed. Of several the newest wins,
-    /// because its rule marks the packet last.
+    /// The balancer index and configuration of a published port, or `None` if it is closed. If several balancers
+    /// publish it, the newest wins, because its rule marks the packet last.
     pub fn published(&self, port: u16, protocol: Protocol) -> Option<(usize, &PortConfig)> {
         self.tables.services().enumerate().rev().find_map(|(at, balancer)| {
             let wanted = |config: &&PortConfig| config.published == port && config.protocol == protocol;

@@ -44,7 +44,7 @@ pub(super) struct Joined<V> {
     pub(super) relay_queue: Queue<(Peer, Key), Record<V>>,
     /// Whether the first bulk sync has finished. Nothing is rebroadcast before that.
     pub(super) synced: bool,
-    /// Changes of its own records that may still be propagating, oldest first.
+    /// Changes to this node's records that may still be propagating, oldest first.
     pub(super) recent: VecDeque<(Time, Key)>,
 }
 

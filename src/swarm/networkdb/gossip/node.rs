@@ -183,7 +183,7 @@ impl<V: Clone> Gossip<V> {
         self.prober = Prober::default();
     }
 
-    /// Sets whether the host's own firewall rejects outbound packets. A rejected probe says nothing about its target
+    /// Sets whether the local firewall rejects outbound packets. A rejected probe does not count against its target
     /// (networking.md §2.4).
     pub fn mute(&mut self, muted: bool) {
         self.muted = muted;

@@ -128,7 +128,8 @@ impl<V: Clone> Plane<V> {
         }
     }
 
-    /// Adds the members of a converged cluster with the state `state`. `rng` should be keyed by the host and start.
+    /// Adds sleeping machines for the members of a converged cluster. `rng` should be keyed by the host and start
+    /// count.
     pub fn stand(
         &mut self,
         cx: &mut impl GossipContext<V>,

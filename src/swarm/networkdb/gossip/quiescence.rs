@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// Whether the `running` machines, sorted by host, can sleep until the network changes.
 ///
-/// `reaches` must be symmetric, and says whether two hosts can exchange UDP and TCP on the gossip port without loss.
+/// `reaches` must be symmetric, and returns whether two hosts can exchange UDP and TCP on the gossip port without loss.
 /// Record updates may still be in flight, because their owners resend them on going to sleep.
 pub fn settled<V: Clone>(now: Time, running: &[&Gossip<V>], reaches: impl Fn(u16, u16) -> bool) -> bool {
     running.iter().all(|gossip| gossip.is_quiet(now))

@@ -130,7 +130,7 @@ impl<V: Clone> Gossip<V> {
         self.dial(now, host, purpose, now + DIAL_TIMEOUT, body, out);
     }
 
-    /// Dials all bootstrap hosts but its own.
+    /// Dials all bootstrap hosts except this one.
     pub(super) fn join_hosts(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let (hosts, me) = (self.bootstrap.clone(), self.me.host);
         for &host in hosts.iter().filter(|host| **host != me) {
