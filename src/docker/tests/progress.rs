@@ -350,7 +350,7 @@ fn global_job_waits_for_the_nodes_of_the_first_poll() {
     ];
     let result = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &ticks));
     assert_eq!(result.all(), ("web\njob progress: waiting for tasks\njob complete\n", "", Some(0)));
-    // [quirk] With only tasks of older iterations, the job expects none.
+    // Docker quirk: with only tasks of older iterations, the job expects none.
     let result = run_with("service rollback web", job(ServiceMode::GlobalJob {}, &[&[(0, 0, "complete")]]));
     let nothing = "job progress: 0 out of 0 complete\n".repeat(2);
     assert_eq!(result.all(), (format!("web\n{nothing}job complete\n").as_str(), "", Some(0)));

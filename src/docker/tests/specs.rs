@@ -247,7 +247,7 @@ fn container_commands_send_one_request_each() {
     assert_eq!(request("rmi -f x"), Some(Request::ImageRemove { name: "x".into(), force: true }));
 }
 
-/// Matches the recording docker-29/14.
+/// The expected output was recorded from Docker 29.
 #[test]
 fn images_are_listed_as_recorded() {
     let image = |reference: &str, id: &str, containers| ImageSummary {

@@ -1,5 +1,5 @@
-//! The swarm and node commands against a stub daemon. Expected output is from cli.md §5.1, §5.2 and recordings 01, 03,
-//! 05 and 14.
+//! The swarm and node commands against a stub daemon. Expected output is from cli.md §5.1, §5.2 and recordings of
+//! Docker 29.
 
 use crate::docker::Environment;
 use crate::docker::testing::{
@@ -295,7 +295,7 @@ fn roles() {
     assert_eq!(result.all(), (text, "", Some(0)));
     assert_eq!(run("node demote node1").stdout, "Manager node1 demoted in the swarm.\n");
     assert_eq!(run("node demote node2").stdout, "Node p513we5rs7r8ykza3zaw5pquu is already a worker.\n");
-    // The first error ends it.
+    // The command stops at the first error.
     let result = run("node promote node2 nosuch node3");
     let text = "Node node2 promoted to a manager in the swarm.\n";
     assert_eq!(result.all(), (text, "Error response from daemon: node nosuch not found\n", Some(1)));
