@@ -1,4 +1,4 @@
-//! Code that exists only for programs and stored files from earlier releases.
+//! Backward compatibility with programs and stored files from earlier releases.
 //!
 //! Other modules refer to this one only to re-export a released path, or to convert a released type at a public entry
 //! point. docs/compatibility.md lists the compatibility guarantees.

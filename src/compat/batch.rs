@@ -1,4 +1,4 @@
-//! The batch interface of sweeps, which now run one seed at a time.
+//! The deprecated batch interface for seed sweeps. It runs one seed at a time.
 
 use crate::scenario::Plan;
 use crate::scenario::sweep::Trial;

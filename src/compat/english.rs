@@ -1,4 +1,4 @@
-//! Released functions that return English text, where the library itself passes translatable messages.
+//! Deprecated wrappers that render the library's translatable messages in English.
 
 use crate::engine::{EventId, Time};
 use crate::observe::decision::{Placement, Table, of_global_service, of_placement};
@@ -21,7 +21,8 @@ pub struct Step {
     pub reason: Option<String>,
 }
 
-/// The chain of causes of an event, starting with the event, in at most `most` steps. Empty if it has left the trace.
+/// The causal chain of an event, starting with the event itself and limited to `most` steps. Empty if the event is no
+/// longer in the trace.
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
 pub fn way_back(world: &World, event: EventId, most: usize) -> Vec<Step> {
     let in_english = |Cause { event, at, text, reason }| Step {
@@ -45,7 +46,7 @@ pub fn nameless(world: &World, name: &str, at: Time) -> String {
     unresolved_name_explanation(world, name, at).to_string()
 }
 
-/// A scheduling decision in English.
+/// The explanation of a scheduling decision, in English.
 #[derive(Clone, Debug)]
 pub struct Told {
     /// The table of nodes and its legend.
@@ -58,7 +59,8 @@ fn in_english(table: Table) -> Told {
     Told { text: table.text.to_string(), stopped: table.stopped }
 }
 
-/// The table of a decision. `world` is the state just before it, or the current one for a pending task.
+/// Explains a scheduling decision as a table of nodes. `world` is the state just before it, or the current state for a
+/// pending task.
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
 pub fn explain(world: &World, placement: &Placement) -> Option<Told> {
     of_placement(world, placement).map(in_english)

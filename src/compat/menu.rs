@@ -1,4 +1,4 @@
-//! The released functions of the start menu, whose [`Choice`] has no variant for the policy lab.
+//! The deprecated start menu API, whose [`Choice`] has no variant for the policy lab.
 
 use crate::tui::input::KeyEvent;
 use crate::tui::{Choice, MenuItem, Welcome};

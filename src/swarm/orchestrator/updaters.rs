@@ -71,7 +71,7 @@ impl Updaters {
         self.running.remove(&service);
     }
 
-    /// Puts slots in update order. Not used after a scale-down, which has its own order.
+    /// Puts slots in update order. Not used after a scale-down, which keeps the retention order.
     pub(super) fn in_order(&self, service: &Service, mut slots: Vec<Slot>) -> Vec<Slot> {
         if let Some(seed) = self.shuffle {
             seed.stream("update.slots", &(&**service.name(), service.spec_version)).shuffle(&mut slots);

@@ -139,7 +139,8 @@ impl<K: Key, T: Clone> Table<K, T> {
     }
 }
 
-/// Iterator over a table's rows. Nested `flat_map`s would be compiled separately for each of hundreds of loops.
+/// Iterator over a table's rows. A concrete type compiles faster than nested `flat_map`s, which are instantiated at
+/// every use.
 struct Rows<'a, T> {
     blocks: &'a Blocks<T>,
     /// Number of chunks entered or skipped so far.

@@ -104,7 +104,7 @@ pub enum ChangeReason {
     History,
     /// The task had desired state REMOVE and has stopped.
     Gone,
-    /// Its node was down for a day.
+    /// The task's node was down for a day, or was removed.
     Orphaned,
     /// A node joined.
     Joined,
