@@ -313,7 +313,7 @@ impl History<'_> {
         Some(reason)
     }
 
-    /// Says whether a task was created by an update or by a rollback.
+    /// Describes whether a task was created by an update or by a rollback.
     fn update_or_rollback(&self, creation: usize) -> Text {
         let is_rollback = self.cause(creation).is_some_and(|request| self.is_rollback(request));
         if is_rollback { t!(why_by_rollback) } else { t!(why_by_update) }
@@ -377,7 +377,7 @@ fn node_change(change: &str) -> Text {
     Text::join(parts, ", ")
 }
 
-/// Says whether a replacement task waits in Ready or starts immediately.
+/// Describes whether a replacement task waits in Ready or starts immediately.
 fn initial_state_note(desired: TaskState) -> Text {
     match desired {
         TaskState::Ready => t!(why_desired_ready),

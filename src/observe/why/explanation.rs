@@ -1,11 +1,11 @@
-//! The answer of `why` as data: lines of messages whose language and line breaks are not chosen yet.
+//! The output of `why` as data: messages that have not been localised or wrapped yet.
 
 use super::layout;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, ToText, t};
 use std::fmt;
 
-/// An answer of `why`. `Display` renders it in English.
+/// The output of `why`. `Display` renders it in English.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Explanation {
@@ -26,7 +26,7 @@ pub(crate) enum Line {
         at: Time,
         text: Text,
     },
-    /// Something that contributed to a chain without being a link of it.
+    /// A contributing event that is not a link of the chain.
     Aside {
         at: Option<Time>,
         text: Text,

@@ -17,7 +17,7 @@ use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, SWARM_PORT};
 use std::collections::BTreeSet;
 
-/// The loss rate, per million, from which a link counts as cut.
+/// The minimum loss rate, per million, at which a link counts as cut.
 const CUT_LOSS_RATE: u32 = 500_000;
 
 /// The largest clock offset that cannot invalidate a certificate.

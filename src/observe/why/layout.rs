@@ -51,7 +51,7 @@ fn paragraph(margin: &str, text: &Text, locale: Locale, width: usize) -> String 
     let (mut out, mut column) = (margin.to_owned(), margin.len());
     for (index, word) in words.enumerate() {
         let needed = if legacy { word.split(' ').next().unwrap_or(word).width() } else { word.width() };
-        // A command that is too long for any line gains nothing from a line of its own.
+        // Do not break before a command that is too long for any line.
         let can_fit = legacy || hanging + needed <= width || !word.contains('`');
         if index > 0 && column + 1 + needed > width && can_fit {
             out += &format!("\n{:hanging$}", "");

@@ -27,7 +27,7 @@ impl History<'_> {
                 TraceEvent::Reachable { host, peer, .. } => {
                     [host, peer].into_iter().for_each(|host| activate(&mut members, host))
                 }
-                // A host that has left may go on to lead a swarm of its own.
+                // A host that has left may later lead a new swarm.
                 TraceEvent::Leads { host, .. } if members.len() == 1 || newest(&members, host).is_none() => {
                     activate(&mut members, host);
                 }
@@ -67,7 +67,7 @@ impl History<'_> {
         self.members_at(at).iter().map(|member| member.host).collect()
     }
 
-    /// The members before record `at`, except for the newest one on the host `host`.
+    /// The members before record `at`, except for the newest one on `host`.
     pub(super) fn peers_at(&self, at: usize, host: HostId) -> Vec<PastMember> {
         let mut members = self.members_at(at);
         if let Some(index) = members.iter().rposition(|member| member.host == host) {

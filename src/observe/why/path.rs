@@ -1,4 +1,4 @@
-//! `why request`: the path of each packet of a request, and of the requests that its server made in turn.
+//! `why request`: the path of each packet of a request, and of the upstream requests that its server made.
 
 use super::explanation::{Error, Explanation, Line};
 use super::request::{failure_explanation, unresolved_name_explanation};
