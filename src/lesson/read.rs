@@ -37,7 +37,7 @@ pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
     parse_file(path, text, |file, top| Reader { file, cluster: Cluster::default() }.lesson(path, top))
 }
 
-/// Checks that `check_format` is present and supported.
+/// Checks that the `format` key is present and its version is supported.
 pub(super) fn check_format(file: &File, top: &Table) {
     match top.number("format", i64::MIN, i64::MAX) {
         Some(check_format) if check_format != FORMAT => {

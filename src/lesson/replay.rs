@@ -5,7 +5,7 @@ use super::{Flow, Lesson};
 use crate::session::{Input, Session, TerminalId};
 use std::sync::Arc;
 
-/// The lesson that a recording claims to be an attempt at.
+/// The lesson ID and revision that a recording declares.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claim {
     /// The lesson's id.
@@ -43,7 +43,7 @@ pub struct Follower {
 }
 
 impl Follower {
-    /// Creates an observer for a lesson that starts at the input with index `begins`.
+    /// Creates an observer for a lesson that starts at input `start_index`.
     pub fn new(lesson: Arc<Lesson>, begins: usize) -> Self {
         Self {
             lesson,

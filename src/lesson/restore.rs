@@ -90,12 +90,12 @@ impl Restored {
         Ok(restored)
     }
 
-    /// What the reader should know about this replay, one sentence each.
+    /// Warnings about this replay, one sentence each.
     pub fn remarks(&self, locale: Locale) -> Vec<String> {
         self.remarks.iter().map(|remark| remark.render(locale)).collect()
     }
 
-    /// Applies the inputs after `begins` by their times, with the lesson's faults in place of the recorded ones.
+    /// Replays the inputs after `start_index` by time, with the lesson's faults in place of the recorded ones.
     fn replay_student(&mut self, recording: &Recording, begins: usize, same_revision: bool) -> Result<(), Outcome> {
         let mut pacer = Pacer::new(MAX_GRADED_EVENTS);
         pacer.align(&self.session, recording.inputs[begins].at.at);
@@ -148,7 +148,8 @@ impl Restored {
             .ok_or_else(|| Outcome::Refused("an input names a host or terminal that the lesson does not have".into()))
     }
 
-    /// Gives the current step its usual time to complete before the student moves on at `next`. Returns whether it did.
+    /// Runs the current step for up to its `within` limit before the input `next` is applied. Returns whether the step
+    /// completed.
     fn finish_step(
         &mut self,
         pacer: &mut Pacer,
@@ -164,7 +165,7 @@ impl Restored {
                 flow.follow(session);
                 flow.phase() == Phase::Works
             })?;
-            // A query counts only once there is something to see. The student would have repeated it.
+            // A query counts only if the rest of the check already holds, so repeat it as the student would have.
             if let Some(query @ Input::Typed { terminal, .. }) = &last_query
                 && flow.phase() == Phase::Works
                 && session.is_idle(*terminal)

@@ -1,18 +1,18 @@
-//! The host on which the commands of a lesson step are meant to run. A learner who has moved is taken back to it.
+//! Finds the host on which a lesson step's commands must run, so that a student on another host can be directed back.
 
 use super::{Lesson, Line};
 use crate::session::shell::{Verb, lab_verb, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::sync::Arc;
 
-/// Stands for a host that is known only at run time.
+/// Placeholder for a host that is known only at run time.
 const UNKNOWN_HOST: &str = "somewhere";
 
 fn parse_line(line: &Line) -> Option<Arc<List>> {
     parse_script(&line.filled_with(UNKNOWN_HOST)).ok()
 }
 
-/// The host that a learner is on at this step after following the solutions of the earlier ones.
+/// The host that a student is on at this step after following the earlier steps' solutions.
 ///
 /// Returns `None` if `lines` can run on any host, or start by choosing one.
 pub(super) fn expected_host(lesson: &Lesson, step: usize, lines: &[Line]) -> Option<String> {

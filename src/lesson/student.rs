@@ -20,7 +20,7 @@ fn decode(encoded: &str) -> Option<String> {
     encoded.split('%').enumerate().map(part).collect()
 }
 
-/// The student whose personal seed the recording has. Recordings of 0.1.0 store no id, so the file name is tried too.
+/// The student whose personal seed the recording uses. Recordings of 0.1.0 store no id, so the file name is tried too.
 pub(super) fn owner(recording: &Recording, lesson: &str, file_stem: &str) -> Option<String> {
     let stored = recording.inputs.iter().find_map(|entry| match &entry.input {
         Input::Typed { text, .. } => decode(text.strip_prefix(NOTE_PREFIX)?.strip_prefix(" student ")?),

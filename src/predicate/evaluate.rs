@@ -46,7 +46,7 @@ impl<'a> Evaluator<'a> {
         Self { view: Some(view), ..Self::default() }
     }
 
-    /// Brings `index` up to date and evaluates aggregates from it, if the view shows a world.
+    /// Updates `index` and evaluates aggregates from it, if the view is backed by a world.
     pub(super) fn indexed(view: &'a dyn View, index: &'a mut Index) -> Self {
         let Some(world) = view.as_world() else { return Self::new(view) };
         index.update(WorldView(world));
