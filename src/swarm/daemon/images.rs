@@ -102,7 +102,7 @@ impl Daemon<'_> {
         Ok(())
     }
 
-    /// Returns the line with the new image's id.
+    /// Commits a container. Returns the output line with the new image's ID.
     pub fn image_commit(
         &mut self,
         container: &str,

@@ -1,5 +1,5 @@
 //! `docker network` on one host: combines its local networks, the overlay networks set up on it, and the leader's
-//! answer.
+//! response.
 //!
 //! Source: networking.md §1.8, cli.md §5.5; moby `daemon/server/router/network`.
 
@@ -55,7 +55,7 @@ fn not_found(name: &str) -> ApiError {
 }
 
 impl Daemon<'_> {
-    /// Combines the leader's answer with this host's networks.
+    /// Combines the leader's response with this host's networks.
     pub fn network_answer(&mut self, request: &Request, leader: Answer) -> Answer {
         match request {
             Request::NetworkList(filters) => self.network_list(filters, leader),

@@ -103,7 +103,7 @@ impl OfficialImage {
         Contents::of(&format!("{}:{}", self.name, tag(reference)))
     }
 
-    /// The version that a tag stands for, if it is known.
+    /// The version that a tag resolves to, if known.
     pub fn version_of(&self, reference: &str) -> Option<&'static str> {
         built_in::repositories().get(self.name)?.version_of(tag(reference))
     }

@@ -17,7 +17,7 @@ pub(crate) struct InstalledPlugin {
 }
 
 impl Daemon<'_> {
-    /// Returns how long the download takes.
+    /// Installs a plugin, initially disabled. Returns the download time.
     pub fn plugin_install(&mut self, reference: &str, name: &str) -> Result<Duration, ApiError> {
         let name = with_tag(name);
         if self.engine.plugins.iter().any(|installed| *installed.plugin.name == name) {

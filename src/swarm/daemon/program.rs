@@ -1,7 +1,7 @@
 //! What a container runs: the image's server, whose behaviour is in the catalogue, or a command for the lab's shell.
 //!
-//! Process 1 ignores a signal that it has no handler for. A shell or a `sleep` therefore ends only by SIGKILL, unless the
-//! container has an init process.
+//! PID 1 ignores signals for which it has no handler. A shell or a `sleep` is therefore terminated only by SIGKILL,
+//! unless the container has an init process.
 //!
 //! Source: recordings docker-29/04 and 12; signal(7).
 
@@ -82,20 +82,20 @@ pub(super) enum Launch {
     Server,
     /// An unknown program, which is assumed to behave like the image's server.
     AssumedServer,
-    /// It only waits and exits, as the [`Program`] says.
+    /// The command only sleeps and exits, as predicted in the [`Program`].
     Waits,
-    /// It writes this to stderr and exits.
+    /// The command writes this error to stderr and exits.
     Fails(String),
-    /// It needs a process.
+    /// The command must run in the simulated shell.
     Script,
 }
 
-/// Everything that decides what a container runs.
+/// The inputs that determine what a container runs.
 pub(super) struct Launcher<'a> {
     pub behaviour: &'a ImageBehaviour,
     pub contents: &'a Contents,
     pub spec: &'a ContainerSpec,
-    /// A client has supplied its standard input.
+    /// Whether a client has supplied standard input.
     pub piped: bool,
     pub find: &'a dyn Fn(&str) -> ProgramLookup,
     pub environment: &'a dyn Fn() -> Environment,
@@ -125,7 +125,7 @@ impl Launcher<'_> {
         let launch = self.classify(program, wrapper, argv, limit);
         let ignores = program.course.ignored & prediction::bit(TERM) != 0;
         if self.spec.init == Some(true) && program.handles == HandledSignals::Nothing && !ignores {
-            // The init process is process 1, so signals have their default effect.
+            // The init process is PID 1, so signals have their default effect.
             (program.handles, program.stops) = (HandledSignals::Usual, (SHORT_DELAY, None));
         }
         (skipped, launch)
@@ -142,7 +142,7 @@ impl Launcher<'_> {
             program.missing = Some(format!("exec: \"{name}\": is a directory: permission denied").into());
             return Launch::Waits;
         }
-        // Entrypoint scripts pass options on to their server, except the one of nginx.
+        // Entrypoint scripts pass options on to their server, except for nginx's.
         let option = name.starts_with('-');
         let found = match wrapper {
             Some(script) if option && script != "/docker-entrypoint.sh" => ProgramLookup::Present,
@@ -157,7 +157,7 @@ impl Launcher<'_> {
             return Launch::Waits;
         }
         if !self.piped && (spec.tty || spec.open_stdin) && argv.len() == 1 && (exec::is_shell(name) || name == "cat") {
-            // Its input stays open.
+            // The program blocks on its open stdin.
             program.apply_prediction(PredictedRun::default());
             return Launch::Waits;
         }
@@ -236,7 +236,7 @@ impl Program {
         program
     }
 
-    /// Takes on the behaviour of the image's server.
+    /// Adopts the behaviour of the image's server.
     pub(super) fn serve(&mut self, image: &ImageBehaviour) {
         self.own = true;
         self.ends = image.exit.map(|exit| NaturalExit { after: exit.after, code: exit.code });
@@ -314,7 +314,7 @@ pub(super) fn test_command(test: &[String]) -> Vec<String> {
     }
 }
 
-/// How a health check ends, and whether it is silent, if that depends on nothing but its variables.
+/// Predicts a health check's exit and whether it prints nothing, if both depend only on its environment.
 pub(super) fn predict_test(
     test: &[String],
     environment: Environment,

@@ -29,7 +29,7 @@ pub(crate) struct Publisher<'a> {
 }
 
 impl Publisher<'_> {
-    /// Handles a step in a container's life. `Ended` is expected [`SANDBOX_TEARDOWN_DELAY`] after the exit.
+    /// Handles a container lifecycle event. `Ended` is expected [`SANDBOX_TEARDOWN_DELAY`] after the exit.
     pub(crate) fn container(&mut self, container: ContainerId, step: SandboxEvent) {
         let endpoint = Endpoint { host: self.host, container };
         let found = self.engine.containers.get(&container);

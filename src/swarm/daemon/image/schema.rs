@@ -1,5 +1,5 @@
-//! The keys that describe an image. The built-in catalogue, scenarios, recordings and the `image` command all use
-//! [`Definition::fields`], so each reader only has to know how its syntax spells a type of value.
+//! The keys that describe an image. The built-in catalogue, scenarios, recordings and the `image` command share
+//! [`Definition::fields`], so each parser only handles the value types.
 
 use super::{Contents, Hosts, ImageBehaviour, ImageExit};
 use crate::engine::{Duration, limits::MAX_DURATION};
@@ -7,7 +7,7 @@ use crate::swarm::api::HealthConfig;
 use std::sync::Arc;
 use toml::{Table, Value};
 
-/// The command of a `healthcheck` that names none.
+/// The default command of a `healthcheck`.
 pub(crate) const DEFAULT_TEST: &str = "curl -f http://localhost/ || exit 1";
 
 /// Keys that describe a repository on Docker Hub, and so apply to built-in images only.
@@ -33,7 +33,8 @@ pub(crate) enum Field<'a> {
     Healthcheck(&'a mut Option<HealthConfig>),
 }
 
-/// An image while it is read or written. The extra fields hold keys that [`ImageBehaviour`] stores in combined form.
+/// An image definition being parsed or serialised. The extra fields hold keys that [`ImageBehaviour`] stores in
+/// combined form.
 pub(crate) struct Definition {
     behaviour: ImageBehaviour,
     contents: Contents,
@@ -79,7 +80,7 @@ impl Definition {
         (image, Some(self.contents).filter(|contents| *contents != Contents::default()))
     }
 
-    /// Every key.
+    /// Every key, with a reference to its value.
     pub(crate) fn fields(&mut self) -> Vec<(&'static str, Field<'_>)> {
         let image = &mut self.behaviour;
         let mut fields = vec![
@@ -202,7 +203,7 @@ pub(crate) fn bytes(text: &str) -> Option<i64> {
     text[..digits].parse::<i64>().ok()?.checked_mul(1 << (10 * power))
 }
 
-/// Recordings of release 0.1.0 hold some durations as nanoseconds.
+/// Parses a duration. Integer nanoseconds are accepted for compatibility with 0.1.0 recordings.
 fn duration(value: &Value) -> Option<Duration> {
     let duration = value.as_integer().map(Duration::from_nanos).or_else(|| Duration::parse(value.as_str()?).ok())?;
     (!duration.is_negative() && duration <= MAX_DURATION).then_some(duration)

@@ -1,4 +1,4 @@
-//! Predicts what a command does by running it against an empty container, on a clock of its own.
+//! Predicts what a command does by running it in an empty container with a private clock.
 //!
 //! A command that only sleeps and exits is described completely by its prediction, and needs no process.
 
@@ -12,9 +12,9 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// In a predicted line: the container's hostname.
+/// Placeholder for the container's hostname in a predicted line.
 pub const HOSTNAME: char = '\u{f8f0}';
-/// In a predicted line: the date, in the `date +FORMAT` format that follows up to [`DATE_END`].
+/// Placeholder for the date in a predicted line. A `date +FORMAT` format follows, up to [`DATE_END`].
 pub const DATE: char = '\u{f8f1}';
 /// See [`DATE`].
 pub const DATE_END: char = '\u{f8f2}';
@@ -25,7 +25,7 @@ pub(super) const STARTUP_LIMIT: u32 = 8;
 pub(super) const FULL_LIMIT: u32 = 2_000;
 /// The limit for a query up to a given time.
 const QUERY_LIMIT: u32 = 100_000;
-/// How far ahead the next line or change is looked for.
+/// How far ahead to search for the next line or change.
 const HORIZON: Duration = Duration::from_hours(1);
 
 /// A line that a program writes.
@@ -44,7 +44,7 @@ pub struct OutputLine {
 pub struct PredictedRun {
     /// The shell before its first step, if it has output or changes files.
     start: Option<Arc<Shell>>,
-    /// How it ends by itself.
+    /// Set if it exits without a signal.
     pub ends: Option<NaturalExit>,
     /// The signals that end it, as a bit set.
     pub handled: u64,
@@ -53,7 +53,7 @@ pub struct PredictedRun {
     /// The longest time from a handled signal to its exit, and the exit code.
     pub stops: (Duration, i32),
     exit_output: Vec<Arc<str>>,
-    /// `ends` holds in every container.
+    /// Whether `ends` is the same in every container.
     pub(super) certain: bool,
 }
 
@@ -165,9 +165,9 @@ struct DryRun<'a> {
     changes: Vec<(Duration, Change)>,
     ends: Option<NaturalExit>,
     slept: bool,
-    /// The last state in which it waited with a trap set.
+    /// The last state in which the shell was blocked with a trap set.
     trapped: Option<(Shell, Sleeps)>,
-    /// It has used something that differs between containers.
+    /// Whether the run depended on state that differs between containers.
     touched: Cell<bool>,
 }
 
