@@ -14,7 +14,7 @@ fn scenario(steps: &[(u32, &str)], rest: &str) -> String {
     format!("format = 1\nname = 'x'\nduration = '2m'\n[cluster]\nmanagers = 1\nworkers = 2\n{steps}{rest}")
 }
 
-/// Returns the result and its commands, having checked that it still fails.
+/// Shrinks a scenario and checks that it still fails. Returns the result and its commands.
 fn shrunk(text: &str) -> (Shrunk, Vec<String>) {
     let parse = |text: &str| Plan::parse("x.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()));
     let shrunk = shrink(&parse(text), &Options::default(), &|| false).unwrap();

@@ -49,7 +49,7 @@ impl Prompt {
         (stream(false), self.session.terminal(self.terminal).status)
     }
 
-    /// Runs every snippet, as the command that `wrap` makes of it, in a copy of this prompt.
+    /// Runs every snippet in a copy of this prompt. `wrap` turns a snippet into the command to run.
     fn check_snippets(&self, wrap: &dyn Fn(&str) -> String) {
         let mut differences = String::new();
         for (script, expected) in snippets() {

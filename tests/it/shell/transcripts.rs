@@ -32,7 +32,7 @@ fn service_lifecycle() {
     lab.assert_snapshot("shell_life_of_a_service");
 }
 
-/// Recording 01: `docker rm -f` of a task's container.
+/// Recording docker-29/01: `docker rm -f` of a task's container.
 #[test]
 fn a_crash_and_its_replacement() {
     let mut lab = Transcript::swarm(1, 0);
@@ -59,7 +59,7 @@ fn a_crash_and_its_replacement() {
     lab.assert_snapshot("shell_crash");
 }
 
-/// Recording 02: ten replicas, a worker's daemon is killed and comes back.
+/// Recording docker-29/02: a worker's daemon is killed and restarted under a service with ten replicas.
 #[test]
 fn a_worker_dies_and_comes_back() {
     let mut lab = Transcript::swarm(3, 2);
@@ -97,7 +97,7 @@ fn a_worker_dies_and_comes_back() {
     lab.assert_snapshot("shell_worker_killed");
 }
 
-/// Recording 02: drain and active.
+/// Recording docker-29/02: a node is drained and reactivated.
 #[test]
 fn drain_and_active() {
     let mut lab = Transcript::swarm(1, 2);
@@ -199,7 +199,7 @@ fn quorum_lost_and_regained() {
     lab.assert_snapshot("shell_quorum_lost");
 }
 
-/// Recording 03, the first half: the leader is killed, two managers elect another.
+/// Recording docker-29/03: the leader is killed, and the other two managers elect a new one.
 #[test]
 fn a_leader_is_replaced() {
     let mut lab = Transcript::swarm(3, 2);
@@ -228,7 +228,7 @@ fn a_leader_is_replaced() {
     lab.assert_snapshot("shell_leader_killed");
 }
 
-/// Recording 04: updates, pauses, rollbacks.
+/// Recording docker-29/04: updates, pauses and rollbacks.
 #[test]
 fn updates_and_rollbacks() {
     let mut lab = Transcript::swarm(1, 2);

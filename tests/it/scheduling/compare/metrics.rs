@@ -18,7 +18,7 @@ fn measure(policy: &str, at_20s: &str) -> Sample {
     Candidate::new(policy, vec![format!("policy {policy}")]).unwrap().measure(&plan(at_20s), 1).unwrap()
 }
 
-/// Allows 1 % for the moment that scheduling takes.
+/// Allows a 1 % error for the scheduling delay.
 #[track_caller]
 fn assert_near(sample: &Sample, key: &str, expected: f64) {
     let value = sample.get(key).unwrap();

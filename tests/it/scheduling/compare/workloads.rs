@@ -36,7 +36,7 @@ fn groups_are_numbered_and_take_zones_in_turn() {
 #[test]
 fn draws_have_known_values() {
     let few = commands(&format!("{EVERY_DISTRIBUTION}every = 'exponential(10s)'\ncount = 2"), "").unwrap();
-    // Enough draws to take the samplers' rare branches, which call `exp` and `ln`.
+    // Enough samples to reach the samplers' rare branches, which call `exp` and `ln`.
     let many = commands(&format!("{EVERY_DISTRIBUTION}every = 'exponential(20ms)'"), "").unwrap();
     let checksum = many.concat().bytes().fold(0_u64, |sum, byte| sum.wrapping_mul(31).wrapping_add(byte.into()));
     assert_eq!((many.len(), checksum), (6_436, 17_733_682_419_991_996_243));
