@@ -1,11 +1,11 @@
 //! The Engine API endpoints for building and distributing images and plugins.
 //!
-//! The answer to an [`Operation`] is a `Response::Executed` with the daemon's progress output.
+//! The response to an [`Operation`] is a `Response::Executed` with the daemon's progress output.
 
 use super::Request;
 use serde::{Deserialize, Serialize};
 
-/// Anything that a client can ask of a daemon.
+/// A request to a daemon: an Engine API request or a distribution operation.
 #[derive(Clone, Debug)]
 pub(crate) enum ApiCall<'a> {
     Engine(&'a Request),
@@ -29,7 +29,7 @@ pub(crate) enum Operation {
     PluginInstall(String, String),
     /// Name, new state (`None` removes the plugin), and whether to force it.
     PluginChange(String, Option<bool>, bool),
-    /// Answers with one line per plugin: id, name and whether it is enabled.
+    /// Returns one line per plugin: ID, name and whether it is enabled.
     PluginList,
 }
 

@@ -135,8 +135,8 @@ const HANDLE: &str = "swarmlab.exec";
 const RUNNING: &str = "swarmlab.running";
 
 impl ExecRequest {
-    /// Requests output while the command runs. The state in a partial response [is running](ShellState::is_running),
-    /// and a request with that state fetches the next chunk.
+    /// Requests streamed output. For a partial response, [`ShellState::is_running`] is true, and a request with that
+    /// state fetches the next chunk.
     pub(crate) fn streaming(mut self) -> Self {
         self.env.push(STREAM.into());
         self
@@ -148,7 +148,7 @@ impl ExecRequest {
 }
 
 impl ShellState {
-    /// Adds the number under which the engine keeps the shell, and whether its command is still running.
+    /// Records the engine's handle for the shell, and whether its command is still running.
     pub(crate) fn with_handle(mut self, number: u32, running: bool) -> Self {
         self.variables.insert(HANDLE.into(), number.to_string());
         self.variables.extend(running.then(|| (RUNNING.into(), String::new())));
