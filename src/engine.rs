@@ -6,8 +6,8 @@
 //!
 //! The other layers rely on these guarantees:
 //!
-//! - **Integers only.** Time is an `i64` of nanoseconds ([`Time`], [`Duration`]); probabilities are ratios. No
-//!   decision rests on a float, so every machine takes the same one.
+//! - **Integers only.** Time is an `i64` of nanoseconds ([`Time`], [`Duration`]), and probabilities are ratios. No
+//!   decision depends on floating point, so results are the same on every machine.
 //! - **A total order.** Events are handled by (time, sequence number). The sequence number is given when an event is
 //!   scheduled and is its [`EventId`]. Both queues, [`Heap`] and [`Wheel`], give exactly this order.
 //! - **Causes.** An event scheduled while another is being handled records that event as its cause.

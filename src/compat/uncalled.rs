@@ -1,4 +1,4 @@
-//! Released methods that the library no longer calls.
+//! Deprecated public methods that the library itself does not call.
 
 use crate::engine::Time;
 use crate::swarm::object::pki::certificate::{Certificate, TlsError};

@@ -1,4 +1,5 @@
-//! Released paths in `swarm::daemon` and `swarm::network` whose items need the whole world or have no caller left.
+//! Compatibility paths in `swarm::daemon` and `swarm::network`, for public items that take the whole world or are
+//! unused internally.
 
 mod api_call;
 pub mod arithmetic;

@@ -14,7 +14,7 @@ use std::hash::{Hash, Hasher};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct Fingerprint(u64);
 
-/// Odd, with its bits evenly spread: the first multiplier of wyhash.
+/// The first multiplier of wyhash: odd, with evenly distributed bits.
 const MULTIPLIER: u64 = 0xa076_1d64_78bd_642f;
 /// The initial state: the second multiplier of wyhash, which is non-zero.
 const START: u64 = 0xe703_7ed1_a0b4_28db;

@@ -15,7 +15,7 @@ pub const MAX_TASKS: u64 = 110_000;
 pub const MAX_BRACE_WORDS: usize = 10_000;
 /// Events that are replayed to grade one recording.
 pub const MAX_GRADED_EVENTS: u64 = 5_000_000;
-/// Playing time of an asciinema recording.
+/// Maximum duration of an asciinema recording.
 pub const MAX_CAST_DURATION: Duration = Duration::from_secs(2_000);
 /// Services in one world.
 pub const MAX_SERVICES: usize = 10_000;
@@ -27,7 +27,7 @@ pub const MAX_DURATION: Duration = Duration::from_hours(30 * 24);
 pub const SCENARIO_FILE_BYTES: u64 = 1 << 20;
 /// Steps in one scenario.
 pub const STEPS: usize = 10_000;
-/// Characters in one line typed at a terminal.
+/// Maximum length of one input line, in bytes.
 pub const LINE_BYTES: usize = 1 << 16;
 
 /// Limits at which a run is stopped.

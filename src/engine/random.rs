@@ -73,7 +73,7 @@ impl Hasher for KeyHasher {
           write_i8: i8, write_i16: i16, write_i32: i32, write_i64: i64, write_i128: i128, write_isize: isize);
 }
 
-/// 2^64 divided by the golden ratio: steps by it visit all of the range evenly.
+/// 2^64 divided by the golden ratio, the increment of SplitMix64.
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// SplitMix64's finalizer: a permutation in which every input bit affects every output bit.
@@ -84,7 +84,7 @@ const fn mix(n: u64) -> u64 {
     n ^ (n >> 31)
 }
 
-/// A random function of a counter, small and without state: the same counter always gives the same draw.
+/// A stateless, counter-based random generator: the same counter always gives the same value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Key([u64; 4]);
 
@@ -95,13 +95,13 @@ impl Key {
         Self::lane(counter, self.0[0], self.0[1])
     }
 
-    /// The draw of 128 bits at `counter`; its low half is [`Key::at`] of the same counter.
+    /// The 128-bit value at `counter`. Its low half equals [`Key::at`].
     #[inline]
     pub const fn at_u128(&self, counter: u64) -> u128 {
         (Self::lane(counter, self.0[2], self.0[3]) as u128) << 64 | self.at(counter) as u128
     }
 
-    /// The draw at `counter` as a number below `n` (0 when `n` is 0).
+    /// The value at `counter`, scaled to `0..n`. Returns 0 if `n` is 0.
     ///
     /// The bias is less than `n` in 2^64. A stateless draw cannot use rejection sampling as [`Stream::below`] does.
     #[inline]

@@ -1,7 +1,7 @@
 //! The public syntax tree of the lab's shell. Each node has the byte span of its source.
 //!
-//! It is for inspection; the interpreter has a tree of its own. Constructs without a node here appear as the nearest
-//! one, so that every command inside them can be found:
+//! It is for inspection only; the interpreter uses a separate tree. Constructs without a node here appear as the
+//! closest one, so that every command inside them can be found:
 //!
 //! | Construct | Appears as |
 //! | --- | --- |

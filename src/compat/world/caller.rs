@@ -1,4 +1,4 @@
-//! The network as a client program sees it, from a container or a host.
+//! Network access for a client program that runs in a container or on a host.
 
 #[doc(hidden)]
 pub use self::{JournalEntry as Heard, PendingOperation as Wants};
@@ -50,12 +50,12 @@ impl<'a> Caller<'a> {
         result
     }
 
-    /// The new journal entries, and what the program waits for.
+    /// Finishes the run. Returns the new journal entries and the pending operation, if any.
     pub fn left(self) -> (Vec<JournalEntry>, Option<PendingOperation>) {
         self.with_client(|client| client.finish())
     }
 
-    /// A source of random numbers for this program.
+    /// The random key for this program and `purpose`.
     pub fn draws(&self, purpose: &'static str) -> Key {
         self.network.random(purpose, self.started)
     }
@@ -95,7 +95,8 @@ impl<'a> Caller<'a> {
         self.with_client(|client| client.echo(address, bytes, number))
     }
 
-    /// The outcome, duration and number of a request. `on` reuses the connection of an earlier one.
+    /// Sends an HTTP request, and returns its outcome, duration and number. `on` is the number of an earlier request
+    /// whose connection is reused.
     pub fn page(
         &self,
         to: (Ipv4Addr, u16),
@@ -112,7 +113,7 @@ impl<'a> Caller<'a> {
     }
 }
 
-/// Runs a client program on a host. Returns `None` if `words` name no such program.
+/// Runs a client program on a host. Returns `None` if `words` is not the command line of such a program.
 pub fn on_host(
     hosts: &[Arc<Host>],
     env: &Env,

@@ -1,4 +1,4 @@
-//! Released items of `swarm::daemon` that belong to the host.
+//! Compatibility exports of `swarm::daemon` for items that are implemented by the host.
 
 use crate::net::HostId;
 use crate::swarm::api::Request;

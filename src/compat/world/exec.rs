@@ -1,4 +1,4 @@
-//! Released items of `swarm::daemon::exec` that take the whole world.
+//! Compatibility exports of `swarm::daemon::exec` for items that take the whole world.
 
 use crate::engine::Duration;
 use crate::net::HostId;
@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 pub use super::caller;
 
-/// The next step of a command.
+/// A preview of a running command's next step.
 pub struct Look {
     /// The results of its name lookups and pings.
     pub new: Vec<JournalEntry>,
-    /// Its result and total running time, or what it waits for.
+    /// Its result and total running time if it ends, or else its pending operation.
     pub end: Result<(ExecResult, Duration), PendingOperation>,
     /// Its changes to files, each with the time since its start.
     pub changes: Vec<(Duration, Change)>,

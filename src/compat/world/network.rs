@@ -1,4 +1,4 @@
-//! Released functions of `swarm::network` that take a host or the whole world.
+//! Compatibility exports of `swarm::network` for functions that take a host or the whole world.
 
 use crate::swarm::daemon::Container;
 use crate::swarm::network::interface::Interface;
