@@ -123,7 +123,7 @@ impl Net {
         id
     }
 
-    /// A number for each host. Hosts with the same number are cut from the same hosts, in both directions.
+    /// A partition ID for each host. Hosts with the same ID are cut from the same hosts, in both directions.
     pub(crate) fn sides(&self) -> Vec<usize> {
         self.faults.sides(self.len())
     }

@@ -12,9 +12,9 @@ pub type Boot = u32;
 /// Both ends of a connection.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Ends {
-    /// The client's boot; `None` when it is gone and the server does not know.
+    /// The client's boot, or `None` if the client is gone and the connection is half-open.
     pub client: Option<Boot>,
-    /// The server's boot; `None` when it is gone and the client does not know.
+    /// The server's boot, or `None` if the server is gone and the connection is half-open.
     pub server: Option<Boot>,
     /// The handshake is complete ([`super::Net::secure`]).
     pub secured: bool,

@@ -1,6 +1,6 @@
 //! One direction of a link: its quality, packet counters and arrival times.
 //!
-//! A link has no generator state: the draws for its n-th packet are a pure function of its ends and n.
+//! A link has no generator state: the random values for its n-th packet are a pure function of its ends and n.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -34,13 +34,13 @@ impl LinkSpec {
 pub const DEFAULT_MTU: u16 = 1_500;
 
 const MILLION: u64 = 1_000_000;
-/// Linux's TCP_RTO_MIN: the first retransmission of a segment on a quick link.
+/// Linux's TCP_RTO_MIN: the initial retransmission timeout on a fast link.
 const RETRANSMISSION: Duration = Duration::from_millis(200);
-/// Linux's TCP_RTO_MAX, where the doubling ends.
+/// Linux's TCP_RTO_MAX: the upper bound of the exponential backoff.
 const RETRANSMISSION_MAX: Duration = Duration::from_secs(120);
 /// Linux's net.ipv4.tcp_retries2.
 const RETRIES: u64 = 15;
-/// Counter values reserved per packet, so that an extra draw for one packet does not affect the next.
+/// Counter values reserved per packet, so that an extra random value for one packet does not affect the next.
 const DRAWS_PER_PACKET: u64 = 32;
 
 /// The default link quality and its per-pair overrides.

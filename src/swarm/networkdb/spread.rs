@@ -1,8 +1,9 @@
 //! The default model of gossip: records reach other nodes after the delays measured on real swarms.
 //!
-//! Instead of exchanging packets, it asks which nodes can hear each other, directly or through a third node. A change
-//! arrives within 200 ms. A silent node is declared failed after about six seconds, much later by an observer that gets no
-//! confirmations, and its records are back within seconds of its return. An idle swarm causes no events.
+//! Instead of exchanging packets, it computes which nodes can reach each other, directly or through a third node. A
+//! change arrives within 200 ms. An unresponsive node is declared failed after about six seconds (much later by an
+//! observer that gets no confirmations), and its records are restored within seconds of its recovery. An idle swarm
+//! causes no events.
 //!
 //! [`Spread`] is a state machine. It takes nodes' updates, timers and connectivity changes, and returns timers and the
 //! events that NetworkDB's watchers would get. In a large swarm, nodes with the same connectivity form groups that share
@@ -32,25 +33,25 @@ const BULK_SYNC: Duration = Duration::from_millis(2);
 /// Length of a node's change log. An observer that is further behind gets all records again.
 const LOG_LENGTH: usize = 1_000;
 
-/// What a node learns of the others' records.
+/// A watch event: a change to another node's records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Watch {
     /// A record was created or updated.
     Put(RecordKey, Record),
     /// A record was deleted.
     Removed(RecordKey),
-    /// All records of a node are void: it has failed, or is about to send them again.
+    /// Invalidates all records of a node that has failed or is about to resend them.
     Lost(HostId),
 }
 
-/// What a node announces.
+/// A local change that a node gossips to its peers.
 #[derive(Clone, Debug)]
 pub(crate) enum Update {
     Join(NetworkKey),
     Leave(NetworkKey),
     Put(RecordKey, Record),
     Delete(RecordKey),
-    /// The daemon stops cleanly or starts afresh, without networks or records.
+    /// The daemon stops cleanly or restarts, without networks or records.
     Reset,
 }
 
@@ -58,9 +59,9 @@ pub(crate) enum Update {
 pub(crate) enum Timer {
     /// The changes of one node reach another.
     Deliver { from: HostId, to: HostId },
-    /// The suspicion that `host` has had of `peer` times out.
+    /// The suspicion timeout of `host` for `peer` expires.
     Suspicion { host: HostId, peer: HostId, since: Time },
-    /// Groups handle everything that is due.
+    /// A round, in which groups process their due deliveries and timeouts.
     Round,
 }
 
@@ -85,7 +86,7 @@ impl Step {
 pub(crate) trait Connectivity {
     /// Whether the host's daemon runs and is not paused.
     fn is_up(&self, host: HostId) -> bool;
-    /// Whether two daemons are up, reach each other both ways and have a key in common.
+    /// Whether two daemons are up, can reach each other and share a gossip key.
     fn connects(&self, a: HostId, b: HostId) -> bool;
     /// A class for each host. Two hosts of one class connect to the same hosts, unless one of them connects to none.
     fn classes(&self) -> Vec<Class>;
@@ -107,7 +108,7 @@ pub struct Spread {
     rounds: BTreeSet<Time>,
     /// Some node is in [`Mode::Joining`].
     has_joiners: bool,
-    /// Some observer follows a peer that failure detection has not examined yet.
+    /// Some observer tracks a peer that failure detection has not examined yet.
     unexamined: bool,
 }
 
@@ -122,7 +123,7 @@ struct Node {
     mode: Mode,
     /// Empty in [`Mode::Grouped`].
     peers: Peers,
-    /// It has announced its departure, which is delivered even though it is gone.
+    /// The node has left gracefully. Its last changes are still delivered.
     left: bool,
     /// The time since which no other node can reach it.
     isolated: Option<Time>,
@@ -138,7 +139,7 @@ enum Mode {
     /// Not at all, because it is down or isolated. It catches up when it returns.
     #[default]
     Suspended,
-    /// The next round will decide.
+    /// Undecided until the next round.
     Joining,
 }
 
@@ -149,7 +150,7 @@ enum Observer {
     Group(usize),
 }
 
-/// An observer's progress with each peer that it follows, indexed by host.
+/// An observer's replication progress for each tracked peer, indexed by host.
 type Peers = Vec<Option<Progress>>;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -197,7 +198,7 @@ impl Node {
 }
 
 impl Spread {
-    /// Announces a node's update. Only timers result.
+    /// Records a node's update and schedules its delivery. Outputs only timers.
     pub(crate) fn update(&mut self, host: HostId, update: Update, step: &mut Step) {
         if let Err(at) = self.hosts.binary_search(&host) {
             if !matches!(update, Update::Join(_)) {
@@ -205,7 +206,7 @@ impl Spread {
             }
             self.hosts.insert(at, host);
             self.nodes.resize_with(self.nodes.len().max(host.index() + 1), Arc::default);
-            // Like a restarted node, it has yet to be given a mode.
+            // Treat a new node like a restarted one, so that `join` assigns its mode.
             self.node_mut(host).left = true;
         }
         let node = self.node_mut(host);
@@ -306,7 +307,7 @@ impl Spread {
             } else if let Observer::Node(_) = observer {
                 self.schedule(owner, observer, Duration::ZERO, TICK, step);
             } else if progress.due.is_none() {
-                // The very next round must include it, or its owner would adopt tables without it.
+                // The next round must include this change, or its owner would adopt tables without it.
                 progress.due = Some(step.now);
                 self.request_round(step.now, TICK, step);
             }
@@ -373,7 +374,7 @@ impl Spread {
         }
     }
 
-    /// The host whose connectivity and random draws an observer uses.
+    /// The host whose connectivity and randomness an observer uses.
     fn representative(&self, observer: Observer) -> HostId {
         match observer {
             Observer::Node(host) => host,
@@ -392,7 +393,7 @@ impl Spread {
         *self.peers_of(observer).get(peer.index())?
     }
 
-    /// An observer's progress with a peer, which it follows from now on.
+    /// An observer's progress for a peer, created on first use.
     fn follow(&mut self, observer: Observer, peer: HostId) -> &mut Progress {
         let peers = match observer {
             Observer::Node(host) => &mut Arc::make_mut(&mut self.nodes[host.index()]).peers,

@@ -152,7 +152,7 @@ impl View {
         self.marks = self.marks.max(shared.marks);
         if let Some(view) = self.networks.get_mut(&network) {
             view.adopt(shared, host, seed);
-            // The group may not have heard yet that the node left this network.
+            // The group may not yet have received the node's earlier leave of this network.
             view.tables.remove_owner(host, now);
         }
     }
@@ -202,7 +202,8 @@ impl NetworkView {
         self.start.get_or_insert_with(|| seed.key("gossip.first_backend", &host).at(0));
     }
 
-    /// IPVS moves a position back when its backend goes. One that passes the head of the list starts a new round.
+    /// Rewinds the round-robin cursors after a removal, as IPVS does. A cursor that moves past the head of the list
+    /// starts a new rotation.
     fn backends_removed(&mut self) {
         self.balancers.take();
         for (mark, sequence) in &mut self.cursors {
@@ -218,7 +219,7 @@ impl NetworkView {
         self.tables.closing.iter().find(|(ports, _)| ports.iter().any(matches_port)).map(|(_, at)| *at)
     }
 
-    /// Describes how the balancers contradict a container's record, if they do.
+    /// Describes the inconsistency between the balancers and a container's record, if there is one.
     pub fn broken(&self, endpoint: Endpoint) -> Option<String> {
         let record = self.tables.get(endpoint);
         let wanted = record.filter(|record| record.service.is_some()).map(|record| u8::from(!record.disabled));
@@ -275,7 +276,8 @@ impl NetworkView {
         })
     }
 
-    /// The balancer behind a virtual IP. Of several the newest wins, because its rule marks the packet last.
+    /// The index of a virtual IP's balancer. If there are several, the newest wins, because its rule marks the packet
+    /// last.
     pub fn balancer_at(&self, vip: Ipv4Addr) -> Option<usize> {
         self.tables.services().rposition(|balancer| balancer.vip == Some(vip))
     }

@@ -1,4 +1,4 @@
-//! Failure detection: when an observer suspects a silent peer, declares it failed and gets its records back.
+//! Failure detection: when an observer suspects an unresponsive peer, declares it failed and restores its records.
 //!
 //! Source: networking.md §2.4, §2.5, §8.1.
 
@@ -9,17 +9,17 @@ use crate::swarm::object::NetworkKey;
 
 /// A returning node's records arrive after one to four times this.
 const RECONNECT: Duration = Duration::from_secs(1);
-/// A silent node is suspected after this plus up to a second.
+/// An unresponsive node is suspected after this delay plus up to a second.
 const PROBE: Duration = Duration::from_millis(1_600);
 /// Suspicion timeout with zero, one and two confirmations.
 const SUSPICION: [Duration; 3] = [Duration::from_secs(24), Duration::from_millis(11_400), Duration::from_secs(4)];
-/// When an isolated node without records drops out of the others' peer lists.
+/// Time until an isolated node without records is removed from the other nodes' peer lists.
 const DETECTION: Duration = Duration::from_secs(6);
-/// An isolated observer needs this much longer for each further peer.
+/// Additional detection time per peer for an isolated observer.
 const ISOLATED: Duration = Duration::from_secs(30);
 
 impl Spread {
-    /// Starts suspecting the peers that have gone silent, and reconnects to those that are back.
+    /// Starts suspecting unreachable peers, and reconnects to those that have recovered.
     pub(crate) fn connectivity_changed(&mut self, links: &dyn Connectivity, step: &mut Step) {
         self.find_isolated(links, step.now);
         if self.is_large() {
@@ -52,7 +52,7 @@ impl Spread {
         self.hosts.iter().copied().filter(|peer| self.node(*peer).networks.contains(&network)).filter(is_live).collect()
     }
 
-    /// Whether two nodes hear each other directly or through a third one.
+    /// Whether two nodes can gossip directly or through a third node.
     pub(super) fn hears(&self, a: HostId, b: HostId, links: &dyn Connectivity) -> bool {
         if links.connects(a, b) {
             return true;
@@ -100,7 +100,8 @@ impl Spread {
                 }
                 continue;
             }
-            // A node that was paused at the deadline starts again. A group is only waiting for its round.
+            // Restart the suspicion if a node was paused at its deadline. A group's overdue suspicion expires in the
+            // next round.
             let is_running = |(_, deadline)| deadline >= now || matches!(observer, Observer::Group(_));
             if progress.failed || progress.suspected.is_some_and(is_running) {
                 continue;
@@ -116,7 +117,8 @@ impl Spread {
         }
     }
 
-    /// How many nodes confirm a host's suspicions, up to two. With fewer than four nodes memberlist waits for none.
+    /// Number of nodes that confirm a host's suspicions, up to two. With fewer than four nodes, memberlist uses the
+    /// minimum timeout.
     fn confirmations(&self, host: HostId, links: &dyn Connectivity) -> usize {
         if self.hosts.len() < 4 {
             return 2;

@@ -72,7 +72,7 @@ impl Spread {
         self.set_mode(host, Mode::Suspended);
     }
 
-    /// Makes sure of a round at the first multiple of `period` after `time`.
+    /// Schedules a round at the first multiple of `period` after `time`, unless one is already scheduled then.
     pub(super) fn request_round(&mut self, time: Time, period: Duration, step: &mut Step) {
         let at = time + Duration::from_nanos(period.as_nanos() - time.nanos().rem_euclid(period.as_nanos()));
         if self.rounds.insert(at) {
@@ -80,7 +80,7 @@ impl Spread {
         }
     }
 
-    /// Makes sure of a round if there are observers that might merge.
+    /// Schedules a round if there are observers that might merge.
     pub(super) fn request_merge(&mut self, step: &mut Step) {
         if self.is_large() && self.direct.len() + self.groups.len() > 1 {
             self.request_round(step.now, TICK, step);
@@ -235,7 +235,7 @@ impl Spread {
         class.is_some() && class == self.class(group.members[0]) && self.agrees(observer, &group.peers)
     }
 
-    /// Whether taking over `peers` would spare an observer no failure detection and no reconnection.
+    /// Whether an observer can adopt `peers` without skipping a failure detection or a reconnection.
     fn agrees(&self, observer: Observer, peers: &Peers) -> bool {
         let entry = peers.get(self.representative(observer).index()).copied().flatten();
         entry.is_none_or(|entry| entry.verdict() == Some((false, false)))
