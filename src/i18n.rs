@@ -1,7 +1,8 @@
 //! Translatable messages, backed by the Fluent catalogues in `locales/`.
 //!
-//! Code builds a `Text` with the `t!` macro, and whoever displays it chooses the [`Locale`]. `build.rs` derives a
-//! signature from each English message, so a wrong id or argument is a compile error and an unused message is a warning.
+//! Code builds a `Text` with the `t!` macro, and the code that displays it chooses the [`Locale`]. `build.rs` derives a
+//! signature from each English message, so a wrong id or argument is a compile error and an unused message is a
+//! warning.
 
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
