@@ -1,6 +1,6 @@
 //! Re-evaluates a condition only when its inputs may have changed.
 //!
-//! It relies on the view's stamps, so a watcher must follow one run forwards.
+//! It relies on the view's change counters, so a watcher must follow a single run forwards in time.
 
 use super::evaluate::Evaluator;
 use super::groups::Index;

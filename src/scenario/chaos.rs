@@ -41,7 +41,7 @@ pub struct Chaos {
     pub at_most: usize,
 }
 
-/// The settings of `[chaos]` that only a plan holds.
+/// The `[chaos]` settings that are stored in a `Plan` but not in a `Scenario`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Options {
     /// Each seed uses a random subset of the kinds.

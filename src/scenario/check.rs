@@ -390,7 +390,7 @@ impl CommandChecker<'_, '_> {
                 host.split(',').filter(|name| name.parse::<std::net::IpAddr>().is_err()).for_each(check_host);
             }
             Verb::WaitUntil { condition, at, .. } => {
-                // An error that a value could remove is reported when the step runs.
+                // An error at a variable depends on its value, so it is reported when the step runs.
                 if let Err(error) = Condition::parse(condition)
                     && !variables(condition).any(|(span, _)| span.start <= error.span.1 && error.span.0 <= span.end)
                 {

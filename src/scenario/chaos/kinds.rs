@@ -121,7 +121,7 @@ pub const KINDS: &[Kind] = &[
 
 pub(super) const KILL_LABEL: &str = "kill label";
 
-/// Kinds that are drawn only if `faults` names them.
+/// Kinds that are generated only if `faults` names them.
 const OPT_IN: &[Kind] = &[
     Kind {
         word: "crash",

@@ -1,4 +1,4 @@
-//! Draws the faults of a run, each from its own random stream and independently of the cluster's state.
+//! Generates the faults of a run, each from its own random stream and independently of the cluster's state.
 
 use super::kinds::{Context, GeneratedFault, all_kinds};
 use super::{Chaos, Options};

@@ -45,7 +45,7 @@ impl Integral {
 pub(crate) struct Meter {
     /// The world's change counters at the last observation.
     seen: Option<(u64, u64)>,
-    /// The leader's store. The last one stays in force while there is no leader.
+    /// The leader's store. The last one is kept while there is no leader.
     store: Arc<State>,
     placement: Placement,
     levels: [Integral; LEVELS.len()],

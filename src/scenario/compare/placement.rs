@@ -56,7 +56,7 @@ impl NodeLoad {
 pub(super) struct Placement {
     /// The nodes that accept tasks, and those that still have replicas without being Down.
     nodes: Vec<NodeLoad>,
-    /// How many replicas, placed or not, ask for each reservation.
+    /// The number of replicas, placed or not, with each resource reservation.
     demand: BTreeMap<Amounts, u32>,
     /// Tasks that are waiting for a node.
     pub(super) pending: u32,
