@@ -369,7 +369,7 @@ mod tests {
         assert_eq!(error("{{end}}"), "template: :1: unexpected {{end}}");
     }
 
-    /// Each line holds a template and what Go made of it; `tests/recordings/go-templates.go` writes the file.
+    /// Each line holds a template and its output in Go. `tests/recordings/go-templates.go` generates the file.
     #[test]
     fn literals_and_printf_match_go() {
         let mut differences = Vec::new();

@@ -156,7 +156,7 @@ impl Directive {
         }
     }
 
-    /// `string=a`: how error markers show an argument.
+    /// Formats an argument for an error marker, such as `string=a`.
     fn with_type(self, value: &Typed) -> Result<String, String> {
         match value.type_name() {
             nil @ "<nil>" => Ok(nil.into()),
@@ -164,7 +164,7 @@ impl Directive {
         }
     }
 
-    /// The directive applies to each element.
+    /// Applies the directive to each element.
     fn composite(self, composite: Composite) -> Result<String, String> {
         let format = |value: &Typed| self.format(value, true);
         let (open, parts, close): (_, Result<Vec<String>, String>, _) = match composite {

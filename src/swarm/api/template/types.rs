@@ -187,7 +187,7 @@ fn parse_struct(fields: &'static str) -> Struct {
 
 /// The definition of a struct type, or `None` for other types.
 pub fn struct_def(kind: GoType) -> Option<&'static Struct> {
-    // Every cell of a table has one of these two types.
+    // Fast path: every table cell has one of these two types.
     if matches!(kind, "" | "string") { None } else { STRUCTS.get(kind) }
 }
 
