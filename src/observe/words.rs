@@ -1,4 +1,4 @@
-//! The names by which tasks are shown.
+//! Display names of tasks.
 
 #[allow(deprecated)]
 pub use crate::compat::wording::{task_words, wanted, words};

@@ -1,4 +1,4 @@
-//! Finds the objects that a false condition is about, so that a report can ask `why` about them.
+//! Finds the objects that a false condition refers to, so that a report can run `why` on them.
 
 use super::evaluate::Evaluator;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};

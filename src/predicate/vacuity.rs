@@ -39,8 +39,8 @@ pub(super) fn impossible_comparison(node: &Node, source: &str) -> Option<String>
 pub(super) struct Vacuity<'a> {
     pub(super) machine: Evaluator<'a>,
     pub(super) source: &'a str,
-    /// Whether a search of an empty list of the cluster's objects counts, as in `!tasks.exists(..)`. At a single moment
-    /// that is an ordinary way to check a removal.
+    /// Whether a search of an empty list of cluster objects, as in `!tasks.exists(..)`, counts as vacuous. For a check
+    /// at a single instant, it is an ordinary way to verify a removal.
     pub(super) absence: bool,
 }
 
@@ -79,7 +79,7 @@ impl Vacuity<'_> {
         }
     }
 
-    /// A quantifier is vacuous if its body is for every element that supports its value.
+    /// A quantifier is vacuous if its body is vacuous for every element that supports its value.
     fn quantifier_reason(&mut self, list: &Node, body: &Node, value: bool) -> Option<String> {
         if !contains(body, &|kind| matches!(kind, Kind::Macro { .. } | Kind::Call(Function::Requests, _))) {
             return None;

@@ -164,7 +164,7 @@ impl Subject {
         matches!(history.event_at(newest), TraceEvent::ServiceRemoved { .. }).then_some(newest)
     }
 
-    /// For a task that is reported as live, a container exit that the managers have not heard of.
+    /// For a task that is reported as live, a container exit that has not been reported to the managers.
     pub(super) fn unreported_exit(&self, history: &History<'_>) -> Option<usize> {
         let Self::Task { .. } = self else { return None };
         // The slot's newest record may belong to an older task.
@@ -418,7 +418,7 @@ impl Subject {
         }
     }
 
-    /// The newest task of a slot, the live one if there is one.
+    /// The slot's desired task, or else its newest one.
     fn listed(&self, history: &History<'_>) -> Option<Task> {
         let Self::Task { service, slot, node } = self else { return None };
         let (world, view) = (history.world, WorldView(history.world));

@@ -1,4 +1,4 @@
-//! Verifies by replay that the faults in an answer are sufficient, and adds those that are missing.
+//! Verifies by replay that the faults in an explanation are sufficient, and adds those that are missing.
 //!
 //! A chain has one cause per event, but overlapping faults also act together and indirectly: one decides which manager is
 //! the leader when another strikes, or causes the write that a full disk rejects. The trace does not show that.
@@ -36,7 +36,8 @@ enum Symptom {
 }
 
 impl Explanation {
-    /// Appends the other faults that the subject's symptoms need, or a warning if the replays cannot tell.
+    /// Appends any other faults that are needed to reproduce the subject's symptoms, or a warning if the replays are
+    /// inconclusive.
     pub(crate) fn verify(&mut self, world: &World, subject: &str, replay: Replay<'_>) {
         let history = History::of(world);
         let (None, Ok(subject)) = (history.replaced_task(subject), Subject::find(&history, subject)) else { return };
@@ -84,7 +85,8 @@ fn missing_faults(candidates: &[usize], recurs: &mut dyn FnMut(&[usize]) -> Opti
     Some(needed)
 }
 
-/// The same command may have been typed several times, so a line that has a time must match that too.
+/// Whether a fact mentions an injection. The same command may have been typed several times, so a fact's time must
+/// match too, if it has one.
 fn mentions(fact: &Fact, injection: &Injection) -> bool {
     let quotes = fact.arguments.iter().any(|(name, value)| *name == "command" && **value == *injection.command);
     fact.at.is_none_or(|at| at == injection.at) && (quotes || fact.parts.iter().any(|part| mentions(part, injection)))
