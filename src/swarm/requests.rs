@@ -33,7 +33,7 @@ impl Default for HttpRequest {
     }
 }
 
-/// Starts every line that comes from the lab rather than from a simulated program.
+/// Prefix of every line that comes from the simulator rather than from a simulated program.
 pub(crate) const NOTICE: &str = "swarmlab: ";
 
 /// The result of a program.

@@ -62,7 +62,7 @@ pub struct Provision {
     pub(super) bridge_subnets: Vec<Subnet>,
     /// Networks created (`true`) or removed whose events have not been emitted yet.
     pending_events: Vec<(bool, Arc<Network>)>,
-    /// The time at which the daemon went down. The kernel keeps the overlay encryption keys from that time.
+    /// When a stopped agent last had contact with a manager. The kernel keeps the overlay encryption keys of that time.
     pub keys_of: Time,
     files: BTreeMap<FileKey, Arc<StoredFile>>,
     expansions: BTreeMap<TaskKey, templates::Expansion>,

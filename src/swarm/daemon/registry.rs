@@ -163,7 +163,8 @@ impl PullError {
     }
 }
 
-/// Pins the image of a service request to its digest, or returns a warning. Uses the host's login only `with_credentials`.
+/// Pins the image of a service request to its digest, or returns a warning. The host's login is used only if
+/// `with_credentials` is set.
 pub(crate) fn pin_image(
     request: &Request,
     (host, name): (HostId, &str),

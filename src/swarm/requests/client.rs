@@ -29,7 +29,7 @@ pub enum JournalEntry {
     Files(Tree, HostFileSystem),
 }
 
-/// What a program waits for.
+/// The operation on which a program is blocked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PendingOperation {
     /// A point in time.
@@ -75,7 +75,7 @@ pub(crate) struct Client<'a> {
     pub replay: RefCell<Replay>,
 }
 
-/// How far a run has got.
+/// The progress of a replay through the journal.
 #[derive(Default)]
 pub(crate) struct Replay {
     /// The index of the next journal entry.
@@ -99,7 +99,7 @@ impl<'a> Client<'a> {
         self.network.random(purpose, self.started)
     }
 
-    /// Whether the program waits for something, so that the rest of this run is discarded.
+    /// Whether the program is blocked, in which case the rest of this run is discarded.
     pub fn is_waiting(&self) -> bool {
         self.replay.borrow().pending.is_some()
     }
@@ -155,7 +155,7 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// The outcome, duration and number of a request. `reuse` names an earlier request whose connection it takes.
+    /// The outcome, duration and ID of a request. `reuse` is an earlier request whose connection is reused.
     pub fn request(
         &self,
         to: (Ipv4Addr, u16),

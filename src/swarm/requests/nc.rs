@@ -20,7 +20,7 @@ pub(crate) const UDP: &str = "UDP";
 pub(crate) struct Listener {
     pub port: u16,
     pub udp: bool,
-    /// It accepts more than one message.
+    /// Whether it accepts more than one message.
     pub persistent: bool,
     pub timeout: Option<Duration>,
     /// Sent to the first client.

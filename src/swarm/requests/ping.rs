@@ -20,7 +20,7 @@ const HOST_PACKETS: u32 = 100;
 pub(crate) struct Ping {
     pub name: String,
     address: Ipv4Addr,
-    /// The target is on the Internet and is assumed to reply.
+    /// Whether the target is on the Internet and is assumed to reply.
     pub external: bool,
     pub count: Option<u32>,
     bytes: u16,

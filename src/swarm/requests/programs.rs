@@ -1,4 +1,4 @@
-//! Network clients: `nslookup`, `getent`, `wget` and probes such as `pg_isready`, with BusyBox's texts.
+//! Network clients: `nslookup`, `getent`, `wget` and probes such as `pg_isready`, with BusyBox's messages.
 //!
 //! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10; BusyBox 1.35.
 

@@ -39,7 +39,7 @@ pub struct RequestTable {
     pub(crate) open: BTreeMap<u64, OpenRequest>,
     /// Traces of recently finished requests, oldest first.
     pub(super) traces: VecDeque<Arc<RequestTrace>>,
-    /// The localisable packet paths of `stories`, by request ID.
+    /// The localisable packet paths of `traces`, by request ID.
     pub(super) paths: BTreeMap<u64, Arc<[Vec<Step>]>>,
     /// Finished loads, oldest first.
     finished_loads: VecDeque<Arc<Load>>,
@@ -73,7 +73,8 @@ pub(crate) enum Stage {
 }
 
 impl RequestTable {
-    /// Counts a call made for request `number`, and returns the total of the outermost request that still waits for it.
+    /// Counts a subrequest of request `number`, and returns the total for the outermost request that is still waiting
+    /// for it.
     pub(crate) fn count_call(&mut self, mut number: u64) -> u32 {
         let waits =
             |number: u64| self.open.get(&number).is_some_and(|open| matches!(open.stage, Stage::Working { .. }));

@@ -1,4 +1,4 @@
-//! Decides what a pull finds, given what was built and pushed in the lab and who has logged in.
+//! Resolves pulls against the images built and pushed in the lab, and the registry logins.
 
 use super::{PullError, Registry, Storage};
 use crate::net::HostId;
@@ -24,7 +24,7 @@ pub(crate) struct Distribution {
     pub private: BTreeSet<String>,
     /// Registry addresses inside the cluster.
     pub hosted: BTreeSet<String>,
-    /// What the host that is about to pull finds at each of those, or why it cannot connect.
+    /// For each pulling host and in-cluster registry, the registry's storage or the connection error.
     pub routes: Vec<(HostId, String, Result<Storage, String>)>,
     /// The registries to which each host's client has logged in.
     pub logins: Vec<(HostId, String)>,
@@ -55,21 +55,21 @@ impl Registry {
         Arc::make_mut(&mut self.distribution)
     }
 
-    /// The docker client of a host, asking for `reference`.
+    /// The identity of a host's Docker client when it requests `reference`.
     pub(crate) fn client<'a>(&self, host: HostId, hostname: &'a str, reference: &str) -> Requester<'a> {
         let logged_in =
             self.distribution.logins.iter().any(|(login_host, to)| *login_host == host && to == domain(reference));
         Requester { host, hostname, logged_in }
     }
 
-    /// A service was created or updated. It keeps its credentials unless the client forwards new ones.
+    /// Records a service creation or update. The service keeps its credentials unless the client forwards new ones.
     pub(crate) fn service_saved(&mut self, id: &str, image: &str, client: ClientId, host: HostId) {
         if self.distribution.forwarding.contains(&client) && self.client(host, "", image).logged_in {
             self.distribution_mut().service_credentials.insert(id.to_owned(), domain(image).to_owned());
         }
     }
 
-    /// Whether an image comes from a registry container. One that a scenario merely describes counts as available.
+    /// Whether an image comes from a registry container. An image that is only described by a scenario does not.
     pub(crate) fn is_hosted(&self, reference: &str, catalogue: &Catalogue) -> bool {
         !self.distribution.hosted.is_empty()
             && self.distribution.hosted.contains(domain(reference))
@@ -86,7 +86,7 @@ impl Registry {
         self.is_hosted(reference, catalogue) || self.pushed(reference).is_some()
     }
 
-    /// The image that a pull of a mutable name will probably find.
+    /// The image that a pull of a mutable name is expected to return.
     pub(crate) fn expected(&self, reference: &str) -> Option<&Image> {
         let mut routes = self.distribution.routes.iter().rev().filter(|(_, to, _)| to == domain(reference));
         let hosted =
@@ -112,7 +112,7 @@ impl Registry {
         (error, error.text(&canonical(reference), self.resolver()))
     }
 
-    /// Looks an image up in its registry. `Ok(None)` stands for the catalogue's image.
+    /// Looks an image up in its registry. `Ok(None)` means the catalogue's image.
     pub(crate) fn locate(
         &self,
         reference: &str,

@@ -17,7 +17,7 @@ pub(crate) struct Storage {
     files: Tree,
     /// The folder of the repositories in `files`.
     root: String,
-    /// `files` is the host's disk rather than the container's layer.
+    /// Whether `files` is the host's disk rather than the container's layer.
     on_disk: bool,
     pub read_only: bool,
     pub needs_login: bool,
@@ -60,7 +60,7 @@ impl Storage {
         std::str::from_utf8(&file.content).ok()?.strip_prefix("sha256:")
     }
 
-    /// Records a push in the container that this snapshot was taken of.
+    /// Records a push in the registry container from which this snapshot was taken.
     pub(crate) fn store(&self, reference: &str, id: &str, engine: &mut Engine, container: ContainerId, at: Time) {
         for path in [self.link(reference, None), self.link(reference, Some(id))] {
             let change = Change::Write { path, content: format!("sha256:{id}").into_bytes().into(), append: false };
@@ -71,7 +71,7 @@ impl Storage {
         }
     }
 
-    /// Answers the version check, the catalogue and tag lists of the registry's HTTP API.
+    /// Serves the version check, catalogue and tag list endpoints of the registry's HTTP API.
     pub(crate) fn serve(&self, path: &str) -> StaticResponse {
         let body = match path.split('?').next().unwrap_or_default().trim_matches('/') {
             "" => return StaticResponse::Itself,

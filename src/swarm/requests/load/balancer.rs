@@ -34,7 +34,7 @@ struct Target {
     healthy: bool,
     /// Consecutive checks that contradict `healthy`.
     streak: u8,
-    /// The last check is unanswered, and fails when the next one starts.
+    /// Whether the last check is still pending. It fails when the next one starts.
     waiting: bool,
 }
 

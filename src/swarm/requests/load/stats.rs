@@ -62,7 +62,7 @@ pub(super) enum RequestResult {
     },
 }
 
-/// The totals of a world. They never influence the simulation.
+/// The request totals of a simulation. They never influence it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traffic {
     pub(crate) overall: RequestStats,
