@@ -1,4 +1,4 @@
-//! The order of an answer: its headline, the links of its chain, the root cause, and the scheduler's table.
+//! The structure of an explanation: its headline, causal chain, root cause and scheduling table.
 
 use super::harness::*;
 use super::pattern::*;

@@ -1,4 +1,4 @@
-//! Runs shell scripts in a simulated cluster and collects the answers of their `why` commands.
+//! Runs shell scripts in a simulated cluster and collects the output of their `why` commands.
 
 use super::pattern::Pattern;
 use crate::support::snapshot_settings;
@@ -44,7 +44,7 @@ impl WhyHarness {
         self.session.take_output(self.terminal).into_iter().map(|chunk| chunk.text).collect()
     }
 
-    /// Runs a script and returns the answers of all its `why` commands.
+    /// Runs a script and returns the explanations from all its `why` commands.
     pub fn ask(&mut self, mut script: &str) -> Answers {
         let mut all = Answers::default();
         while let Some((before, rest)) = script.split_once("why ") {
@@ -62,7 +62,7 @@ impl WhyHarness {
     }
 }
 
-/// The facts of one or more answers, and their English text.
+/// The facts of one or more explanations, and their English text.
 #[derive(Default)]
 pub struct Answers {
     pub facts: Vec<Fact>,
@@ -70,7 +70,8 @@ pub struct Answers {
 }
 
 impl From<Explanation> for Answers {
-    /// Also checks that the answer fits a terminal in every language. Only commands and container names may overflow.
+    /// Also checks that the explanation fits a terminal in every language. Only commands and container names may
+    /// overflow.
     fn from(explanation: Explanation) -> Self {
         for locale in Locale::all() {
             for line in explanation.render(locale).lines().filter(|line| line.chars().count() > 80) {
@@ -107,7 +108,7 @@ impl Answers {
     }
 }
 
-/// Checks a script's answers in a swarm of three managers and three workers.
+/// Checks a script's explanations in a swarm of three managers and three workers.
 #[track_caller]
 pub fn check(script: &str, expected: &[Pattern]) {
     check_in(3, 3, script, expected);
@@ -118,7 +119,7 @@ pub fn check_in(managers: usize, workers: usize, script: &str, expected: &[Patte
     WhyHarness::swarm(0, managers, workers).ask(script).assert(expected);
 }
 
-/// Answers `SUBJECT` or `SUBJECT --at TIME` from a recording.
+/// Explains `SUBJECT` or `SUBJECT --at TIME` from a recording.
 pub fn explain_recording(recording: &Recording, question: &str) -> Explanation {
     let (mut timeline, _) = Timeline::replay(recording).expect("the recording replays");
     let mut words = question.split(" --at ");
@@ -129,7 +130,7 @@ pub fn explain_recording(recording: &Recording, question: &str) -> Explanation {
     timeline.session().explain(subject).expect("the subject exists")
 }
 
-/// Records a script, checks the answers to questions about the recording, and compares them with a snapshot.
+/// Records a script, checks the explanation of each query against the recording, and compares them with a snapshot.
 #[track_caller]
 pub fn snapshot(name: &str, managers: usize, workers: usize, script: &str, questions: &[(&str, &[Pattern])]) {
     let mut lab = WhyHarness::swarm(0, managers, workers);
