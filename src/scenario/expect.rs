@@ -115,7 +115,7 @@ impl OutputCheck {
         self.mismatches(&output.to_owned().into(), status)
     }
 
-    /// Like [`Self::mismatches`], but a rule also passes if it matches the legacy wording.
+    /// Describes each mismatch of the transcript and exit status. A rule also passes if it matches the legacy wording.
     pub(super) fn mismatches(&self, transcript: &Transcript, status: i32) -> Vec<String> {
         let output = &transcript.text;
         let mut mismatches: Vec<String> = Vec::new();

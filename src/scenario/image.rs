@@ -51,8 +51,8 @@ pub fn parse_images(path: &str, text: &str) -> Result<Catalogue, ScenarioErrors>
     }
 }
 
-/// Reads the `[images."NAME"]` tables of a file. The hosts that they name must be the cluster's, where there is one.
-/// Without `contents` to receive them, the keys that describe contents are errors.
+/// Reads the `[images."NAME"]` tables of a file. If `cluster` is given, host names are checked against it. If
+/// `contents` is `None`, keys that describe image contents are errors.
 pub(super) fn read(
     file: &File,
     top: &Table,
@@ -98,7 +98,7 @@ pub(super) fn read(
 fn definition(file: &File, table: Table, cluster: Option<&Cluster>) -> Definition {
     let mut definition = Definition::default();
     for (key, field) in definition.fields().into_iter().filter(|(key, _)| !HUB_KEYS.contains(key)) {
-        // `exits` may also be written as two other keys.
+        // `exits` can also be given as `exit_code` and `crash_after`.
         if table.value(key).is_some() || matches!(field, Field::Exit(_)) {
             read_field(file, &table, key, field, cluster);
         }

@@ -78,7 +78,7 @@ impl Judge {
         }
     }
 
-    /// Whether [`Self::finish`] may ask for an explanation.
+    /// Whether [`Self::finish`] may need an explanation.
     pub(super) fn explains_at_end(&self) -> bool {
         self.settled.is_none() && matches!(self.when, When::Eventually(..))
     }

@@ -28,11 +28,11 @@ pub struct Measure {
 /// What ends a measure.
 #[derive(Clone, Debug, PartialEq)]
 pub enum EndCondition {
-    /// The first moment at which this condition holds.
+    /// The first time at which this condition holds.
     Holds(Condition),
     /// The first run of a step that matches this rule.
     Ran(RunRule),
-    /// The moment at which the `eventually` expectation with this index first holds.
+    /// The time at which the `eventually` expectation with this index first holds.
     Expectation(usize),
 }
 

@@ -1,4 +1,5 @@
-//! Watches a run for things that did not happen, and turns them into warnings.
+//! Collects warnings about parts of a scenario that had no effect: failed or unfinished steps, faults that never fired
+//! and vacuous expectations.
 
 use crate::engine::Time;
 use crate::scenario::plan::Origin;
@@ -9,12 +10,12 @@ use std::collections::BTreeMap;
 
 /// Maximum number of distinct failures that are kept for one run of a step.
 const MAX_FAILURES: usize = 64;
-/// Lines that are quoted from the end of a failed command's output.
+/// Number of lines quoted from the end of a failed command's output.
 const QUOTED_LINES: usize = 3;
 /// Maximum number of characters in a quoted line.
 const QUOTED_CHARS: usize = 400;
 
-/// One run of a step.
+/// The failures recorded during one run of a step.
 pub(super) struct StepAudit {
     pub(super) step: usize,
     pub(super) terminal: TerminalId,
@@ -33,22 +34,22 @@ impl StepAudit {
 /// The results of a run.
 pub(super) struct Finished<'a> {
     pub(super) session: &'a Session,
-    /// Those with `sometimes` come last.
+    /// The outcome of each expectation, with the `sometimes` ones last.
     pub(super) judgements: &'a [ExpectationOutcome],
     pub(super) measured: &'a [Measured],
     pub(super) faults_fired: u64,
-    /// False if a broken invariant or a limit stopped it early.
+    /// False if an invariant violation or a limit stopped the run early.
     pub(super) complete: bool,
 }
 
 pub(super) struct Audit<'a> {
     plan: &'a Plan,
-    /// By step.
+    /// The origin of each step.
     origins: Vec<Origin>,
-    /// By step: whether it has run to its end.
+    /// Whether each step has completed at least once.
     finished: Vec<bool>,
     warnings: Warnings,
-    /// By measure: the failures of the step that it polls, which count only if the measure never ends.
+    /// For each measure, the failures of the step that it polls. They are reported only if the measure never completes.
     polls: BTreeMap<usize, Warnings>,
 }
 
@@ -73,7 +74,7 @@ impl<'a> Audit<'a> {
         outputs.chain(measures).filter(move |(index, ..)| *index == step).map(|(_, rules, status)| (rules, status))
     }
 
-    /// The measure that repeats this step until it gives some result, so that failures on the way are normal.
+    /// The measure that polls this repeating step, if any. Failures are expected while it polls.
     fn polling_measure(&self, step: usize) -> Option<usize> {
         self.plan.steps.get(step)?.repeat?;
         self.plan
@@ -84,7 +85,8 @@ impl<'a> Audit<'a> {
 
     pub(super) fn command_failed(&self, run: &mut StepAudit, now: Time, failure: FailedCommand) {
         run.has_failed = true;
-        // An error often repeats the arguments, and a rule that only looks for those does not expect an error.
+        // Error messages often repeat the arguments, so a rule that also matches the command line does not count as
+        // expecting the error.
         let expects = |rule: &OutputRule| match rule {
             OutputRule::Equals(text) => !failure.output.trim().is_empty() && text.contains(failure.output.trim()),
             _ => rule.fits(&failure.output) && !rule.fits(&failure.command),
@@ -95,7 +97,7 @@ impl<'a> Audit<'a> {
         }
     }
 
-    /// `output` is everything that this run of the step printed.
+    /// Records the end of a step's run. `output` is everything that the run printed.
     pub(super) fn step_ended(&mut self, mut run: StepAudit, step: &Step, session: &Session, output: &str) {
         self.finished[run.step] = true;
         let (terminal, status) = (run.terminal, session.terminal(run.terminal).status);
@@ -104,7 +106,7 @@ impl<'a> Audit<'a> {
             let failure = FailedCommand { terminal, command: String::new(), offset: 0, status, output: output.into() };
             self.command_failed(&mut run, session.world().now(), failure);
         }
-        // An expected exit status covers the last command, and the commands that only passed its failure on.
+        // An expected exit status excuses the last command, and the commands that only propagated its failure.
         if self.expectations(run.step).any(|(_, expected)| expected == Some(status))
             && let Some((at, last)) = run.failures.last().filter(|(_, last)| last.status == status).cloned()
         {
@@ -114,7 +116,7 @@ impl<'a> Audit<'a> {
         self.report_failures(&run, step);
     }
 
-    /// The scenario has ended while this step was running.
+    /// Records a step that was still running when the scenario ended.
     pub(super) fn step_cut_off(&mut self, run: &StepAudit, step: &Step, session: &Session) {
         self.report_failures(run, step);
         let (now, line) = (session.world().now(), |offset| self.plan.lines.of_command(run.step, &step.run, offset));
@@ -148,7 +150,7 @@ impl<'a> Audit<'a> {
             ),
             Origin::Workload { line } => (WarningKind::RefusedArrival, Some(line)),
             Origin::Setup => (WarningKind::FailedStep, None),
-            // Reports count the faults that fired.
+            // Failed faults are not warnings: reports show how many fired.
             Origin::Chaos => return,
         };
         let command =
@@ -165,7 +167,7 @@ impl<'a> Audit<'a> {
         warnings.add(kind, line, *at, 1, error);
     }
 
-    /// An expectation has passed for lack of data. `index` counts those with `sometimes` last.
+    /// Warns that an expectation passed vacuously. `index` counts the `sometimes` expectations last.
     pub(super) fn vacuous(&mut self, index: usize, at: Time, reason: &str) {
         let Plan { lines, sometimes, .. } = self.plan;
         let line = lines.expectations.iter().chain(&lines.sometimes).nth(index).copied();
@@ -173,7 +175,7 @@ impl<'a> Audit<'a> {
         self.warnings.add(WarningKind::NoData, line, at, 1, format!("{}: {reason}", expectation.name));
     }
 
-    /// A measure has no data, so the thresholds on it have none. `numeric` selects the list that `measure` indexes.
+    /// Warns about each threshold on a measure that has no data. `numeric` selects the list that `measure` indexes.
     pub(super) fn measure_lacks_data(&mut self, numeric: bool, measure: usize, at: Time, reason: &str) {
         for threshold in
             self.plan.thresholds.iter().filter(|threshold| (threshold.numeric, threshold.measure) == (numeric, measure))
@@ -212,7 +214,8 @@ impl<'a> Audit<'a> {
     }
 }
 
-/// The position of a failed command in its step. Its own offset is wrong if `eval`, `ssh` or a script ran it.
+/// The offset of a failed command in its step's source. The recorded offset is wrong if `eval`, `ssh` or a script ran
+/// the command.
 fn offset_in(source: &str, failure: &FailedCommand) -> usize {
     let program = failure.command.split_whitespace().next().unwrap_or_default();
     match source.get(failure.offset..) {

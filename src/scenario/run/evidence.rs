@@ -10,9 +10,9 @@ pub(super) struct Evidence {
     /// The period of an `always`, for which one true verdict with data is enough. Otherwise the last one decides.
     period: Option<(Time, Time)>,
     has_data: bool,
-    /// When the condition was last true for lack of data, and which data was missing.
+    /// When the condition was last vacuously true, and which data was missing.
     vacuous: Option<(Time, String)>,
-    /// Since when the verdict has been unknown, and why.
+    /// The start of the current unknown period, and its reason.
     unknown: Option<(Time, String)>,
     /// The total length of the earlier periods in which it was unknown, and the start and reason of the last one.
     unknown_before: (Duration, Option<(Time, String)>),
@@ -45,7 +45,7 @@ impl Evidence {
         }
     }
 
-    /// When and why `condition` had no data, if it had none.
+    /// Returns a time and reason if `condition` lacked data.
     pub(super) fn gap(&self, condition: &Condition) -> Option<(Time, String)> {
         if let Some(reason) = condition.impossible_comparison() {
             return Some((Time::ZERO, reason));

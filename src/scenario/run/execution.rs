@@ -14,7 +14,7 @@ pub(crate) struct Execution<'a> {
     session: Session,
     faults: Vec<chaos::Injection>,
     runner: Runner<'a>,
-    /// The broken invariant or the limit that stopped the run early.
+    /// The invariant violation or limit that stopped the run early.
     broken: Option<String>,
 }
 
@@ -38,7 +38,7 @@ impl<'a> Execution<'a> {
         Self { plan, session, faults, runner, broken: None }
     }
 
-    /// Runs until everything at `time` has happened. `observer` sees every event and input.
+    /// Runs until all events at `time` are handled. `observer` is called after every event and input.
     pub(crate) fn run_until(&mut self, time: Time, observer: &mut dyn FnMut(&Session)) -> &Session {
         if self.broken.is_none() {
             self.broken = self.runner.run_until(&mut self.session, time, observer).err();
