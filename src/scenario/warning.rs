@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use serde::{Deserialize, Serialize};
 
-/// What did not happen. The serialised names are the `kind` values of the JSON reports.
+/// The kind of a warning. The serialised names are the `kind` values of the JSON reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum WarningKind {

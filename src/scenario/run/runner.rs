@@ -30,7 +30,7 @@ pub(super) struct Runner<'a> {
     schedule_changed: bool,
     watchers: Vec<Watcher>,
     judges: Vec<Judge>,
-    /// By expectation.
+    /// Indexed by expectation.
     evidence: Vec<Evidence>,
     /// The sum of the world's change counters when the expectations were last judged.
     revision: u64,
@@ -59,7 +59,7 @@ struct TrackedMeasure {
     gauge: Gauge,
     begin: Option<Watcher>,
     end: Option<Watcher>,
-    /// Behind the verdicts of `end`.
+    /// The data on which the verdicts of `end` were based.
     evidence: Evidence,
     /// The index of the expectation that ends the measure.
     follows: Option<usize>,
@@ -341,7 +341,7 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// What did not happen in the run.
+    /// Collects warnings about parts of the scenario that did not take effect.
     pub(super) fn warnings(&mut self, run: &Finished<'_>) -> Vec<Warning> {
         for active in self.active.iter().filter(|_| run.complete) {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);

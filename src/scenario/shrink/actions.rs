@@ -26,7 +26,7 @@ pub(super) struct Action {
     pub(super) at: Duration,
     pub(super) text: String,
     pub(super) role: Role,
-    /// The lab command, if the action is nothing else.
+    /// The parsed lab command, if the action consists of exactly one.
     pub(super) verb: Option<Verb>,
     /// The actions that must be kept if this one is.
     pub(super) requires: Vec<usize>,

@@ -82,7 +82,7 @@ pub(super) fn mentions(text: &str, name: &str) -> bool {
 }
 
 impl<'a> Original<'a> {
-    /// `check` counts expectations, then output checks, then the invariants.
+    /// `check` is an index into the expectations, followed by the output checks and the invariants.
     pub(super) fn new(plan: &'a Plan, seed: u64, check: usize) -> Self {
         let target = match check.checked_sub(plan.expectations.len()) {
             None => Target::Expectation(&plan.expectations[check]),
@@ -193,7 +193,7 @@ impl<'a> Original<'a> {
         Some(start.unwrap_or_default()..end)
     }
 
-    /// Copies of the `[files]`, in a folder of their own so that several scenarios can share an output folder.
+    /// Copies of the `[files]`, in a per-scenario folder so that several scenarios can share an output folder.
     pub(super) fn files(&self) -> Vec<(String, String)> {
         let files = self.plan.files.iter().zip(1..).map(|((on_host, content), number)| {
             let name = on_host.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");

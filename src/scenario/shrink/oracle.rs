@@ -11,7 +11,7 @@ use regex::Regex;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// How long a candidate runs on after its end, to tell a condition that holds late from one that never holds.
+/// Extra run time for a candidate, to distinguish a condition that holds late from one that never holds.
 const OVERTIME: Duration = Duration::from_minutes(2);
 
 /// How a candidate fails.
@@ -32,7 +32,8 @@ impl Symptom {
     }
 }
 
-/// What must survive the removal of a command, a host or idle time, each of which can cause a failure of its own.
+/// Properties that must be preserved when a command, a host or idle time is removed, since a removal can itself cause a
+/// failure.
 #[derive(Default)]
 pub(super) struct Circumstances {
     passes_without_faults: bool,
@@ -65,7 +66,7 @@ enum Verdict {
 pub(super) struct Oracle<'a> {
     original: &'a Original<'a>,
     options: Options,
-    /// By the digest of a candidate's text.
+    /// Cached verdicts, keyed by the digest of a candidate's text.
     verdicts: BTreeMap<String, Verdict>,
     pub(super) runs: usize,
 }

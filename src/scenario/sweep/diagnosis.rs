@@ -1,4 +1,4 @@
-//! Explains failed expectations: replays a run to each failure and asks `why` about the objects in the condition.
+//! Explains failed expectations: replays a run to each failure and runs `why` on the objects in the condition.
 
 use super::Finding;
 use crate::observe::WorldView;

@@ -1,4 +1,4 @@
-//! Everything that a sweep keeps of one seed, and its encoding in shard files and resume journals.
+//! The result that a sweep retains for one seed, and its encoding in shard files and resume journals.
 
 use super::{Ending, Fault, SeedResult};
 use crate::engine::{Duration, Time};
@@ -31,10 +31,10 @@ pub(crate) struct Finding {
     pub(crate) check: usize,
     /// False if the check was inconclusive.
     pub(crate) failed: bool,
-    /// Where to open the UI. Unlike `detail.at`, output checks and inconclusive checks have one too.
+    /// The time at which to open the UI. Unlike `detail.at`, it is also set for output checks and inconclusive checks.
     pub(crate) moment: Option<Time>,
     pub(crate) detail: Fault,
-    /// What `why` says about the objects in the condition. Empty unless a report shows this finding.
+    /// The output of `why` for the objects in the condition. Empty unless a report shows this finding.
     pub(crate) why: String,
     /// For a warning that strict mode has made a failure: its line. `check` is then out of range.
     pub(crate) line: Option<usize>,
