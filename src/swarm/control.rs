@@ -23,7 +23,7 @@ pub struct View<'a> {
     pub env: &'a Env,
 }
 
-/// Answers a read; `None` for a request that writes.
+/// Serves a read; `None` for a request that writes.
 pub fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> {
     view.manager.read(request, &view.env.settings, &|host| view.env.swarm_addr(host))
 }

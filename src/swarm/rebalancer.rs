@@ -86,7 +86,7 @@ impl Rebalancer {
         [self.next_periodic, self.next_after_join].into_iter().flatten().any(|at| at <= now)
     }
 
-    /// Asks for the turn if a round is due.
+    /// Requests the write turn if a round is due.
     pub(crate) fn alarm(&self, now: Time, out: &mut Outbox) {
         if self.is_due(now) {
             out.turn(WRITER);
@@ -147,7 +147,7 @@ impl Rebalancer {
     }
 }
 
-/// Sets an alarm. It is the scheduler's, which ignores one that it did not ask for.
+/// Sets a timer and returns its deadline. It reuses the scheduler's timer, since the scheduler ignores spurious ones.
 fn wake(now: Time, after: Duration, out: &mut Outbox) -> Time {
     let at = now.saturating_add(after);
     out.alarm(at, LeaderTimer::Scheduler);
