@@ -204,7 +204,7 @@ fn running_containers(world: &World) -> usize {
     world.hosts().iter().map(|host| host.engine.containers.values().filter(|c| c.runs()).count()).sum()
 }
 
-/// Advances virtual time until `wanted` containers are running.
+/// Advances virtual time until `target` containers are running.
 fn until_running(session: &mut Session, wanted: usize) {
     let limit = session.world().now() + Duration::from_minutes(10);
     while running_containers(session.world()) < wanted {

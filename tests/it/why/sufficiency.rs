@@ -1,6 +1,7 @@
 //! Replays generated multi-fault runs with only the faults that `why` names, and checks that the symptom recurs.
 //!
-//! Symptoms are read from the cluster's state, never from the answer. The method and results are in docs/fidelity.md.
+//! Symptoms are read from the cluster's state, never from the explanation. The method and results are in
+//! docs/fidelity.md.
 
 use super::harness::{WhyHarness, check};
 use super::pattern::{fact, fault, find};
@@ -140,7 +141,7 @@ struct Tally {
     from_trace_alone: usize,
     wrong: usize,
     unsure: usize,
-    /// Faults in the runs with a sufficient answer.
+    /// Faults injected in the runs with a sufficient explanation.
     injected: usize,
     named: usize,
     /// Named faults that can be dropped one after another without losing the symptom.
