@@ -34,7 +34,7 @@ fn quiet_packets(bencher: Bencher<'_, '_>, hosts: u16) {
 
 /// One host updates a record every second, and the update spreads to all others.
 #[divan::bench(args = [Fidelity::Packets, Fidelity::Quick], sample_count = 10, sample_size = 1)]
-fn news_each_second_for_100(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
+fn update_each_second_for_100(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
     let cluster = cluster(100, fidelity);
     bencher.counter(ItemsCount::new(60u64)).with_inputs(|| cluster.clone()).bench_local_refs(|cluster| {
         for second in 0..60u16 {

@@ -151,7 +151,7 @@ fn first_frame(bencher: Bencher) {
 }
 
 #[divan::bench]
-fn picture_after_a_change(bencher: Bencher) {
+fn snapshot_after_a_change(bencher: Bencher) {
     let timeline = timeline(100, 1_000, 1);
     bencher.bench(|| swarmlab::tui::snapshot::ClusterSnapshot::of(timeline.session()));
 }

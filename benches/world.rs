@@ -205,12 +205,12 @@ fn running_containers(world: &World) -> usize {
 }
 
 /// Advances virtual time until `target` containers are running.
-fn until_running(session: &mut Session, wanted: usize) {
+fn until_running(session: &mut Session, target: usize) {
     let limit = session.world().now() + Duration::from_minutes(10);
-    while running_containers(session.world()) < wanted {
+    while running_containers(session.world()) < target {
         let next = session.world().now() + Duration::from_secs(1);
         session.run(next, |_| true);
-        assert!(session.world().now() < limit, "{} of {wanted} run", running_containers(session.world()));
+        assert!(session.world().now() < limit, "{} of {target} run", running_containers(session.world()));
         assert_eq!(session.broken(), None);
     }
 }

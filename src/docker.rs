@@ -192,7 +192,7 @@ enum State {
 /// Progress tracking that follows the body of an attached command.
 #[derive(Clone, Debug)]
 struct ProgressState {
-    machine: ProgressPoller,
+    poller: ProgressPoller,
     wait: Wait,
     rest: VecDeque<Wait>,
     errors: Vec<String>,
@@ -284,9 +284,9 @@ impl Client {
                 self.state = State::Ended;
                 vec![Effect::Exit(130)]
             }
-            (State::Progress(waiting), Input::Interrupt) => {
+            (State::Progress(progress), Input::Interrupt) => {
                 let mut effects = Vec::new();
-                write(&mut effects, Output::Out(waiting.machine.interrupt()));
+                write(&mut effects, Output::Out(progress.poller.interrupt()));
                 effects.push(Effect::Exit(0));
                 self.state = State::Ended;
                 effects
@@ -294,7 +294,7 @@ impl Client {
             (State::Script { wanted: Some(PendingInput::Request(_)) }, Input::Answer { request, answer })
                 if request == self.pending_request =>
             {
-                self.forget_streamed(&answer);
+                self.drop_previous_chunk(&answer);
                 self.history.push(RecordedInput { at: now, input: CommandInput::Answer(answer) });
                 self.run()
             }
@@ -304,12 +304,12 @@ impl Client {
                 self.history.push(RecordedInput { at: now, input: CommandInput::File(content) });
                 self.run()
             }
-            (State::Progress(waiting), Input::Answer { request, answer })
-                if request == self.pending_request && waiting.machine.awaits_response() =>
+            (State::Progress(progress), Input::Answer { request, answer })
+                if request == self.pending_request && progress.poller.awaits_response() =>
             {
                 self.progress(Event::Answer(answer), now)
             }
-            (State::Progress(waiting), Input::Timer) if !waiting.machine.awaits_response() => {
+            (State::Progress(progress), Input::Timer) if !progress.poller.awaits_response() => {
                 self.progress(Event::Timer, now)
             }
             _ => Vec::new(),
@@ -318,7 +318,7 @@ impl Client {
 
     /// Drops the previous chunk of a stream when the next arrives. Otherwise each rerun of the body would format every
     /// earlier chunk again.
-    fn forget_streamed(&mut self, next: &Answer) {
+    fn drop_previous_chunk(&mut self, next: &Answer) {
         let Some(RecordedInput { input: CommandInput::Answer(Ok(last)), .. }) = self.history.last() else { return };
         let outputs = match (last, next) {
             (Response::Attached(part), Ok(Response::Attached(_))) if part.ended.is_none() => part.lines.len(),
@@ -412,27 +412,27 @@ impl Client {
             let status = i32::from(!errors.is_empty());
             return self.exit(effects, &errors, status);
         };
-        let machine = ProgressPoller::new(&wait, self.environment.terminal_width);
-        self.state = State::Progress(Box::new(ProgressState { machine, wait, rest: waits, errors }));
+        let poller = ProgressPoller::new(&wait, self.environment.terminal_width);
+        self.state = State::Progress(Box::new(ProgressState { poller, wait, rest: waits, errors }));
         effects.extend(self.progress(Event::Begin, now));
     }
 
     fn progress(&mut self, event: Event, now: i64) -> Vec<Effect> {
-        let State::Progress(waiting) = &mut self.state else { return Vec::new() };
+        let State::Progress(progress) = &mut self.state else { return Vec::new() };
         let mut effects = Vec::new();
-        let (output, then) = waiting.machine.step(event, now);
+        let (output, next) = progress.poller.step(event, now);
         write(&mut effects, Output::Out(output));
-        match then {
+        match next {
             NextAction::Request(body) => {
                 let request = self.request(body);
                 effects.push(request);
             }
             NextAction::Sleep(after) => effects.push(Effect::Timer { after }),
             NextAction::Done(result) => {
-                let mut errors = std::mem::take(&mut waiting.errors);
-                let rest = std::mem::take(&mut waiting.rest);
+                let mut errors = std::mem::take(&mut progress.errors);
+                let rest = std::mem::take(&mut progress.rest);
                 if let Err(error) = result {
-                    errors.push(match &waiting.wait {
+                    errors.push(match &progress.wait {
                         Wait::Service { service, named: true, .. } => format!("{service}: {error}"),
                         Wait::Stack { name } => {
                             format!("failed to wait on tasks of stack: {name}: failed to get tasks: {error}")

@@ -59,9 +59,9 @@ impl Lab {
     pub fn with_seed(managers: usize, workers: usize, seed: u64) -> Self {
         assert!((1..=MAX_MANAGERS).contains(&managers), "a lab needs 1 to {MAX_MANAGERS} managers");
         assert!(workers <= HOSTS - managers, "a lab has at most {HOSTS} hosts");
-        let mut centre = WorldConfig::swarm(seed, managers, workers);
-        centre.catalogue = built_in_images();
-        let mut session = Session::new(&centre);
+        let mut config = WorldConfig::swarm(seed, managers, workers);
+        config.catalogue = built_in_images();
+        let mut session = Session::new(&config);
         let terminal = session.open(HostId(0), None);
         Self { session, terminal, timeout: TIMEOUT }
     }

@@ -42,7 +42,7 @@ pub(crate) use interpreter::host_programs;
 pub use pace::Pace;
 pub use prompt::{Prompt, greeting, localized_greeting};
 pub use read_only::{is_immediate, is_known_line, is_read_only_line};
-pub(crate) use read_only::{is_reading_program, is_reading_verb};
+pub(crate) use read_only::{is_read_only_program, is_read_only_verb};
 pub use recording::{
     Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
 };
@@ -293,12 +293,12 @@ impl Session {
     /// Whether the front end needs to supply input or save a recording.
     #[inline]
     pub fn asks_owner(&self) -> bool {
-        let wants = |id: &TerminalId| match self.terminals[id.0].process.as_ref() {
+        let needs_input = |id: &TerminalId| match self.terminals[id.0].process.as_ref() {
             Some(Process::Put { .. }) => true,
             Some(Process::Docker { machine, .. }) => machine.asks_terminal(),
             _ => false,
         };
-        !self.saves.is_empty() || (!self.busy.is_empty() && self.busy.iter().any(wants))
+        !self.saves.is_empty() || (!self.busy.is_empty() && self.busy.iter().any(needs_input))
     }
 
     /// Supplies the contents of the real file that a terminal is waiting for, or the read error.

@@ -21,23 +21,23 @@ pub struct Step {
     pub reason: Option<String>,
 }
 
-/// The causal chain of an event, starting with the event itself and limited to `most` steps. Empty if the event is no
+/// The causal chain of an event, starting with the event itself and limited to `max_steps` steps. Empty if the event is no
 /// longer in the trace.
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
-pub fn way_back(world: &World, event: EventId, most: usize) -> Vec<Step> {
+pub fn way_back(world: &World, event: EventId, max_steps: usize) -> Vec<Step> {
     let in_english = |Cause { event, at, text, reason }| Step {
         event,
         at,
         text: text.to_string(),
         reason: reason.map(|reason| reason.to_string()),
     };
-    causes(world, event, most).into_iter().map(in_english).collect()
+    causes(world, event, max_steps).into_iter().map(in_english).collect()
 }
 
 /// Explains why a request failed at time `at`. Empty if the cause is unknown.
 #[deprecated(note = "use `Session::explain`, whose result can be rendered in any locale")]
-pub fn origin(world: &World, trouble: DropCause, at: Time) -> String {
-    failure_explanation(world, trouble, at).to_string()
+pub fn origin(world: &World, cause: DropCause, at: Time) -> String {
+    failure_explanation(world, cause, at).to_string()
 }
 
 /// Explains why a name did not resolve at time `at`.
@@ -56,7 +56,7 @@ pub struct Told {
 }
 
 fn in_english(table: Table) -> Told {
-    Told { text: table.text.to_string(), stopped: table.stopped }
+    Told { text: table.text.to_string(), stopped: table.rejected }
 }
 
 /// Explains a scheduling decision as a table of nodes. `world` is the state just before it, or the current state for a

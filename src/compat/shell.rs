@@ -9,7 +9,7 @@ pub mod syntax;
 
 use crate::session::shell::verb::{self, LabCommand, SchedulingCommand, Verb};
 use crate::session::shell::{LAB, join_lines, lab_command};
-use crate::session::{Session, TerminalId, is_reading_program, is_reading_verb};
+use crate::session::{Session, TerminalId, is_read_only_program, is_read_only_verb};
 use crate::shell::syntax::{self as full, Kind, Mode};
 use crate::shell::{self, Grammar, ShellError};
 use crate::swarm::scheduler::Strategy;
@@ -64,10 +64,10 @@ pub fn is_reading(list: &List) -> bool {
     list.commands().into_iter().all(|command| match command {
         Command::Simple(command) => {
             has_no_side_effect(command)
-                && is_reading_program(&command.words.iter().map(Word::literal).collect::<Vec<_>>())
+                && is_read_only_program(&command.words.iter().map(Word::literal).collect::<Vec<_>>())
         }
         Command::Compound(compound) => has_no_side_effect(&compound.head),
-        Command::Verb(command) => is_reading_verb(&command.verb),
+        Command::Verb(command) => is_read_only_verb(&command.verb),
     })
 }
 

@@ -10,14 +10,14 @@ use crate::swarm::world::record::TraceEvent;
 
 /// Describes a task transition as a verb, the task's name and a reason.
 #[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]
-pub fn task_words(what: &TraceEvent) -> Option<(&'static str, String, Option<String>)> {
-    let TraceEvent::Task { service, slot, by_node, node, from, .. } = what else { return None };
-    let event = TaskEvent::of(what)?;
+pub fn task_words(trace_event: &TraceEvent) -> Option<(&'static str, String, Option<String>)> {
+    let TraceEvent::Task { service, slot, by_node, node, from, .. } = trace_event else { return None };
+    let event = TaskEvent::of(trace_event)?;
     let mut name = mention(service, *slot, *by_node, node.as_deref());
     if let Some(node) = node.as_ref().filter(|_| from.is_some() && event != TaskEvent::Pending) {
         name += &format!(" ({node})");
     }
-    let reason = events::task::reason(what, |_| None).map(|reason| reason.render(Locale::LEGACY));
+    let reason = events::task::reason(trace_event, |_| None).map(|reason| reason.render(Locale::LEGACY));
     Some((event.label().interned(Locale::LEGACY), name, reason))
 }
 

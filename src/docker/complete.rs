@@ -47,11 +47,11 @@ pub fn complete(words: &[String]) -> CompletionSet {
         Some((last, before)) => (last.as_str(), before),
         None => ("", words),
     };
-    let mut offer = candidates(before, last);
-    offer.words.retain(|completion| completion.word.starts_with(last));
-    offer.words.sort();
-    offer.words.dedup();
-    offer
+    let mut completions = candidates(before, last);
+    completions.words.retain(|completion| completion.word.starts_with(last));
+    completions.words.sort();
+    completions.words.dedup();
+    completions
 }
 
 fn candidates(before: &[String], last: &str) -> CompletionSet {
@@ -126,19 +126,19 @@ fn complete_in_command(command: &Command, before: &[String], last: &str) -> Comp
             let long = last.strip_prefix("--").and_then(|text| text.split_once('='));
             match long.and_then(|(name, value)| Some((flags.iter().find(|flag| flag.long == name)?, value))) {
                 Some((flag, value)) => {
-                    let mut offer = values::complete_value(command, flag, value);
-                    offer.before = format!("--{}=", flag.long);
-                    offer.words.iter_mut().for_each(|c| c.word.insert_str(0, &offer.before));
-                    offer
+                    let mut completions = values::complete_value(command, flag, value);
+                    completions.before = format!("--{}=", flag.long);
+                    completions.words.iter_mut().for_each(|c| c.word.insert_str(0, &completions.before));
+                    completions
                 }
                 None => CompletionSet { words: flag_names(&flags, before), ..CompletionSet::default() },
             }
         }
         WordPosition::Argument { number, flags: flags_allowed } => {
-            let offer = objects::argument(command, number);
-            match offer == CompletionSet::default() && flags_allowed {
-                true => CompletionSet { words: flag_names(&flags, before), ..offer },
-                false => offer,
+            let completions = objects::argument(command, number);
+            match completions == CompletionSet::default() && flags_allowed {
+                true => CompletionSet { words: flag_names(&flags, before), ..completions },
+                false => completions,
             }
         }
     }
@@ -146,13 +146,13 @@ fn complete_in_command(command: &Command, before: &[String], last: &str) -> Comp
 
 /// The flags that can still be given, excluding those that have no effect in the model.
 fn flag_names(flags: &[Flag], before: &[String]) -> Vec<Completion> {
-    let given = |flag: &&Flag| {
+    let is_given = |flag: &&Flag| {
         let names_flag =
             |word: &String| word.strip_prefix("--").is_some_and(|word| word.split('=').next() == Some(flag.long));
         !flag.kind.is_list() && before.iter().any(names_flag)
     };
     let description = |flag: &Flag| if flag.long == "help" { "Show usage, arguments and flags" } else { flag.help };
-    let offered = flags.iter().filter(|flag| flag.modelled && !given(flag));
+    let offered = flags.iter().filter(|flag| flag.modelled && !is_given(flag));
     offered.map(|flag| Completion::new(format!("--{}", flag.long), description(flag))).collect()
 }
 

@@ -42,7 +42,7 @@ pub(super) struct Exchange {
     host: String,
     clock_offset: i64,
     /// ID of the latest request to the daemon.
-    sent: u64,
+    last_request: u64,
     /// Whether the response head has been produced and the body is being streamed.
     streaming: bool,
     tty: bool,
@@ -73,25 +73,33 @@ impl Exchange {
             other => other,
         };
         let (host, clock_offset) = (environment.host.clone(), environment.clock_offset);
-        let mut exchange =
-            Self { request, query, host, clock_offset, sent: 0, streaming: false, tty: false, subscription: None };
+        let mut exchange = Self {
+            request,
+            query,
+            host,
+            clock_offset,
+            last_request: 0,
+            streaming: false,
+            tty: false,
+            subscription: None,
+        };
         let request = exchange.send(first);
         (Some(exchange), (ResponsePart::default(), Some(request)))
     }
 
     fn send(&mut self, body: Request) -> Effect {
-        self.sent += 1;
-        Effect::Request { request: self.sent, body }
+        self.last_request += 1;
+        Effect::Request { request: self.last_request, body }
     }
 
     pub(super) fn step(&mut self, input: Input, now: i64) -> Step {
         let clock = now.saturating_add(self.clock_offset);
         match input {
             Input::Interrupt => {
-                let leave = self.subscription.map(|stream| self.send(Request::ServiceLogsLeave(stream)));
-                (ResponsePart::default().end(130), leave)
+                let unsubscribe = self.subscription.map(|stream| self.send(Request::ServiceLogsLeave(stream)));
+                (ResponsePart::default().end(130), unsubscribe)
             }
-            Input::Answer { request, answer } if request == self.sent => match answer {
+            Input::Answer { request, answer } if request == self.last_request => match answer {
                 Ok(response) if self.streaming => self.continue_stream(&response, clock),
                 Ok(response) => self.respond(&response, clock),
                 Err(failure) => self.fail(failure),
@@ -150,7 +158,7 @@ impl Exchange {
 
     fn continue_stream(&mut self, response: &Response, clock: i64) -> Step {
         let expired = self.query.until.is_some_and(|until| until <= clock);
-        let attach = |id: &String, seen| Request::ContainerAttach { id: id.clone(), seen, start: false };
+        let attach = |id: &String, cursor| Request::ContainerAttach { id: id.clone(), seen: cursor, start: false };
         let (frames, next) = match (&self.request, response) {
             (Request::Events(events_request), Response::Events(part)) => (
                 vec![(0, self.json_lines(part.events.iter().map(super::command::events::value).collect()))],
@@ -166,8 +174,8 @@ impl Exchange {
                 (frames, part.ended.is_none().then_some(Request::ServiceLogsNext(part.stream)))
             }
             (Request::ContainerLogs { id, options }, Response::Logs(lines)) => {
-                let seen = u64::try_from(lines.last().map_or(clock, |line| line.at + 1)).unwrap_or(0);
-                (self.log_frames(lines), (options.follow && !expired).then(|| attach(id, seen)))
+                let cursor = u64::try_from(lines.last().map_or(clock, |line| line.at + 1)).unwrap_or(0);
+                (self.log_frames(lines), (options.follow && !expired).then(|| attach(id, cursor)))
             }
             (Request::ContainerLogs { id, .. }, Response::Attached(part)) => {
                 (self.log_frames(&part.lines), (part.ended.is_none() && !expired).then(|| attach(id, part.seen)))

@@ -48,8 +48,8 @@ fn error(stderr: String, status: i32) -> Resolved {
 }
 
 /// The error for a Docker feature that swarmlab does not model.
-pub fn unmodelled(what: &str) -> String {
-    format!("swarmlab: {what} is not modelled yet")
+pub fn unmodelled(feature: &str) -> String {
+    format!("swarmlab: {feature} is not modelled yet")
 }
 
 /// Global options, which precede the command.
@@ -183,11 +183,9 @@ fn resolve_in_group(group: &'static str, words: &[String]) -> Resolved {
 /// Looks up a command by its path or an alias.
 pub fn find(path: &str) -> Option<&'static Command> {
     let (group, word) = path.rsplit_once(' ').unwrap_or(("", path));
-    let resolve_in_group =
+    let is_in_group =
         |command: &Command| command.path.rsplit_once(' ').map_or("", |(command_group, _)| command_group) == group;
-    COMMANDS
-        .iter()
-        .find(|command| command.path == path || (command.aliases.contains(&word) && resolve_in_group(command)))
+    COMMANDS.iter().find(|command| command.path == path || (command.aliases.contains(&word) && is_in_group(command)))
 }
 
 fn parse_command(command: &'static Command, words: &[String]) -> Resolved {

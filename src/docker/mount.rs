@@ -45,12 +45,12 @@ pub fn parse(text: &str, directory: &str) -> Result<Mount, String> {
 }
 
 fn apply_field(mount: &mut Mount, field: &str, directory: &str) -> Result<(), String> {
-    let (key, given) = field.split_once('=').map_or((field, None), |(key, value)| (key, Some(value)));
+    let (key, raw_value) = field.split_once('=').map_or((field, None), |(key, value)| (key, Some(value)));
     let lower = key.to_lowercase();
     if key.trim() != key {
         return Err(format!("invalid option '{}' in '{field}': option should not have whitespace", key.trim()));
     }
-    let value = match given {
+    let value = match raw_value {
         None if BOOLEAN_KEYS.contains(&lower.as_str()) => "true",
         None => return Err(format!("invalid field '{field}' must be a key=value pair")),
         Some(value) if value.trim().is_empty() => return Err(format!("invalid value for '{key}': value is empty")),

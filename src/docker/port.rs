@@ -2,7 +2,7 @@
 //!
 //! cli.md §7.2. Errors are the text that follows `invalid argument "V" for "-p, --publish" flag: `.
 
-use super::value::{NumberError, csv_record, decimal_digits};
+use super::value::{NumberError, csv_record, parse_digits};
 use crate::swarm::api::PortConfig;
 
 /// Parses one `--publish` value. A range expands to several ports in ascending order.
@@ -164,7 +164,7 @@ fn range(text: &str) -> Option<(u32, u32)> {
 }
 
 fn port_number(text: &str) -> Result<u32, NumberError> {
-    let value = decimal_digits(text, 10)?;
+    let value = parse_digits(text, 10)?;
     u16::try_from(value).map(u32::from).map_err(|_| NumberError::Range)
 }
 

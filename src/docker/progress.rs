@@ -113,7 +113,7 @@ impl ProgressPoller {
             Event::Answer(Ok(response)) => match &mut self.subject {
                 Subject::Service(progress) => progress.on_response(response, &mut self.screen, now),
                 Subject::Rotation(rotation) => rotation.on_response(response, &mut self.screen),
-                Subject::Stack(removal) => removal.answer(response),
+                Subject::Stack(removal) => removal.on_response(response),
             },
         };
         self.asleep = matches!(next, NextAction::Sleep(_));

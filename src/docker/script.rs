@@ -223,7 +223,7 @@ impl<'a> Context<'a> {
     }
 
     /// Makes Ctrl-C send `request` to the daemon before terminating the client.
-    pub fn on_leave(&mut self, request: Request) {
+    pub fn on_interrupt_exit(&mut self, request: Request) {
         self.interrupt = Some(OnInterrupt::Exit(request));
     }
 
@@ -361,15 +361,15 @@ requests! {
         Request::ContainerInspect(id.to_owned()) => Response::Container(container) => container
     }
     /// Reads the next chunk of a container's output, starting the container first if `start` is set.
-    attached(id: &str, seen: u64, start: bool) -> AttachChunk {
+    read_output(id: &str, seen: u64, start: bool) -> AttachChunk {
         Request::ContainerAttach { id: id.to_owned(), seen, start } => Response::Attached(part) => part
     }
     /// Waits for a container to exit or be removed, and returns its exit status.
-    ended(id: &str, removed: bool) -> i32 {
+    wait_container(id: &str, removed: bool) -> i32 {
         Request::ContainerWait { id: id.to_owned(), removed } => Response::ContainerEnded(status) => status
     }
     /// Runs a command in a container, and returns its output and exit status.
-    executed(request: ExecRequest) -> Arc<ExecResult> {
+    exec(request: ExecRequest) -> Arc<ExecResult> {
         Request::ContainerExec(Box::new(request)) => Response::Executed(result) => result
     }
     /// Lists a container's processes.
@@ -387,11 +387,11 @@ requests! {
         Request::VolumeInspect(name.to_owned()) => Response::Volume(volume) => volume
     }
     /// Creates a volume.
-    volume_made(wanted: VolumeCreate) -> Arc<Volume> {
+    create_volume(wanted: VolumeCreate) -> Arc<Volume> {
         Request::VolumeCreate(wanted) => Response::Volume(volume) => volume
     }
     /// Sends a prune request, and returns the removed objects and the reclaimed bytes.
-    cleared(request: Request) -> Pruned { request => Response::Pruned(pruned) => pruned }
+    prune(request: Request) -> Pruned { request => Response::Pruned(pruned) => pruned }
     /// Reads the next batch of daemon events.
     events(wanted: EventsRequest) -> Arc<Events> { Request::Events(wanted) => Response::Events(events) => events }
     /// Lists local images.
@@ -419,9 +419,9 @@ requests! {
         Request::FileInspect { kind, id: id.to_owned() } => Response::File(file) => file
     }
     /// Sends a create request, and returns the new object's ID.
-    created(request: Request) -> String { request => Response::Created(id) => id }
+    create(request: Request) -> String { request => Response::Created(id) => id }
     /// Sends a delete or prune request, and returns the names of the removed objects.
-    pruned(request: Request) -> Vec<String> { request => Response::Deleted(names) => names }
+    delete(request: Request) -> Vec<String> { request => Response::Deleted(names) => names }
     /// Sends a logs request, and returns the lines.
     lines(request: Request) -> Arc<Vec<LogLine>> { request => Response::Logs(lines) => lines }
     /// Reads the next chunk of a service's log stream.

@@ -24,7 +24,7 @@ pub struct RunResult {
     /// The requests that it sent, in order.
     pub requests: Vec<Request>,
     /// Elapsed virtual time in nanoseconds.
-    pub took: i64,
+    pub elapsed: i64,
 }
 
 impl RunResult {
@@ -89,7 +89,7 @@ pub fn run_in(
             _ => break,
         }
     }
-    result.took = now - NOW;
+    result.elapsed = now - NOW;
     result
 }
 
@@ -261,7 +261,7 @@ pub fn info() -> Info {
 
 /// The three nodes, deliberately not sorted by name.
 pub fn nodes() -> Vec<Node> {
-    let node = |id: &str, name: &str, last: &str, availability: &str| Node {
+    let node = |id: &str, name: &str, last_octet: &str, availability: &str| Node {
         id: id.into(),
         version: ObjectVersion { index: 9 },
         created_at: time::rfc3339(1),
@@ -291,7 +291,7 @@ pub fn nodes() -> Vec<Node> {
             },
             tls_info: tls_info(),
         },
-        status: NodeStatus { state: "ready".into(), message: String::new(), addr: format!("192.168.65.{last}") },
+        status: NodeStatus { state: "ready".into(), message: String::new(), addr: format!("192.168.65.{last_octet}") },
         manager_status: None,
     };
     let mut first = node("uhxm9o0nuhtez09snald3c4wl", "node1", "3", "active");

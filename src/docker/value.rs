@@ -5,7 +5,7 @@
 
 use super::format;
 use crate::engine::Duration;
-pub use crate::swarm::api::go::{NumberError, decimal_digits, magnitude, signed, unsigned};
+pub use crate::swarm::api::go::{NumberError, magnitude, parse_digits, signed, unsigned};
 use crate::swarm::api::{ExternalCa, PlacementPreference, SpreadOver, Ulimit};
 
 /// Go's `strconv.ParseBool`.
@@ -43,11 +43,11 @@ pub fn cpus(text: &str) -> Result<i64, String> {
         None => {
             let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
             let exponent: i32 = exponent.parse().map_err(|_| failed())?;
-            let (go_int64, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+            let (integer_part, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
             if !fraction.bytes().all(|b| b.is_ascii_digit()) || fraction.len() > 15 || !(-15..=15).contains(&exponent) {
                 return Err(failed());
             }
-            let digits: i128 = format!("{go_int64}{fraction}").parse().map_err(|_| failed())?;
+            let digits: i128 = format!("{integer_part}{fraction}").parse().map_err(|_| failed())?;
             let shift = exponent - i32::try_from(fraction.len()).unwrap_or(0);
             let power = 10_i128.pow(shift.unsigned_abs());
             if shift >= 0 { (digits.checked_mul(power).ok_or_else(failed)?, 1) } else { (digits, power) }
@@ -297,10 +297,10 @@ pub fn file_reference(text: &str, kind: &str) -> Result<(), String> {
     if matches!(&csv_record(text)?[..], [name] if !name.contains('=')) {
         return Ok(());
     }
-    let mut source = false;
+    let mut has_source = false;
     for (key, value) in key_values(text)? {
         match key.as_str() {
-            "source" | "src" => source = !value.is_empty(),
+            "source" | "src" => has_source = !value.is_empty(),
             "target" | "uid" | "gid" => {}
             "mode" => {
                 let text = format!("strconv.ParseUint: parsing {}: invalid syntax", format::quote(&value));
@@ -309,7 +309,7 @@ pub fn file_reference(text: &str, kind: &str) -> Result<(), String> {
             key => return Err(format!("invalid field in {kind} request: {key}")),
         }
     }
-    if source { Ok(()) } else { Err("source is required".into()) }
+    if has_source { Ok(()) } else { Err("source is required".into()) }
 }
 
 /// `--network NAME` or `name=NAME,alias=..`.
@@ -388,22 +388,22 @@ pub fn node_address(text: &str) -> Result<String, String> {
     Ok(if host.contains(':') && !host.starts_with('[') { format!("[{host}]:{port}") } else { format!("{host}:{port}") })
 }
 
-/// Parses `protocol=cfssl,url=URL[,cacert=FILE][,OPTION=VALUE...]`. Also returns the `cacert` path for the caller to
+/// Parses `has_protocol=cfssl,has_url=URL[,cacert=FILE][,OPTION=VALUE...]`. Also returns the `cacert` path for the caller to
 /// read.
 pub fn external_ca(text: &str) -> Result<(ExternalCa, Option<String>), String> {
     let (mut ca, mut file) = (ExternalCa::default(), None);
-    let (mut protocol, mut url) = (false, false);
+    let (mut has_protocol, mut has_url) = (false, false);
     for field in csv_record(text)? {
         let (key, value) = field.split_once('=').ok_or(format!("invalid field '{field}' must be a key=value pair"))?;
         match key.to_lowercase().as_str() {
-            "protocol" if value.to_lowercase() == "cfssl" => (protocol, ca.protocol) = (true, "cfssl".into()),
+            "protocol" if value.to_lowercase() == "cfssl" => (has_protocol, ca.protocol) = (true, "cfssl".into()),
             "protocol" => return Err(format!("unrecognized external CA protocol {value}")),
-            "url" => (url, ca.url) = (true, value.to_owned()),
+            "url" => (has_url, ca.url) = (true, value.to_owned()),
             "cacert" => file = Some(value.to_owned()),
             _ => drop(ca.options.insert(key.to_owned(), value.to_owned())),
         }
     }
-    match (protocol, url) {
+    match (has_protocol, has_url) {
         (false, _) => Err("the external-ca option needs a protocol= parameter".into()),
         (true, false) => Err("the external-ca option needs a url= parameter".into()),
         (true, true) => Ok((ca, file)),

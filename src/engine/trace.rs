@@ -122,14 +122,14 @@ impl<R: Clone> Trace<R> {
     /// Returns whether the record is notable. The caller should pass that on before scheduling further events: `if
     /// trace.push(kernel.origin(), what) { kernel.mark_notable() }`.
     #[inline]
-    pub fn push(&mut self, origin: Origin, what: R) -> bool {
+    pub fn push(&mut self, origin: Origin, payload: R) -> bool {
         if !self.enabled {
             return false;
         }
-        let notable = (self.notable)(&what);
+        let notable = (self.notable)(&payload);
         let Origin { event, cause, landmark, at } = origin;
         let tail = Arc::make_mut(&mut self.tail);
-        tail.push(Record { event, cause, landmark, at, what });
+        tail.push(Record { event, cause, landmark, at, what: payload });
         self.pushed += 1;
         self.len += 1;
         if tail.records.len() >= CHUNK {
@@ -302,11 +302,11 @@ mod tests {
     #[test]
     fn cause_chain_reaches_the_root() {
         let trace = chain(20_000, 10, 2, 2048);
-        let walk: Vec<_> = trace.causes(EventId(20_000)).map(|r| r.event.0).collect();
-        assert_eq!(walk.first(), Some(&20_000));
-        assert_eq!(walk.last(), Some(&10), "the oldest notable one");
-        assert!(walk.windows(2).all(|w| w[1] < w[0]));
-        assert_eq!(walk[1], 19_999);
+        let causes: Vec<_> = trace.causes(EventId(20_000)).map(|r| r.event.0).collect();
+        assert_eq!(causes.first(), Some(&20_000));
+        assert_eq!(causes.last(), Some(&10), "the oldest notable one");
+        assert!(causes.windows(2).all(|w| w[1] < w[0]));
+        assert_eq!(causes[1], 19_999);
     }
 
     #[test]

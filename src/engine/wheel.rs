@@ -67,12 +67,12 @@ impl EventQueue for Wheel {
             // Most entries are due soon, so a scan from the end beats a binary search.
             self.near.push(entry);
             let near = self.near.as_mut_slice();
-            let mut place = near.len() - 1;
-            while place > 0 && near[place - 1].at <= entry.at {
-                near[place] = near[place - 1];
-                place -= 1;
+            let mut index = near.len() - 1;
+            while index > 0 && near[index - 1].at <= entry.at {
+                near[index] = near[index - 1];
+                index -= 1;
             }
-            near[place] = entry;
+            near[index] = entry;
         }
     }
 

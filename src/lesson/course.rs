@@ -116,7 +116,7 @@ impl TranslatedCourse {
     pub fn read(folder: &str, sources: &Sources) -> (Self, Vec<FileErrors>) {
         let folder = folder.trim_end_matches('/');
         let mut reader =
-            Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), words: BTreeMap::new() };
+            Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), texts: BTreeMap::new() };
         let mut course = reader.file("course.toml", course).unwrap_or_default();
         let beliefs = reader.optional_file("misconceptions.toml", |_, top| tables_by_name(top, languages));
         course.misconceptions =
@@ -126,7 +126,7 @@ impl TranslatedCourse {
         for index in 0..course.lessons.len() {
             reader.lesson(&mut course, index);
         }
-        (Self { course, words: reader.words, beliefs }, reader.errors)
+        (Self { course, words: reader.texts, misconception_texts: beliefs }, reader.errors)
     }
 }
 
@@ -135,7 +135,7 @@ struct Reader<'s> {
     sources: &'s Sources,
     errors: Vec<FileErrors>,
     glossary: Glossary,
-    words: BTreeMap<String, Translations<Arc<LessonText>>>,
+    texts: BTreeMap<String, Translations<Arc<LessonText>>>,
 }
 
 impl Reader<'_> {
@@ -175,10 +175,10 @@ impl Reader<'_> {
             let Some(text) = self.source(&path(locale)) else { continue };
             let display_path = self.display_path(&path(locale));
             let mut problems = check_glossary(&text, locale, &self.glossary);
-            if let Some(words) = self.ok_or_report(text::words(&display_path, &text, lesson, locale)) {
+            if let Some(lesson_text) = self.ok_or_report(text::words(&display_path, &text, lesson, locale)) {
                 // A recording counts hints, and it can be resumed in another language.
                 if let Some((first, reference)) = translations.first_key_value() {
-                    for ((id, step), other) in words.steps.iter().zip(reference.steps.values()) {
+                    for ((id, step), other) in lesson_text.steps.iter().zip(reference.steps.values()) {
                         let (count, expected) = (step.hints.len(), other.hints.len());
                         if count != expected {
                             let message =
@@ -188,7 +188,7 @@ impl Reader<'_> {
                         }
                     }
                 }
-                translations.insert(locale, Arc::new(words));
+                translations.insert(locale, Arc::new(lesson_text));
             }
             if !problems.is_empty() {
                 self.errors.push(FileErrors::new(&display_path, &text, problems));
@@ -197,8 +197,8 @@ impl Reader<'_> {
         translations
     }
 
-    fn ok_or_report<T>(&mut self, read: Result<T, FileErrors>) -> Option<T> {
-        read.map_err(|errors| self.errors.push(errors)).ok()
+    fn ok_or_report<T>(&mut self, result: Result<T, FileErrors>) -> Option<T> {
+        result.map_err(|errors| self.errors.push(errors)).ok()
     }
 
     fn lesson(&mut self, course: &mut Course, index: usize) {
@@ -228,9 +228,9 @@ impl Reader<'_> {
         if !problems.is_empty() {
             self.errors.push(FileErrors::new(&self.display_path(&path), &text, problems));
         }
-        let words = self.translations(&folder, &lesson);
-        course.lessons[index].words = by_language(&words);
-        self.words.insert(entry_id, words);
+        let translations = self.translations(&folder, &lesson);
+        course.lessons[index].words = by_language(&translations);
+        self.texts.insert(entry_id, translations);
         course.lessons[index].lesson = Some(Arc::new(lesson));
         let untaught = check_introduced(course, index);
         if !untaught.is_empty() {
@@ -315,11 +315,10 @@ fn check_glossary(text: &str, locale: Locale, glossary: &Glossary) -> Vec<Proble
     }
     for (term, names) in glossary.values() {
         let preferred = closest(names, locale).map_or("", String::as_str);
-        for check_glossary in term.avoid.iter().filter(|word| !word.is_empty()) {
-            let word = check_glossary.trim_end_matches('*');
+        for pattern in term.avoid.iter().filter(|word| !word.is_empty()) {
+            let word = pattern.trim_end_matches('*');
             for (at, _) in lowercase.match_indices(word) {
-                let ends =
-                    check_glossary.ends_with('*') || !lowercase[at + word.len()..].starts_with(char::is_alphanumeric);
+                let ends = pattern.ends_with('*') || !lowercase[at + word.len()..].starts_with(char::is_alphanumeric);
                 if ends && !lowercase[..at].ends_with(char::is_alphanumeric) {
                     let problem = Problem::new((at, at + word.len()), format!("glossary.toml disallows `{word}`"));
                     problems.push(problem.help(format!("use `{preferred}`")));

@@ -102,16 +102,17 @@ pub fn from_recording(recording: &Recording, id: &str) -> Result<String, String>
         if let Some(fault) = fault {
             let _ = writeln!(out, "fault = {}", quoted(fault));
         }
-        let typed = lines.iter().rev().find_map(|line| {
+        let checked_command = lines.iter().rev().find_map(|line| {
             let list = parse_script(line).ok()?;
             docker_commands(&list).pop().map(|name| format!("docker {name}"))
         });
         let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
         let lines = if lines.is_empty() { vec!["wait 30s".to_owned()] } else { lines };
-        let typed = typed.or_else(|| Some(lines.last()?.split(';').next()?.trim().to_owned())).unwrap_or_default();
+        let checked_command =
+            checked_command.or_else(|| Some(lines.last()?.split(';').next()?.trim().to_owned())).unwrap_or_default();
         let _ = writeln!(out, "do = [{}]", list(&lines));
         let _ = writeln!(out, "# This only checks that the command ran. Replace it with a check of the cluster state.");
-        let _ = writeln!(out, "check = 'ran({typed:?})'");
+        let _ = writeln!(out, "check = 'ran({checked_command:?})'");
     }
     Ok(out)
 }

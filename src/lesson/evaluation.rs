@@ -31,12 +31,12 @@ fn is_read_only(words: &str) -> bool {
 
 impl<'a> StepView<'a> {
     /// Creates a view of `session` for a step whose initial state is `start`.
-    pub fn new(session: &'a Session, began: &'a Session) -> Self {
+    pub fn new(session: &'a Session, start: &'a Session) -> Self {
         Self {
             now: WorldView(session.world()),
-            before: WorldView(began.world()),
+            before: WorldView(start.world()),
             session,
-            commands_before: began.done(),
+            commands_before: start.done(),
             counted: None,
         }
     }
@@ -112,7 +112,7 @@ pub struct PredictionOutcome {
 #[derive(Clone, Debug)]
 pub struct StepEvaluator {
     step: Arc<Step>,
-    began: Arc<Session>,
+    start_session: Arc<Session>,
     check: Watcher,
     /// Number of finished commands processed.
     commands_seen: usize,
@@ -137,7 +137,7 @@ impl StepEvaluator {
     pub fn begin(step: Arc<Step>, session: &Session) -> Self {
         let watcher = |condition: &crate::predicate::Condition| Watcher::new(condition.clone());
         Self {
-            began: Arc::new(session.clone()),
+            start_session: Arc::new(session.clone()),
             check: watcher(&step.check),
             commands_seen: session.done(),
             counted: BTreeSet::new(),
@@ -154,12 +154,12 @@ impl StepEvaluator {
 
     /// When the step began.
     pub fn began(&self) -> Time {
-        self.began.world().now()
+        self.start_session.world().now()
     }
 
     /// The session at the start of the step.
     pub fn start(&self) -> &Session {
-        &self.began
+        &self.start_session
     }
 
     /// Whether the step is completed or has failed.
@@ -170,8 +170,8 @@ impl StepEvaluator {
     /// Re-evaluates the step against the session's current state.
     pub fn look(&mut self, session: &Session) {
         let now = session.world().now();
-        let began = self.began.clone();
-        let view = StepView::new(session, &began);
+        let start = self.start_session.clone();
+        let view = StepView::new(session, &start);
         if self.is_over() {
             return;
         }
@@ -194,7 +194,7 @@ impl StepEvaluator {
             }
             self.commands_seen = session.done();
         }
-        let check_view = StepView { counted: Some(&self.counted), ..StepView::new(session, &began) };
+        let check_view = StepView { counted: Some(&self.counted), ..StepView::new(session, &start) };
         let holds = *self.check.judge(&check_view).0 == Verdict::True;
         self.holds_since = if holds { self.holds_since.or(Some(now)) } else { None };
         self.violation =
@@ -234,7 +234,7 @@ impl StepEvaluator {
     }
 
     fn view<'a>(&'a self, session: &'a Session) -> StepView<'a> {
-        StepView { counted: Some(&self.counted), ..StepView::new(session, &self.began) }
+        StepView { counted: Some(&self.counted), ..StepView::new(session, &self.start_session) }
     }
 
     /// Explains why the check does not hold, with the observed values.
@@ -248,7 +248,7 @@ impl StepEvaluator {
     }
 
     /// Whether a matching command was run during the step, even if too early to count.
-    pub fn was_typed(&self, session: &Session, command: &str, shows: Option<&str>, success: Option<bool>) -> bool {
-        StepView::new(session, &self.began).typed(command, shows, success) == Ok(true)
+    pub fn was_typed(&self, session: &Session, command: &str, printed: Option<&str>, success: Option<bool>) -> bool {
+        StepView::new(session, &self.start_session).typed(command, printed, success) == Ok(true)
     }
 }

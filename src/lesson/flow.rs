@@ -70,7 +70,7 @@ pub struct Flow {
     /// The lesson.
     pub lesson: Arc<Lesson>,
     /// The terminal that runs the lesson's commands.
-    teacher: TerminalId,
+    lesson_terminal: TerminalId,
     /// Number of session inputs processed.
     inputs_read: usize,
     /// The current step's index, or the number of steps when all are done.
@@ -87,7 +87,7 @@ pub struct Flow {
 
 impl Flow {
     /// Starts in the introduction. Inputs already in the session are treated as the lesson's setup.
-    pub fn new(lesson: Arc<Lesson>, teacher: TerminalId, session: &Session) -> Self {
+    pub fn new(lesson: Arc<Lesson>, lesson_terminal: TerminalId, session: &Session) -> Self {
         let record = |step: &Arc<Step>| StepRecord {
             answers: vec![None; step.predictions.len()],
             resolved: vec![None; step.predictions.len()],
@@ -97,7 +97,7 @@ impl Flow {
         let read = session.inputs().len();
         Self {
             lesson,
-            teacher,
+            lesson_terminal,
             inputs_read: read,
             step_index: 0,
             phase: Phase::Intro,
@@ -125,7 +125,7 @@ impl Flow {
 
     /// The terminal that runs the lesson's commands.
     pub fn teacher(&self) -> TerminalId {
-        self.teacher
+        self.lesson_terminal
     }
 
     pub(super) fn inputs_read(&self) -> usize {
@@ -157,7 +157,7 @@ impl Flow {
         while let Some(entry) = session.inputs().get(self.inputs_read) {
             self.inputs_read += 1;
             if let Input::Typed { terminal, text } = &entry.input
-                && *terminal == self.teacher
+                && *terminal == self.lesson_terminal
             {
                 // Evaluate the state so far before applying this input.
                 self.evaluate(session);
@@ -180,18 +180,19 @@ impl Flow {
         if self.phase != Phase::Works {
             return;
         }
-        let (Some(judging), Some(record)) = (&mut self.evaluator, self.records.get_mut(self.step_index)) else {
+        let (Some(evaluator), Some(record)) = (&mut self.evaluator, self.records.get_mut(self.step_index)) else {
             return;
         };
-        judging.look(session);
-        record.resolved.clone_from(&judging.resolved);
-        if judging.broken.is_some() {
+        evaluator.look(session);
+        record.resolved.clone_from(&evaluator.resolved);
+        if evaluator.broken.is_some() {
             record.broken += 1;
             self.phase = Phase::Broken;
-        } else if judging.done.is_some() {
-            record.done = judging.done;
-            let typed = session.done_since(judging.start().done()).iter();
-            let docker_commands = typed.filter(|done| done.terminal != self.teacher && done.words[0] == "docker");
+        } else if evaluator.done.is_some() {
+            record.done = evaluator.done;
+            let commands = session.done_since(evaluator.start().done()).iter();
+            let docker_commands =
+                commands.filter(|command| command.terminal != self.lesson_terminal && command.words[0] == "docker");
             record.commands = docker_commands.count();
             self.phase = Phase::Done;
         }
@@ -242,7 +243,7 @@ impl Flow {
     fn prepare(&mut self, session: &Session) {
         let record = &self.records[self.step_index];
         match record.answers.iter().position(Option::is_none) {
-            Some(open) => self.phase = Phase::Asks(open),
+            Some(unanswered) => self.phase = Phase::Asks(unanswered),
             None if self.lesson.steps[self.step_index].fault.is_some() => self.phase = Phase::Ready,
             None => self.begin(session),
         }

@@ -80,14 +80,14 @@ impl Guide {
 
     /// Resumes at the end of a replayed recording.
     pub fn resume(follower: Follower, timeline: &Timeline) -> Option<Self> {
-        let Follower { flow, snapshots: kept, restart_position: from, learner, .. } = follower;
+        let Follower { flow, snapshots: saved, restart_position: from, learner, .. } = follower;
         let mut flow = flow?;
         flow.follow(timeline.present());
         Some(Self {
             teacher: flow.teacher(),
             flow,
             learner,
-            snapshots: kept,
+            snapshots: saved,
             restart_position: from,
             last_position: timeline.present().position(),
         })
@@ -97,14 +97,19 @@ impl Guide {
     ///
     /// # Errors
     /// As [`Timeline::enter`].
-    pub fn enter(&mut self, timeline: &mut Timeline, at: TerminalId, text: &str) -> Result<EnterOutcome, TravelError> {
+    pub fn enter(
+        &mut self,
+        timeline: &mut Timeline,
+        terminal: TerminalId,
+        text: &str,
+    ) -> Result<EnterOutcome, TravelError> {
         if !timeline.is_past() {
             self.save_snapshot(timeline.present().position());
         }
-        if at == self.teacher {
-            timeline.distrust_next_line(at);
+        if terminal == self.teacher {
+            timeline.distrust_next_line(terminal);
         }
-        let entered = timeline.enter(at, text);
+        let entered = timeline.enter(terminal, text);
         self.look(timeline);
         entered
     }
@@ -119,10 +124,10 @@ impl Guide {
         if timeline.present().position() < self.last_position {
             self.restore_snapshot(timeline.present().position());
             // Undoing a fault also undoes its request, so the student must inject it again.
-            let released = self.flow.has_pending_fault();
+            let fault_pending = self.flow.has_pending_fault();
             let before =
                 self.snapshots.iter().rev().find(|(_, flow)| !flow.has_pending_fault()).map(|(position, _)| *position);
-            if let (true, Some(position)) = (released && !timeline.is_past(), before)
+            if let (true, Some(position)) = (fault_pending && !timeline.is_past(), before)
                 && timeline.seek_position(position).is_ok()
             {
                 if timeline.is_past() {
@@ -168,9 +173,9 @@ impl Guide {
     }
 
     /// Advances time until a terminal is at its prompt, like [`Timeline::run_terminal`].
-    pub fn run_terminal(&mut self, timeline: &mut Timeline, at: TerminalId, until: Time) -> Stop {
+    pub fn run_terminal(&mut self, timeline: &mut Timeline, terminal: TerminalId, until: Time) -> Stop {
         let flow = &mut self.flow;
-        let stop = timeline.run_terminal_and(at, until, |session| flow.follow(session));
+        let stop = timeline.run_terminal_and(terminal, until, |session| flow.follow(session));
         self.look(timeline);
         stop
     }
@@ -182,7 +187,9 @@ impl Guide {
             return self.work(timeline, timeline.now() + Duration::from_millis(1));
         }
         let Some(until) = self.flow.judging().and_then(super::StepEvaluator::lasts_until) else { return Stop::Idle };
-        self.run_while(timeline, until, |flow| flow.judging().is_some_and(|judging| judging.lasts_until().is_some()))
+        self.run_while(timeline, until, |flow| {
+            flow.judging().is_some_and(|evaluator| evaluator.lasts_until().is_some())
+        })
     }
 
     /// Advances time while the step is in progress.
@@ -202,15 +209,15 @@ impl Guide {
     }
 
     /// Records a lesson action as a note for the flow.
-    fn record_note(&mut self, timeline: &mut Timeline, words: &str) {
+    fn record_note(&mut self, timeline: &mut Timeline, note: &str) {
         // Lesson actions are ignored while the student is viewing the past.
         if !timeline.is_past() {
-            let _ = self.enter(timeline, self.teacher, &format!("{NOTE_PREFIX} {words}"));
+            let _ = self.enter(timeline, self.teacher, &format!("{NOTE_PREFIX} {note}"));
         }
     }
 
-    fn record_restart_point(&mut self, timeline: &mut Timeline, words: &str) {
-        self.record_note(timeline, words);
+    fn record_restart_point(&mut self, timeline: &mut Timeline, note: &str) {
+        self.record_note(timeline, note);
         self.restart_position = timeline.present().position();
         self.save_snapshot(self.restart_position);
     }
@@ -225,15 +232,15 @@ impl Guide {
     }
 
     /// Answers the current prediction with an option index and a confidence from 1 to 3.
-    pub fn answer(&mut self, timeline: &mut Timeline, option: usize, sure: u8) {
+    pub fn answer(&mut self, timeline: &mut Timeline, option: usize, confidence: u8) {
         let Phase::Asks(index) = self.flow.phase() else { return };
         let prediction = self.flow.step().and_then(|step| step.predictions.get(index));
-        let words = prediction.and_then(|prediction| {
+        let note = prediction.and_then(|prediction| {
             let option = prediction.options.get(option)?;
-            Some(format!("answer {} {} {sure}", prediction.id, option.id))
+            Some(format!("answer {} {} {confidence}", prediction.id, option.id))
         });
-        if let Some(words) = words {
-            self.record_restart_point(timeline, &words);
+        if let Some(note) = note {
+            self.record_restart_point(timeline, &note);
         }
     }
 
@@ -298,7 +305,7 @@ impl Guide {
     pub fn text(&self, timeline: &Timeline, line: &Line) -> String {
         let session = timeline.present();
         match self.flow.judging() {
-            Some(judging) => line.filled(&StepView::new(session, judging.start()) as &dyn View),
+            Some(evaluator) => line.filled(&StepView::new(session, evaluator.start()) as &dyn View),
             None => line.filled(&StepView::new(session, session)),
         }
     }

@@ -49,7 +49,7 @@ enum Next {
 pub struct LessonPresenter {
     /// Drives the lesson.
     pub guide: Guide,
-    words: Arc<LessonText>,
+    lesson_text: Arc<LessonText>,
     locale: Locale,
     /// The lesson's number in the course.
     number: usize,
@@ -68,16 +68,16 @@ pub struct LessonPresenter {
 
 impl LessonPresenter {
     /// Creates a presenter for the lesson with this number.
-    pub fn new(guide: Guide, words: Arc<LessonText>, language: Language, number: usize) -> Self {
-        Self::localized(guide, words, language.into(), number)
+    pub fn new(guide: Guide, lesson_text: Arc<LessonText>, language: Language, number: usize) -> Self {
+        Self::localized(guide, lesson_text, language.into(), number)
     }
 
     /// Like [`LessonPresenter::new`], for any locale.
-    pub fn localized(guide: Guide, words: Arc<LessonText>, locale: Locale, number: usize) -> Self {
+    pub fn localized(guide: Guide, lesson_text: Arc<LessonText>, locale: Locale, number: usize) -> Self {
         let presented = (guide.flow.place(), guide.flow.phase());
         Self {
             guide,
-            words,
+            lesson_text,
             locale,
             number,
             answer: None,
@@ -90,8 +90,8 @@ impl LessonPresenter {
     }
 
     /// Continues in another language.
-    pub(crate) fn translate(&mut self, words: Arc<LessonText>, locale: Locale) {
-        (self.words, self.locale) = (words, locale);
+    pub(crate) fn translate(&mut self, lesson_text: Arc<LessonText>, locale: Locale) {
+        (self.lesson_text, self.locale) = (lesson_text, locale);
     }
 
     /// Marks this as the last lesson of its course.
@@ -143,24 +143,25 @@ impl LessonPresenter {
 
     /// Formats suggested commands. Plain mode leaves them unwrapped so that they can be copied.
     fn commands(&self, timeline: &Timeline, lines: &[Line]) -> String {
-        let shown = |text: String| match self.live {
+        let format_line = |text: String| match self.live {
             // Indent continuation lines, so that they do not look like separate commands.
             true => format!("  {}\n", wrap(&text, self.width.saturating_sub(5).max(10)).join("\n     ")),
             false => format!("  {text}\n"),
         };
-        self.render_commands(timeline, lines).into_iter().map(shown).collect()
+        self.render_commands(timeline, lines).into_iter().map(format_line).collect()
     }
 
     /// Renders a step's commands, preceded by `on HOST` if the student is on the wrong host.
     fn render_commands(&self, timeline: &Timeline, lines: &[Line]) -> Vec<String> {
         let flow = &self.guide.flow;
         let session = timeline.present();
-        let here =
+        let current_host =
             session.terminals().get(self.guide.learner.0).map(|terminal| &session.world().host(terminal.host).name);
         let host = flow.place().and_then(|index| seat::expected_host(&flow.lesson, index, lines));
-        let switch_host =
-            host.filter(|host| here.is_some_and(|here| **here != **host)).map(|host| format!("on {host}"));
-        switch_host.into_iter().chain(lines.iter().map(|line| self.filled(timeline, line))).collect()
+        let switch_host = host
+            .filter(|host| current_host.is_some_and(|current_host| **current_host != **host))
+            .map(|host| format!("on {host}"));
+        switch_host.into_iter().chain(lines.iter().map(|line| self.interpolate(timeline, line))).collect()
     }
 
     /// Whether the text is shown in a frame that is wide enough for a heading and a footer.
@@ -176,7 +177,7 @@ impl LessonPresenter {
             (Some(at), Some(step)) if flow.phase() != Phase::Intro => {
                 format!("{}/{} {}", at + 1, flow.lesson.steps.len(), step.title)
             }
-            _ => format!("{}. {}", self.number, self.words.title),
+            _ => format!("{}. {}", self.number, self.lesson_text.title),
         }
     }
 
@@ -212,7 +213,7 @@ impl LessonPresenter {
 
     /// The lesson's text.
     pub fn words(&self) -> &LessonText {
-        &self.words
+        &self.lesson_text
     }
 
     /// The current step's index and phase.
@@ -222,15 +223,15 @@ impl LessonPresenter {
 
     /// The introduction.
     pub fn greeting(&self) -> String {
-        let words = &self.words;
+        let lesson_text = &self.lesson_text;
         let changed = if self.changed { format!("{}\n\n", self.message(t!(lesson_changed))) } else { String::new() };
         if self.is_framed() {
-            return format!("{changed}{}\n\n{}\n", self.wrapped(&words.goal), self.wrapped(&words.intro));
+            return format!("{changed}{}\n\n{}\n", self.wrapped(&lesson_text.goal), self.wrapped(&lesson_text.intro));
         }
-        let head = format!("{}. {}", t!(lesson_number, number = self.number).render(self.locale), words.title);
+        let head = format!("{}. {}", t!(lesson_number, number = self.number).render(self.locale), lesson_text.title);
         let time = t!(lesson_minutes, minutes = self.guide.flow.lesson.minutes).render(self.locale);
         let head = self.wrapped(&format!("{head} ({time})"));
-        let text = format!("{head}\n\n{}\n\n{}", self.wrapped(&words.goal), self.wrapped(&words.intro));
+        let text = format!("{head}\n\n{}\n\n{}", self.wrapped(&lesson_text.goal), self.wrapped(&lesson_text.intro));
         format!("{changed}{text}\n\n{}\n\n{}\n", self.message(t!(lesson_help)), self.message(t!(lesson_begin)))
     }
 
@@ -260,7 +261,7 @@ impl LessonPresenter {
             Phase::Intro => self.greeting(),
             Phase::Asks(index) => title + &self.question(index),
             Phase::Ready => {
-                let fault = self.step().map_or_else(String::new, |step| self.filled(timeline, &step.fault));
+                let fault = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.fault));
                 format!("{title}{}\n\n{}\n", self.wrapped(&fault), self.message(t!(lesson_release)))
             }
             Phase::Works => title + &self.task(timeline),
@@ -366,12 +367,12 @@ impl LessonPresenter {
     /// The presenter's notes for the current step: discussion prompt, predictions with their answers, and solution.
     pub fn note(&self) -> String {
         let step = self.guide.flow.step().zip(self.step()).filter(|_| self.guide.flow.phase() != Phase::Intro);
-        let Some((step, words)) = step else { return self.words.goal.clone() };
+        let Some((step, step_text)) = step else { return self.lesson_text.goal.clone() };
         let fill = |line: &Line| match self.guide.flow.judging().map(StepEvaluator::start) {
             Some(start) => line.filled(&StepView::new(start, start)),
             None => line.filled_with("?"),
         };
-        let note = if words.note.is_empty() { fill(&words.text) } else { words.note.clone() };
+        let note = if step_text.note.is_empty() { fill(&step_text.text) } else { step_text.note.clone() };
         let questions = match self.guide.flow.phase() {
             Phase::Asks(index) => index..index + 1,
             _ => 0..step.predictions.len(),
@@ -383,19 +384,19 @@ impl LessonPresenter {
 
     /// The next suggested command that has not been typed yet.
     pub fn offer(&self, timeline: &Timeline) -> Option<String> {
-        let (step, judging) = (self.guide.flow.step()?, self.guide.flow.judging()?);
+        let (step, evaluator) = (self.guide.flow.step()?, self.guide.flow.judging()?);
         let inputs = timeline.present().inputs();
-        let inputs = &inputs[judging.start().inputs().len().min(inputs.len())..];
+        let inputs = &inputs[evaluator.start().inputs().len().min(inputs.len())..];
         let same = |text: &str, line: &str| text.trim() == line || text.split(';').any(|part| part.trim() == line);
         let typed = |line: &str| {
             inputs.iter().any(|entry| matches!(&entry.input, Input::Typed { text, .. } if same(text, line.trim())))
         };
         let lines = self.render_commands(timeline, &step.suggested);
-        let again = || {
+        let repeat = || {
             let early = self.command_to_repeat(timeline)?;
             lines.iter().find(|line| line.contains(&early))
         };
-        let next = lines.iter().find(|line| !typed(line)).or_else(again);
+        let next = lines.iter().find(|line| !typed(line)).or_else(repeat);
         next.filter(|_| self.guide.flow.phase() == Phase::Works).cloned()
     }
 
@@ -429,10 +430,10 @@ impl LessonPresenter {
     }
 
     fn step(&self) -> Option<&StepText> {
-        self.words.steps.get(&self.guide.flow.step()?.id)
+        self.lesson_text.steps.get(&self.guide.flow.step()?.id)
     }
 
-    fn filled(&self, timeline: &Timeline, line: &Line) -> String {
+    fn interpolate(&self, timeline: &Timeline, line: &Line) -> String {
         self.guide.text(timeline, line)
     }
 
@@ -447,8 +448,8 @@ impl LessonPresenter {
 
     /// The step's instructions and suggested commands.
     fn task(&self, timeline: &Timeline) -> String {
-        let (Some(step), Some(words)) = (self.guide.flow.step(), self.step()) else { return String::new() };
-        let mut text = format!("{}\n", self.wrapped(&self.filled(timeline, &words.text)));
+        let (Some(step), Some(step_text)) = (self.guide.flow.step(), self.step()) else { return String::new() };
+        let mut text = format!("{}\n", self.wrapped(&self.interpolate(timeline, &step_text.text)));
         if step.challenge {
             text += &format!("\n{}\n", self.message(t!(lesson_challenge)));
         } else if !step.suggested.is_empty() {
@@ -463,7 +464,7 @@ impl LessonPresenter {
         let hint = match hints.get(opened) {
             Some(hint) => {
                 let head = t!(lesson_hint, number = opened + 1, count = hints.len()).render(self.locale);
-                let text = self.wrapped(&format!("{head}: {}", self.filled(timeline, hint)));
+                let text = self.wrapped(&format!("{head}: {}", self.interpolate(timeline, hint)));
                 self.guide.hint(timeline);
                 text
             }
@@ -486,27 +487,28 @@ impl LessonPresenter {
     }
 
     fn violation_text(&self, timeline: &Timeline) -> String {
-        let seen = self.guide.flow.judging().and_then(|judging| judging.broken.as_ref());
-        let seen = seen.map_or_else(String::new, |(at, rule, seen)| {
-            let words = self.step().and_then(|step| step.broken.get(*rule).or(step.broken.first()));
-            let words = words.map_or_else(String::new, |words| self.filled(timeline, words));
-            self.item("  ", &format!("{at}: {}", if words.is_empty() { seen } else { &words }))
+        let details = self.guide.flow.judging().and_then(|evaluator| evaluator.broken.as_ref());
+        let details = details.map_or_else(String::new, |(at, rule, details)| {
+            let message = self.step().and_then(|step| step.broken.get(*rule).or(step.broken.first()));
+            let message = message.map_or_else(String::new, |message| self.interpolate(timeline, message));
+            self.item("  ", &format!("{at}: {}", if message.is_empty() { details } else { &message }))
         });
-        format!("{}\n{seen}", self.message(t!(lesson_failed)))
+        format!("{}\n{details}", self.message(t!(lesson_failed)))
     }
 
     /// The completion text and the results of the predictions.
     fn completion_text(&self, timeline: &Timeline) -> String {
-        let done = self.step().map_or_else(String::new, |step| self.filled(timeline, &step.done));
+        let done = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.done));
         let mut text = format!("{}\n", self.wrapped(&format!("{} {done}", t!(lesson_done).render(self.locale))));
         text.extend(
-            outcomes(&self.guide.flow, &self.words).map(|(words, chosen, right)| self.outcome(&words, chosen, right)),
+            outcomes(&self.guide.flow, &self.lesson_text)
+                .map(|(prediction, chosen, right)| self.outcome(&prediction, chosen, right)),
         );
         text + &self.plain_footer(t!(lesson_continue))
     }
 
     fn recap(&self) -> String {
-        let facts: String = self.words.recap.iter().map(|fact| self.item("- ", fact)).collect();
+        let facts: String = self.lesson_text.recap.iter().map(|fact| self.item("- ", fact)).collect();
         let number = self.number;
         let closing = match &self.next {
             Next::None => t!(lesson_complete_last, number),
@@ -573,14 +575,14 @@ pub fn wrap(text: &str, width: usize) -> Vec<String> {
 
 /// Splits a word that is wider than `width`.
 fn split_word(word: &str, width: usize) -> Vec<&str> {
-    let (mut split_word, mut rest) = (Vec::new(), word);
+    let (mut pieces, mut rest) = (Vec::new(), word);
     while rest.width() > width.max(1) {
         let fits = |at: &usize| rest[..*at].width() <= width.max(1);
         let end = rest.char_indices().map(|(at, _)| at).skip(1).take_while(fits).last().unwrap_or(rest.len());
         let (piece, more) = rest.split_at(end);
-        split_word.push(piece);
+        pieces.push(piece);
         rest = more;
     }
-    split_word.push(rest);
-    split_word
+    pieces.push(rest);
+    pieces
 }

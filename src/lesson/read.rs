@@ -40,8 +40,8 @@ pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
 /// Checks that the `format` key is present and its version is supported.
 pub(super) fn check_format(file: &File, top: &Table) {
     match top.number("format", i64::MIN, i64::MAX) {
-        Some(check_format) if check_format != FORMAT => {
-            let problem = Problem::new(top.span_of("format"), format!("unsupported format version {check_format}"));
+        Some(version) if version != FORMAT => {
+            let problem = Problem::new(top.span_of("format"), format!("unsupported format version {version}"));
             file.problem(
                 problem.label("unsupported").help(format!("this version of swarmlab supports format = {FORMAT}")),
             );
@@ -96,8 +96,8 @@ impl Reader<'_, '_> {
         }
         let positive = |key, max| top.number(key, 1, max).and_then(|number| u32::try_from(number).ok());
         let (revision, minutes) = (positive("revision", 1_000_000), positive("minutes", 600));
-        for (key, read) in [("revision", revision), ("minutes", minutes)] {
-            if read.is_none() && !top.has(key) {
+        for (key, value) in [("revision", revision), ("minutes", minutes)] {
+            if value.is_none() && !top.has(key) {
                 top.missing(key, &format!("{key} = 1"));
             }
         }

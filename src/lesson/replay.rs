@@ -44,15 +44,8 @@ pub struct Follower {
 
 impl Follower {
     /// Creates an observer for a lesson that starts at input `start_index`.
-    pub fn new(lesson: Arc<Lesson>, begins: usize) -> Self {
-        Self {
-            lesson,
-            start_index: begins,
-            flow: None,
-            snapshots: Vec::new(),
-            restart_position: 0,
-            learner: TerminalId(0),
-        }
+    pub fn new(lesson: Arc<Lesson>, start_index: usize) -> Self {
+        Self { lesson, start_index, flow: None, snapshots: Vec::new(), restart_position: 0, learner: TerminalId(0) }
     }
 
     /// Updates the progress. Call this after every input and event.

@@ -24,8 +24,8 @@ pub fn revision(entry: &Entry, sources: &Sources, number: u32) -> Option<Arc<Les
     let path = format!("{folder}/revisions/{number}.toml");
     let mut lesson = parse_lesson(&path, sources.get(&path)?).ok()?;
     for (on_host, local) in std::mem::take(&mut lesson.start.files) {
-        let places = [format!("{folder}/revisions/{number}/{local}"), format!("{folder}/{local}")];
-        let mut found = places.iter().map(|path| super::course::imported(sources, path, &on_host));
+        let paths = [format!("{folder}/revisions/{number}/{local}"), format!("{folder}/{local}")];
+        let mut found = paths.iter().map(|path| super::course::imported(sources, path, &on_host));
         lesson.start.files.extend(found.find(|files| !files.is_empty())?);
     }
     (lesson.id == entry.id && lesson.revision == number).then(|| Arc::new(lesson))
@@ -49,20 +49,20 @@ impl Restored {
     /// [`Outcome::Refused`] if the file was edited, [`Outcome::Unknown`] if it cannot be replayed.
     pub fn replay(recording: &Recording, lesson: &Arc<Lesson>) -> Result<Self, Outcome> {
         let found = Claim::find(recording.inputs.iter().map(|entry| &entry.input));
-        let (begins, claim) = found
+        let (start_index, claim) = found
             .filter(|(_, claim)| claim.id == lesson.id)
             .ok_or_else(|| Outcome::Unknown(format!("not a recording of lesson `{}`", lesson.id)))?;
         if recording.end.event > MAX_GRADED_EVENTS {
             return Err(Outcome::Unknown(format!("the recording exceeds the limit of {MAX_GRADED_EVENTS} events")));
         }
         // The student's terminal is the last one opened before the lesson begins.
-        let width = recording.inputs[..begins].iter().rev().find_map(|entry| match entry.input {
+        let width = recording.inputs[..start_index].iter().rev().find_map(|entry| match entry.input {
             Input::Open { width, .. } => Some(width),
             _ => None,
         });
         let (timeline, guide) =
             Guide::open(lesson, Some(recording.start.seed.0), width.flatten()).map_err(Outcome::Unknown)?;
-        let same_setup = has_setup(recording, begins, &timeline.recording());
+        let same_setup = has_setup(recording, start_index, &timeline.recording());
         let same_model = recording.model == MODEL;
 
         let mut remarks = Vec::new();
@@ -76,7 +76,7 @@ impl Restored {
             remarks.push(t!(replay_other_revision, recorded = claim.revision, current = lesson.revision));
         }
         if same_setup || same_model {
-            match replay_exactly(recording, begins, lesson) {
+            match replay_exactly(recording, start_index, lesson) {
                 Ok((session, Some(flow))) if same_setup && flow.foul.is_none() => {
                     return Ok(Self { session, flow, remarks });
                 }
@@ -86,7 +86,7 @@ impl Restored {
         }
         remarks.push(if same_setup { t!(replay_not_exact) } else { t!(replay_other_setup) });
         let mut restored = Self { session: timeline.present().clone(), flow: guide.flow, remarks };
-        restored.replay_student(recording, begins, claim.revision == lesson.revision)?;
+        restored.replay_student(recording, start_index, claim.revision == lesson.revision)?;
         Ok(restored)
     }
 
@@ -96,16 +96,21 @@ impl Restored {
     }
 
     /// Replays the inputs after `start_index` by time, with the lesson's faults in place of the recorded ones.
-    fn replay_student(&mut self, recording: &Recording, begins: usize, same_revision: bool) -> Result<(), Outcome> {
+    fn replay_student(
+        &mut self,
+        recording: &Recording,
+        start_index: usize,
+        same_revision: bool,
+    ) -> Result<(), Outcome> {
         let mut pacer = Pacer::new(MAX_GRADED_EVENTS);
-        pacer.align(&self.session, recording.inputs[begins].at.at);
+        pacer.align(&self.session, recording.inputs[start_index].at.at);
         let mut last_query = None;
-        for entry in &recording.inputs[begins + 1..] {
+        for entry in &recording.inputs[start_index + 1..] {
             self.check_target(&entry.input)?;
             let mut entry = entry.clone();
             match &mut entry.input {
                 Input::Typed { terminal, text } if *terminal == self.flow.teacher() => {
-                    if text.strip_prefix(NOTE_PREFIX).is_some_and(|remark| remark.starts_with(" next")) {
+                    if text.strip_prefix(NOTE_PREFIX).is_some_and(|note| note.starts_with(" next")) {
                         if !self.finish_step(&mut pacer, &entry, last_query.take()).map_err(Outcome::Unknown)? {
                             return Ok(());
                         }
@@ -189,7 +194,7 @@ impl Restored {
         pacer.run_while(session, flow.step().map_or(Duration::ZERO, |step| step.within), &mut |session| {
             flow.follow(session);
             let busy = session.terminals().iter().any(|terminal| terminal.id != flow.teacher() && !terminal.is_idle());
-            let settling = flow.judging().is_some_and(|judging| judging.lasts_until().is_some());
+            let settling = flow.judging().is_some_and(|evaluator| evaluator.lasts_until().is_some());
             flow.phase() == Phase::Works && (busy || settling)
         })
     }
@@ -202,17 +207,17 @@ fn is_navigation(line: &str) -> bool {
 }
 
 /// Whether the recording starts with exactly the cluster and the inputs of `setup`.
-fn has_setup(recording: &Recording, begins: usize, setup: &Recording) -> bool {
-    recording.inputs.get(..=begins) == Some(setup.inputs.as_slice())
+fn has_setup(recording: &Recording, start_index: usize, setup: &Recording) -> bool {
+    recording.inputs.get(..=start_index) == Some(setup.inputs.as_slice())
         && Recording { start: recording.start.clone(), ..setup.clone() }.to_text() == setup.to_text()
 }
 
 fn replay_exactly(
     recording: &Recording,
-    begins: usize,
+    start_index: usize,
     lesson: &Arc<Lesson>,
 ) -> Result<(Session, Option<Flow>), session::ReplayError> {
-    let mut follower = Follower::new(lesson.clone(), begins);
+    let mut follower = Follower::new(lesson.clone(), start_index);
     let session = Session::replay_exactly(recording, &mut |session| {
         session.discard_output();
         follower.follow(session);

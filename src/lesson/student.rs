@@ -50,9 +50,9 @@ mod tests {
     #[test]
     fn any_id_survives_encoding() {
         for id in ["s1", "студент 7", "a'b; kill m1\n%41%"] {
-            let remark = id_note(id);
-            assert_eq!(remark.split([' ', ';', '\n', '\'']).count(), 2);
-            assert_eq!(decode(remark.strip_prefix("student ").unwrap()).as_deref(), Some(id));
+            let note = id_note(id);
+            assert_eq!(note.split([' ', ';', '\n', '\'']).count(), 2);
+            assert_eq!(decode(note.strip_prefix("student ").unwrap()).as_deref(), Some(id));
         }
     }
 

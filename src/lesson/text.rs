@@ -112,15 +112,15 @@ struct Reader<'f, 'a> {
 
 impl Reader<'_, '_> {
     fn words(&self, top: &Table, lesson: &Lesson) -> LessonText {
-        let mut words = LessonText {
+        let mut lesson_text = LessonText {
             title: self.text(top, "title", MAX_TITLE),
             goal: self.text(top, "goal", 200),
             intro: self.text(top, "intro", MAX_TEXT),
             recap: self.list(top, "recap", 240),
             ..LessonText::default()
         };
-        if !(2..=7).contains(&words.recap.len()) && top.has("recap") {
-            let message = format!("`recap` must have 2 to 7 entries, found {}", words.recap.len());
+        if !(2..=7).contains(&lesson_text.recap.len()) && top.has("recap") {
+            let message = format!("`recap` must have 2 to 7 entries, found {}", lesson_text.recap.len());
             self.file.problem(Problem::new(top.span_of("recap"), message));
         } else if !top.has("recap") {
             top.missing("recap", "recap = [\"..\", \"..\"]");
@@ -128,7 +128,7 @@ impl Reader<'_, '_> {
         match top.table("step") {
             Some(table) => {
                 for step in &lesson.steps {
-                    words.steps.extend(self.step(&table, step).map(|words| (step.id.clone(), words)));
+                    lesson_text.steps.extend(self.step(&table, step).map(|lesson_text| (step.id.clone(), lesson_text)));
                 }
                 table.done();
             }
@@ -140,7 +140,7 @@ impl Reader<'_, '_> {
             Some(table) => {
                 for prediction in predictions {
                     let read = self.prediction(&table, prediction);
-                    words.predictions.extend(read.map(|words| (prediction.id.clone(), words)));
+                    lesson_text.predictions.extend(read.map(|lesson_text| (prediction.id.clone(), lesson_text)));
                 }
                 table.done();
             }
@@ -149,12 +149,12 @@ impl Reader<'_, '_> {
             }
             None => {}
         }
-        words
+        lesson_text
     }
 
     fn step(&self, table: &Table, step: &Step) -> Option<StepText> {
         let section = self.subtable(table, &step.id, "step")?;
-        let words = StepText {
+        let step_text = StepText {
             title: self.text(&section, "title", MAX_TITLE),
             text: self.line(&section, "text", true),
             done: self.line(&section, "done", true),
@@ -168,7 +168,7 @@ impl Reader<'_, '_> {
             let problem = Problem::new(section.span_of("fault"), format!("step `{}` has no fault", step.id));
             self.file.problem(problem.label("not needed"));
         }
-        let (count, rules) = (words.broken.len(), step.rules.len());
+        let (count, rules) = (step_text.broken.len(), step.rules.len());
         if rules > 0 && !section.has("broken") {
             section.missing("broken", "broken = \"..\"");
         } else if count > 1 && count != rules {
@@ -176,12 +176,12 @@ impl Reader<'_, '_> {
             let problem = Problem::new(section.span_of("broken"), message).label("here");
             self.file.problem(problem.help("use a single message, or one per condition in `always` and `never`"));
         }
-        self.check_missing(&section, step, words.missing.len());
-        if words.hints.is_empty() && !step.plain {
+        self.check_missing(&section, step, step_text.missing.len());
+        if step_text.hints.is_empty() && !step.plain {
             section.missing("hints", "hints = [\"..\"], or no_hint = true in lesson.toml");
         }
         section.done();
-        Some(words)
+        Some(step_text)
     }
 
     /// Checks that `missing` has an entry for each part of the check that needs a description.
@@ -206,17 +206,17 @@ impl Reader<'_, '_> {
 
     fn prediction(&self, table: &Table, prediction: &Prediction) -> Option<PredictionText> {
         let section = self.subtable(table, &prediction.id, "predict")?;
-        let mut words = PredictionText { ask: self.text(&section, "ask", 300), ..PredictionText::default() };
+        let mut prediction_text = PredictionText { ask: self.text(&section, "ask", 300), ..PredictionText::default() };
         for option in &prediction.options {
             let Some(table) = self.subtable(&section, &option.id, &format!("predict.{}", prediction.id)) else {
                 continue;
             };
             let text = OptionText { text: self.text(&table, "text", 160), why: self.text(&table, "why", 400) };
-            words.options.insert(option.id.clone(), text);
+            prediction_text.options.insert(option.id.clone(), text);
             table.done();
         }
         section.done();
-        Some(words)
+        Some(prediction_text)
     }
 
     /// Returns the subtable `id`, or reports that it is missing.
@@ -267,14 +267,14 @@ impl Reader<'_, '_> {
 
     /// Checks that a text fits the screen and is in the file's language.
     fn check_text(&self, text: &SpannedText, max_len: usize) {
-        let letters = text.text.trim().chars().count();
+        let length = text.text.trim().chars().count();
         // Translations tend to be longer.
         let max_len = if self.locale == Locale::ENGLISH { max_len } else { max_len + max_len / 4 };
-        if letters == 0 {
+        if length == 0 {
             self.file.problem(Problem::new(text.span, "this text is empty").label("expected text"));
         }
-        if letters > max_len {
-            let message = format!("this text has {letters} characters; the limit is {max_len}");
+        if length > max_len {
+            let message = format!("this text has {length} characters; the limit is {max_len}");
             self.file
                 .problem(Problem::new(text.span, message).label("too long").help("shorten the text or split the step"));
         }

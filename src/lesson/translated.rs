@@ -15,7 +15,7 @@ pub struct TranslatedCourse {
     /// By lesson id.
     pub(super) words: BTreeMap<String, Translations<Arc<LessonText>>>,
     /// By misconception id.
-    pub(super) beliefs: BTreeMap<String, Translations<String>>,
+    pub(super) misconception_texts: BTreeMap<String, Translations<String>>,
 }
 
 impl TranslatedCourse {
@@ -26,7 +26,7 @@ impl TranslatedCourse {
 
     /// The text of a misconception.
     pub fn belief(&self, id: &str, locale: Locale) -> Option<&str> {
-        closest(self.beliefs.get(id)?, locale).map(String::as_str)
+        closest(self.misconception_texts.get(id)?, locale).map(String::as_str)
     }
 }
 
@@ -42,7 +42,7 @@ impl From<&Course> for TranslatedCourse {
     fn from(course: &Course) -> Self {
         Self {
             words: course.lessons.iter().map(|entry| (entry.id.clone(), by_locale(&entry.words))).collect(),
-            beliefs: course
+            misconception_texts: course
                 .misconceptions
                 .iter()
                 .map(|(id, misconception)| (id.clone(), by_locale(&misconception.belief)))

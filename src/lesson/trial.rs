@@ -67,9 +67,9 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem
         match guide.flow.phase() {
             Phase::Done => problems.extend(check_predictions(step, &guide)),
             Phase::Broken => {
-                let broken = guide.flow.judging().and_then(|judging| judging.broken.clone());
-                let (at, _, seen) = broken.unwrap_or((timeline.now(), 0, String::new()));
-                let message = format!("the solution of `{}` violates a rule at {at}: {seen}", step.id);
+                let broken = guide.flow.judging().and_then(|evaluator| evaluator.broken.clone());
+                let (at, _, observed) = broken.unwrap_or((timeline.now(), 0, String::new()));
+                let message = format!("the solution of `{}` violates a rule at {at}: {observed}", step.id);
                 problems.push(problem(step.span, message, "fix the solution, or relax `always` or `never`"));
                 return problems;
             }
@@ -100,7 +100,7 @@ fn check_not_already_done(guide: &Guide, step: &Step, timeline: &Timeline) -> Op
 
 /// Types commands as a student would, then waits up to the step's time limit. Returns their output.
 fn run_commands(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line]) -> Result<String, Problem> {
-    let began = guide.flow.judging().map_or(timeline.now(), super::StepEvaluator::began);
+    let started_at = guide.flow.judging().map_or(timeline.now(), super::StepEvaluator::began);
     let mut printed = String::new();
     for line in lines {
         let text = guide.text(timeline, line);
@@ -120,14 +120,14 @@ fn run_commands(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: 
             }
         }
     }
-    let end: Time = (began + step.within).max(timeline.now() + step.stable);
+    let end: Time = (started_at + step.within).max(timeline.now() + step.stable);
     if let Stop::Broken(text) = guide.work(timeline, end) {
         return Err(problem(step.span, text, ""));
     }
-    let late = guide.flow.record().and_then(|record| record.done).filter(|done| *done > began + step.within);
+    let late = guide.flow.record().and_then(|record| record.done).filter(|done| *done > started_at + step.within);
     match late {
         Some(done) => {
-            let message = format!("the solution of `{}` takes {}, longer than `within`", step.id, done - began);
+            let message = format!("the solution of `{}` takes {}, longer than `within`", step.id, done - started_at);
             Err(problem(step.span, message, ""))
         }
         None => Ok(printed),

@@ -35,13 +35,13 @@ pub const DEFAULT_MTU: u16 = 1_500;
 
 const MILLION: u64 = 1_000_000;
 /// Linux's TCP_RTO_MIN: the initial retransmission timeout on a fast link.
-const RETRANSMISSION: Duration = Duration::from_millis(200);
+const RTO_MIN: Duration = Duration::from_millis(200);
 /// Linux's TCP_RTO_MAX: the upper bound of the exponential backoff.
-const RETRANSMISSION_MAX: Duration = Duration::from_secs(120);
+const RTO_MAX: Duration = Duration::from_secs(120);
 /// Linux's net.ipv4.tcp_retries2.
 const RETRIES: u64 = 15;
 /// Counter values reserved per packet, so that an extra random value for one packet does not affect the next.
-const DRAWS_PER_PACKET: u64 = 32;
+const COUNTERS_PER_PACKET: u64 = 32;
 
 /// The default link quality and its per-pair overrides.
 #[derive(Clone, Debug)]
@@ -143,16 +143,16 @@ impl LinkState {
     /// Sends a segment, retransmitting it on loss.
     #[inline]
     pub(super) fn stream(&mut self, now: Time, spec: &LinkSpec) -> Transit {
-        let draw = self.segments * DRAWS_PER_PACKET;
+        let counter = self.segments * COUNTERS_PER_PACKET;
         self.segments += 1;
         let mut delay = spec.latency;
         if spec.jitter > Duration::ZERO || spec.loss_per_million > 0 {
             let key = self.key;
-            delay = latency(&key, draw, spec);
-            let (mut rto, mut tries) = (RETRANSMISSION, 0);
-            while occurs(&key, draw + 1 + tries, spec.loss_per_million) {
+            delay = latency(&key, counter, spec);
+            let (mut rto, mut tries) = (RTO_MIN, 0);
+            while occurs(&key, counter + 1 + tries, spec.loss_per_million) {
                 delay += rto;
-                rto = (rto * 2).min(RETRANSMISSION_MAX);
+                rto = (rto * 2).min(RTO_MAX);
                 tries += 1;
                 if tries > RETRIES {
                     return Transit::Vanishes;
@@ -166,18 +166,18 @@ impl LinkState {
     /// Sends a datagram. `key` is called only if the link has jitter, loss or duplication.
     #[inline]
     pub(super) fn datagram(&mut self, now: Time, spec: &LinkSpec, key: impl FnOnce() -> Key) -> Datagram {
-        let draw = self.datagrams * DRAWS_PER_PACKET;
+        let counter = self.datagrams * COUNTERS_PER_PACKET;
         self.datagrams += 1;
         if spec.jitter <= Duration::ZERO && spec.loss_per_million == 0 && spec.duplicate_per_million == 0 {
             return Datagram::Arrives(now + spec.latency);
         }
         let key = key();
-        if occurs(&key, draw + 1, spec.loss_per_million) {
+        if occurs(&key, counter + 1, spec.loss_per_million) {
             return Datagram::Lost;
         }
-        let at = now + latency(&key, draw, spec);
-        if occurs(&key, draw + 2, spec.duplicate_per_million) {
-            return Datagram::Twice(at, now + latency(&key, draw + 3, spec));
+        let at = now + latency(&key, counter, spec);
+        if occurs(&key, counter + 2, spec.duplicate_per_million) {
+            return Datagram::Twice(at, now + latency(&key, counter + 3, spec));
         }
         Datagram::Arrives(at)
     }

@@ -69,7 +69,7 @@ pub(crate) struct Table {
     /// One row per node, and the legend.
     pub(crate) text: Explanation,
     /// The nodes that a filter rejected.
-    pub(crate) stopped: Vec<RejectedNode>,
+    pub(crate) rejected: Vec<RejectedNode>,
 }
 
 /// Why each rejected node failed its filter.
@@ -77,7 +77,7 @@ type Obstacles = BTreeMap<NodeKey, Text>;
 
 /// The placement of the newest task of a slot or node, preferring a live task. Returns `None` if the trace no longer
 /// has it.
-pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
+pub fn newest(world: &World, selector: &TaskSelector) -> Option<Placement> {
     let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
     let node_of = |task: &Task| Some(world.env.name(state.nodes.get(task.node?)?.host));
@@ -85,7 +85,7 @@ pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
         .state
         .tasks
         .values()
-        .filter(|task| match named {
+        .filter(|task| match selector {
             TaskSelector::Slot(service, slot) => *task.service_name == **service && task.slot == *slot,
             TaskSelector::OnNode(service, node) => {
                 *task.service_name == **service && node_of(task).is_some_and(|name| **name == **node)
@@ -93,7 +93,7 @@ pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
         })
         .max_by_key(|task| (task.desired <= TaskState::Complete, task.key))?;
     // Placement does not explain a task that is being removed, or a global task that was shut down.
-    let by_node = matches!(named, TaskSelector::OnNode(..));
+    let by_node = matches!(selector, TaskSelector::OnNode(..));
     if task.desired == TaskState::Remove || (by_node && task.desired > TaskState::Complete) {
         return None;
     }
@@ -102,10 +102,10 @@ pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
         return None;
     }
     if task.node.is_none() || task.status.state == TaskState::Pending {
-        let waits = task.status.state == TaskState::Pending;
-        return waits.then_some(Placement { task: task.key, made: None });
+        let is_pending = task.status.state == TaskState::Pending;
+        return is_pending.then_some(Placement { task: task.key, made: None });
     }
-    let placed = |what: &TraceEvent| match what {
+    let placed = |event: &TraceEvent| match event {
         TraceEvent::Task { task, node: Some(node), why: ChangeReason::Placed(decision), service, .. } => {
             Some((*task, *decision, node.clone(), service.clone()))
         }
@@ -116,14 +116,15 @@ pub fn newest(world: &World, named: &TaskSelector) -> Option<Placement> {
     let (key, decision, node, service) = decisions[at].clone();
     let earlier = decisions[..at].iter().filter(|(_, other, ..)| other.at == decision.at);
     let earlier = earlier.map(|(key, _, node, _)| (*key, node.clone())).collect();
-    let together = decisions.iter().filter(|(_, other, _, of)| other.at == decision.at && *of == service);
+    let together =
+        decisions.iter().filter(|(_, other, _, other_service)| other.at == decision.at && *other_service == service);
     let together = together.map(|(_, _, node, _)| node.clone()).collect();
     let waited = world.env.trace.iter().find_map(|record| match &record.what {
         TraceEvent::Task { task, state: TaskState::Pending, err: Some(_), .. } if *task == key => Some(record.at),
         _ => None,
     });
-    let made = PlacementDecision { decision, node, key: task.node, waited, earlier, together };
-    Some(Placement { task: key, made: Some(made) })
+    let placement = PlacementDecision { decision, node, key: task.node, waited, earlier, together };
+    Some(Placement { task: key, made: Some(placement) })
 }
 
 /// Whether the trace has a later task in the same slot.
@@ -173,7 +174,7 @@ pub(crate) fn of_placement(world: &World, placement: &Placement) -> Option<Table
     let service = state.services.get(task.service);
     match (service.is_some_and(|service| service.spec.mode.is_by_node()), &placement.made) {
         (true, None) => eligibility_table(world, task, &earlier, None),
-        (true, Some(made)) => eligibility_table(world, task, &earlier, Some(made.decision.at)),
+        (true, Some(decision)) => eligibility_table(world, task, &earlier, Some(decision.decision.at)),
         (false, _) => ranking_table(world, task, &earlier, placement.made.as_ref()),
     }
 }
@@ -181,7 +182,12 @@ pub(crate) fn of_placement(world: &World, placement: &Placement) -> Option<Table
 /// The assignments that preceded this one in the same scheduler turn.
 fn earlier_in_turn(world: &World, state: &State, placement: &Placement) -> Vec<(TaskKey, NodeKey)> {
     let key = |name: &str| Some(state.nodes.values().find(|node| **world.env.name(node.host) == *name)?.key);
-    placement.made.iter().flat_map(|made| &made.earlier).filter_map(|(task, node)| Some((*task, key(node)?))).collect()
+    placement
+        .made
+        .iter()
+        .flat_map(|decision| &decision.earlier)
+        .filter_map(|(task, node)| Some((*task, key(node)?)))
+        .collect()
 }
 
 /// A copy of the leader's scheduler with the current policy, which the real one adopts only at its next turn.
@@ -248,17 +254,17 @@ fn eligibility_table(
     earlier: &[(TaskKey, NodeKey)],
     when: Option<Time>,
 ) -> Option<Table> {
-    let (verdicts, mut stopped, obstacles) = verdicts(world, task, earlier)?;
+    let (verdicts, mut rejected, obstacles) = verdicts(world, task, earlier)?;
     // A node that already has its task does not count as rejected, unless it is not ready.
-    stopped.retain(|stopped| {
-        let node_verdict = verdicts.iter().find(|verdict| node_name(world, verdict.node) == stopped.node);
-        stopped.filter == Filter::Ready || node_verdict.is_none_or(|node_verdict| node_verdict.of_service == 0)
+    rejected.retain(|rejected| {
+        let node_verdict = verdicts.iter().find(|verdict| node_name(world, verdict.node) == rejected.node);
+        rejected.filter == Filter::Ready || node_verdict.is_none_or(|node_verdict| node_verdict.of_service == 0)
     });
     let mut rows = vec![vec![t!(why_column_node), t!(why_column_tasks), t!(why_column_filter), t!(why_column_result)]];
-    let shown = rows_to_show(&verdicts, |_| false);
-    let omitted = verdicts.len() - shown.len();
+    let visible = rows_to_show(&verdicts, |_| false);
+    let omitted = verdicts.len() - visible.len();
     let ended = terminated_by_node(world, task);
-    for verdict in shown {
+    for verdict in visible {
         // If the node already has its task, that task is what uses up the replica limit, port or resources.
         let occupied = matches!(
             verdict.verdict,
@@ -286,7 +292,7 @@ fn eligibility_table(
     let mut text = Explanation::default();
     text.extend([Line::Heading(heading), Line::Table(rows)]);
     let mut legend = legend(&verdicts, task, world);
-    legend.truncate(usize::from(!stopped.is_empty()));
+    legend.truncate(usize::from(!rejected.is_empty()));
     legend.push(match task.job_iteration {
         None => t!(why_global_rule),
         Some(_) => {
@@ -297,7 +303,7 @@ fn eligibility_table(
     if omitted > 0 {
         text.detail(t!(why_more_nodes, count = omitted));
     }
-    Some(Table { text, stopped })
+    Some(Table { text, rejected })
 }
 
 /// The nodes whose newest task of this spec has terminated, with its state and whether it will be restarted.
@@ -315,8 +321,8 @@ fn terminated_by_node(world: &World, task: &Task) -> BTreeMap<NodeKey, (TaskStat
         }
     }
     let is_terminal = |state| matches!(state, TaskState::Complete | TaskState::Failed | TaskState::Rejected);
-    let terminated_by_node = newest.into_iter().filter(|(_, task)| is_terminal(task.status.state));
-    terminated_by_node.map(|(node, task)| (node, (task.status.state, task.desired <= TaskState::Running))).collect()
+    let terminated = newest.into_iter().filter(|(_, task)| is_terminal(task.status.state));
+    terminated.map(|(node, task)| (node, (task.status.state, task.desired <= TaskState::Running))).collect()
 }
 
 fn node_name(world: &World, key: NodeKey) -> Arc<str> {
@@ -335,17 +341,17 @@ fn verdicts(
 ) -> Option<(Vec<NodeVerdict>, Vec<RejectedNode>, Obstacles)> {
     let (scheduler, state) = scheduler(world)?;
     let verdicts = scheduler.explain_after(earlier, state, task, world.now());
-    let mut stopped = Vec::new();
+    let mut rejected = Vec::new();
     for verdict in &verdicts {
         let (Verdict::Stopped(filter), Some(node)) = (verdict.verdict, state.nodes.get(verdict.node)) else {
             continue;
         };
         let failing = task.spec.constraints.iter().find(|constraint| !constraint.matches(node));
         // If a node is down and also fails a constraint, report the constraint, which is the lasting cause.
-        let is_away = filter == Filter::Ready && node.spec.availability == Availability::Active;
-        let filter = if is_away && failing.is_some() { Filter::Constraint } else { filter };
+        let is_down = filter == Filter::Ready && node.spec.availability == Availability::Active;
+        let filter = if is_down && failing.is_some() { Filter::Constraint } else { filter };
         let failing = failing.filter(|_| filter == Filter::Constraint);
-        stopped.push(RejectedNode {
+        rejected.push(RejectedNode {
             node: world.env.name(node.host).clone(),
             filter,
             unavailable: node.spec.availability != Availability::Active,
@@ -355,7 +361,7 @@ fn verdicts(
             too_small: verdict.too_small,
         });
     }
-    Some((verdicts, stopped, scheduler.obstacles(earlier, state, task)))
+    Some((verdicts, rejected, scheduler.rejection_details(earlier, state, task)))
 }
 
 /// The table for a replicated task, where nodes are ranked.
@@ -363,24 +369,24 @@ fn ranking_table(
     world: &World,
     task: &Arc<Task>,
     earlier: &[(TaskKey, NodeKey)],
-    made: Option<&PlacementDecision>,
+    placement: Option<&PlacementDecision>,
 ) -> Option<Table> {
-    let (mut verdicts, stopped, obstacles) = verdicts(world, task, earlier)?;
+    let (mut verdicts, rejected, obstacles) = verdicts(world, task, earlier)?;
     let branches = !task.spec.preferences.is_empty();
     if branches {
         spread::rank_within_branches(&mut verdicts);
     }
-    let task_name = match made {
-        Some(made) => docker_name(world, &task.service_name, task.slot, Some(&made.node)),
+    let task_name = match placement {
+        Some(placement) => docker_name(world, &task.service_name, task.slot, Some(&placement.node)),
         None => docker_name_of(task),
     };
-    let heading = match made {
+    let heading = match placement {
         None => t!(why_decision_pending, task = task_name),
-        Some(made) => t!(why_decision, task = task_name, time = made.decision.at),
+        Some(placement) => t!(why_decision, task = task_name, time = placement.decision.at),
     };
-    let mut head = vec![t!(why_column_node)];
-    head.extend(branches.then(|| t!(why_column_group)));
-    head.extend([
+    let mut header = vec![t!(why_column_node)];
+    header.extend(branches.then(|| t!(why_column_group)));
+    header.extend([
         match task.service_name.chars().count() {
             0..=MAX_HEADER_NAME => t!(why_column_replicas, service = task.service_name.to_uppercase()),
             _ => t!(why_column_replicas_unnamed),
@@ -397,15 +403,17 @@ fn ranking_table(
     if scored {
         scores = scheduler.scores(earlier, state, task, world.now());
         scores.retain(|node, _| !obstacles.contains_key(node));
-        head.insert(head.len() - 1, t!(policy_column_score));
+        header.insert(header.len() - 1, t!(policy_column_score));
     }
-    let mut rows = vec![head];
+    let mut rows = vec![header];
     let is_chosen = |key: NodeKey| {
-        made.is_some_and(|made| made.key.map_or_else(|| made.node == node_name(world, key), |chosen| chosen == key))
+        placement.is_some_and(|placement| {
+            placement.key.map_or_else(|| placement.node == node_name(world, key), |chosen| chosen == key)
+        })
     };
-    let shown = rows_to_show(&verdicts, is_chosen);
-    let omitted = verdicts.len() - shown.len();
-    for verdict in shown {
+    let visible = rows_to_show(&verdicts, is_chosen);
+    let omitted = verdicts.len() - visible.len();
+    for verdict in visible {
         let node = node_name(world, verdict.node);
         let mut cells = vec![node.to_text()];
         cells.extend(branches.then(|| spread::branch_name(&verdict.branch)));
@@ -430,8 +438,8 @@ fn ranking_table(
     if let Some(node) = nominated {
         out.detail(t!(rebalance_nominated, node = node_name(world, node)));
     }
-    if let Some(made) = made.filter(|_| branches) {
-        spread::append_branch_table(world, task, &verdicts, made, &mut out);
+    if let Some(placement) = placement.filter(|_| branches) {
+        spread::append_branch_table(world, task, &verdicts, placement, &mut out);
     }
     let best = verdicts.iter().filter(|verdict| verdict.verdict == Verdict::Rank(1));
     let tie = best.clone().count() > 1 && best.clone().any(|verdict| is_chosen(verdict.node));
@@ -444,15 +452,15 @@ fn ranking_table(
     if omitted > 0 {
         out.detail(t!(why_more_nodes, count = omitted));
     }
-    Some(Table { text: out, stopped })
+    Some(Table { text: out, rejected })
 }
 
 /// The legend for the columns that the table uses.
 fn legend(verdicts: &[NodeVerdict], task: &Task, world: &World) -> Vec<Text> {
-    let stopped = verdicts.iter().any(|verdict| matches!(verdict.verdict, Verdict::Stopped(_)));
+    let any_rejected = verdicts.iter().any(|verdict| matches!(verdict.verdict, Verdict::Stopped(_)));
     let passed = verdicts.iter().filter(|verdict| matches!(verdict.verdict, Verdict::Rank(_))).count();
     let mut lines = Vec::new();
-    if stopped {
+    if any_rejected {
         lines.push(t!(why_filter_legend));
     }
     if passed > 1 {

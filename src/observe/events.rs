@@ -37,9 +37,9 @@ pub(crate) fn is_repair(fault: &Fault) -> bool {
 }
 
 /// Whether a record is about Raft leadership or membership.
-pub(crate) fn is_raft_event(trace_event: &TraceEvent) -> bool {
+pub(crate) fn is_raft_event(event: &TraceEvent) -> bool {
     matches!(
-        trace_event,
+        event,
         TraceEvent::Candidate { .. }
             | TraceEvent::Elected { .. }
             | TraceEvent::Leads { .. }
@@ -110,8 +110,8 @@ fn root_cause(error: &str) -> &str {
 }
 
 /// The node's name, new state and status message, if the record is a plain status change.
-fn node_status(trace_event: &TraceEvent) -> Option<(&str, (NodeState, &str))> {
-    let TraceEvent::Node { name, state, message, availability: None, joined: false, .. } = trace_event else {
+fn node_status(event: &TraceEvent) -> Option<(&str, (NodeState, &str))> {
+    let TraceEvent::Node { name, state, message, availability: None, joined: false, .. } = event else {
         return None;
     };
     Some((name, (*state, message)))
@@ -122,8 +122,8 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
     let name = |host: &HostId| world.env.name(*host);
     let quorum = |members: &usize| Some(t!(event_quorum_size, quorum = members / 2 + 1, members));
     let (text, reason) = match &record.what {
-        trace_event @ TraceEvent::Task { service, .. } => {
-            (task::headline(TaskEvent::of(trace_event)?, service, &[trace_event]), task_reason(world, record))
+        event @ TraceEvent::Task { service, .. } => {
+            (task::headline(TaskEvent::of(event)?, service, &[event]), task_reason(world, record))
         }
         TraceEvent::Typed { host, line } => (format!("{}$ {line}", name(host)).into(), None),
         TraceEvent::Note { text } => (format!("# {text}").into(), None),

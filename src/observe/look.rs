@@ -40,13 +40,13 @@ pub fn quality(spec: &LinkSpec) -> String {
 
 fn registry(world: &World) -> Text {
     let registry = &world.env.registry;
-    let lost: Vec<&str> = registry.lost().map(|host| &**world.env.name(host)).collect();
+    let unreachable: Vec<&str> = registry.lost().map(|host| &**world.env.name(host)).collect();
     let mut parts = vec![if registry.is_down() { t!(look_registry_down) } else { t!(look_registry_up) }];
     if registry.delay() > Duration::ZERO && !registry.is_down() {
         parts.push(t!(look_registry_slow, delay = registry.delay()));
     }
-    if !lost.is_empty() {
-        parts.push(t!(look_registry_unreachable, hosts = lost.join(", ")));
+    if !unreachable.is_empty() {
+        parts.push(t!(look_registry_unreachable, hosts = unreachable.join(", ")));
     }
     Text::join(parts, ", ")
 }
@@ -193,19 +193,19 @@ pub(crate) fn net_text(world: &World) -> Text {
 }
 
 /// A clock's offset and drift: `+30s`, `-1.8ms, 50ppm slow`.
-fn format_clock(format_clock: Clock, now: Time) -> Text {
-    if format_clock.is_right() {
+fn format_clock(clock: Clock, now: Time) -> Text {
+    if clock.is_right() {
         return t!(look_clock_in_sync);
     }
-    let ahead = format_clock.wall(now) - now;
+    let ahead = clock.wall(now) - now;
     let offset = if ahead < Duration::ZERO { ahead.to_string() } else { format!("+{ahead}") };
-    let parts = format_clock.drift().unsigned_abs();
-    let ppm = match (parts / 1000, parts % 1000) {
+    let drift_ppb = clock.drift().unsigned_abs();
+    let ppm = match (drift_ppb / 1000, drift_ppb % 1000) {
         (0, 0) => return offset.into(),
         (ppm, 0) => ppm.to_string(),
         (ppm, rest) => format!("{ppm}.{rest:03}").trim_end_matches('0').to_owned(),
     };
-    t!(look_clock_drift, slow = format_clock.drift() < 0, offset, ppm)
+    t!(look_clock_drift, slow = clock.drift() < 0, offset, ppm)
 }
 
 /// Clocks, heartbeat periods and election timers.

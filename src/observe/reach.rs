@@ -26,8 +26,8 @@ use std::sync::Arc;
 const MAX_ROWS: usize = 60;
 
 /// An endpoint's task name, such as `web.2`.
-fn endpoint_name(network_view: &NetworkView, endpoint: Endpoint) -> String {
-    let record = network_view.served().find(|(other, _)| *other == endpoint);
+fn endpoint_name(view: &NetworkView, endpoint: Endpoint) -> String {
+    let record = view.served().find(|(other, _)| *other == endpoint);
     let name = record.and_then(|(_, record)| record.names.first());
     // Strip the task id.
     name.map_or_else(|| "?".into(), |name| name.rsplit_once('.').map_or(&**name, |(name, _)| name).to_owned())
@@ -44,8 +44,8 @@ pub(crate) fn networks_text(world: &World) -> Text {
     rows[0].extend([t!(look_column_vip), "PORTS".into(), t!(look_column_backends)]);
     let mut more = 0;
     for host in world.hosts() {
-        for network_view in host.network.networks() {
-            for balancer in network_view.balancers() {
+        for view in host.network.networks() {
+            for balancer in view.balancers() {
                 if rows.len() > MAX_ROWS {
                     more += 1;
                     continue;
@@ -55,11 +55,10 @@ pub(crate) fn networks_text(world: &World) -> Text {
                 let backends = balancer.backends();
                 let next = balancer.next().unwrap_or(0);
                 // While a task is being replaced, two backends have the same name.
-                let is_ambiguous = |name: &String| {
-                    backends.iter().filter(|b| endpoint_name(network_view, b.endpoint) == *name).count() > 1
-                };
+                let is_ambiguous =
+                    |name: &String| backends.iter().filter(|b| endpoint_name(view, b.endpoint) == *name).count() > 1;
                 let rotation = (next..next + backends.len()).map(|at| &backends[at % backends.len()]).map(|backend| {
-                    let (name, endpoint) = (endpoint_name(network_view, backend.endpoint), backend.endpoint);
+                    let (name, endpoint) = (endpoint_name(view, backend.endpoint), backend.endpoint);
                     let name = if is_ambiguous(&name) {
                         t!(
                             request_backend,
@@ -73,7 +72,7 @@ pub(crate) fn networks_text(world: &World) -> Text {
                 });
                 rows.push(vec![
                     host.name.to_text(),
-                    network_view.network.name().to_text(),
+                    view.network.name().to_text(),
                     balancer.name.to_text(),
                     balancer.vip.map_or_else(|| "-".into(), |vip| vip.to_text()),
                     if ports.is_empty() { "-".into() } else { ports.join(" ").into() },
@@ -168,14 +167,14 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
     // Scripts extract these counts by position, so they must stay the first, third and fifth word.
     let mut lines = vec![t!(load_summary, total = served + failed, served, failed)];
     if served > 0 {
-        let at = |share: u64| Duration::from_micros(i64::try_from(load.within(share)).unwrap_or(i64::MAX));
+        let at = |permille: u64| Duration::from_micros(i64::try_from(load.within(permille)).unwrap_or(i64::MAX));
         lines.push(t!(load_latency, p50 = at(500), p90 = at(900), p99 = at(990), max = at(1_000)));
     }
-    let named = |endpoint: Endpoint| {
+    let backend_name = |endpoint: Endpoint| {
         let name = container_name(world, endpoint).unwrap_or_else(|| t!(load_removed_task));
         t!(request_backend, name, host = world.env.name(endpoint.host))
     };
-    let names: Vec<Text> = load.by().map(|(endpoint, _)| named(endpoint)).collect();
+    let names: Vec<Text> = load.by().map(|(endpoint, _)| backend_name(endpoint)).collect();
     let backends = load.by().zip(&names).map(|((endpoint, count), name)| {
         let ambiguous = names.iter().filter(|other| *other == name).count() > 1;
         let id = if ambiguous { format!(" ({})", short_id(endpoint)) } else { String::new() };
@@ -227,8 +226,8 @@ pub fn resolve(world: &World, client: &str, name: &str) -> Result<Arc<str>, Stri
         let found = host.engine.containers.values().find(|container| container.runs() && name_of(container) == client);
         found.map(|container| container.id)
     };
-    let mut on = world.hosts().iter().filter(|host| host.daemon != DaemonState::Off);
-    let found = on.find_map(|host| Some((host, running(host)?)));
+    let mut powered_on = world.hosts().iter().filter(|host| host.daemon != DaemonState::Off);
+    let found = powered_on.find_map(|host| Some((host, running(host)?)));
     let (host, container) = found.ok_or_else(|| format!("no running container for {client:?}"))?;
     Ok(resolve_in(world, host, &host.engine.containers[&container], name))
 }

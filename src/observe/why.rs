@@ -113,8 +113,8 @@ pub enum TaskSelector {
 /// # Errors
 ///
 /// The name is unknown, or the trace has no record of it.
-pub fn explain(world: &World, subject: &str, found: &SchedulingDetails) -> Result<String, String> {
-    explanation::rendered(Explanation::of(world, subject, found), Locale::ENGLISH)
+pub fn explain(world: &World, subject: &str, details: &SchedulingDetails) -> Result<String, String> {
+    explanation::rendered(Explanation::of(world, subject, details), Locale::ENGLISH)
 }
 
 impl Explanation {
@@ -122,15 +122,15 @@ impl Explanation {
     ///
     /// # Errors
     /// The name is unknown, or the trace has no record of it.
-    pub fn of(world: &World, subject: &str, found: &SchedulingDetails) -> Result<Self, Error> {
-        let history = History { unlocked: found.unlocked, ..History::of(world) };
+    pub fn of(world: &World, subject: &str, details: &SchedulingDetails) -> Result<Self, Error> {
+        let history = History { unblocking: details.unlocked, ..History::of(world) };
         if let Some(reported) = history.replaced_task(subject).and_then(|old| history.explain_replaced_task(old)) {
             return Ok(reported);
         }
         let subject = Subject::find(&history, subject).map_err(Error)?;
         let mut out = subject.headline(&history);
         let newest = subject.newest(&history);
-        let role = history.newest(|record_event| subject.concerns_role(world, record_event));
+        let role = history.newest(|event| subject.concerns_role(world, event));
         if let (Subject::Node(node), None, None) = (&subject, newest, role)
             && let Some(host) = world.host_named(node)
         {
@@ -138,7 +138,7 @@ impl Explanation {
             history.explain_never_joined(host, &mut out);
             return Ok(out);
         }
-        if newest.is_none() && role.is_none() && found.stopped.is_empty() {
+        if newest.is_none() && role.is_none() && details.stopped.is_empty() {
             return Err(Error(t!(why_no_events, name = subject.name(world))));
         }
         if matches!(subject, Subject::Node(_) | Subject::Leader) {
@@ -214,11 +214,11 @@ impl Explanation {
             history.render_chain(&history.chain(lost), &mut out);
         }
         // For a global task, only its own node is relevant.
-        let is_subject = |stopped: &&RejectedNode| match &subject {
-            Subject::Task { node: Some(node), .. } => *stopped.node == **node,
+        let is_subject = |rejected: &&RejectedNode| match &subject {
+            Subject::Task { node: Some(node), .. } => *rejected.node == **node,
             _ => true,
         };
-        history.explain_rejected_nodes(found.stopped.iter().filter(is_subject), found.decided, &reported, &mut out);
+        history.explain_rejected_nodes(details.stopped.iter().filter(is_subject), details.decided, &reported, &mut out);
         history.explain_removed_nodes(&subject, &reported, &mut out);
         if out.has_negative_times() {
             out.note(t!(why_negative_times));
@@ -260,7 +260,7 @@ struct History<'a> {
     faults: Vec<usize>,
     /// The indices of the leadership and membership records.
     memberships: Vec<usize>,
-    unlocked: Option<UnblockingEvent>,
+    unblocking: Option<UnblockingEvent>,
 }
 
 impl<'a> History<'a> {
@@ -280,7 +280,7 @@ impl<'a> History<'a> {
             TraceEvent::Reachable { .. } => record.at < Time::ZERO,
             _ => false,
         });
-        Self { world, records, faults, memberships, unlocked: None }
+        Self { world, records, faults, memberships, unblocking: None }
     }
 
     /// The names of all services in the trace, including removed ones.
@@ -293,26 +293,23 @@ impl<'a> History<'a> {
     }
 
     /// The newest matching record.
-    fn newest(&self, wanted: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
-        self.before(self.records.len(), wanted)
+    fn newest(&self, predicate: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
+        self.before(self.records.len(), predicate)
     }
 
     /// The newest matching record before an index.
-    fn before(&self, index: usize, wanted: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
-        self.records[..index].iter().rposition(|record| wanted(&record.what))
+    fn before(&self, index: usize, predicate: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
+        self.records[..index].iter().rposition(|record| predicate(&record.what))
     }
 
     /// Like `birth`, but 0 if the creation record has expired.
-    fn birth_or_start(&self, index: usize, key: TaskKey) -> usize {
-        self.birth(index, key).unwrap_or(0)
+    fn creation_or_start(&self, index: usize, key: TaskKey) -> usize {
+        self.creation_record(index, key).unwrap_or(0)
     }
 
     /// The record of a task's creation, searching backwards from an index.
-    fn birth(&self, index: usize, key: TaskKey) -> Option<usize> {
-        self.before(
-            index,
-            |record_event| matches!(record_event, TraceEvent::Task { task, from: None, .. } if *task == key),
-        )
+    fn creation_record(&self, index: usize, key: TaskKey) -> Option<usize> {
+        self.before(index, |event| matches!(event, TraceEvent::Task { task, from: None, .. } if *task == key))
     }
 
     fn event_at(&self, index: usize) -> &'a TraceEvent {
@@ -339,25 +336,24 @@ impl<'a> History<'a> {
         let is_subject = |index: &usize| Subject::of_task(self.event_at(*index)).as_ref() == Some(subject);
         let placed = reported.iter().copied().filter(is_subject).find(|index| self.pending_span(*index).is_some());
         let newest = || {
-            let is_subject = subject.representative_task(self)?;
-            let newest =
-                self.newest(|record_event| matches!(record_event, TraceEvent::Task { id, .. } if *id == is_subject))?;
+            let task_id = subject.representative_task(self)?;
+            let newest = self.newest(|event| matches!(event, TraceEvent::Task { id, .. } if *id == task_id))?;
             let TraceEvent::Task { task, .. } = self.event_at(newest) else { return None };
-            let birth = self.birth(self.records.len(), *task)?;
-            let replaced = matches!(self.event_at(birth), TraceEvent::Task { why: ChangeReason::Restart(_), .. });
-            (replaced && !reported.contains(&birth)).then_some(newest)
+            let created = self.creation_record(self.records.len(), *task)?;
+            let replaced = matches!(self.event_at(created), TraceEvent::Task { why: ChangeReason::Restart(_), .. });
+            (replaced && !reported.contains(&created)).then_some(newest)
         };
         let Some(TraceEvent::Task { task, .. }) = placed.or_else(newest).map(|placed| self.event_at(placed)) else {
             return;
         };
-        let Some(birth) = self.birth(self.records.len(), *task) else { return };
-        let chain = self.chain(birth);
+        let Some(created) = self.creation_record(self.records.len(), *task) else { return };
+        let chain = self.chain(created);
         // Show which task it replaced, even if the underlying fault was already reported.
         let replaced = matches!(
-            self.event_at(birth),
+            self.event_at(created),
             TraceEvent::Task { why: ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_), .. }
         );
-        if (replaced && !reported.contains(&birth)) || !self.is_reported(&chain, reported) {
+        if (replaced && !reported.contains(&created)) || !self.is_reported(&chain, reported) {
             out.note(t!(why_creation_heading));
             self.render_chain(&chain, out);
             reported.extend(chain);
@@ -368,18 +364,17 @@ impl<'a> History<'a> {
     fn explain_removal(&self, subject: &Subject, reported: &mut Vec<usize>, out: &mut Explanation) {
         let Subject::Task { service, .. } = subject else { return };
         let task_id = subject.representative_task(self);
-        let is_task =
-            |record_event: &TraceEvent| matches!(record_event, TraceEvent::Task { id, .. } if Some(*id) == task_id);
+        let is_task = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if Some(*id) == task_id);
         let Some(newest) = self.newest(is_task) else { return };
         let TraceEvent::Task { task: key, .. } = self.event_at(newest) else { return };
-        let removal_request = self.newest(|record_event| match record_event {
+        let removal_request = self.newest(|event| match event {
             TraceEvent::Task {
                 task,
-                from: Some((_, wanted)),
+                from: Some((_, was_desired)),
                 desired,
                 why: ChangeReason::ScaleDown | ChangeReason::ServiceRemoved,
                 ..
-            } => task == key && desired != wanted,
+            } => task == key && desired != was_desired,
             _ => false,
         });
         let Some(removal) = removal_request else { return };
@@ -387,7 +382,7 @@ impl<'a> History<'a> {
             TraceEvent::Task { why: ChangeReason::ScaleDown, .. } => self.last_scale_change(removal, service),
             _ => self.before(
                 removal + 1,
-                |record_event| matches!(record_event, TraceEvent::ServiceRemoved { name } if **name == **service),
+                |event| matches!(event, TraceEvent::ServiceRemoved { name } if **name == **service),
             ),
         };
         let chain = request.map(|request| self.chain(request)).unwrap_or_default();
@@ -415,30 +410,26 @@ impl<'a> History<'a> {
         else {
             return None;
         };
-        let waits = |index: &usize| matches!(self.event_at(*index), TraceEvent::Task { task, state: TaskState::Pending, err: Some(_), .. } if task == key);
-        let lifetime = self.birth_or_start(index, *key)..index;
-        Some((lifetime.clone().find(waits)?, lifetime.rev().find(waits)?))
+        let is_pending = |index: &usize| matches!(self.event_at(*index), TraceEvent::Task { task, state: TaskState::Pending, err: Some(_), .. } if task == key);
+        let lifetime = self.creation_or_start(index, *key)..index;
+        Some((lifetime.clone().find(is_pending)?, lifetime.rev().find(is_pending)?))
     }
 }
 
 /// Whether a record advances a task's desired state from Ready.
-fn is_start_request(record_event: &TraceEvent) -> bool {
-    matches!(record_event, TraceEvent::Task { from: Some((before, TaskState::Ready)), state, desired, .. }
+fn is_start_request(event: &TraceEvent) -> bool {
+    matches!(event, TraceEvent::Task { from: Some((before, TaskState::Ready)), state, desired, .. }
         if before == state && matches!(desired, TaskState::Running | TaskState::Complete))
 }
 
 /// Whether a record is a start request for an unassigned task, which has no effect.
-fn is_unassigned_start_request(record_event: &TraceEvent) -> bool {
-    is_start_request(record_event)
-        && matches!(record_event, TraceEvent::Task { state: TaskState::New | TaskState::Pending, .. })
+fn is_unassigned_start_request(event: &TraceEvent) -> bool {
+    is_start_request(event) && matches!(event, TraceEvent::Task { state: TaskState::New | TaskState::Pending, .. })
 }
 
 /// Whether a record says that no node is suitable for a task.
-fn waits_for_node(record_event: &TraceEvent) -> bool {
-    matches!(
-        record_event,
-        TraceEvent::Task { state: TaskState::Pending, err: Some(_), why: ChangeReason::Unplaceable, .. }
-    )
+fn waits_for_node(event: &TraceEvent) -> bool {
+    matches!(event, TraceEvent::Task { state: TaskState::Pending, err: Some(_), why: ChangeReason::Unplaceable, .. })
 }
 
 /// Whether a container (`web.1.ID`) belongs to this task.

@@ -171,7 +171,7 @@ impl Checker<'_> {
     }
 
     fn literal(&self, span: Range, literal: &LiteralValue) -> Result<(Kind, Type), ConditionError> {
-        let (check_value, result_type) = match literal {
+        let (value, result_type) = match literal {
             LiteralValue::Boolean(b) => (Value::Bool(*b.inner()), Type::Bool),
             LiteralValue::Int(n) => (Value::Int(*n.inner()), Type::Number),
             LiteralValue::UInt(n) => (Value::Uint(*n.inner()), Type::Number),
@@ -186,7 +186,7 @@ impl Checker<'_> {
                 ));
             }
         };
-        Ok((Kind::Literal(check_value), result_type))
+        Ok((Kind::Literal(value), result_type))
     }
 
     fn name(&self, span: Range, name: &str) -> Result<(Kind, Type), ConditionError> {

@@ -78,8 +78,9 @@ impl<'a> Evaluator<'a> {
         if let Some(value) = self.root_cache.get(&root) {
             return value.clone();
         }
-        let require_leader =
-            |things: Option<ObjectList>| things.map(Value::ObjectList).ok_or_else(|| "there is no leader".to_string());
+        let require_leader = |list_objects: Option<ObjectList>| {
+            list_objects.map(Value::ObjectList).ok_or_else(|| "there is no leader".to_string())
+        };
         let value = match root {
             Root::Services => require_leader(self.view()?.services().map(ObjectList::Services)),
             Root::Nodes => require_leader(self.view()?.nodes().map(ObjectList::Nodes)),
@@ -156,7 +157,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Whether the list that a count or a quantifier ranges over is known to be empty.
-    pub(super) fn ranges_over_nothing(&mut self, node: &Node) -> bool {
+    pub(super) fn has_empty_range(&mut self, node: &Node) -> bool {
         let Some(list) = operand(node) else { return false };
         let Some((_, groups)) = self.index.and_then(|index| index.at(node).next()) else {
             return self.value(list).is_ok_and(|list| length(&list) == Some(0));
@@ -173,15 +174,15 @@ impl<'a> Evaluator<'a> {
     pub(super) fn elements(&mut self, list: &Node) -> Vec<Value> {
         match self.value(list) {
             Ok(Value::List(list)) => list.to_vec(),
-            Ok(Value::ObjectList(things)) => objects(&things).collect(),
+            Ok(Value::ObjectList(list_objects)) => objects(&list_objects).collect(),
             _ => Vec::new(),
         }
     }
 
     /// Whether the innermost variable passes a chain of filters.
     fn passes_filters(&mut self, list: &Node) -> Result<bool> {
-        let Kind::Macro { target: over, body, .. } = &list.kind else { return Ok(true) };
-        Ok(self.passes_filters(over)? && self.bool(body)?)
+        let Kind::Macro { target, body, .. } = &list.kind else { return Ok(true) };
+        Ok(self.passes_filters(target)? && self.bool(body)?)
     }
 
     /// Finds `services["web"]` or `nodes["w1"]` without building the whole list.
@@ -216,15 +217,15 @@ impl<'a> Evaluator<'a> {
                 field_of(&of, field)
             }
             Kind::Has(of, field) => Ok(Value::Bool(match self.value(of)? {
-                Value::Object(thing) => thing.get(field).is_some(),
+                Value::Object(object) => object.get(field).is_some(),
                 Value::Labels(labels) => labels.contains_key(&**field),
                 Value::Map(map) => map.contains_key(&Key::Text(Arc::clone(field))),
                 other => return Err(format!("{} has no fields", other.noun())),
             })),
             Kind::Index(of, index) => {
                 let (of, index) = (self.value(of)?, self.value(index)?);
-                if let Value::ObjectList(things) = &of {
-                    self.step(things.len() as u64)?;
+                if let Value::ObjectList(list_objects) = &of {
+                    self.step(list_objects.len() as u64)?;
                 }
                 element_of(&of, &index)
             }
@@ -261,8 +262,8 @@ impl<'a> Evaluator<'a> {
                 }
                 Ok(Value::Map(Arc::new(map)))
             }
-            Kind::Macro { kind: macro_kind, target: over, filter, body } => {
-                self.comprehension(*macro_kind, over, filter.as_deref(), body)
+            Kind::Macro { kind: macro_kind, target, filter, body } => {
+                self.comprehension(*macro_kind, target, filter.as_deref(), body)
             }
             Kind::Matches(text, regex) => match self.value(text)? {
                 Value::Text(text) => {
@@ -307,8 +308,8 @@ impl<'a> Evaluator<'a> {
         if let (Value::List(list), _) | (_, Value::List(list)) = (a, b) {
             self.step(list.len() as u64)?;
         }
-        if let (Value::ObjectList(things), _) | (_, Value::ObjectList(things)) = (a, b) {
-            self.step(things.len() as u64)?;
+        if let (Value::ObjectList(list_objects), _) | (_, Value::ObjectList(list_objects)) = (a, b) {
+            self.step(list_objects.len() as u64)?;
         }
         let ordered = |accepts: fn(std::cmp::Ordering) -> bool| match a.order(b) {
             Some(order) => Ok(Value::Bool(accepts(order))),
@@ -323,10 +324,12 @@ impl<'a> Evaluator<'a> {
             Operator::GreaterOrEqual => ordered(std::cmp::Ordering::is_ge),
             Operator::In => Ok(Value::Bool(match (a, b) {
                 (_, Value::List(list)) => list.iter().any(|element| element.equals(a)),
-                (Value::Text(name), Value::ObjectList(things)) => things.named(name).is_some(),
+                (Value::Text(name), Value::ObjectList(list_objects)) => list_objects.named(name).is_some(),
                 (Value::Text(name), Value::Labels(labels)) => labels.contains_key(name),
                 (_, Value::Map(map)) => lookup(map, a).is_some(),
-                (Value::Object(_), Value::ObjectList(things)) => objects(things).any(|object| object.equals(a)),
+                (Value::Object(_), Value::ObjectList(list_objects)) => {
+                    objects(list_objects).any(|object| object.equals(a))
+                }
                 (_, Value::ObjectList(_) | Value::Labels(_)) => false,
                 (_, other) => return Err(format!("`in` requires a list or a map, found {}", other.noun())),
             })),
@@ -335,23 +338,23 @@ impl<'a> Evaluator<'a> {
     }
 
     #[inline(never)]
-    fn comprehension(&mut self, macro_kind: Macro, over: &Node, filter: Option<&Node>, body: &Node) -> Result<Value> {
-        let over = self.value(over)?;
+    fn comprehension(&mut self, macro_kind: Macro, target: &Node, filter: Option<&Node>, body: &Node) -> Result<Value> {
+        let target = self.value(target)?;
         let mut results = Vec::new();
         let mut count = 0;
         let mut unknown: Option<Unknown> = None;
-        let length = length(&over).ok_or_else(|| format!("expected a list or a map, found {}", over.noun()))?;
-        let keys: Vec<Value> = match &over {
+        let length = length(&target).ok_or_else(|| format!("expected a list or a map, found {}", target.noun()))?;
+        let keys: Vec<Value> = match &target {
             Value::Map(map) => map.keys().map(Key::value).collect(),
             Value::Labels(labels) => labels.keys().cloned().map(Value::Text).collect(),
             _ => Vec::new(),
         };
         for position in 0..length {
             self.step(1)?;
-            let element = match &over {
+            let element = match &target {
                 Value::List(list) => list[position].clone(),
-                Value::ObjectList(things) => match things.at(position) {
-                    Some(thing) => Value::Object(thing),
+                Value::ObjectList(list_objects) => match list_objects.at(position) {
+                    Some(object) => Value::Object(object),
                     None => break,
                 },
                 _ => keys[position].clone(),
@@ -484,8 +487,8 @@ impl<'a> Evaluator<'a> {
             index.at(site).for_each(|(_, groups)| elements.extend(groups.iter()));
         } else {
             for list in [Root::Tasks, Root::Nodes] {
-                if let Value::ObjectList(things) = self.root(list)? {
-                    scanned.extend((0..things.len()).filter_map(|at| Some((things.at(at)?, 1))));
+                if let Value::ObjectList(list_objects) = self.root(list)? {
+                    scanned.extend((0..list_objects.len()).filter_map(|at| Some((list_objects.at(at)?, 1))));
                 }
             }
             elements.extend(&scanned);
@@ -527,15 +530,15 @@ fn length(value: &Value) -> Option<usize> {
         Value::List(list) => Some(list.len()),
         Value::Map(map) => Some(map.len()),
         Value::Labels(labels) => Some(labels.len()),
-        Value::ObjectList(things) => Some(things.len()),
+        Value::ObjectList(list_objects) => Some(list_objects.len()),
         _ => None,
     }
 }
 
 fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {
     match of {
-        Value::Object(thing) => {
-            thing.get(field).map(Value::from).ok_or_else(|| format!("{} has no field `{field}`", thing.title()))
+        Value::Object(object) => {
+            object.get(field).map(Value::from).ok_or_else(|| format!("{} has no field `{field}`", object.title()))
         }
         Value::Labels(labels) => {
             let label = labels.get(field).cloned().map(Value::Text);
@@ -551,13 +554,15 @@ fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {
 fn element_of(of: &Value, index: &Value) -> Result<Value> {
     let position = index.integral().and_then(|n| usize::try_from(n).ok());
     let found = match (of, index) {
-        (Value::ObjectList(things), Value::Text(name)) => {
-            return things
+        (Value::ObjectList(list_objects), Value::Text(name)) => {
+            return list_objects
                 .named(name)
                 .map(Value::Object)
-                .ok_or_else(|| format!("there is no {} {name:?}", things.noun()));
+                .ok_or_else(|| format!("there is no {} {name:?}", list_objects.noun()));
         }
-        (Value::ObjectList(things), _) => position.and_then(|position| things.at(position)).map(Value::Object),
+        (Value::ObjectList(list_objects), _) => {
+            position.and_then(|position| list_objects.at(position)).map(Value::Object)
+        }
         (Value::List(list), _) => position.and_then(|position| list.get(position).cloned()),
         (Value::Labels(labels), Value::Text(name)) => return field_of(&Value::Labels(Arc::clone(labels)), name),
         (Value::Map(map), _) => lookup(map, index).cloned(),

@@ -54,8 +54,8 @@ fn explain_clause(node: &Node, source: &str, view: &dyn View) -> String {
                 }
             }
         }
-        Kind::Macro { kind: macro_kind, target: over, body, .. } => {
-            observed.extend(deciding_elements(*macro_kind, over, body, view))
+        Kind::Macro { kind: macro_kind, target, body, .. } => {
+            observed.extend(deciding_elements(*macro_kind, target, body, view))
         }
         Kind::Call(_, args) => {
             for arg in args.iter().filter(|arg| !is_literal(arg)) {
@@ -83,17 +83,17 @@ fn is_literal(node: &Node) -> bool {
 }
 
 /// Describes the elements that decided a macro: counterexamples of `all`, or witnesses of `exists`.
-fn deciding_elements(macro_kind: Macro, over: &Node, body: &Node, view: &dyn View) -> Option<String> {
+fn deciding_elements(macro_kind: Macro, target: &Node, body: &Node, view: &dyn View) -> Option<String> {
     let deciding_value = match macro_kind {
         Macro::All => false,
         Macro::Exists | Macro::ExistsOne => true,
         Macro::Filter | Macro::Map => return None,
     };
-    let all = Evaluator::new(view).value(over).ok()?;
+    let all = Evaluator::new(view).value(target).ok()?;
     let filter = Node {
         kind: Kind::Macro {
             kind: Macro::Filter,
-            target: Box::new(over.clone()),
+            target: Box::new(target.clone()),
             filter: None,
             body: Box::new(if deciding_value {
                 body.clone()
@@ -104,7 +104,7 @@ fn deciding_elements(macro_kind: Macro, over: &Node, body: &Node, view: &dyn Vie
         span: body.span,
     };
     let total = match &all {
-        Value::ObjectList(things) => format!("{} {}s", things.len(), things.noun()),
+        Value::ObjectList(objects) => format!("{} {}s", objects.len(), objects.noun()),
         Value::List(list) => format!("{} elements", list.len()),
         other => other.display(),
     };

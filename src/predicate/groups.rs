@@ -34,7 +34,7 @@ fn address(node: &Node) -> usize {
 pub(super) fn operand(node: &Node) -> Option<&Node> {
     match &node.kind {
         Kind::Call(Function::Size, args) => args.first(),
-        Kind::Macro { kind: Macro::All | Macro::Exists | Macro::ExistsOne, target: over, .. } => Some(over),
+        Kind::Macro { kind: Macro::All | Macro::Exists | Macro::ExistsOne, target, .. } => Some(target),
         _ => None,
     }
 }
@@ -42,7 +42,7 @@ pub(super) fn operand(node: &Node) -> Option<&Node> {
 /// Visits the children of a node, each with the number of variables in its scope.
 fn scoped_children(node: &Node, depth: usize, visit: &mut dyn FnMut(&Node, usize)) {
     visit_children(node, &mut |child| {
-        let binds = matches!(&node.kind, Kind::Macro { target: over, .. } if !std::ptr::eq(&**over, child));
+        let binds = matches!(&node.kind, Kind::Macro { target , .. } if !std::ptr::eq(&**target, child));
         visit(child, depth + usize::from(binds));
     });
 }
@@ -59,21 +59,21 @@ pub(super) fn find_aggregates(node: &Node, depth: usize, out: &mut Vec<Aggregate
     if let Kind::Call(Function::Spread, _) = node.kind {
         let part = |kind| Node { kind, span: node.span };
         let field = |name: &&str| (part(Kind::Field(Box::new(part(Kind::Local(0))), (*name).into())), 1);
-        let by =
+        let aggregate =
             |list, fields: &[&str]| Aggregate { site, list, probe: None, terms: fields.iter().map(field).collect() };
-        out.push(by(Root::Tasks, &["node", "service", "state", "desired"]));
-        out.push(by(Root::Nodes, &["name", "status", "availability"]));
+        out.push(aggregate(Root::Tasks, &["node", "service", "state", "desired"]));
+        out.push(aggregate(Root::Nodes, &["name", "status", "availability"]));
     } else if let Some(mut source) = operand(node) {
         let mut terms = Vec::new();
         let mut first_test = None;
-        if let Kind::Macro { kind: which, body, .. } = &node.kind {
-            first_test = (*which != Macro::All).then_some(body);
+        if let Kind::Macro { kind: macro_kind, body, .. } = &node.kind {
+            first_test = (*macro_kind != Macro::All).then_some(body);
             find_terms(body, depth, depth + 1, &mut terms);
         }
-        while let Kind::Macro { kind: Macro::Filter, target: over, body, .. } = &source.kind {
+        while let Kind::Macro { kind: Macro::Filter, target, body, .. } = &source.kind {
             find_terms(body, depth, depth + 1, &mut terms);
             first_test = Some(body);
-            source = over;
+            source = target;
         }
         if let Kind::Root(list) = source.kind
             && Feed::ROOTS.contains(&list)
@@ -93,7 +93,7 @@ fn find_probe(test: &Node, element: usize) -> Option<(&Node, &Node)> {
     fn variable(node: &Node) -> Option<usize> {
         match &node.kind {
             Kind::Local(variable) => Some(*variable),
-            Kind::Field(of, _) => variable(of),
+            Kind::Field(operand, _) => variable(operand),
             _ => None,
         }
     }
@@ -197,8 +197,8 @@ impl Index {
     }
 
     pub(super) fn update(&mut self, view: WorldView<'_>) {
-        for (list, feed, known) in &mut self.feeds {
-            *known = feed.poll(view, &mut |id, element| {
+        for (list, feed, is_available) in &mut self.feeds {
+            *is_available = feed.poll(view, &mut |id, element| {
                 for (aggregate, groups) in self.aggregates.iter().zip(&mut self.groups) {
                     if aggregate.list == *list {
                         groups.update(aggregate, id, element.as_ref());
@@ -212,8 +212,9 @@ impl Index {
     pub(super) fn at(&self, node: &Node) -> impl Iterator<Item = (&Aggregate, &Groups)> + use<'_> {
         let site = address(node);
         self.aggregates.iter().zip(&self.groups).filter(move |(aggregate, _)| {
-            let known = || self.feeds.iter().any(|(list, _, known)| *list == aggregate.list && *known);
-            aggregate.site == site && known()
+            let is_available =
+                || self.feeds.iter().any(|(list, _, is_available)| *list == aggregate.list && *is_available);
+            aggregate.site == site && is_available()
         })
     }
 }

@@ -125,12 +125,12 @@ pub(super) fn unmet_parts(tree: &Node, source: &str, view: &dyn View, challenge:
     let (mut others, mut unmet) = (0, Vec::new());
     for part in all {
         let form = describable_form(part, challenge);
-        let place = others;
+        let index = others;
         others += usize::from(form.is_none());
         if evaluate::verdict(part, view) != Verdict::True {
             unmet.push(match form {
-                Some(form) => form.describable_form(view),
-                None => UnmetCondition::Other { place, shown: super::explain::explain(part, source, view) },
+                Some(form) => form.into_unmet(view),
+                None => UnmetCondition::Other { place: index, shown: super::explain::explain(part, source, view) },
             });
         }
     }
@@ -140,27 +140,27 @@ pub(super) fn unmet_parts(tree: &Node, source: &str, view: &dyn View, challenge:
 /// A recognised form of a part, with the expressions that it compares.
 enum Form<'a> {
     Command { command: String, output: Option<&'a Node>, succeeds: Option<bool> },
-    Value { of: String, actual: &'a Node, relation: Relation, expected: Option<&'a Node> },
+    Value { subject: String, actual: &'a Node, relation: Relation, expected: Option<&'a Node> },
     Time { since: &'a Node, expected: f64 },
 }
 
 impl Form<'_> {
-    fn describable_form(self, view: &dyn View) -> UnmetCondition {
+    fn into_unmet(self, view: &dyn View) -> UnmetCondition {
         let plain = |node: &Node| Evaluator::new(view).value(node).ok().map(|value| value.plain());
         match self {
-            Self::Command { command, output: shows, succeeds: well } => {
-                UnmetCondition::Typed { command, shows: shows.and_then(plain), well }
+            Self::Command { command, output, succeeds } => {
+                UnmetCondition::Typed { command, shows: output.and_then(plain), well: succeeds }
             }
-            Self::Value { of, actual, relation, expected } => {
+            Self::Value { subject: of, actual, relation, expected } => {
                 let expected = expected.map_or_else(|| "true".into(), |node| plain(node).unwrap_or_default());
                 UnmetCondition::Value { of, seen: plain(actual), relation, wanted: expected }
             }
             Self::Time { since, expected } => {
-                let passed = match Evaluator::new(view).value(since) {
+                let elapsed = match Evaluator::new(view).value(since) {
                     Ok(Value::Double(seconds)) => seconds,
                     _ => 0.0,
                 };
-                UnmetCondition::Time { passed: passed as u64, wanted: expected.ceil() as u64 }
+                UnmetCondition::Time { passed: elapsed as u64, wanted: expected.ceil() as u64 }
             }
         }
     }
@@ -173,21 +173,21 @@ fn form(node: &Node) -> Option<Form<'_>> {
         Kind::Or(a, _) => form(a).filter(|first| matches!(first, Form::Command { .. })),
         Kind::Binary(operator, a, b) => comparison_form(*operator, a, b),
         Kind::Field(..) => {
-            Some(Form::Value { of: subject(node)?, actual: node, relation: Relation::Is, expected: None })
+            Some(Form::Value { subject: subject(node)?, actual: node, relation: Relation::Is, expected: None })
         }
         _ => None,
     }
 }
 
 fn call_form(function: Function, args: &[Node]) -> Option<Form<'_>> {
-    let well = match function {
+    let succeeds = match function {
         Function::Ran => Some(true),
         Function::Refused => Some(false),
         Function::Printed => None,
         Function::Contains | Function::StartsWith | Function::EndsWith => {
             let [actual, expected] = args else { return None };
             return Some(Form::Value {
-                of: subject(actual)?,
+                subject: subject(actual)?,
                 actual,
                 relation: Relation::Holds,
                 expected: Some(expected),
@@ -196,8 +196,8 @@ fn call_form(function: Function, args: &[Node]) -> Option<Form<'_>> {
         _ => return None,
     };
     let Kind::Literal(Value::Text(command)) = &args.first()?.kind else { return None };
-    let shows = args.get(1).filter(|text| !matches!(&text.kind, Kind::Literal(Value::Text(text)) if text.is_empty()));
-    Some(Form::Command { command: command.to_string(), output: shows, succeeds: well })
+    let output = args.get(1).filter(|text| !matches!(&text.kind, Kind::Literal(Value::Text(text)) if text.is_empty()));
+    Some(Form::Command { command: command.to_string(), output, succeeds })
 }
 
 fn comparison_form<'a>(operator: Operator, a: &'a Node, b: &'a Node) -> Option<Form<'a>> {
@@ -218,7 +218,7 @@ fn comparison_form<'a>(operator: Operator, a: &'a Node, b: &'a Node) -> Option<F
         Operator::LessOrEqual => Relation::AtMost,
         _ => return None,
     };
-    Some(Form::Value { of: subject(a)?, actual: a, relation, expected: Some(b) })
+    Some(Form::Value { subject: subject(a)?, actual: a, relation, expected: Some(b) })
 }
 
 /// A display name for the value, such as `web running` or `raft leader`.

@@ -65,16 +65,16 @@ fn outside_strings(source: &str) -> impl Iterator<Item = (usize, char)> {
 
 /// Converts the parser's first error to a user-facing one.
 fn first_error(source: &str, errors: &cel::ParseErrors) -> ConditionError {
-    let Some(first_error) = errors.errors.first() else {
+    let Some(first) = errors.errors.first() else {
         return error((0, source.len()), "invalid CEL expression", None);
     };
-    let line = usize::try_from(first_error.pos.0).unwrap_or(1).max(1);
-    let column = usize::try_from(first_error.pos.1).unwrap_or(1).max(1);
+    let line = usize::try_from(first.pos.0).unwrap_or(1).max(1);
+    let column = usize::try_from(first.pos.1).unwrap_or(1).max(1);
     let before: usize = source.split_inclusive('\n').take(line - 1).map(str::len).sum();
     let rest = source.get(before..).unwrap_or("");
     let at = before + rest.char_indices().nth(column - 1).map_or(rest.trim_end_matches('\n').len(), |(at, _)| at);
     let width = source.get(at..).and_then(|rest| rest.chars().next()).map_or(0, char::len_utf8);
-    let quoted = first_error.msg.split('\'').nth(1).unwrap_or("");
+    let quoted = first.msg.split('\'').nth(1).unwrap_or("");
     let end = at + width.max(if source[at..].starts_with(quoted) { quoted.len() } else { 0 });
     let span = (at, end);
     if source[at..].starts_with('=') || source[..at].ends_with('=') {
@@ -86,11 +86,11 @@ fn first_error(source: &str, errors: &cel::ParseErrors) -> ConditionError {
     }
     let letters = source[at..].bytes().take_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_').count();
     let word = (at, at + letters.max(width));
-    if first_error.msg.contains("reserved identifier") {
+    if first.msg.contains("reserved identifier") {
         let message = format!("`{}` is a reserved word in CEL", &source[word.0..word.1]);
         return error(word, message, Some("use a conditional as CONDITION ? A : B"));
     }
-    if first_error.msg.contains("literal") {
+    if first.msg.contains("literal") {
         return error(word, "invalid or out-of-range literal", None);
     }
     if source[at..].starts_with(['"', '\'']) {
@@ -103,7 +103,7 @@ fn first_error(source: &str, errors: &cel::ParseErrors) -> ConditionError {
         "`" | "?" => None,
         _ => Some("expected a CEL expression, such as services[\"web\"].running == 6 && raft.quorum"),
     };
-    if first_error.msg.contains("recursion") || first_error.msg.contains("Recursion") || first_error.msg == "UNKNOWN" {
+    if first.msg.contains("recursion") || first.msg.contains("Recursion") || first.msg == "UNKNOWN" {
         return error(
             (0, source.len()),
             "the condition is nested too deeply",
@@ -121,7 +121,7 @@ fn compute_range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTr
         (start, floor_char_boundary(source, (stop as usize).saturating_add(1)).max(start))
     });
     let mut parts: Vec<Range> = Vec::new();
-    let mut all = token;
+    let mut union = token;
     match &node.expr {
         Expr::Call(call) => {
             parts.extend(call.target.iter().map(|target| compute_range(source, target, info, out)));
@@ -140,9 +140,9 @@ fn compute_range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTr
         _ => {}
     }
     for part in parts {
-        all = Some(all.map_or(part, |(start, end)| (start.min(part.0), end.max(part.1))));
+        union = Some(union.map_or(part, |(start, end)| (start.min(part.0), end.max(part.1))));
     }
-    let (mut start, mut end) = all.unwrap_or((0, source.len()));
+    let (mut start, mut end) = union.unwrap_or((0, source.len()));
     if let Some((at, stop)) = token {
         // Extend the range over a field name after the dot, a function name before the parenthesis, and closing
         // brackets.
@@ -159,9 +159,9 @@ fn compute_range(source: &str, node: &IdedExpr, info: &SourceInfo, out: &mut BTr
             _ => {}
         }
     }
-    let compute_range = balanced(source, (start, end));
-    out.insert(node.id, compute_range);
-    compute_range
+    let range = balanced(source, (start, end));
+    out.insert(node.id, range);
+    range
 }
 
 fn floor_char_boundary(source: &str, at: usize) -> usize {

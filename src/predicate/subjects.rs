@@ -15,13 +15,13 @@ pub(crate) enum Subject {
 }
 
 pub(super) fn subjects(tree: &Node, view: &dyn View) -> Vec<Subject> {
-    let mut search = Search { machine: Evaluator::new(view), found: Vec::new() };
+    let mut search = Search { evaluator: Evaluator::new(view), found: Vec::new() };
     search.visit_unmet(tree);
     search.found
 }
 
 struct Search<'a> {
-    machine: Evaluator<'a>,
+    evaluator: Evaluator<'a>,
     found: Vec<Subject>,
 }
 
@@ -33,16 +33,14 @@ impl Search<'_> {
     }
 
     fn visit_unmet(&mut self, node: &Node) {
-        if self.machine.bool(node) == Ok(true) {
+        if self.evaluator.bool(node) == Ok(true) {
             return;
         }
         match &node.kind {
             Kind::And(a, b) | Kind::Or(a, b) => [a, b].into_iter().for_each(|side| self.visit_unmet(side)),
-            Kind::Macro { kind: Macro::All, target: over, body, .. } => self.counterexample(node, over, body, false),
+            Kind::Macro { kind: Macro::All, target, body, .. } => self.counterexample(node, target, body, false),
             Kind::Not(inner) => match &inner.kind {
-                Kind::Macro { kind: Macro::Exists, target: over, body, .. } => {
-                    self.counterexample(node, over, body, true)
-                }
+                Kind::Macro { kind: Macro::Exists, target, body, .. } => self.counterexample(node, target, body, true),
                 _ => self.add_mentioned(node),
             },
             _ => self.add_mentioned(node),
@@ -51,15 +49,15 @@ impl Search<'_> {
 
     /// Adds the first element for which `body` is `value`, then what the whole quantifier mentions.
     fn counterexample(&mut self, quantifier: &Node, list: &Node, body: &Node, value: bool) {
-        let element = self.machine.elements(list).into_iter().find(|element| {
-            self.machine.locals.push(element.clone());
-            let found = self.machine.bool(body) == Ok(value);
-            self.machine.locals.pop();
+        let element = self.evaluator.elements(list).into_iter().find(|element| {
+            self.evaluator.locals.push(element.clone());
+            let found = self.evaluator.bool(body) == Ok(value);
+            self.evaluator.locals.pop();
             found
         });
-        if let Some(Value::Object(thing)) = element
+        if let Some(Value::Object(object)) = element
             && let Some(FieldValue::Text(name)) =
-                thing.get(if matches!(thing, ObjectRef::Container(..)) { "task" } else { "name" })
+                object.get(if matches!(object, ObjectRef::Container(..)) { "task" } else { "name" })
         {
             self.add(Subject::Named(name.to_string()));
         }

@@ -274,14 +274,19 @@ fn unmet_parts_are_reported_in_structured_form() {
     .expect("it can be read");
     assert_eq!(condition.unspoken(false), [r#"!nodes.exists(n, n.name == "x")"#, r#"tasks.all(t, t.state == "new")"#]);
     let unmet = condition.lacks(&sample_view(), false);
-    let (of, wanted) = ("web replicas".to_owned(), "6".to_owned());
-    let Some(UnmetCondition::Value { of: own, relation: Relation::Is, wanted: six, seen: Some(_) }) = unmet.first()
+    let (subject, wanted) = ("web replicas".to_owned(), "6".to_owned());
+    let Some(UnmetCondition::Value {
+        of: actual_subject,
+        relation: Relation::Is,
+        wanted: actual_wanted,
+        seen: Some(_),
+    }) = unmet.first()
     else {
         panic!("{unmet:?}")
     };
-    assert_eq!((own, six), (&of, &wanted));
-    assert!(unmet.iter().any(|lack| matches!(lack, UnmetCondition::Other { place: 1, .. })), "{unmet:?}");
+    assert_eq!((actual_subject, actual_wanted), (&subject, &wanted));
+    assert!(unmet.iter().any(|part| matches!(part, UnmetCondition::Other { place: 1, .. })), "{unmet:?}");
     // A challenge does not reveal the required command.
     assert!(condition.unspoken(true).contains(&r#"ran("docker ps")"#.to_owned()));
-    assert!(!condition.lacks(&sample_view(), true).iter().any(|lack| matches!(lack, UnmetCondition::Typed { .. })));
+    assert!(!condition.lacks(&sample_view(), true).iter().any(|part| matches!(part, UnmetCondition::Typed { .. })));
 }

@@ -12,8 +12,9 @@ const LOWER_CASE_FIELDS: [&str; 6] = ["state", "desired", "status", "availabilit
 pub(super) fn impossible_comparison(node: &Node, source: &str) -> Option<String> {
     let is_state = |node: &Node| match &node.kind {
         // A label can have any name and any value.
-        Kind::Field(of, field) => {
-            LOWER_CASE_FIELDS.contains(&&**field) && !matches!(&of.kind, Kind::Field(_, map) if map.ends_with("labels"))
+        Kind::Field(operand, field) => {
+            LOWER_CASE_FIELDS.contains(&&**field)
+                && !matches!(&operand.kind, Kind::Field(_, map) if map.ends_with("labels"))
         }
         _ => false,
     };
@@ -37,11 +38,11 @@ pub(super) fn impossible_comparison(node: &Node, source: &str) -> Option<String>
 }
 
 pub(super) struct Vacuity<'a> {
-    pub(super) machine: Evaluator<'a>,
+    pub(super) evaluator: Evaluator<'a>,
     pub(super) source: &'a str,
     /// Whether a search of an empty list of cluster objects, as in `!tasks.exists(..)`, counts as vacuous. For a check
     /// at a single instant, it is an ordinary way to verify a removal.
-    pub(super) absence: bool,
+    pub(super) flags_absence: bool,
 }
 
 impl Vacuity<'_> {
@@ -57,23 +58,24 @@ impl Vacuity<'_> {
             Kind::And(a, b) | Kind::Or(a, b) => {
                 let mut reason = None;
                 for side in [a, b] {
-                    if self.machine.bool(side) == Ok(value) {
+                    if self.evaluator.bool(side) == Ok(value) {
                         reason = Some(self.reason(side, value)?);
                     }
                 }
                 reason
             }
             Kind::Conditional(condition, then, otherwise) => {
-                let chosen = if self.machine.bool(condition).ok()? { then } else { otherwise };
+                let chosen = if self.evaluator.bool(condition).ok()? { then } else { otherwise };
                 self.reason(chosen, value)
             }
-            Kind::Macro { kind: which @ (Macro::All | Macro::Exists), target: over, body, .. } => {
-                if self.machine.ranges_over_nothing(node) {
+            Kind::Macro { kind: macro_kind @ (Macro::All | Macro::Exists), target, body, .. } => {
+                if self.evaluator.has_empty_range(node) {
                     // `!all` and `exists` cannot hold for an empty list, so this is `all` or `!exists`.
-                    let counts = *which == Macro::All || self.absence || !matches!(over.kind, Kind::Root(_));
-                    return counts.then(|| self.describe_empty(over));
+                    let counts =
+                        *macro_kind == Macro::All || self.flags_absence || !matches!(target.kind, Kind::Root(_));
+                    return counts.then(|| self.describe_empty(target));
                 }
-                self.quantifier_reason(over, body, value)
+                self.quantifier_reason(target, body, value)
             }
             _ => self.operand_reason(node),
         }
@@ -85,10 +87,10 @@ impl Vacuity<'_> {
             return None;
         }
         let mut reason = None;
-        for element in self.machine.elements(list) {
-            self.machine.locals.push(element);
-            let found = (self.machine.bool(body) == Ok(value)).then(|| self.reason(body, value));
-            self.machine.locals.pop();
+        for element in self.evaluator.elements(list) {
+            self.evaluator.locals.push(element);
+            let found = (self.evaluator.bool(body) == Ok(value)).then(|| self.reason(body, value));
+            self.evaluator.locals.pop();
             if let Some(found) = found {
                 reason = Some(found?);
             }
@@ -99,23 +101,23 @@ impl Vacuity<'_> {
     /// Looks among a comparison's operands for a statistic over zero requests, or a count over an empty list.
     fn operand_reason(&mut self, node: &Node) -> Option<String> {
         match &node.kind {
-            Kind::Field(of, field) if matches!(of.kind, Kind::Call(Function::Requests, _)) => {
-                let idle = &**field != "total" && self.machine.requests(None).is_ok_and(|stats| stats.total == 0);
+            Kind::Field(operand, field) if matches!(operand.kind, Kind::Call(Function::Requests, _)) => {
+                let idle = &**field != "total" && self.evaluator.requests(None).is_ok_and(|stats| stats.total == 0);
                 idle.then(|| "no request had completed".to_owned())
             }
-            Kind::Call(Function::Size, args) if self.absence => {
+            Kind::Call(Function::Size, args) if self.flags_absence => {
                 let mut list = args.first()?;
-                while let Kind::Macro { target: over, .. } = &list.kind {
-                    list = over;
+                while let Kind::Macro { target, .. } = &list.kind {
+                    list = target;
                 }
                 let searches = matches!(list.kind, Kind::Root(_)) && !std::ptr::eq(list, &args[0]);
                 // The first test uses the index, which avoids scanning a list that has matches.
                 let empty =
-                    searches && self.machine.ranges_over_nothing(node) && self.machine.elements(list).is_empty();
+                    searches && self.evaluator.has_empty_range(node) && self.evaluator.elements(list).is_empty();
                 empty.then(|| self.describe_empty(list))
             }
-            Kind::Macro { kind: Macro::All, target: over, .. } => {
-                self.machine.ranges_over_nothing(node).then(|| self.describe_empty(over))
+            Kind::Macro { kind: Macro::All, target, .. } => {
+                self.evaluator.has_empty_range(node).then(|| self.describe_empty(target))
             }
             Kind::Macro { .. } => None,
             _ => {

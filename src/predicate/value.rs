@@ -69,8 +69,8 @@ pub(super) fn objects(list_value: &ObjectList) -> impl Iterator<Item = Value> {
 }
 
 impl From<FieldValue> for Value {
-    fn from(datum: FieldValue) -> Self {
-        match datum {
+    fn from(field: FieldValue) -> Self {
+        match field {
             FieldValue::Bool(b) => Self::Bool(b),
             FieldValue::Int(n) => Self::Int(n),
             FieldValue::Text(text) => Self::Text(text),

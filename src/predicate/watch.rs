@@ -49,8 +49,8 @@ impl Watcher {
     /// With `absence`, a claim that nothing in the cluster matches also counts when the cluster has nothing to match.
     pub(crate) fn missing_data(&mut self, view: &dyn View, absence: bool) -> Option<String> {
         let Condition { tree, source, .. } = &self.condition;
-        let machine = Evaluator::indexed(view, &mut self.index);
-        Vacuity { machine, source, absence }.reason(tree, true)
+        let evaluator = Evaluator::indexed(view, &mut self.index);
+        Vacuity { evaluator, source, flags_absence: absence }.reason(tree, true)
     }
 
     fn changed(&mut self, view: &dyn View) -> bool {

@@ -93,16 +93,16 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Handles a vote request of the current term.
     #[inline(never)]
     pub(super) fn handle_vote(&mut self, message: &Message<D>) {
-        let free =
+        let can_vote =
             self.vote == message.from || (self.vote == NONE && self.leader == NONE) || self.has(Mutant::VoteTwice);
-        let grant = free && self.log.is_up_to_date(message.index, message.log_term);
-        let answer = Message::new(MessageKind::VoteResponse, message.from);
+        let grant = can_vote && self.log.is_up_to_date(message.index, message.log_term);
+        let response = Message::new(MessageKind::VoteResponse, message.from);
         if grant {
-            self.send(Message { term: message.term, ..answer });
+            self.send(Message { term: message.term, ..response });
             self.election_elapsed = 0;
             self.vote = message.from;
         } else {
-            self.send(Message { reject: true, ..answer });
+            self.send(Message { reject: true, ..response });
         }
     }
 

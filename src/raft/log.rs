@@ -88,19 +88,19 @@ impl<D> Log<D> {
 
     /// The entry at an index, if it is held.
     pub fn entry(&self, index: Index) -> Option<&Entry<D>> {
-        (self.base.0 < index && index <= self.last.0).then(|| self.held(index))
+        (self.base.0 < index && index <= self.last.0).then(|| self.entry_at(index))
     }
 
     /// The entry at an index that the log holds.
     #[inline]
-    fn held(&self, index: Index) -> &Entry<D> {
+    fn entry_at(&self, index: Index) -> &Entry<D> {
         let chunk = &self.chunks[self.chunk_of(index)];
         &chunk[(index - chunk[0].index) as usize]
     }
 
     /// The entries held from an index on, in order.
     pub fn iter_from(&self, index: Index) -> impl Iterator<Item = &Entry<D>> {
-        (index.max(self.first_index())..self.last.0 + 1).map(|index| self.held(index))
+        (index.max(self.first_index())..self.last.0 + 1).map(|index| self.entry_at(index))
     }
 
     /// The highest index at or below `index` whose term is at most `term`, with its term; or with term 0 if the
@@ -110,7 +110,7 @@ impl<D> Log<D> {
         loop {
             match self.term(at) {
                 None => return (at, 0),
-                Some(own) if own <= term => return (at, own),
+                Some(entry_term) if entry_term <= term => return (at, entry_term),
                 Some(_) => at -= 1,
             }
         }
@@ -155,8 +155,8 @@ impl<D: Clone> Log<D> {
         self.truncate_from(first.index);
         let mut rest = entries;
         while let Some(first) = rest.first() {
-            let room = (CHUNK - first.index % CHUNK) as usize;
-            let (now, later) = rest.split_at(room.min(rest.len()));
+            let capacity = (CHUNK - first.index % CHUNK) as usize;
+            let (now, later) = rest.split_at(capacity.min(rest.len()));
             match self.chunks.back_mut() {
                 Some(chunk) if first.index % CHUNK != 0 => Arc::make_mut(chunk).extend_from_slice(now),
                 _ => self.chunks.push_back(Arc::new(now.to_vec())),

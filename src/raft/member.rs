@@ -60,8 +60,8 @@ pub struct Raft<D: Payload, T> {
     /// Empty lists from earlier Readies, kept for their capacity.
     pub(super) spare_lists: Vec<Vec<Message<D>>>,
     /// The hard and soft state reported in the previous Ready.
-    pub(super) told_hard_state: HardState,
-    pub(super) told_soft_state: (Role, MemberId),
+    pub(super) prev_hard_state: HardState,
+    pub(super) prev_soft_state: (Role, MemberId),
     /// A campaign was requested during a configuration change and starts once that is applied.
     pub(super) campaign_wanted: bool,
     /// The Ready that the owner is working on.
@@ -126,8 +126,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             messages: Vec::new(),
             messages_after_append: Vec::new(),
             spare_lists: Vec::new(),
-            told_hard_state: hard_state,
-            told_soft_state: (Role::Follower, NONE),
+            prev_hard_state: hard_state,
+            prev_soft_state: (Role::Follower, NONE),
             campaign_wanted: false,
             outstanding: None,
             #[cfg(any(test, feature = "mutants"))]
@@ -159,9 +159,9 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         self.reset(self.term);
         self.role = Role::Leader;
         self.leader = self.config.id;
-        if let Some(own) = self.position(self.config.id) {
-            self.members[own].become_replicate();
-            self.members[own].recent_active = true;
+        if let Some(at) = self.position(self.config.id) {
+            self.members[at].become_replicate();
+            self.members[at].recent_active = true;
         }
         self.pending_conf_index = self.log.last_index();
         self.append_entry(super::EntryKind::Empty);

@@ -39,7 +39,7 @@ pub(super) struct Outstanding<D: Payload> {
     snapshot: Option<Index>,
     applied: Index,
     /// Self-addressed responses: this member's vote and acknowledgements of its own entries.
-    own_answers: Vec<Message<D>>,
+    self_responses: Vec<Message<D>>,
 }
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
@@ -56,8 +56,8 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             || self.stable < self.log.last_index()
             || self.can_apply()
             || self.unstable_snapshot.is_some()
-            || self.hard_state() != self.told_hard_state
-            || (self.role, self.leader) != self.told_soft_state
+            || self.hard_state() != self.prev_hard_state
+            || (self.role, self.leader) != self.prev_soft_state
     }
 
     /// Hands out the messages if the next Ready would hold nothing else, as after most ticks and heartbeats. No
@@ -83,9 +83,12 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         assert!(self.outstanding.is_none(), "one Ready at a time: advance comes before the next");
         let max_size = self.config.max_message_size;
         let late = self.has(Mutant::ReplyBeforeWrite) && !self.messages_after_append.is_empty();
-        let news = if late { self.log.last_index() } else { self.stable } + 1;
-        let entries =
-            if news > self.log.last_index() { Vec::new() } else { self.log.iter_from(news).cloned().collect() };
+        let first_unstable = if late { self.log.last_index() } else { self.stable } + 1;
+        let entries = if first_unstable > self.log.last_index() {
+            Vec::new()
+        } else {
+            self.log.iter_from(first_unstable).cloned().collect()
+        };
         let committed = if self.can_apply() {
             let committed = self.log.entries(self.applied + 1, self.may_apply_to() + 1, max_size);
             committed.expect("entries stay in the log until they are applied")
@@ -93,11 +96,11 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             Vec::new()
         };
         let (hard_state, soft_state) = (self.hard_state(), (self.role, self.leader));
-        let told = self.told_hard_state;
+        let prev = self.prev_hard_state;
         let mut messages = std::mem::replace(&mut self.messages, self.spare_lists.pop().unwrap_or_default());
-        let mut own_answers = self.spare_lists.pop().unwrap_or_default();
+        let mut self_responses = self.spare_lists.pop().unwrap_or_default();
         for message in self.messages_after_append.drain(..) {
-            if message.to == self.config.id { own_answers.push(message) } else { messages.push(message) }
+            if message.to == self.config.id { self_responses.push(message) } else { messages.push(message) }
         }
         for snapshot in messages.iter_mut().filter_map(|message| message.snapshot.as_mut()) {
             if !self.voters().eq(snapshot.voters.iter().copied()) {
@@ -105,23 +108,23 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             }
         }
         let ready = Ready {
-            soft_state: (soft_state != self.told_soft_state).then_some(soft_state),
-            hard_state: (hard_state != told).then_some(hard_state),
+            soft_state: (soft_state != self.prev_soft_state).then_some(soft_state),
+            hard_state: (hard_state != prev).then_some(hard_state),
             must_sync: !entries.is_empty()
                 || self.unstable_snapshot.is_some()
-                || (hard_state.term, hard_state.vote) != (told.term, told.vote),
+                || (hard_state.term, hard_state.vote) != (prev.term, prev.vote),
             snapshot: self.unstable_snapshot.clone(),
             entries,
             messages,
             committed,
         };
-        self.told_hard_state = hard_state;
-        self.told_soft_state = soft_state;
+        self.prev_hard_state = hard_state;
+        self.prev_soft_state = soft_state;
         self.outstanding = Some(Outstanding {
             last_entry: ready.entries.last().map(|entry| (entry.index, entry.term)),
             snapshot: ready.snapshot.as_ref().map(|snapshot| snapshot.index),
             applied: ready.committed.last().map_or(0, |entry| entry.index),
-            own_answers,
+            self_responses,
         });
         ready
     }
@@ -135,10 +138,10 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Signals that the owner has processed the last Ready.
     pub fn advance(&mut self) {
         let done = self.outstanding.take().expect("advance follows a Ready");
-        for answer in &done.own_answers {
-            self.receive(answer);
+        for response in &done.self_responses {
+            self.receive(response);
         }
-        self.recycle(done.own_answers);
+        self.recycle(done.self_responses);
         if let Some((index, term)) = done.last_entry
             && self.log.matches(index, term)
         {

@@ -176,9 +176,9 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Appends the leader's entries, or rejects them with a conflict hint.
     #[inline(never)]
     pub(super) fn handle_append_entries(&mut self, message: &Message<D>) {
-        let answer = Message::new(MessageKind::AppendResponse, message.from);
+        let response = Message::new(MessageKind::AppendResponse, message.from);
         if message.index < self.commit {
-            self.send(Message { index: self.commit, ..answer });
+            self.send(Message { index: self.commit, ..response });
             return;
         }
         let agrees = self.log.matches(message.index, message.log_term)
@@ -186,15 +186,15 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         if !agrees {
             // The leader's log has no entry of a higher term up to here, so no higher term of ours can match.
             let (reject_hint, log_term) = self.log.find_conflict_by_term(message.index, message.log_term);
-            self.send(Message { index: message.index, reject: true, reject_hint, log_term, ..answer });
+            self.send(Message { index: message.index, reject: true, reject_hint, log_term, ..response });
             return;
         }
         let last_new = message.index + message.entries.len() as Index;
-        let known = message.entries.iter().take_while(|entry| self.log.matches(entry.index, entry.term)).count();
-        let mut new = &message.entries[known..];
+        let matching = message.entries.iter().take_while(|entry| self.log.matches(entry.index, entry.term)).count();
+        let mut new = &message.entries[matching..];
         if self.has(Mutant::KeepConflicting) {
-            let own = new.iter().take_while(|entry| entry.index <= self.log.last_index()).count();
-            new = &new[own..];
+            let overlap = new.iter().take_while(|entry| entry.index <= self.log.last_index()).count();
+            new = &new[overlap..];
         }
         if let Some(first) = new.first() {
             assert!(
@@ -207,7 +207,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             self.log.append(new);
         }
         self.commit_to(message.commit.min(last_new));
-        self.send(Message { index: last_new, ..answer });
+        self.send(Message { index: last_new, ..response });
     }
 
     /// Advances a follower's commit index and acknowledges the heartbeat.

@@ -21,11 +21,11 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
             if self.is_leased_against(message) {
                 return;
             }
-            let leader = if speaks_as_leader(message.kind) { message.from } else { NONE };
+            let leader = if is_leader_message(message.kind) { message.from } else { NONE };
             self.become_follower(message.term, leader);
-        } else if message.term < self.term && !self.counts_anyway(message) {
-            let late_leader = matches!(message.kind, MessageKind::Append | MessageKind::Heartbeat);
-            if late_leader && self.config.check_quorum {
+        } else if message.term < self.term && !self.accepts_stale_vote(message) {
+            let stale_leader = matches!(message.kind, MessageKind::Append | MessageKind::Heartbeat);
+            if stale_leader && self.config.check_quorum {
                 // Respond with the newer term so that the stale leader steps down. Otherwise a member that raised its
                 // term while partitioned could never rejoin, because the lease blocks its vote requests.
                 self.send(Message::new(MessageKind::AppendResponse, message.from));
@@ -43,7 +43,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    fn counts_anyway(&self, message: &Message<D>) -> bool {
+    fn accepts_stale_vote(&self, message: &Message<D>) -> bool {
         message.kind == MessageKind::VoteResponse && self.has(Mutant::CountOldVotes)
     }
 
@@ -58,9 +58,9 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 
     fn step_candidate(&mut self, message: &Message<D>) {
         match message.kind {
-            kind if speaks_as_leader(kind) => {
+            kind if is_leader_message(kind) => {
                 self.become_follower(message.term, message.from);
-                self.hear_leader(message);
+                self.handle_leader_message(message);
             }
             MessageKind::VoteResponse => self.handle_vote_response(message.from, !message.reject),
             _ => {}
@@ -69,10 +69,10 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 
     fn step_follower(&mut self, message: &Message<D>) {
         match message.kind {
-            kind if speaks_as_leader(kind) => {
+            kind if is_leader_message(kind) => {
                 self.election_elapsed = 0;
                 self.leader = message.from;
-                self.hear_leader(message);
+                self.handle_leader_message(message);
             }
             MessageKind::TransferLeader => self.forward_transfer(message.from),
             MessageKind::TimeoutNow => self.hup(true),
@@ -80,7 +80,7 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         }
     }
 
-    fn hear_leader(&mut self, message: &Message<D>) {
+    fn handle_leader_message(&mut self, message: &Message<D>) {
         match message.kind {
             MessageKind::Append => self.handle_append_entries(message),
             MessageKind::Heartbeat => self.handle_heartbeat(message.from, message.commit),
@@ -97,6 +97,6 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 }
 
 /// Whether only the leader of the message's term can have sent this.
-fn speaks_as_leader(kind: MessageKind) -> bool {
+fn is_leader_message(kind: MessageKind) -> bool {
     matches!(kind, MessageKind::Append | MessageKind::Heartbeat | MessageKind::Snapshot)
 }

@@ -148,15 +148,15 @@ impl<D: Payload> Stored<D> {
     ///
     /// The removed members are not notified, so the logs diverge from here. After processing its initial Readys, the
     /// member wins its first campaign.
-    pub fn force_new_cluster(&mut self, own: MemberId, context: u64) -> Vec<MemberId> {
+    pub fn force_new_cluster(&mut self, id: MemberId, context: u64) -> Vec<MemberId> {
         let commit = self.commit();
         let voters = self.voters_at_commit();
-        let others: Vec<MemberId> = voters.iter().copied().filter(|&voter| voter != own).collect();
+        let others: Vec<MemberId> = voters.iter().copied().filter(|&voter| voter != id).collect();
         self.log.truncate_from(commit + 1);
         let change = |kind, member, context| ConfChange { kind, member, context };
         let mut changes = Vec::new();
-        if !voters.contains(&own) {
-            changes.push(change(ConfChangeKind::AddMember, own, context));
+        if !voters.contains(&id) {
+            changes.push(change(ConfChangeKind::AddMember, id, context));
         }
         changes.extend(others.iter().map(|&other| change(ConfChangeKind::RemoveMember, other, 0)));
         let term = self.hard_state.term.max(self.log.last_term());

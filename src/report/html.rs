@@ -102,7 +102,7 @@ fn histograms(summary: &Summary) -> Value {
 }
 
 fn replay(plan: &Plan, trial: &Trial) -> Value {
-    let failure = trial.main_failure().and_then(|finding| finding.moment);
+    let failure = trial.main_failure().and_then(|finding| finding.inspect_at);
     // Raft's messages help only with a broken invariant or a condition on Raft.
     let concerns_raft = trial.main_failure().is_some_and(|finding| match plan.expectations.get(finding.check) {
         Some(expectation) => expectation.condition.roots().contains(&Root::Raft),

@@ -256,7 +256,7 @@ impl Summary {
 
     /// The command that opens the terminal UI at the moment of a finding.
     pub(super) fn ui_command(&self, seed: u64, finding: &Finding) -> String {
-        let at = finding.moment.map(|at| format!(" --at {}", at.max(Time::ZERO) - Time::ZERO));
+        let at = finding.inspect_at.map(|at| format!(" --at {}", at.max(Time::ZERO) - Time::ZERO));
         command("play", &self.subject.file, seed, &self.subject.set) + &at.unwrap_or_default()
     }
 

@@ -58,8 +58,8 @@ pub(super) fn read(
     duration: Duration,
 ) -> Option<(Chaos, Options)> {
     let table = top.table("chaos")?;
-    let from = expect::moment(file, &table, "from", duration).map_or(Duration::ZERO, |(from, _)| from);
-    let until = expect::moment(file, &table, "until", duration);
+    let from = expect::time_within_run(file, &table, "from", duration).map_or(Duration::ZERO, |(from, _)| from);
+    let until = expect::time_within_run(file, &table, "until", duration);
     if let Some((until, span)) = until
         && until <= from
     {
@@ -77,16 +77,14 @@ pub(super) fn read(
     };
     let every = positive("every", Duration::from_secs(30));
     let lasts = positive("lasts", Duration::from_secs(30));
-    let max_faults = (until - from).as_nanos() / (every / 2).as_nanos().max(1);
-    if duration < Duration::MAX && max_faults > MAX_FAULTS {
-        let message = format!(
-            "this could inject {max_faults} faults between {from} and {until}; at most {MAX_FAULTS} are allowed"
-        );
+    let count = (until - from).as_nanos() / (every / 2).as_nanos().max(1);
+    if duration < Duration::MAX && count > MAX_FAULTS {
+        let message =
+            format!("this could inject {count} faults between {from} and {until}; at most {MAX_FAULTS} are allowed");
         file.problem(Problem::new(table.span_of("every"), message).label("too frequent").help("increase `every`"));
     }
     let targets = targets(file, &table, cluster);
-    let at_most =
-        table.number("at_most", 1, 1_000).and_then(|max_faults| usize::try_from(max_faults).ok()).unwrap_or(1);
+    let at_most = table.number("at_most", 1, 1_000).and_then(|count| usize::try_from(count).ok()).unwrap_or(1);
     // An empty target list has already been reported.
     if at_most > targets.len() && !targets.is_empty() {
         let hosts = if targets.len() == 1 { "only 1 host" } else { &format!("{} hosts", targets.len()) };

@@ -231,21 +231,21 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             let problem = Problem::new(name.span, format!("duplicate step name {:?}", name.text));
             file.problem(problem.label("defined again here"));
         }
-        let at = expect::moment(file, &table, "at", duration);
+        let at = expect::time_within_run(file, &table, "at", duration);
         if at.is_none() && !table.has("at") {
             table.missing("at", "at = \"10s\"");
         }
         let on = table.text("on");
-        let hosts = CommandChecker { file, cluster };
+        let checker = CommandChecker { file, cluster };
         if let Some(on) = &on {
-            hosts.check_host(&on.text, on.span);
+            checker.check_host(&on.text, on.span);
         }
         let run = table.text("run");
         if run.is_none() && !table.has("run") {
             table.missing("run", "run = \"docker node ls\"");
         }
         let first = || cluster.and_then(|cluster| cluster.hosts.first()).map(|host| host.name.clone());
-        let list = run.as_ref().and_then(|run| Some(released_list(&run.text, &*hosts.lines(run)?)));
+        let list = run.as_ref().and_then(|run| Some(released_list(&run.text, &*checker.lines(run)?)));
         let jitter = jitter(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         let repeat = repeat(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         table.done();
@@ -276,7 +276,7 @@ fn jitter(file: &File, table: &Table, at: Duration, duration: Duration) -> Durat
 
 /// Reads the repetition of a step, if it has one.
 fn repeat(file: &File, table: &Table, at: Duration, duration: Duration) -> Option<Repeat> {
-    let until = expect::moment(file, table, "until", duration);
+    let until = expect::time_within_run(file, table, "until", duration);
     let every = table.duration("every");
     let Some((every, span)) = every else {
         if let Some((_, span)) = until

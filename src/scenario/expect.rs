@@ -146,7 +146,12 @@ pub(super) fn expectations(file: &File, top: &Table, duration: Duration) -> (Vec
 }
 
 /// Reads a time and rejects it if it is after the end of the scenario.
-pub(super) fn moment(file: &File, table: &Table, key: &'static str, duration: Duration) -> Option<(Duration, Range)> {
+pub(super) fn time_within_run(
+    file: &File,
+    table: &Table,
+    key: &'static str,
+    duration: Duration,
+) -> Option<(Duration, Range)> {
     let (at, span) = table.duration(key)?;
     if at > duration {
         let problem = Problem::new(span, format!("`{key}` is {at}, but the scenario lasts {duration}"));
@@ -157,18 +162,18 @@ pub(super) fn moment(file: &File, table: &Table, key: &'static str, duration: Du
 }
 
 fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectation> {
-    let from = moment(file, &table, "from", duration);
-    let until = moment(file, &table, "until", duration);
+    let from = time_within_run(file, &table, "from", duration);
+    let until = time_within_run(file, &table, "until", duration);
     let within = table.duration("within");
-    let at = moment(file, &table, "at", duration);
+    let at = time_within_run(file, &table, "at", duration);
     let kinds = KINDS.map(|kind| (kind, table.text(kind)));
     let name = table.text("name");
     let reject = |span: Range, message: &str, help: &str| {
         file.problem(Problem::new(span, message).label("not allowed here").help(help));
     };
-    let written: Vec<_> = kinds.into_iter().filter_map(|(kind, text)| text.map(|text| (kind, text))).collect();
+    let present: Vec<_> = kinds.into_iter().filter_map(|(kind, text)| text.map(|text| (kind, text))).collect();
     let has_kind = KINDS.iter().any(|kind| table.has(kind));
-    let (kind, text) = match written.as_slice() {
+    let (kind, text) = match present.as_slice() {
         [(kind, text)] => (*kind, text.clone()),
         [] => {
             if !has_kind {
@@ -239,11 +244,11 @@ fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectat
 
 /// Parses a condition, or reports its error.
 pub(super) fn condition(file: &File, text: &SpannedText) -> Option<Condition> {
-    reported(file, text, Condition::of_scenario(&text.text))
+    report_parse_error(file, text, Condition::of_scenario(&text.text))
 }
 
 /// Returns a parsed expression, or reports its error at the right position in the file.
-pub(super) fn reported<T>(file: &File, text: &SpannedText, parsed: Result<T, ConditionError>) -> Option<T> {
+pub(super) fn report_parse_error<T>(file: &File, text: &SpannedText, parsed: Result<T, ConditionError>) -> Option<T> {
     match parsed {
         Ok(expression) => Some(expression),
         Err(error) => {

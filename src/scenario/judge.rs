@@ -261,7 +261,7 @@ mod tests {
     proptest::proptest! {
         /// The judge agrees with evaluating the condition every second.
         #[test]
-        fn it_agrees_with_looking_everywhere(verdicts in proptest::collection::vec(0u8..3, 1..20), from in 0i64..10, length in 0i64..10) {
+        fn agrees_with_evaluating_every_second(verdicts in proptest::collection::vec(0u8..3, 1..20), from in 0i64..10, length in 0i64..10) {
             let value = |second: i64| match verdicts[(second as usize).min(verdicts.len() - 1)] {
                 0 => T,
                 1 => F,

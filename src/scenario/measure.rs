@@ -3,7 +3,7 @@
 //!
 //! `gauge` does the timing. A measure affects the result only through a threshold.
 
-use super::expect::{condition, moment, rules, step_of};
+use super::expect::{condition, rules, step_of, time_within_run};
 use super::problem::Problem;
 use super::read::{File, Range, Table};
 use super::{Expectation, MAX_MEASURES, OutputRule, Step, StepRef, ValueMeasure, When, value};
@@ -134,7 +134,7 @@ fn is_taken(name: &str, durations: &[Measure], values: &[ValueMeasure]) -> bool 
 
 /// Reads `from` and `within`.
 pub(super) fn period(file: &File, table: &Table, duration: Duration) -> (Duration, Option<Duration>) {
-    let from = moment(file, table, "from", duration).map_or(Duration::ZERO, |(from, _)| from);
+    let from = time_within_run(file, table, "from", duration).map_or(Duration::ZERO, |(from, _)| from);
     let within = table.duration("within");
     if let Some((within, span)) = within
         && from + within > duration
@@ -178,7 +178,7 @@ fn measure(file: &File, table: Table, duration: Duration, steps: &[Step]) -> Opt
         reject(table.span_of(key), &message, "add `step` with a step's name or number, such as step = 1");
     }
     let from_when = from_when.and_then(|text| condition(file, &text));
-    let finish = match (step, until) {
+    let end_condition = match (step, until) {
         (Some(_), Some(until)) => {
             let help = "use one [[measure]] with `step` and one with `until`";
             reject(until.span, "a measure cannot have both `step` and `until`", help);
@@ -204,5 +204,5 @@ fn measure(file: &File, table: Table, duration: Duration, steps: &[Step]) -> Opt
         }
     };
     table.done();
-    Some(Measure { name: String::new(), from, from_when, until: finish?, within })
+    Some(Measure { name: String::new(), from, from_when, until: end_condition?, within })
 }

@@ -116,37 +116,37 @@ pub(crate) struct Table<'t, 'a> {
     pub(crate) span: Range,
     /// The name used in messages, such as `[cluster]`.
     name: String,
-    known: RefCell<Vec<String>>,
+    read_keys: RefCell<Vec<String>>,
 }
 
 impl<'t, 'a> Table<'t, 'a> {
     pub(crate) fn new(file: &'t File<'a>, table: &'t DeTable<'a>, span: Range, name: impl Into<String>) -> Self {
-        Self { file, table, span, name: name.into(), known: RefCell::default() }
+        Self { file, table, span, name: name.into(), read_keys: RefCell::default() }
     }
 
     /// Reports every key that was not read as unknown.
     pub(crate) fn done(self) {
-        let known = self.known.into_inner();
+        let read_keys = self.read_keys.into_inner();
         #[cfg(test)]
-        self.file.accepted_keys.borrow_mut().push(known.clone());
+        self.file.accepted_keys.borrow_mut().push(read_keys.clone());
         for key in self.table.keys() {
             let name: &str = key.get_ref();
-            if known.iter().any(|known| known == name) {
+            if read_keys.iter().any(|read_keys| read_keys == name) {
                 continue;
             }
             let problem = Problem::new(range(key), format!("unknown key `{name}` in {}", self.name));
-            let help = match nearest(name, known.iter().map(String::as_str)) {
+            let help = match nearest(name, read_keys.iter().map(String::as_str)) {
                 Some(suggestion) => format!("did you mean `{suggestion}`?"),
-                None => format!("expected one of: {}", known.join(", ")),
+                None => format!("expected one of: {}", read_keys.join(", ")),
             };
             self.file.problem(problem.label("not recognised").help(help));
         }
     }
 
     pub(crate) fn value(&self, key: &str) -> Option<&'t Spanned<DeValue<'a>>> {
-        let mut known = self.known.borrow_mut();
-        if !known.iter().any(|other| other == key) {
-            known.push(key.to_owned());
+        let mut read_keys = self.read_keys.borrow_mut();
+        if !read_keys.iter().any(|other| other == key) {
+            read_keys.push(key.to_owned());
         }
         self.table.get(key)
     }
@@ -219,22 +219,22 @@ impl<'t, 'a> Table<'t, 'a> {
         }
     }
 
-    /// Reads an integer in `least..=most`.
-    pub(crate) fn number(&self, key: &'static str, least: i64, most: i64) -> Option<i64> {
+    /// Reads an integer in `min..=max`.
+    pub(crate) fn number(&self, key: &'static str, min: i64, max: i64) -> Option<i64> {
         let value = self.value(key)?;
-        self.number_of(key, value, least, most)
+        self.number_of(key, value, min, max)
     }
 
-    fn number_of(&self, key: &str, value: &Spanned<DeValue<'a>>, least: i64, most: i64) -> Option<i64> {
+    fn number_of(&self, key: &str, value: &Spanned<DeValue<'a>>, min: i64, max: i64) -> Option<i64> {
         let DeValue::Integer(written) = value.get_ref() else {
             self.report_wrong_type(key, value, "an integer");
             return None;
         };
         let number = i64::from_str_radix(&written.as_str().replace('_', ""), written.radix()).ok();
         match number {
-            Some(number) if (least..=most).contains(&number) => Some(number),
+            Some(number) if (min..=max).contains(&number) => Some(number),
             _ => {
-                let message = format!("`{key}` is {}; it must be between {least} and {most}", written.as_str());
+                let message = format!("`{key}` is {}; it must be between {min} and {max}", written.as_str());
                 self.file.problem(Problem::new(range(value), message).label("out of range"));
                 None
             }
@@ -254,10 +254,10 @@ impl<'t, 'a> Table<'t, 'a> {
             }
         };
         let text = written.replace('_', "");
-        let (whole, fraction) = text.split_once('.').unwrap_or((text.as_str(), ""));
+        let (integer, fraction) = text.split_once('.').unwrap_or((text.as_str(), ""));
         let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-        let is_valid = !whole.is_empty() && digits(whole) && digits(fraction) && fraction.len() <= places;
-        let number = if is_valid { format!("{whole}{fraction:0<places$}").parse().ok() } else { None };
+        let is_valid = !integer.is_empty() && digits(integer) && digits(fraction) && fraction.len() <= places;
+        let number = if is_valid { format!("{integer}{fraction:0<places$}").parse().ok() } else { None };
         if number.is_none() {
             let message = format!("`{key}` is {written}, not a number such as 2 or 1.5");
             self.file.problem(Problem::new(range(value), message).label("expected a number"));
@@ -394,12 +394,12 @@ impl<'t, 'a> Table<'t, 'a> {
         }
     }
 
-    /// Reads a list of integers in `least..=most`.
-    pub(crate) fn list_of_numbers(&self, key: &'static str, least: i64, most: i64) -> Option<Vec<i64>> {
+    /// Reads a list of integers in `min..=max`.
+    pub(crate) fn list_of_numbers(&self, key: &'static str, min: i64, max: i64) -> Option<Vec<i64>> {
         let value = self.value(key)?;
         match value.get_ref() {
             DeValue::Array(array) => {
-                Some(array.iter().filter_map(|element| self.number_of(key, element, least, most)).collect())
+                Some(array.iter().filter_map(|element| self.number_of(key, element, min, max)).collect())
             }
             _ => {
                 self.report_wrong_type(key, value, "a list of integers");

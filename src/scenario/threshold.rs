@@ -83,7 +83,8 @@ impl SweepRule {
     pub fn check(&self, runs: &Runs) -> SweepCheck {
         match self {
             Self::Sometimes { name, line, index } => {
-                let reached = runs.iter().filter(|(_, seen)| seen.reached.get(*index) == Some(&true)).count();
+                let reached =
+                    runs.iter().filter(|(_, observations)| observations.reached.get(*index) == Some(&true)).count();
                 let detail = format!("reached in {reached} of {} runs", runs.len());
                 SweepCheck {
                     name: name.clone(),
@@ -111,7 +112,8 @@ impl Threshold {
     }
 
     fn check(&self, runs: &Runs) -> SweepCheck {
-        let mut samples: Vec<f64> = runs.iter().filter_map(|(durations, seen)| self.sample(durations, seen)).collect();
+        let mut samples: Vec<f64> =
+            runs.iter().filter_map(|(durations, observations)| self.sample(durations, observations)).collect();
         samples.sort_by(f64::total_cmp);
         let observed = Statistic::parse(&self.statistic).and_then(|statistic| statistic.of(&samples));
         let mut detail = match observed {
@@ -119,9 +121,9 @@ impl Threshold {
             None => "nothing to check".into(),
         };
         let unfinished = samples.iter().filter(|sample| sample.is_infinite()).count();
-        for (count, what) in [(unfinished, "did not finish"), (runs.len() - samples.len(), "has no value")] {
+        for (count, problem) in [(unfinished, "did not finish"), (runs.len() - samples.len(), "has no value")] {
             if count > 0 {
-                detail += &format!("; the measure {what} in {count} of {} runs", runs.len());
+                detail += &format!("; the measure {problem} in {count} of {} runs", runs.len());
             }
         }
         let allowed = self.at_least.unwrap_or(f64::NEG_INFINITY)..=self.at_most.unwrap_or(f64::INFINITY);
@@ -141,7 +143,7 @@ impl Threshold {
 
     fn limits(&self) -> String {
         let limits = [("at least", self.at_least), ("at most", self.at_most)];
-        let limits = limits.into_iter().filter_map(|(words, limit)| Some(format!("{words} {}", self.format(limit?))));
+        let limits = limits.into_iter().filter_map(|(label, limit)| Some(format!("{label} {}", self.format(limit?))));
         limits.collect::<Vec<_>>().join(" and ")
     }
 }

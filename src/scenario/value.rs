@@ -1,6 +1,6 @@
 //! Numeric measures, `[[measure]]` with `value`: the final, lowest, highest or mean value of an expression in a period.
 
-use super::expect::reported;
+use super::expect::report_parse_error;
 use super::measure::period;
 use super::problem::Problem;
 use super::read::{File, Table};
@@ -42,7 +42,7 @@ pub(super) fn read(file: &File, table: Table, name: String, duration: Duration) 
             Summary::End
         }
     });
-    let quantity = table.text("value").and_then(|text| reported(file, &text, Quantity::parse(&text.text)));
+    let quantity = table.text("value").and_then(|text| report_parse_error(file, &text, Quantity::parse(&text.text)));
     table.done();
     Some(ValueMeasure { name, quantity: quantity?, from, within, summary })
 }

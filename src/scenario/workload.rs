@@ -186,8 +186,8 @@ pub(super) fn read(file: &File, top: &Table, duration: Duration, read: ReadFile)
 }
 
 fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Option<Section> {
-    let moment = |key| expect::moment(file, table, key, duration).map(|(at, _)| at);
-    let (from, until) = (moment("from").unwrap_or(Duration::ZERO), moment("until").unwrap_or(duration));
+    let offset = |key| expect::time_within_run(file, table, key, duration).map(|(at, _)| at);
+    let (from, until) = (offset("from").unwrap_or(Duration::ZERO), offset("until").unwrap_or(duration));
     if until < from {
         file.problem(Problem::new(table.span_of("until"), format!("`until` is {until}, before `from` ({from})")));
     }
@@ -224,14 +224,14 @@ fn flags(file: &File, table: &Table) -> String {
     let mut quoted = String::new();
     for flag in table.list_of_texts("flags") {
         quoted += &format!(" '{}'", flag.text.replace('\'', r"'\''"));
-        let refusal = if !flag.text.starts_with("--") || flag.text.contains(char::is_control) {
+        let error = if !flag.text.starts_with("--") || flag.text.contains(char::is_control) {
             Some(format!("expected a flag, found {:?}", flag.text))
         } else if quoted.len() > LINE_BYTES / 2 {
             Some(format!("the flags are longer than {} bytes", LINE_BYTES / 2))
         } else {
             docker::usage_error(&["service", "create", &flag.text, "nginx"].map(str::to_owned))
         };
-        if let Some(message) = refusal {
+        if let Some(message) = error {
             let help = "use each flag of `docker service create` as one string: \"--constraint=node.role==worker\"";
             file.problem(Problem::new(flag.span, message).label("invalid flag").help(help));
         }

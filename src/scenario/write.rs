@@ -68,7 +68,7 @@ fn reproduces_fingerprint(recording: &Recording, text: &str, name: &str) -> Resu
 /// Appends the steps to the scenario's header. With `omit_invalid`, omits commands that are invalid in a scenario, such as
 /// typos and empty lines.
 fn steps(recording: &Recording, timeline: &Timeline, head: &str, omit_invalid: bool) -> Result<String, String> {
-    let mut hosts = timeline.journal().filter_map(|(_, shown)| match shown {
+    let mut hosts = timeline.journal().filter_map(|(_, item)| match item {
         JournalItem::Typed(prompt, _) => Some(&prompt.host),
         JournalItem::Printed(_) => None,
     });

@@ -147,10 +147,10 @@ impl Session {
             bytes += word.len() + 1;
             bytes <= MAX_OUTPUT_BYTES
         });
-        let mut done = CompletedCommand { status, ..self.new_entry(id, host, kept.cloned().collect()) };
-        done.print(&lossy(&output.text), output.messages().next().cloned());
-        done.text.shrink_to_fit();
-        self.append(done);
+        let mut entry = CompletedCommand { status, ..self.new_entry(id, host, kept.cloned().collect()) };
+        entry.print(&lossy(&output.text), output.messages().next().cloned());
+        entry.text.shrink_to_fit();
+        self.append(entry);
     }
 
     fn new_entry(&self, id: TerminalId, host: HostId, words: Vec<String>) -> CompletedCommand {
@@ -168,21 +168,21 @@ impl Session {
             .iter()
             .filter_map(|terminal| terminal.running.as_ref())
             .any(|commands| commands.input == input);
-        let mut commands = self.command_log.commands.iter().filter(|done| done.input == input).peekable();
-        !is_running && commands.peek().is_some() && commands.all(|done| !done.is_well() && !done.changed)
+        let mut commands = self.command_log.commands.iter().filter(|entry| entry.input == input).peekable();
+        !is_running && commands.peek().is_some() && commands.all(|entry| !entry.is_well() && !entry.changed)
     }
 
     /// Logs the completion of the terminal's running command, if there is one.
     pub(super) fn log_completion(&mut self, id: TerminalId) {
         let terminal = &mut self.terminals[id.0];
-        let Some(mut done) = terminal.running.take() else { return };
-        done.status = terminal.status;
-        self.append(*done);
+        let Some(mut entry) = terminal.running.take() else { return };
+        entry.status = terminal.status;
+        self.append(*entry);
     }
 
-    fn append(&mut self, done: CompletedCommand) {
+    fn append(&mut self, entry: CompletedCommand) {
         let commands = Arc::make_mut(&mut self.command_log.commands);
-        commands.push(done.into());
+        commands.push(entry.into());
         if commands.len() > MAX_COMMANDS {
             commands.drain(..MAX_COMMANDS / 2);
             self.command_log.dropped += MAX_COMMANDS / 2;
@@ -196,7 +196,7 @@ mod tests {
 
     #[test]
     fn matches_equivalent_command_forms() {
-        let done = |line: &str| CompletedCommand {
+        let command = |line: &str| CompletedCommand {
             words: line.split(' ').map(str::to_owned).collect(),
             ..CompletedCommand::default()
         };
@@ -209,7 +209,7 @@ mod tests {
             ("open w1:8080", "open http://w1:8080"),
             ("look raft", "look raft"),
         ] {
-            assert!(done(typed).is(pattern), "{typed}: {pattern}");
+            assert!(command(typed).is(pattern), "{typed}: {pattern}");
         }
         for (typed, other) in [
             ("docker service ps web", "docker ps"),
@@ -218,7 +218,7 @@ mod tests {
             ("docker nonsense", "docker ps"),
             ("hosts", "look raft"),
         ] {
-            assert!(!done(typed).is(other), "{typed}: {other}");
+            assert!(!command(typed).is(other), "{typed}: {other}");
         }
     }
 }

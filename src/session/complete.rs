@@ -56,7 +56,7 @@ impl Session {
         if first == "docker" {
             let mut words = rest.to_vec();
             words.push(at.word.clone());
-            return self.expand_offer(host, docker::complete(&words));
+            return self.expand_completions(host, docker::complete(&words));
         }
         let first = if first == "ssh" { "on" } else { first };
         match verb::table().iter().find(|doc| doc.name == first && !at.piped) {
@@ -71,17 +71,17 @@ impl Session {
     }
 
     /// Expands a completion set into its object names, followed by its fixed words.
-    fn expand_offer(&self, host: HostId, offer: CompletionSet) -> Vec<Completion> {
+    fn expand_completions(&self, host: HostId, set: CompletionSet) -> Vec<Completion> {
         let mut found: Vec<Completion> = Vec::new();
-        for objects in offer.objects {
+        for objects in set.objects {
             for mut candidate in self.names(host, objects) {
-                candidate.word = format!("{}{}{}", offer.before, candidate.word, offer.behind);
+                candidate.word = format!("{}{}{}", set.before, candidate.word, set.behind);
                 if !found.iter().any(|existing| existing.word == candidate.word) {
                     found.push(candidate);
                 }
             }
         }
-        found.extend(offer.words);
+        found.extend(set.words);
         found
     }
 
@@ -164,13 +164,13 @@ fn programs(piped: bool) -> Vec<Completion> {
 
 /// Escapes shell metacharacters with backslashes.
 fn escape_word(word: &str) -> String {
-    let special = |letter: char| letter.is_whitespace() || "'\"\\$`;&|<>()#".contains(letter);
+    let special = |c: char| c.is_whitespace() || "'\"\\$`;&|<>()#".contains(c);
     let mut escaped = String::new();
-    for letter in word.chars() {
-        if special(letter) && !matches!(word, "|" | "->") {
+    for c in word.chars() {
+        if special(c) && !matches!(word, "|" | "->") {
             escaped.push('\\');
         }
-        escaped.push(letter);
+        escaped.push(c);
     }
     escaped
 }

@@ -54,12 +54,12 @@ impl Session {
                 .and_then(|service| decision::of_global_service(&self.world, &service));
             return self.explain_with_table(subject, why::SchedulingDetails::default(), table);
         };
-        let past = placement.made.as_ref().and_then(|_| self.replay_to_decision(&placement));
-        let unlocked = past.as_ref().and_then(|past| past.unblocked_by);
+        let replay = placement.made.as_ref().and_then(|_| self.replay_to_decision(&placement));
+        let unlocked = replay.as_ref().and_then(|replay| replay.unblocked_by);
         let unlocked = unlocked.map(|event| UnblockingEvent { task: placement.task, event });
-        let table = match (&placement.made, &past) {
+        let table = match (&placement.made, &replay) {
             (None, _) => decision::of_placement(&self.world, &placement),
-            (Some(_), Some(past)) => decision::of_placement(&past.before, &placement),
+            (Some(_), Some(replay)) => decision::of_placement(&replay.before, &placement),
             (Some(_), None) => None,
         };
         let decided = placement.made.as_ref().map(|made| made.decision.at);
@@ -82,11 +82,11 @@ impl Session {
     fn explain_with_table(
         &self,
         subject: &str,
-        found: why::SchedulingDetails,
+        details: why::SchedulingDetails,
         table: Option<Table>,
     ) -> Result<Explanation, why::Error> {
-        let Table { text, stopped } = table.unwrap_or_default();
-        let mut explanation = Explanation::of(&self.world, subject, &why::SchedulingDetails { stopped, ..found })?;
+        let Table { text, rejected: stopped } = table.unwrap_or_default();
+        let mut explanation = Explanation::of(&self.world, subject, &why::SchedulingDetails { stopped, ..details })?;
         explanation.verify(&self.world, subject, &mut self.fault_replayer());
         explanation.append(text);
         Ok(explanation)
@@ -120,17 +120,17 @@ impl Session {
         let base = self.nearby_checkpoint.as_ref().filter(|base| base.world.now() < since);
         let mut session = base.map_or_else(|| Self::new(&recording.start), |base| (**base).clone());
         session.keep_trace(false);
-        let (mut unlocked, mut passed, mut stored) = (None, false, 0);
+        let (mut unblocked_by, mut passed, mut last_index) = (None, false, 0);
         while script.next_at(&mut session)? < at {
             script.step(&mut session).ok()?;
             session.discard_output();
             if made.waited.is_some_and(|since| session.world.now() >= since) {
-                let state = decision::store_index(&session.world);
-                if state != stored {
-                    stored = state;
+                let store_index = decision::store_index(&session.world);
+                if store_index != last_index {
+                    last_index = store_index;
                     let passes = decision::passes(&session.world, placement.task, &made.node);
                     if passes && !passed {
-                        unlocked = Some(session.world.env.kernel.current());
+                        unblocked_by = Some(session.world.env.kernel.current());
                     }
                     passed = passes;
                 }
@@ -141,7 +141,7 @@ impl Session {
             let before = session.world.clone();
             script.step(&mut session).ok()?;
             if decision::is_committing(&session.world, at) {
-                return Some(DecisionReplay { before, unblocked_by: unlocked });
+                return Some(DecisionReplay { before, unblocked_by });
             }
         }
         None

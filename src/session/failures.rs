@@ -36,14 +36,14 @@ impl Session {
         if self.failures.as_ref().is_none_or(|failures| failures.len() >= MAX_PENDING) {
             return;
         }
-        let logged = self.recent_commands(terminal).find(|done| done.status == failure.status);
+        let logged = self.recent_commands(terminal).find(|entry| entry.status == failure.status);
         let logged = logged.filter(|_| !failure.text.is_empty());
-        if logged.is_some_and(|done| is_completed_load(done) && failure.text.starts_with("load")) {
+        if logged.is_some_and(|entry| is_completed_load(entry) && failure.text.starts_with("load")) {
             return;
         }
         let printed = self.terminals[terminal.0].output.last().filter(|output| output.chunk.stderr);
         let output = (failure.diagnostic)
-            .or(logged.map(|done| done.text.as_str()).filter(|text| !text.is_empty()))
+            .or(logged.map(|entry| entry.text.as_str()).filter(|text| !text.is_empty()))
             .or(printed.map(|output| output.chunk.text.as_str()));
         let failure = FailedCommand {
             terminal,
@@ -60,7 +60,7 @@ impl Session {
     /// The latest commands of a terminal, newest first.
     fn recent_commands(&self, terminal: TerminalId) -> impl Iterator<Item = &CompletedCommand> {
         let recent = self.done_since(self.done().saturating_sub(SEARCH_DEPTH));
-        recent.iter().rev().map(|done| &**done).filter(move |done| done.terminal == terminal)
+        recent.iter().rev().map(|entry| &**entry).filter(move |entry| entry.terminal == terminal)
     }
 
     /// Whether a terminal's last command was a `load` that sent its requests.
@@ -92,6 +92,8 @@ impl Session {
 }
 
 /// `load` exits with 1 if a request failed. That is its result, not a failure to run.
-fn is_completed_load(done: &CompletedCommand) -> bool {
-    done.words.first().is_some_and(|word| word == "load") && done.status <= 1 && !done.text.starts_with("swarmlab: ")
+fn is_completed_load(command: &CompletedCommand) -> bool {
+    command.words.first().is_some_and(|word| word == "load")
+        && command.status <= 1
+        && !command.text.starts_with("swarmlab: ")
 }

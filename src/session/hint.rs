@@ -69,7 +69,7 @@ pub(super) fn not_simulated_hint(program: &str) -> Option<Text> {
         "shutdown" => t!(shell_use_stop),
         "top" => t!(shell_use_ps),
         _ => {
-            let is_common = NOT_SIMULATED.split_whitespace().any(|name_hint| name_hint == program);
+            let is_common = NOT_SIMULATED.split_whitespace().any(|name| name == program);
             return is_common.then(|| t!(shell_not_simulated, program));
         }
     };
@@ -81,7 +81,7 @@ impl Session {
     pub fn hint(&self, id: TerminalId) -> Option<String> {
         let terminal = self.terminal(id);
         let failed = terminal.failed.as_ref()?;
-        hint(&failed.args, &failed.said, &|kinds| {
+        hint(&failed.args, &failed.stderr, &|kinds| {
             let named = kinds.iter().flat_map(|objects| self.names(terminal.host, *objects));
             named.map(|found| found.word).collect()
         })
@@ -113,12 +113,11 @@ fn suggest_replacement(args: &[String], wrong: &str, right: &str) -> String {
 }
 
 fn command_hint(args: &[String], line: &str) -> Option<String> {
-    let command_path = line.strip_prefix("docker: unknown command: docker ")?;
-    if let Some((_, text)) = REPLACEMENTS.iter().find(|(old, _)| *old == command_path) {
+    let unknown = line.strip_prefix("docker: unknown command: docker ")?;
+    if let Some((_, text)) = REPLACEMENTS.iter().find(|(old, _)| *old == unknown) {
         return Some((*text).to_owned());
     }
-    let (before, wrong) =
-        command_path.rsplit_once(' ').map_or((None, command_path), |(group, word)| (Some(group), word));
+    let (before, wrong) = unknown.rsplit_once(' ').map_or((None, unknown), |(group, word)| (Some(group), word));
     let commands = candidates(before.as_slice(), "");
     if let Some(near) = nearest(wrong, commands.iter().map(String::as_str)) {
         return Some(suggest_replacement(args, wrong, near));
@@ -140,7 +139,7 @@ fn command_path(args: &[String]) -> Vec<&str> {
 
 fn flag_hint(args: &[String], line: &str) -> Option<String> {
     let wrong = match line.strip_prefix("unknown flag: ") {
-        Some(flag_hint) => flag_hint,
+        Some(flag) => flag,
         // A long flag with one dash, such as `-replicas 3`.
         None => line.strip_prefix("unknown shorthand flag: ")?.split_once(" in ")?.1.split('=').next()?,
     };
@@ -158,7 +157,7 @@ fn missing_dashes_hint(args: &[String], line: &str) -> Option<String> {
     }
     let path = command_path(args);
     let flags = candidates(&path, "--");
-    let bare = |word: &String| flags.iter().any(|flag_hint| flag_hint.strip_prefix("--") == Some(word));
+    let bare = |word: &String| flags.iter().any(|flag| flag.strip_prefix("--") == Some(word));
     let rest = &args[path.len()..];
     let words = rest.iter().map(|word| if bare(word) { format!("--{word}") } else { word.clone() });
     let line = path.iter().map(|&word| word.to_owned()).chain(words).collect::<Vec<_>>().join(" ");
@@ -167,11 +166,11 @@ fn missing_dashes_hint(args: &[String], line: &str) -> Option<String> {
 
 fn name_hint(args: &[String], line: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
     let (wrong, kind) = NOT_FOUND_ERRORS.iter().find_map(|(begin, end, kind)| {
-        let name_hint = line.strip_prefix(begin)?.strip_suffix(end)?;
-        (!name_hint.contains(' ')).then_some((name_hint, *kind))
+        let name = line.strip_prefix(begin)?.strip_suffix(end)?;
+        (!name.contains(' ')).then_some((name, *kind))
     })?;
     let existing = names(kind);
-    let near = nearest(wrong, existing.iter().map(String::as_str).filter(|name_hint| *name_hint != wrong))?;
+    let near = nearest(wrong, existing.iter().map(String::as_str).filter(|name| *name != wrong))?;
     Some(suggest_replacement(args, wrong, near))
 }
 
@@ -189,7 +188,7 @@ mod tests {
 
     #[test]
     fn suggests_the_nearest_command_flag_and_name() {
-        for (line, stderr, meant) in [
+        for (line, stderr, suggestion) in [
             ("serivce ls", "docker: unknown command: docker serivce", "docker service ls"),
             ("service lss", "docker: unknown command: docker service lss", "docker service ls"),
             ("scale web=3", "docker: unknown command: docker scale", "docker service scale"),
@@ -206,7 +205,7 @@ mod tests {
             ),
             ("service ps timechek", "no such service: timechek", "docker service ps timecheck"),
         ] {
-            assert_eq!(hint_for(line, stderr), Some(format!("did you mean `{meant}`?")), "{line}");
+            assert_eq!(hint_for(line, stderr), Some(format!("did you mean `{suggestion}`?")), "{line}");
         }
         assert!(
             hint_for("node info", "docker: unknown command: docker node info")

@@ -200,7 +200,7 @@ impl Session {
             "eval" => self.switch_machine(id, selected_machine(&exec.argv).unwrap_or_default()),
             "ip" => self.ip(id, args),
             "watch" => self.watch(id, args),
-            "why" => self.answer_why(id, args),
+            "why" => self.run_why(id, args),
             "clear" if terminal.stdout_width().is_some() => terminal.print("\x1b[H\x1b[2J\x1b[3J"),
             "clear" => {}
             // Released scenarios match on this format.

@@ -85,8 +85,8 @@ impl Session {
             return outputs;
         }
         let assumptions = &self.world.env.assumptions;
-        let shown = std::mem::replace(&mut self.announced[id.0], assumptions.len());
-        let notices = assumptions.iter().skip(shown).map(|message| {
+        let announced = std::mem::replace(&mut self.announced[id.0], assumptions.len());
+        let notices = assumptions.iter().skip(announced).map(|message| {
             let message = notice(t!(assume_notice, message = *message));
             Output { chunk: Chunk { stderr: true, text: message.to_string() }, message: Some(message.into()) }
         });

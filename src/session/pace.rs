@@ -54,15 +54,15 @@ impl Pace {
 
     /// The virtual time that corresponds to `elapsed` real time, or `None` if there is no pacing. Streaming commands
     /// such as `docker events` do not `accelerate`.
-    pub fn passed(self, watched: Duration, urgent: bool) -> Option<Duration> {
-        let watched = watched.as_nanos();
+    pub fn passed(self, elapsed: Duration, accelerate: bool) -> Option<Duration> {
+        let elapsed = elapsed.as_nanos();
         let passed = match self {
             Self::Instant => return None,
-            Self::Steady(speed) => watched.saturating_mul(i64::from(speed)) / 1_000,
-            Self::Auto if !urgent => watched.saturating_mul(INITIAL_SPEED),
+            Self::Steady(speed) => elapsed.saturating_mul(i64::from(speed)) / 1_000,
+            Self::Auto if !accelerate => elapsed.saturating_mul(INITIAL_SPEED),
             Self::Auto => {
                 let (mut left, mut speed, mut length, mut passed) =
-                    (watched, INITIAL_SPEED, INITIAL_PHASE.as_nanos(), 0_i64);
+                    (elapsed, INITIAL_SPEED, INITIAL_PHASE.as_nanos(), 0_i64);
                 for _ in 0..MAX_DOUBLINGS {
                     let part = left.min(length);
                     passed = passed.saturating_add(part.saturating_mul(speed));

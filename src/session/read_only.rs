@@ -26,24 +26,24 @@ const READ_ONLY_SUBCOMMANDS: &[&str] = &[
 ];
 
 /// Whether a script leaves the world unchanged, apart from letting time pass.
-pub(super) fn is_reading_script(list: &List) -> bool {
+pub(super) fn is_read_only_script(list: &List) -> bool {
     list.commands().into_iter().all(|command| {
         let in_redirects = command.redirects.iter().flat_map(|redirect| redirect.target.substitutions());
-        let reads = match command.kind {
-            Kind::Raw => lab_verb(command).is_some_and(|verb| is_reading_verb(&verb)),
+        let is_read_only = match command.kind {
+            Kind::Raw => lab_verb(command).is_some_and(|verb| is_read_only_verb(&verb)),
             Kind::Arithmetic => false,
-            _ => is_reading_program(&command.literal_words()),
+            _ => is_read_only_program(&command.literal_words()),
         };
-        reads
+        is_read_only
             && !command.redirects.iter().any(writes_file)
-            && command.substitutions().into_iter().chain(in_redirects).all(is_reading_script)
+            && command.substitutions().into_iter().chain(in_redirects).all(is_read_only_script)
     })
 }
 
 /// Whether a line leaves the world unchanged, apart from letting time pass. A line with a syntax error counts as
 /// read-only.
 pub fn is_read_only_line(text: &str) -> bool {
-    parse_script(text).map_or(true, |list| is_reading_script(&list))
+    parse_script(text).map_or(true, |list| is_read_only_script(&list))
 }
 
 /// Whether a line is valid and starts with a lab command, docker, or a read-only program.
@@ -63,13 +63,13 @@ pub fn is_immediate(text: &str) -> bool {
         Some(
             Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
         ) => true,
-        Some(verb) => !is_reading_verb(&verb),
+        Some(verb) => !is_read_only_verb(&verb),
         None => command.kind == Kind::Raw,
     };
     parse_script(text).is_ok_and(|list| list.commands().into_iter().all(immediate))
 }
 
-pub(crate) fn is_reading_verb(verb: &Verb) -> bool {
+pub(crate) fn is_read_only_verb(verb: &Verb) -> bool {
     matches!(
         verb,
         Verb::On { .. }
@@ -99,7 +99,7 @@ fn writes_file(redirect: &Redirect) -> bool {
 }
 
 /// Whether a simple command is read-only. `words` has `None` for each word that needs expansion.
-pub(crate) fn is_reading_program(words: &[Option<&str>]) -> bool {
+pub(crate) fn is_read_only_program(words: &[Option<&str>]) -> bool {
     if words.is_empty() {
         return true;
     }
@@ -116,7 +116,7 @@ pub(crate) fn is_reading_program(words: &[Option<&str>]) -> bool {
             matches!(words.get(1), Some(Some("ls" | "ip" | "url" | "status" | "active" | "env")))
         }
         Some("why") => true,
-        Some(name) => [FILTERS, BUILTINS, NETWORK_CLIENTS].iter().any(|known| known.contains(&name)),
+        Some(name) => [FILTERS, BUILTINS, NETWORK_CLIENTS].iter().any(|names| names.contains(&name)),
         None => false,
     }
 }
@@ -144,7 +144,7 @@ mod tests {
     use super::*;
 
     fn read_only(line: &str) -> bool {
-        is_reading_script(&parse_script(line).expect("the line parses"))
+        is_read_only_script(&parse_script(line).expect("the line parses"))
     }
 
     #[test]

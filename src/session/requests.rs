@@ -24,11 +24,11 @@ use std::sync::Arc;
 /// The timeout of `open`.
 const BROWSER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The `User-Agent` of `open`.
-const BROWSER: &str = "Mozilla/5.0";
+const USER_AGENT: &str = "Mozilla/5.0";
 /// The timeout of each request of a `load`.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum number of requests of one `open`.
-const MAX_PAGES: u32 = 1_000;
+const MAX_OPEN_REQUESTS: u32 = 1_000;
 /// Maximum number of requests of one `load`.
 const MAX_LOAD_REQUESTS: i64 = 5_000_000;
 
@@ -43,11 +43,11 @@ impl Session {
 
     /// Requests a page `times` times, one after another. Fails if that exceeds the limit.
     pub(super) fn browse(&mut self, id: TerminalId, to: (Ipv4Addr, u16), path: &str, times: u32) -> Result<(), Text> {
-        if times > MAX_PAGES {
-            return Err(t!(open_limit, limit = MAX_PAGES));
+        if times > MAX_OPEN_REQUESTS {
+            return Err(t!(open_limit, limit = MAX_OPEN_REQUESTS));
         }
         let client = self.new_client(id);
-        let http_request = Arc::new(HttpRequest { path: path.to_owned(), agent: BROWSER, ..HttpRequest::default() });
+        let http_request = Arc::new(HttpRequest { path: path.to_owned(), agent: USER_AGENT, ..HttpRequest::default() });
         self.open_page(client, to, &http_request);
         self.terminals[id.0].process = Some(Process::Browser { client, to, http_request, times, failed: false });
         Ok(())
@@ -81,14 +81,14 @@ impl Session {
             return Err(t!(load_limit, limit = MAX_LOAD_REQUESTS));
         }
         let client = self.new_client(id);
-        let clients = LoadParameters {
+        let parameters = LoadParameters {
             from: RequestSource::Outside,
             to: (targets[0], port),
             every: Duration::from_nanos(interval),
             count: u64::try_from(count).unwrap_or(0).max(1),
             patience: LOAD_TIMEOUT,
         };
-        let load = self.world.start_load(clients, &targets, Some(id.0), client);
+        let load = self.world.start_load(parameters, &targets, Some(id.0), client);
         self.terminals[id.0].process = Some(Process::Load { client, load });
         Ok(())
     }
@@ -159,7 +159,7 @@ impl Session {
         };
         let (client, started, now) = (*client, *started, self.world.now());
         let network =
-            NetworkAccess { hosts: self.world.hosts(), env: &self.world.env, place: RequestSource::Host(host) };
+            NetworkAccess { hosts: self.world.hosts(), env: &self.world.env, source: RequestSource::Host(host) };
         let Some((output, new_entries, pending)) = programs::run_command(&network, words, input, started, journal)
         else {
             return self.end_process(id, client, 127);
@@ -197,13 +197,13 @@ impl Session {
     fn response_line(&self, outcome: &Outcome, took: Duration) -> Text {
         let took = reach::readable(took);
         let error = match outcome {
-            Outcome::Answered(page) => {
-                let name = reach::place_text(&self.world, RequestSource::Container(page.by));
-                let status = if page.status == 200 { String::new() } else { format!("{} ", page.status) };
+            Outcome::Answered(response) => {
+                let name = reach::place_text(&self.world, RequestSource::Container(response.by));
+                let status = if response.status == 200 { String::new() } else { format!("{} ", response.status) };
                 return t!(
                     open_response,
-                    body = format!("{status}{}", page.text),
-                    host = self.world.env.name(page.by.host),
+                    body = format!("{status}{}", response.text),
+                    host = self.world.env.name(response.by.host),
                     name,
                     took
                 );

@@ -100,9 +100,9 @@ impl Rerun {
             && self.original.is_idle(terminal)
             && !self.variant.is_idle(self.terminals[terminal.0])
         {
-            let model = self.original.terminal(terminal);
-            let id = self.variant.open(model.host, model.width);
-            self.variant.terminals[id.0] = model.clone();
+            let source = self.original.terminal(terminal);
+            let id = self.variant.open(source.host, source.width);
+            self.variant.terminals[id.0] = source.clone();
             self.variant.terminals[id.0].id = id;
             self.terminals[terminal.0] = id;
         }

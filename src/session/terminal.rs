@@ -84,7 +84,7 @@ pub struct Terminal {
     pub(super) client_events: VecDeque<ClientEvent>,
     /// When the shell's step limits were last reset.
     pub(super) limits_reset_at: Time,
-    pub(super) random_draws: u64,
+    pub(super) rng_counter: u64,
     pub(super) call: Option<super::calls::OpenCall>,
     /// A running or queued line came from a recording or a lesson.
     untrusted: bool,
@@ -97,7 +97,7 @@ pub struct Terminal {
 pub(super) struct FailedCommand {
     pub args: Vec<String>,
     /// The end of its stderr output.
-    pub said: String,
+    pub stderr: String,
 }
 
 /// Lines that were entered together.
@@ -181,7 +181,7 @@ impl Terminal {
             watch: None,
             client_events: VecDeque::new(),
             limits_reset_at: Time::ZERO,
-            random_draws: 0,
+            rng_counter: 0,
             call: None,
             untrusted: false,
             next_untrusted: false,

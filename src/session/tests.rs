@@ -61,7 +61,7 @@ impl TestShell {
     }
 
     /// Advances virtual time.
-    pub fn pass(&mut self, seconds: i64) {
+    pub fn advance_secs(&mut self, seconds: i64) {
         let until = self.session.world().now() + Duration::from_secs(seconds);
         assert_eq!(self.session.run(until, |_| true), Stop::Reached);
     }

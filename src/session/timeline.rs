@@ -9,7 +9,7 @@ mod travel;
 
 pub use journal::JournalItem;
 
-use super::read_only::is_reading_script;
+use super::read_only::is_read_only_script;
 use super::replay::Script;
 use super::shell::{ShellError, Verb, lab_verb, parse_script};
 use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
@@ -327,12 +327,12 @@ impl Timeline {
             self.record_input(id, prompt, text);
             return Ok(EnterOutcome::Begun);
         };
-        if !is_reading_script(&list) {
+        if !is_read_only_script(&list) {
             return Ok(EnterOutcome::Asks);
         }
         match only_verb(&list) {
-            Some(Verb::Wait(span)) => {
-                let hint = format!("`seek {}`", view.world().now() + span - Time::ZERO);
+            Some(Verb::Wait(duration)) => {
+                let hint = format!("`seek {}`", view.world().now() + duration - Time::ZERO);
                 return Err(TravelError::Waits { at: view.world().now(), hint });
             }
             Some(Verb::WaitUntil { .. }) => {

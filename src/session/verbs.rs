@@ -42,7 +42,7 @@ impl Session {
     }
 
     /// Runs `why` for each subject that came from a variable or a command substitution.
-    pub(super) fn answer_why(&mut self, id: TerminalId, subjects: &[String]) {
+    pub(super) fn run_why(&mut self, id: TerminalId, subjects: &[String]) {
         let subjects = match subjects {
             [first, ..] if first == "request" => vec![subjects.join(" ")],
             _ => subjects.to_vec(),
@@ -130,11 +130,11 @@ impl Session {
                 (terminal.host, terminal.dir) = (host, HOME.trim_end_matches('/').to_owned());
                 return Ok(None);
             }
-            Verb::Wait(span) => {
-                if *span > self.remaining_time() {
+            Verb::Wait(duration) => {
+                if *duration > self.remaining_time() {
                     return Err(self.wait_too_long_error());
                 }
-                self.pass_time(id, *span);
+                self.pass_time(id, *duration);
                 return Ok(None);
             }
             Verb::WaitUntil { condition, limit, .. } => {

@@ -9,15 +9,15 @@ use crate::shell::Pid;
 
 impl Session {
     /// Puts a shell process to sleep. Several can sleep at once.
-    pub(super) fn sleep(&mut self, id: TerminalId, pid: Pid, span: Duration) {
-        if span > self.remaining_time() {
+    pub(super) fn sleep(&mut self, id: TerminalId, pid: Pid, duration: Duration) {
+        if duration > self.remaining_time() {
             let message = self.wait_too_long_error();
             self.terminals[id.0].announce(message);
             return self.terminals[id.0].shell.finish(pid, 1);
         }
         let client = self.new_client(id);
         self.terminals[id.0].sleepers.push((client, pid));
-        self.world.client_timer(client, 0, span);
+        self.world.client_timer(client, 0, duration);
     }
 
     /// The virtual time that remains before the limit.
@@ -30,10 +30,10 @@ impl Session {
         t!(wait_too_long, limit = MAX_DURATION)
     }
 
-    /// Blocks the terminal for `span`.
-    pub(super) fn pass_time(&mut self, id: TerminalId, span: Duration) {
+    /// Blocks the terminal for `duration`.
+    pub(super) fn pass_time(&mut self, id: TerminalId, duration: Duration) {
         let client = self.new_client(id);
         self.terminals[id.0].process = Some(Process::Sleep { client });
-        self.world.client_timer(client, 0, span);
+        self.world.client_timer(client, 0, duration);
     }
 }

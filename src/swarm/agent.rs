@@ -102,7 +102,7 @@ enum Session {
 impl Agent {
     /// Replaces the random number stream.
     #[cfg(any(test, feature = "mutants"))]
-    pub fn redraw(&mut self, stream: Stream) {
+    pub fn reseed(&mut self, stream: Stream) {
         self.rng = stream;
     }
 
@@ -195,15 +195,15 @@ impl Agent {
     }
 
     /// Whether the timer is stale. Every acknowledged heartbeat leaves a stale timeout.
-    pub(crate) fn is_stale(&self, alarm: AgentTimer) -> bool {
+    pub(crate) fn is_stale(&self, timer: AgentTimer) -> bool {
         use AgentTimer::{CallTimeout, Connect, Heartbeat, RegisterTimeout};
-        matches!(alarm, Connect(generation) | RegisterTimeout(generation) | Heartbeat(generation) | CallTimeout(generation) if generation != self.generation)
+        matches!(timer, Connect(generation) | RegisterTimeout(generation) | Heartbeat(generation) | CallTimeout(generation) if generation != self.generation)
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, alarm: AgentTimer, now: Time, out: &mut AgentOutbox) {
-        match alarm {
-            _ if self.is_stale(alarm) => {}
+    pub fn alarm(&mut self, timer: AgentTimer, now: Time, out: &mut AgentOutbox) {
+        match timer {
+            _ if self.is_stale(timer) => {}
             AgentTimer::Connect(_) if self.session == Session::Waiting => self.connect(now, out),
             AgentTimer::RegisterTimeout(_) => {
                 if let Session::Registering { manager } = self.session {
@@ -270,9 +270,9 @@ impl Agent {
     }
 
     /// Sends an attachment request for a standalone container. It is dropped if there is no session.
-    pub fn guest(&self, order: AttachmentRequest, out: &mut AgentOutbox) {
+    pub fn guest(&self, request: AttachmentRequest, out: &mut AgentOutbox) {
         if let Session::Open { manager, id, .. } = self.session {
-            out.sends.push((manager, ToDispatcher::Guest { node: self.node, session: id, order }));
+            out.sends.push((manager, ToDispatcher::Guest { node: self.node, session: id, order: request }));
         }
     }
 
@@ -331,7 +331,7 @@ impl Agent {
                     out.actions.push(Action::Attach(attachments.clone(), guests.clone()));
                 }
             }
-            ToAgent::Assignments { session, sequence, complete, tasks, removed, files, gone } => {
+            ToAgent::Assignments { session, sequence, complete, tasks, removed, files, gone: removed_files } => {
                 let Session::Open { manager, id, sequence: ref mut last, .. } = self.session else { return };
                 if id != *session {
                     return;
@@ -341,9 +341,9 @@ impl Agent {
                 }
                 *last = *sequence;
                 // Provide secrets and configs before the tasks that need them.
-                if *complete || !files.is_empty() || !gone.is_empty() {
-                    let (complete, files, gone) = (*complete, files.clone(), gone.clone());
-                    out.actions.push(Action::Provide { complete, files, gone });
+                if *complete || !files.is_empty() || !removed_files.is_empty() {
+                    let (complete, files, removed_files) = (*complete, files.clone(), removed_files.clone());
+                    out.actions.push(Action::Provide { complete, files, gone: removed_files });
                 }
                 self.assign(*complete, tasks, removed, now, out);
             }
@@ -360,13 +360,13 @@ impl Agent {
                     out.managers_changed = true;
                 }
             }
-            ToAgent::Logs { session, order } => {
-                let is_duplicate = match order {
+            ToAgent::Logs { session, order: change } => {
+                let is_duplicate = match change {
                     SubscriptionChange::Subscribe(message) => !self.subscriptions.insert(message.id),
                     SubscriptionChange::Close(id) => !self.subscriptions.remove(id),
                 };
                 if !is_duplicate && self.session().is_some_and(|(_, id)| id == *session) {
-                    out.logs.push(order.clone());
+                    out.logs.push(change.clone());
                 }
             }
             ToAgent::Refused { session, refusal } => self.on_refused(*session, *refusal, now, out),
@@ -394,10 +394,10 @@ impl Agent {
         }
     }
 
-    fn on_refused(&mut self, session: u64, refusal: DispatcherError, now: Time, out: &mut AgentOutbox) {
+    fn on_refused(&mut self, session: u64, error: DispatcherError, now: Time, out: &mut AgentOutbox) {
         match self.session {
             Session::Registering { manager } if session == 0 => self.end_session(manager, now, out),
-            Session::Open { manager, id, .. } if session == id || refusal == DispatcherError::NoLeader => {
+            Session::Open { manager, id, .. } if session == id || error == DispatcherError::NoLeader => {
                 self.end_session(manager, now, out);
             }
             _ => {}

@@ -144,23 +144,23 @@ impl Daemon<'_> {
         step(self.engine, &mut engine_cx, out);
     }
 
-    fn engine_do(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
+    fn run_engine(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
         let mut out = Box::<EngineOutbox>::default();
         self.step_engine(&mut out, step);
         self.outputs.push(Output::Engine(out));
     }
 
-    /// Like [`Self::engine_do`], but records the current request as the cause of any container exit.
-    fn engine_do_for_client(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
+    /// Like [`Self::run_engine`], but records the current request as the cause of any container exit.
+    fn run_engine_for_client(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {
         let cause = self.cx.cause;
-        self.engine_do(|engine, engine_cx, out| {
+        self.run_engine(|engine, engine_cx, out| {
             engine_cx.asked = Some(cause);
             step(engine, engine_cx, out);
         });
     }
 
-    fn reply(&mut self, to: RequestId, answer: Answer) {
-        self.outputs.push(Output::Reply(to, answer));
+    fn reply(&mut self, to: RequestId, result: Answer) {
+        self.outputs.push(Output::Reply(to, result));
     }
 
     /// The time on the host's clock.

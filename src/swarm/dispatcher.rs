@@ -203,9 +203,9 @@ impl Dispatcher {
     /// Handles a message from an agent.
     pub fn receive(&mut self, message: &ToDispatcher, route: Route, state: &State, now: Time, out: &mut Outbox) {
         match message {
-            ToDispatcher::Register { node, id, addr, description, shown } => {
+            ToDispatcher::Register { node, id, addr, description, shown: certificate } => {
                 if state.nodes.get(*node).is_some_and(|entry| entry.id == *id) {
-                    let issuer = shown.map(|shown| shown.issuer);
+                    let issuer = certificate.map(|certificate| certificate.issuer);
                     self.register(*node, *addr, description, issuer, route, state, now, out);
                 } else {
                     self.refuse(route, 0, DispatcherError::UnknownNode);
@@ -239,8 +239,8 @@ impl Dispatcher {
                 self.schedule_flush(now, out);
                 self.outgoing.push((route, ToAgent::ReportsDone { session: *session, number: *number }));
             }
-            ToDispatcher::Guest { node, session, order } => {
-                self.on_attachment_request(*node, *session, order, route, state, out);
+            ToDispatcher::Guest { node, session, order: request } => {
+                self.on_attachment_request(*node, *session, request, route, state, out);
             }
             // Handled by the log broker.
             ToDispatcher::Logs { .. } => {}
@@ -305,8 +305,8 @@ impl Dispatcher {
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, alarm: LeaderTimer, state: &State, now: Time, out: &mut Outbox) {
-        match alarm {
+    pub fn alarm(&mut self, timer: LeaderTimer, state: &State, now: Time, out: &mut Outbox) {
+        match timer {
             LeaderTimer::DispatcherFlush => {
                 self.flush_scheduled = false;
                 if !self.node_updates.is_empty() || !self.task_updates.is_empty() {
@@ -351,9 +351,8 @@ impl Dispatcher {
                 self.period = cluster.heartbeat_period;
                 let changed = std::mem::replace(&mut self.root, cluster.root) != cluster.root;
                 for session in self.sessions.values().filter(|session| changed && session.id != 0) {
-                    let certificate_update = CertificateUpdate { rotate: false, root: cluster.root };
-                    self.outgoing
-                        .push((session.route, ToAgent::Certificate { session: session.id, news: certificate_update }));
+                    let update = CertificateUpdate { rotate: false, root: cluster.root };
+                    self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, news: update }));
                 }
             }
             Event::Node { old: Some(old), new: Some(new) }
@@ -480,25 +479,25 @@ impl Dispatcher {
             session.sequence = 1;
             let (route, id) = (session.route, session.id);
             let rotate = state.nodes.get(key).is_some_and(|node| node.certificate.state == IssuanceState::Rotate);
-            let certificate_update = CertificateUpdate { rotate, root: self.root };
+            let update = CertificateUpdate { rotate, root: self.root };
             let node_attachments = state.nodes.get(key).map(|node| (node.attachments.clone(), node.guests.clone()));
             let (attachments, guests) = node_attachments.unwrap_or_default();
-            let registered = ToAgent::Registered {
-                session: id,
-                period,
-                managers,
-                role,
-                news: certificate_update,
-                attachments,
-                guests,
-            };
+            let registered =
+                ToAgent::Registered { session: id, period, managers, role, news: update, attachments, guests };
             let mut files = Vec::new();
             session.dependencies.clear();
             tasks.iter().for_each(|task| session.dependencies.add(task, state, &mut files));
             self.outgoing.push((route, registered));
-            let (removed, gone) = (Vec::new(), Vec::new());
-            let assignments =
-                ToAgent::Assignments { session: id, sequence: 1, complete: true, tasks, removed, files, gone };
+            let (removed, removed_files) = (Vec::new(), Vec::new());
+            let assignments = ToAgent::Assignments {
+                session: id,
+                sequence: 1,
+                complete: true,
+                tasks,
+                removed,
+                files,
+                gone: removed_files,
+            };
             self.outgoing.push((route, assignments));
         }
         if !self.node_updates.is_empty() || !self.task_updates.is_empty() {
@@ -508,7 +507,7 @@ impl Dispatcher {
 
     /// Reseeds the heartbeat jitter.
     #[cfg(any(test, feature = "mutants"))]
-    pub fn redraw(&mut self, seed: Seed) {
+    pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
         let term = self.term;
         for session in self.sessions.values_mut() {

@@ -223,8 +223,8 @@ impl LogBroker {
 
     /// Closes the subscriptions of a disconnected client.
     pub fn leave(&mut self, subscriber: Subscriber) {
-        let is_subscribers = |(_, entry): &(&u64, &Subscription)| entry.subscriber == subscriber;
-        let ids: Vec<u64> = self.subscriptions.iter().filter(is_subscribers).map(|(id, _)| *id).collect();
+        let is_match = |(_, entry): &(&u64, &Subscription)| entry.subscriber == subscriber;
+        let ids: Vec<u64> = self.subscriptions.iter().filter(is_match).map(|(id, _)| *id).collect();
         for id in ids {
             self.close(id);
         }

@@ -212,11 +212,11 @@ impl Manager {
         self.leader.is_some()
     }
 
-    /// The host of the known Raft leader. `own` is this manager's host.
-    pub fn leader_host(&self, own: HostId) -> Option<HostId> {
+    /// The host of the known Raft leader. `local_host` is this manager's host.
+    pub fn leader_host(&self, local_host: HostId) -> Option<HostId> {
         match self.raft.leader() {
             crate::raft::NONE => None,
-            leader if leader == self.member => Some(own),
+            leader if leader == self.member => Some(local_host),
             leader => self.peers.get(leader).map(|peer| peer.host),
         }
     }

@@ -67,7 +67,7 @@ pub(crate) struct Rebalancer {
 
 impl Rebalancer {
     pub(crate) fn configure(&mut self, config: Rebalancing, now: Time, out: &mut Outbox) {
-        let next_periodic = config.every.map(|every| wake(now, every, out));
+        let next_periodic = config.every.map(|every| set_timer(now, every, out));
         *self = Self { config, next_periodic, proposed: self.proposed, ..Self::default() };
     }
 
@@ -78,7 +78,7 @@ impl Rebalancer {
             && !old.as_ref().is_some_and(|old| old.is_ready())
         {
             self.after_join = state.services.values().map(|service| (service.key, BTreeSet::new())).collect();
-            self.next_after_join.get_or_insert_with(|| wake(now, JOIN_INTERVAL, out));
+            self.next_after_join.get_or_insert_with(|| set_timer(now, JOIN_INTERVAL, out));
         }
     }
 
@@ -87,7 +87,7 @@ impl Rebalancer {
     }
 
     /// Requests the write turn if a round is due.
-    pub(crate) fn alarm(&self, now: Time, out: &mut Outbox) {
+    pub(crate) fn on_timer(&self, now: Time, out: &mut Outbox) {
         if self.is_due(now) {
             out.turn(WRITER);
         }
@@ -105,7 +105,7 @@ impl Rebalancer {
         let now = tx.now();
         // The scheduler must first see what the enforcer has written in this turn.
         if !self.is_due(now) || !tx.is_empty() {
-            return self.alarm(now, out);
+            return self.on_timer(now, out);
         }
         let periodic = self.next_periodic.is_some_and(|at| at <= now);
         let mut after_join = std::mem::take(&mut self.after_join);
@@ -136,9 +136,9 @@ impl Rebalancer {
             }
         }
         if periodic {
-            self.next_periodic = self.config.every.map(|every| wake(now, every, out));
+            self.next_periodic = self.config.every.map(|every| set_timer(now, every, out));
         }
-        self.next_after_join = (!self.after_join.is_empty()).then(|| wake(now, JOIN_INTERVAL, out));
+        self.next_after_join = (!self.after_join.is_empty()).then(|| set_timer(now, JOIN_INTERVAL, out));
     }
 
     /// The write is committed. Returns the number of moves in it.
@@ -148,7 +148,7 @@ impl Rebalancer {
 }
 
 /// Sets a timer and returns its deadline. It reuses the scheduler's timer, since the scheduler ignores spurious ones.
-fn wake(now: Time, after: Duration, out: &mut Outbox) -> Time {
+fn set_timer(now: Time, after: Duration, out: &mut Outbox) -> Time {
     let at = now.saturating_add(after);
     out.alarm(at, LeaderTimer::Scheduler);
     at

@@ -169,7 +169,7 @@ impl Scheduler {
 
     /// Replaces the tie-breaking order.
     #[cfg(any(test, feature = "mutants"))]
-    pub fn redraw(&mut self, ties: Ties) {
+    pub fn set_ties(&mut self, ties: Ties) {
         self.ties = ties;
     }
 

@@ -202,21 +202,21 @@ pub enum ClientEvent {
 
 impl Env {
     /// Writes a record into the trace and the fingerprint.
-    pub fn record(&mut self, trace_event: TraceEvent) {
-        self.kernel.fold(&trace_event);
-        self.remark(trace_event);
+    pub fn record(&mut self, event: TraceEvent) {
+        self.kernel.fold(&event);
+        self.remark(event);
     }
 
     /// Writes a record into the trace without changing the fingerprint.
     ///
     /// A record of a user's write is attributed to the user's request, rather than to the writes that it was queued
     /// behind.
-    pub fn remark(&mut self, trace_event: TraceEvent) {
+    pub fn remark(&mut self, event: TraceEvent) {
         let mut origin = self.kernel.origin();
         if let Some(cause) = self.request_cause {
             (origin.cause, origin.landmark) = (cause, cause);
         }
-        if self.trace.push(origin, trace_event) {
+        if self.trace.push(origin, event) {
             self.kernel.mark_notable();
         }
     }
@@ -274,13 +274,13 @@ impl Env {
     }
 
     /// Sends a response to a client, after the API latency.
-    pub fn answer(&mut self, client: ClientId, number: u64, answer: Answer) {
+    pub fn answer(&mut self, client: ClientId, number: u64, response: Answer) {
         let after = self.settings.api_latency;
-        self.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(answer) });
+        self.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
     }
 
-    fn reply(&mut self, to: RequestId, answer: Answer) {
-        self.answer(to.client, to.number, answer);
+    fn reply(&mut self, to: RequestId, response: Answer) {
+        self.answer(to.client, to.number, response);
     }
 }
 
@@ -395,10 +395,10 @@ impl World {
     }
 
     /// Records an external input as an event of its own, which becomes the cause of what follows.
-    pub fn input(&mut self, trace_event: TraceEvent) -> EventId {
+    pub fn input(&mut self, event: TraceEvent) -> EventId {
         self.env.changes.all();
-        let id = self.env.kernel.begin(&trace_event);
-        self.env.record(trace_event);
+        let id = self.env.kernel.begin(&event);
+        self.env.record(event);
         id
     }
 

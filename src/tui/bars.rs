@@ -23,12 +23,12 @@ const MAX_MESSAGE_ROWS: u16 = 4;
 /// The label and position of each view's tab.
 pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
     let mut x = area.x + 1;
-    let full: u16 = VIEWS.iter().map(|view| columns((view.title)(lab.labels)) + 4).sum();
+    let full_width: u16 = VIEWS.iter().map(|view| columns((view.title)(lab.labels)) + 4).sum();
     let mut tabs = Vec::new();
     for (number, view) in (1..).zip(VIEWS) {
         let label = match (view.title)(lab.labels) {
             title if number == lab.view + 1 => format!("[{number} {title}]"),
-            _ if area.width < full + QUORUM_WIDTH + 3 => format!(" {number} "),
+            _ if area.width < full_width + QUORUM_WIDTH + 3 => format!(" {number} "),
             title => format!(" {number} {title} "),
         };
         let rect = Rect { x, width: columns(&label), height: 1, ..area };
@@ -60,28 +60,29 @@ pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         quorum.draw_banner(lab.labels, canvas, below(area, 1));
     } else {
         let label = quorum.label(lab.labels, end.saturating_sub(x + 1).saturating_sub(columns(&filter)));
-        end = canvas.text_right(end, area.y, x + 1, &label, quorum.ink());
+        end = canvas.text_right(end, area.y, x + 1, &label, quorum.style_role());
     }
     canvas.text(x, area.y, end - 1, &filter, StyleRole::Differs);
 }
 
 /// Draws the status line: time, leader and key hints.
 pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
-    let (words, snapshot) = (lab.labels, &lab.snapshot);
+    let (labels, snapshot) = (lab.labels, &lab.snapshot);
     let speed = Pace::Steady(lab.speed()).to_string();
     let speed = if speed.contains('.') { speed.replace("00x", "x") } else { speed };
     let speed = if lab.speed() == 0 { String::new() } else { format!(" {speed}") };
-    let (state, ink) = match (lab.timeline.is_past(), lab.running, lab.speed() > 0) {
-        (true, ..) => (words.past, StyleRole::Past),
-        (_, true, _) => (words.runs, StyleRole::Good),
-        (_, _, true) => (words.command_runs, StyleRole::Busy),
-        _ => (words.paused, StyleRole::Waiting),
+    let (state, style) = match (lab.timeline.is_past(), lab.running, lab.speed() > 0) {
+        (true, ..) => (labels.past, StyleRole::Past),
+        (_, true, _) => (labels.runs, StyleRole::Good),
+        (_, _, true) => (labels.command_runs, StyleRole::Busy),
+        _ => (labels.paused, StyleRole::Waiting),
     };
-    let event = if area.width < NARROW_WIDTH { String::new() } else { format!("{} {}  ", words.event, snapshot.event) };
+    let event =
+        if area.width < NARROW_WIDTH { String::new() } else { format!("{} {}  ", labels.event, snapshot.event) };
     let time = format!("  t={}  {event}", snapshot.at);
-    let begin = [(" ", StyleRole::Plain), (state, ink), (&*speed, ink), (&*time, StyleRole::Plain)];
-    let x = canvas.row(area, 0, &begin);
-    if let Some(text) = &lab.flash {
+    let spans = [(" ", StyleRole::Plain), (state, style), (&*speed, style), (&*time, StyleRole::Plain)];
+    let x = canvas.row(area, 0, &spans);
+    if let Some(text) = &lab.status_message {
         if text.chars().count() <= usize::from(area.right().saturating_sub(x)) {
             canvas.text(x, area.y, area.right(), text, StyleRole::Strong);
             return;
@@ -92,30 +93,30 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let leader = if snapshot.raft.members.is_empty() {
         String::new()
     } else if snapshot.raft.leader.is_empty() {
-        words.no_leader.to_owned()
+        labels.no_leader.to_owned()
     } else {
-        format!("{} {}", words.leader, snapshot.raft.leader)
+        format!("{} {}", labels.leader, snapshot.raft.leader)
     };
-    let leader_ink = if snapshot.raft.leader.is_empty() { StyleRole::Bad } else { StyleRole::Leader };
-    let x = canvas.text(x, area.y, area.right(), &leader, leader_ink);
+    let leader_style = if snapshot.raft.leader.is_empty() { StyleRole::Bad } else { StyleRole::Leader };
+    let x = canvas.text(x, area.y, area.right(), &leader, leader_style);
     let hints = match lab.focus {
         Focus::Prompt => {
             let help = if lab.console.line.is_empty() { "?" } else { "F1" };
-            vec![words.to_keys.to_owned(), format!("{help} {}", words.key_help)]
+            vec![labels.to_keys.to_owned(), format!("{help} {}", labels.key_help)]
         }
         Focus::View => {
             let hint = |(action, about): &(Action, &str)| format!("{} {about}", lab.keymap.key_of(*action));
-            let policy = words.render(&t!(scheduler_hint));
+            let policy = labels.render(&t!(scheduler_hint));
             let view_hints = match lab.view {
-                0 => [(Action::Faults, words.key_fault), (Action::Open, words.hint_open)],
-                SCHEDULER => [(Action::Faults, words.key_fault), (Action::Compare, &*policy)],
-                3 => [(Action::Go, words.key_go), (Action::Fork, words.key_fork)],
-                _ => [(Action::StepOn, words.hint_step), (Action::Open, words.hint_open)],
+                0 => [(Action::Faults, labels.key_fault), (Action::Open, labels.hint_open)],
+                SCHEDULER => [(Action::Faults, labels.key_fault), (Action::Compare, &*policy)],
+                3 => [(Action::Go, labels.key_go), (Action::Fork, labels.key_fork)],
+                _ => [(Action::StepOn, labels.hint_step), (Action::Open, labels.hint_open)],
             };
-            let pause = if lab.speed() > 0 { words.hint_pause } else { words.hint_run };
-            let prompt = words.prompt.to_lowercase();
-            let always = [(Action::Pause, pause), (Action::Prompt, &*prompt), (Action::Help, words.key_help)];
-            let mut hints: Vec<String> = view_hints.iter().chain(&always).map(hint).collect();
+            let pause = if lab.speed() > 0 { labels.hint_pause } else { labels.hint_run };
+            let prompt = labels.prompt.to_lowercase();
+            let common_hints = [(Action::Pause, pause), (Action::Prompt, &*prompt), (Action::Help, labels.key_help)];
+            let mut hints: Vec<String> = view_hints.iter().chain(&common_hints).map(hint).collect();
             if lab.view == SCHEDULER {
                 // When space is short, keep the view's main key longer than the pause key.
                 hints.swap(1, 2);
@@ -124,22 +125,22 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         }
     };
     // Drop hints from the front: the last one is the help key.
-    let room = usize::from(area.right().saturating_sub(x + 3));
+    let available = usize::from(area.right().saturating_sub(x + 3));
     let mut hints: &[String] = &hints;
-    while hints.len() > 1 && hints.iter().map(|hint| hint.chars().count() + 2).sum::<usize>() > room + 2 {
+    while hints.len() > 1 && hints.iter().map(|hint| hint.chars().count() + 2).sum::<usize>() > available + 2 {
         hints = &hints[1..];
     }
     canvas.text_right(area.right() - 1, area.y, x + 1, &hints.join("  "), StyleRole::Quiet);
 }
 
 /// Draws a message on the last row, growing upwards if it wraps.
-pub fn message(canvas: &mut Canvas<'_>, area: Rect, text: &str, ink: StyleRole) {
+pub fn message(canvas: &mut Canvas<'_>, area: Rect, text: &str, style: StyleRole) {
     let lines = popup::wrap_line(text, usize::from(area.width.saturating_sub(2)));
     let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(MAX_MESSAGE_ROWS).min(area.bottom());
     let rect = Rect { y: area.bottom() - rows, height: rows, ..area };
     canvas.clear(rect);
     for (row, line) in (0..rows).zip(&lines) {
-        canvas.row(rect, row, &[(" ", StyleRole::Plain), (line, ink)]);
+        canvas.row(rect, row, &[(" ", StyleRole::Plain), (line, style)]);
     }
 }
 

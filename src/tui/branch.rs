@@ -22,10 +22,10 @@ impl ComparedBranch {
     /// Opens the named branch at time `at`.
     pub fn new(timeline: &Timeline, name: &str, at: Time) -> Option<Self> {
         let timeline = timeline.beside(name)?;
-        let picture = ClusterSnapshot::of(timeline.session());
-        let mut other = Self { name: name.to_owned(), timeline, snapshot: picture, history: EventHistory::default() };
-        other.go(at);
-        Some(other)
+        let snapshot = ClusterSnapshot::of(timeline.session());
+        let mut branch = Self { name: name.to_owned(), timeline, snapshot, history: EventHistory::default() };
+        branch.go(at);
+        Some(branch)
     }
 
     /// Seeks or advances to time `to`.

@@ -125,18 +125,18 @@ impl<'a> Canvas<'a> {
 
     /// Runs `draw` without making anything selectable.
     pub fn only_shows(&mut self, draw: impl FnOnce(&mut Self)) {
-        let (hits, ruler, here) = (self.hits.len(), self.ruler, self.default_subject.clone());
+        let (hits, ruler, subject) = (self.hits.len(), self.ruler, self.default_subject.clone());
         let (selected, cursor) = (self.selected.take(), self.cursor);
         draw(self);
         self.hits.truncate(hits);
-        (self.ruler, self.default_subject, self.selected, self.cursor) = (ruler, here, selected, cursor);
+        (self.ruler, self.default_subject, self.selected, self.cursor) = (ruler, subject, selected, cursor);
     }
 
     /// Runs `draw` without changing the item where navigation starts.
     pub fn beside(&mut self, draw: impl FnOnce(&mut Self)) {
-        let here = self.default_subject.clone();
+        let subject = self.default_subject.clone();
         draw(self);
-        self.default_subject = here;
+        self.default_subject = subject;
     }
 
     /// Registers a clickable time axis.
@@ -150,14 +150,14 @@ impl<'a> Canvas<'a> {
     }
 
     /// Writes text in columns `x..end` of a row, truncating it with an ellipsis. Returns the next column.
-    pub fn text(&mut self, x: u16, y: u16, end: u16, text: &str, ink: StyleRole) -> u16 {
-        self.styled(x, y, end, text, self.theme.style(ink))
+    pub fn text(&mut self, x: u16, y: u16, end: u16, text: &str, role: StyleRole) -> u16 {
+        self.styled(x, y, end, text, self.theme.style(role))
     }
 
     /// Centres text in the first row of an area.
-    pub(super) fn centred(&mut self, area: Rect, text: &str, ink: StyleRole) {
+    pub(super) fn centred(&mut self, area: Rect, text: &str, role: StyleRole) {
         if area.height > 0 {
-            self.text(area.x + (area.width / 2).saturating_sub(columns(text) / 2), area.y, area.right(), text, ink);
+            self.text(area.x + (area.width / 2).saturating_sub(columns(text) / 2), area.y, area.right(), text, role);
         }
     }
 
@@ -169,30 +169,30 @@ impl<'a> Canvas<'a> {
         }
         // Durations are printed with a micro sign.
         let text = if self.theme.is_ascii() && text.contains('µ') { &text.replace('µ', "u") } else { text };
-        let room = usize::from(end - x);
-        if text.width() <= room {
-            return self.buffer.set_stringn(x, y, text, room, style).0;
+        let width = usize::from(end - x);
+        if text.width() <= width {
+            return self.buffer.set_stringn(x, y, text, width, style).0;
         }
-        let (next, _) = self.buffer.set_stringn(x, y, text, room.saturating_sub(1), style);
+        let (next, _) = self.buffer.set_stringn(x, y, text, width.saturating_sub(1), style);
         self.buffer.set_stringn(next, y, self.theme.glyphs.more, 1, style).0
     }
 
     /// Writes consecutive spans in a row of an area. Returns the next column.
-    pub fn row(&mut self, area: Rect, row: u16, pieces: &[(&str, StyleRole)]) -> u16 {
+    pub fn row(&mut self, area: Rect, row: u16, spans: &[(&str, StyleRole)]) -> u16 {
         let mut x = area.x;
         if row < area.height {
-            for (text, ink) in pieces {
-                x = self.text(x, area.y + row, area.right(), text, *ink);
+            for (text, role) in spans {
+                x = self.text(x, area.y + row, area.right(), text, *role);
             }
         }
         x
     }
 
     /// Writes right-aligned text that ends at `end`. Returns its first column.
-    pub fn text_right(&mut self, end: u16, y: u16, start: u16, text: &str, ink: StyleRole) -> u16 {
+    pub fn text_right(&mut self, end: u16, y: u16, start: u16, text: &str, role: StyleRole) -> u16 {
         let width = u16::try_from(text.width()).unwrap_or(u16::MAX);
         let x = end.saturating_sub(width).max(start);
-        self.text(x, y, end, text, ink);
+        self.text(x, y, end, text, role);
         x
     }
 
@@ -214,14 +214,14 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws a single or double border with a title, and returns the area inside it.
-    pub(super) fn frame(&mut self, area: Rect, title: &[(&str, StyleRole)], ink: StyleRole, double: bool) -> Rect {
+    pub(super) fn frame(&mut self, area: Rect, title: &[(&str, StyleRole)], role: StyleRole, double: bool) -> Rect {
         let area = area.intersection(self.buffer.area);
         if area.width < 2 || area.height < 2 {
             return Rect { width: 0, height: 0, ..area };
         }
         let border = if double { &self.theme.symbols().double_border } else { &self.theme.glyphs.border };
         let [horizontal, vertical, corners @ ..] = border;
-        let (right, bottom, style) = (area.right() - 1, area.bottom() - 1, self.theme.style(ink));
+        let (right, bottom, style) = (area.right() - 1, area.bottom() - 1, self.theme.style(role));
         for x in area.x + 1..right {
             self.buffer.set_string(x, area.y, horizontal, style);
             self.buffer.set_string(x, bottom, horizontal, style);
@@ -236,11 +236,11 @@ impl<'a> Canvas<'a> {
         }
         let mut x = area.x + 2;
         if !title.is_empty() {
-            x = self.text(x, area.y, right, " ", ink);
-            for (text, span_ink) in title {
-                x = self.text(x, area.y, right, text, if *span_ink == StyleRole::Plain { ink } else { *span_ink });
+            x = self.text(x, area.y, right, " ", role);
+            for (text, span_role) in title {
+                x = self.text(x, area.y, right, text, if *span_role == StyleRole::Plain { role } else { *span_role });
             }
-            self.text(x, area.y, right, " ", ink);
+            self.text(x, area.y, right, " ", role);
         }
         Rect { x: area.x + 1, y: area.y + 1, width: area.width - 2, height: area.height - 2 }
     }
@@ -270,15 +270,15 @@ impl<'a> Canvas<'a> {
     pub fn long_list(
         &mut self,
         area: Rect,
-        (count, selected, here): (usize, Option<usize>, Option<usize>),
+        (count, selected, default_row): (usize, Option<usize>, Option<usize>),
         subject: impl Fn(usize) -> Subject,
         mut draw: impl FnMut(&mut Self, Rect, usize),
     ) {
         let height = usize::from(area.height);
-        let middle = selected.or(here).unwrap_or(0);
+        let middle = selected.or(default_row).unwrap_or(0);
         let first = middle.saturating_sub(height / 2).min(count.saturating_sub(height));
-        if let Some(here) = here.filter(|here| *here < count) {
-            self.default_subject = Some(subject(here));
+        if let Some(default_row) = default_row.filter(|default_row| *default_row < count) {
+            self.default_subject = Some(subject(default_row));
         }
         let near = first.saturating_sub(2 * height)..(first + 3 * height).min(count);
         let ends = |number: usize| (number < count && !near.contains(&number)).then_some(number);

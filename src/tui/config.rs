@@ -59,9 +59,9 @@ impl Config {
     /// Returns one message per problem.
     pub fn parse(text: &str, theme: Theme) -> Result<Self, Vec<String>> {
         let file: File = toml::from_str(text).map_err(|error| vec![error.to_string().trim_end().to_owned()])?;
-        let keys = |(word, keys): (String, Keys)| match keys {
-            Keys::One(key) => (word, vec![key]),
-            Keys::Several(keys) => (word, keys),
+        let keys = |(action, keys): (String, Keys)| match keys {
+            Keys::One(key) => (action, vec![key]),
+            Keys::Several(keys) => (action, keys),
         };
         let keymap = Keymap::with(&file.keys.into_iter().map(keys).collect())?;
         let glyphs = file.ascii.map_or(theme.glyphs, |ascii| if ascii { &ASCII } else { &UNICODE });
@@ -86,9 +86,9 @@ mod tests {
 
     #[test]
     fn invalid_settings_are_reported() {
-        let wrong = |text: &str| Config::parse(text, Theme::default()).expect_err("it is wrong").join("\n");
-        assert!(wrong("them = \"mono\"").contains("unknown field `them`"));
-        assert!(wrong("theme = \"red\"").contains("high-contrast"));
-        assert!(wrong("[keys]\nundo = \"q\"").contains("bound to both"));
+        let errors = |text: &str| Config::parse(text, Theme::default()).expect_err("it is wrong").join("\n");
+        assert!(errors("them = \"mono\"").contains("unknown field `them`"));
+        assert!(errors("theme = \"red\"").contains("high-contrast"));
+        assert!(errors("[keys]\nundo = \"q\"").contains("bound to both"));
     }
 }

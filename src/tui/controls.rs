@@ -33,7 +33,7 @@ impl Lab {
 
     /// Switches the language of the UI and of the scrollback. A lesson also needs [`Lab::translate_lesson`].
     pub fn set_locale(&mut self, locale: Locale) {
-        (self.labels, self.flash, self.popup) = (Messages::for_locale(locale), None, None);
+        (self.labels, self.status_message, self.popup) = (Messages::for_locale(locale), None, None);
         self.timeline.set_locale(locale);
         self.refresh();
         self.reprint_journal();

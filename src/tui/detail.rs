@@ -28,31 +28,31 @@ pub fn round(span: Duration) -> String {
 }
 
 /// Describes an event with its causes and effects.
-fn event_details(lab: &Lab, event_details: EventId) -> String {
-    let (words, world) = (lab.labels, lab.timeline.present().world());
+fn event_details(lab: &Lab, event: EventId) -> String {
+    let (labels, world) = (lab.labels, lab.timeline.present().world());
     let trace = &world.env.trace;
-    let Some(record) = trace.get(event_details) else { return format!("{}\n", words.forgotten) };
-    let (text, why) = sentence(world, event_details, words).unwrap_or_default();
+    let Some(record) = trace.get(event) else { return format!("{}\n", labels.forgotten) };
+    let (text, reason) = sentence(world, event, labels).unwrap_or_default();
     let mut out = format!("{:>12}  {text}\n", record.at.to_string());
-    out += &why.map_or_else(String::new, |why| format!("{:>12}  ({why})\n", ""));
-    for step in causes(world, event_details, MAX_STEPS).iter().skip(1) {
-        let reason = step.reason.as_ref().map_or_else(String::new, |reason| format!(" ({})", words.render(reason)));
-        let text = words.render(&t!(ui_caused_by, cause = words.render(&step.text) + &reason));
+    out += &reason.map_or_else(String::new, |reason| format!("{:>12}  ({reason})\n", ""));
+    for step in causes(world, event, MAX_STEPS).iter().skip(1) {
+        let reason = step.reason.as_ref().map_or_else(String::new, |reason| format!(" ({})", labels.render(reason)));
+        let text = labels.render(&t!(ui_caused_by, cause = labels.render(&step.text) + &reason));
         out += &format!("{:>12}  {text}\n", step.at.to_string());
     }
-    let after = lab.history.events.iter().skip_while(|other| other.event != event_details).skip(1);
-    let by_rule = direct_effects(world, event_details, after.clone().take(CANDIDATES).map(|other| other.event));
-    let mut effects = after.filter(|other| other.cause == event_details || by_rule.contains(&other.event)).peekable();
+    let after = lab.history.events.iter().skip_while(|other| other.event != event).skip(1);
+    let inferred = direct_effects(world, event, after.clone().take(CANDIDATES).map(|other| other.event));
+    let mut effects = after.filter(|other| other.cause == event || inferred.contains(&other.event)).peekable();
     if effects.peek().is_some() {
-        out += &format!("\n{}\n", words.led_to);
+        out += &format!("\n{}\n", labels.led_to);
     }
     for effect in effects.by_ref().take(MAX_STEPS) {
-        let text = sentence(world, effect.event, words).map_or_else(String::new, |(text, _)| text);
+        let text = sentence(world, effect.event, labels).map_or_else(String::new, |(text, _)| text);
         out += &format!("{:>12}  {text}\n", effect.at.to_string());
     }
     let more = effects.count();
     if more > 0 {
-        out += &format!("{}\n", words.render(&t!(ui_and_more, count = more)));
+        out += &format!("{}\n", labels.render(&t!(ui_and_more, count = more)));
     }
     out
 }
@@ -65,12 +65,12 @@ fn state_details(lab: &Lab, subject: &Subject) -> String {
         Subject::Task(id, _) => {
             let tasks = snapshot.tasks.as_deref().map_or(&[][..], Vec::as_slice);
             if let Some(task) = tasks.iter().find(|task| task.id == *id) {
-                let on = if task.node.is_empty() { words.nowhere } else { &task.node };
+                let node_name = if task.node.is_empty() { words.nowhere } else { &task.node };
                 lines.push(words.render(&t!(
                     ui_task_details,
                     id = task.id,
                     image = without_digest(&task.image),
-                    node = on,
+                    node = node_name,
                     state = task.state,
                     desired = task.desired
                 )));
@@ -177,12 +177,12 @@ impl Lab {
                 image = without_digest(&container.image)
             ));
         }
-        let facts = state_details(self, subject);
+        let state = state_details(self, subject);
         let query = match subject {
             // For the leader, explain the election rather than the node's history.
             Subject::Member(name) if *name == self.snapshot.raft.leader => "leader".to_owned(),
             subject => subject.name(),
         };
-        facts + &self.timeline.why(&query).unwrap_or_else(|problem| problem + "\n")
+        state + &self.timeline.why(&query).unwrap_or_else(|error| error + "\n")
     }
 }

@@ -162,27 +162,23 @@ pub fn sentence(world: &World, event: EventId, labels: &Messages) -> Option<(Str
 
 /// Whether a record refers to a selectable item.
 pub fn concerns(world: &World, event: &TraceEvent, subject: &Subject) -> bool {
-    let is = |host: &HostId, name: &str| &**world.env.name(*host) == name;
+    let is_named = |host: &HostId, name: &str| &**world.env.name(*host) == name;
     match subject {
         Subject::Task(id, _) => {
-            matches!(event, TraceEvent::Task { id: subject_name, .. } if *subject_name.text() == **id)
+            matches!(event, TraceEvent::Task { id: other, .. } if *other.text() == **id)
         }
         Subject::Service(name) => match event {
-            TraceEvent::Service { name: subject_name, .. } | TraceEvent::ServiceRemoved { name: subject_name } => {
-                subject_name == name
-            }
+            TraceEvent::Service { name: other, .. } | TraceEvent::ServiceRemoved { name: other } => other == name,
             _ => false,
         },
         Subject::Node(name) | Subject::Member(name) => match event {
-            TraceEvent::Node { name: subject_name, .. } | TraceEvent::NodeRemoved { name: subject_name, .. } => {
-                **subject_name == **name
-            }
+            TraceEvent::Node { name: other, .. } | TraceEvent::NodeRemoved { name: other, .. } => **other == **name,
             TraceEvent::DaemonUp { host }
             | TraceEvent::Candidate { host, .. }
             | TraceEvent::Elected { host, .. }
             | TraceEvent::Leads { host, .. }
             | TraceEvent::SteppedDown { host, .. }
-            | TraceEvent::SwarmStopped { host, .. } => is(host, name),
+            | TraceEvent::SwarmStopped { host, .. } => is_named(host, name),
             TraceEvent::Fault { text, .. } => text.split(' ').any(|word| word == &**name),
             _ => false,
         },

@@ -34,14 +34,14 @@ pub fn text(buffer: &Buffer) -> String {
 
 /// Splits a row into runs of one style, as (first column, text, style).
 fn style_runs(buffer: &Buffer, y: u16) -> Vec<(u16, String, Style)> {
-    let mut style_runs: Vec<(u16, String, Style)> = Vec::new();
+    let mut runs: Vec<(u16, String, Style)> = Vec::new();
     for (x, cell) in row(buffer, y) {
-        match style_runs.last_mut() {
+        match runs.last_mut() {
             Some((_, text, style)) if *style == cell.style() => text.push_str(cell.symbol()),
-            _ => style_runs.push((x, cell.symbol().to_owned(), cell.style())),
+            _ => runs.push((x, cell.symbol().to_owned(), cell.style())),
         }
     }
-    style_runs
+    runs
 }
 
 /// A colour's index in the 16-colour ANSI palette.
@@ -172,10 +172,10 @@ pub fn svg(buffer: &Buffer, light: bool) -> String {
             let columns = u32::try_from(unicode_width::UnicodeWidthStr::width(text.as_str())).unwrap_or(0);
             let length = columns * u32::from(CELL.0);
             if reversed {
-                let high = CELL.1;
+                let cell_height = CELL.1;
                 let _ = writeln!(
                     out,
-                    "<rect x=\"{left}\" y=\"{top}\" width=\"{length}\" height=\"{high}\" fill=\"{colour_code}\"/>"
+                    "<rect x=\"{left}\" y=\"{top}\" width=\"{length}\" height=\"{cell_height}\" fill=\"{colour_code}\"/>"
                 );
             }
             let bold = if style.add_modifier.contains(Modifier::BOLD) { " font-weight=\"bold\"" } else { "" };

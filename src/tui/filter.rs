@@ -139,8 +139,8 @@ impl Filter {
             (Rule::Keywords(_), _) => {
                 // Keywords match in any language.
                 let descriptions = Locale::all().map(Messages::for_locale).map(|labels| {
-                    let (text, why) = describe_record(world, record, labels);
-                    text + " " + &why.unwrap_or_default()
+                    let (text, reason) = describe_record(world, record, labels);
+                    text + " " + &reason.unwrap_or_default()
                 });
                 self.matches_keywords(&format!("{} {}", descriptions.collect::<Vec<_>>().join(" "), record.what.kind()))
             }

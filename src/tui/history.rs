@@ -124,7 +124,7 @@ impl EventHistory {
             return;
         }
         match self.indexed.replace(mark) {
-            Some(read) => trace.since(read).for_each(|record| self.index_record(world, record, filter)),
+            Some(previous) => trace.since(previous).for_each(|record| self.index_record(world, record, filter)),
             None => trace.iter().for_each(|record| self.index_record(world, record, filter)),
         }
     }
@@ -132,10 +132,10 @@ impl EventHistory {
     /// Reapplies the filter to all events.
     pub fn sift(&mut self, world: &World, filter: Option<&Filter>) {
         self.chosen = filter.map(|filter| {
-            let chosen = (0..)
+            let matching = (0..)
                 .zip(&self.events)
                 .filter(|(_, entry)| world.env.trace.of(entry.event).any(|record| filter.lets_event(world, record)));
-            chosen.map(|(index, _)| index).collect()
+            matching.map(|(index, _)| index).collect()
         });
     }
 
@@ -244,8 +244,8 @@ impl EventHistory {
                 // Tasks of a replicated service are counted through its replica count instead.
                 let job = *desired == TaskState::Complete && !state.is_terminal();
                 let unreplicated = job || (*by_node && *desired == TaskState::Running);
-                let wanted = job || matches!(desired, TaskState::Ready | TaskState::Running);
-                let now = [*state == TaskState::Running, unreplicated, wanted];
+                let is_desired = job || matches!(desired, TaskState::Ready | TaskState::Running);
+                let now = [*state == TaskState::Running, unreplicated, is_desired];
                 let previous = if now == [false; 3] { self.tasks.remove(task) } else { self.tasks.insert(*task, now) };
                 (before, after) = (previous.unwrap_or_default().map(u32::from), now.map(u32::from));
             }
@@ -255,8 +255,8 @@ impl EventHistory {
             *count = (*count + after).saturating_sub(before);
         }
         // A new leader applies inherited log entries without trace records, so fall back to the tasks' desired states.
-        let [running, requested, wanted] = self.counts;
-        push_change(&mut self.levels, record.at, TaskCounts { running, wanted: requested.max(wanted) });
+        let [running, requested, is_desired] = self.counts;
+        push_change(&mut self.levels, record.at, TaskCounts { running, wanted: requested.max(is_desired) });
     }
 
     fn track_leader(&mut self, world: &World, record: &Record<TraceEvent>) {
@@ -265,9 +265,9 @@ impl EventHistory {
             TraceEvent::Elected { host, term } => {
                 let same_election =
                     |(_, candidate, candidate_term): &(Time, HostId, u64)| (candidate, candidate_term) == (host, term);
-                let asked = self.last_candidacy.filter(same_election).map(|(at, ..)| at);
+                let candidate_since = self.last_candidacy.filter(same_election).map(|(at, ..)| at);
                 let (at, event, host, term) = (record.at, record.event, *host, *term);
-                self.elections.push(Election { at, event, host, term, asked });
+                self.elections.push(Election { at, event, host, term, asked: candidate_since });
             }
             _ => {}
         }

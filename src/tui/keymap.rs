@@ -208,9 +208,9 @@ pub fn documentation(messages: &Messages) -> String {
     );
     out += "| Key | Action | Name in `config.toml` |\n| --- | --- | --- |\n";
     for binding in KEYS {
-        let words: Vec<String> = binding.actions.iter().map(|(word, ..)| format!("`{word}`")).collect();
+        let names: Vec<String> = binding.actions.iter().map(|(name, ..)| format!("`{name}`")).collect();
         let keys = Keymap::default().shown(binding).replace('|', "\\|");
-        out += &format!("| `{keys}` | {} | {} |\n", (binding.about)(messages), words.join(" "));
+        out += &format!("| `{keys}` | {} | {} |\n", (binding.about)(messages), names.join(" "));
     }
     out
 }
@@ -242,27 +242,27 @@ impl Keymap {
         for (_, keys) in map.keys.iter_mut().filter(|(action, _)| *action == Action::View(SCHEDULER)) {
             keys.retain(|key| !changes.values().flatten().any(|taken| taken == key));
         }
-        for (word, keys) in changes {
-            let Some(index) = table.iter().position(|(entry, ..)| entry == word) else {
-                let near = crate::observe::nearest(word, table.iter().map(|(entry, ..)| *entry));
+        for (action_name, keys) in changes {
+            let Some(index) = table.iter().position(|(entry, ..)| entry == action_name) else {
+                let near = crate::observe::nearest(action_name, table.iter().map(|(entry, ..)| *entry));
                 let hint = near.map_or_else(String::new, |near| format!("; did you mean {near}?"));
-                problems.push(format!("keys: unknown action `{word}`{hint}"));
+                problems.push(format!("keys: unknown action `{action_name}`{hint}"));
                 continue;
             };
             for name in keys {
                 if key(name).and_then(|key| self::name(&key)).as_ref() != Some(name) {
                     problems.push(format!(
-                        "keys.{word}: unknown key {name:?}; use a name such as x, X, ctrl-x, f2, enter or pageup"
+                        "keys.{action_name}: unknown key {name:?}; use a name such as x, X, ctrl-x, f2, enter or pageup"
                     ));
                 }
             }
             map.keys[index].1.clone_from(keys);
         }
         let mut seen: BTreeMap<&str, &str> = BTreeMap::new();
-        for ((word, ..), (_, keys)) in table.iter().zip(&map.keys) {
+        for ((action_name, ..), (_, keys)) in table.iter().zip(&map.keys) {
             for key in keys {
-                if let Some(other) = seen.insert(key, word) {
-                    problems.push(format!("keys: {key} is bound to both {other} and {word}"));
+                if let Some(other) = seen.insert(key, action_name) {
+                    problems.push(format!("keys: {key} is bound to both {other} and {action_name}"));
                 }
             }
         }
@@ -396,9 +396,9 @@ pub(super) fn latin(letter: char) -> char {
 mod tests {
     use super::*;
 
-    fn changes(entry: &[(&str, &[&str])]) -> BTreeMap<String, Vec<String>> {
+    fn changes(bindings: &[(&str, &[&str])]) -> BTreeMap<String, Vec<String>> {
         let keys = |keys: &[&str]| keys.iter().map(|key| (*key).to_owned()).collect();
-        entry.iter().map(|(word, entry)| ((*word).to_owned(), keys(entry))).collect()
+        bindings.iter().map(|(action, bindings)| ((*action).to_owned(), keys(bindings))).collect()
     }
 
     #[test]
@@ -410,9 +410,9 @@ mod tests {
     fn key_names_round_trip() {
         let map = Keymap::default();
         for (_, action, keys) in KEYS.iter().flat_map(|binding| binding.actions) {
-            for candidate in *keys {
-                let key = key(candidate).expect("the name of a key");
-                assert_eq!((name(&key).as_deref(), map.action(&key)), (Some(*candidate), Some(*action)));
+            for key_name in *keys {
+                let key = key(key_name).expect("the name of a key");
+                assert_eq!((name(&key).as_deref(), map.action(&key)), (Some(*key_name), Some(*action)));
             }
         }
     }
@@ -429,8 +429,8 @@ mod tests {
 
     #[test]
     fn all_binding_errors_are_reported() {
-        let wrong = changes(&[("pause", &["q"]), ("forc", &["F"]), ("mark", &["hyper-x"])]);
-        let problems = Keymap::with(&wrong).expect_err("three things are wrong");
+        let invalid = changes(&[("pause", &["q"]), ("forc", &["F"]), ("mark", &["hyper-x"])]);
+        let problems = Keymap::with(&invalid).expect_err("three things are wrong");
         assert_eq!(problems.len(), 3, "{problems:?}");
         let all = problems.join("\n");
         assert!(all.contains("q is bound to both quit and pause"), "{all}");

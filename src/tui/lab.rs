@@ -96,7 +96,7 @@ pub struct Lab {
     /// Index into [`SPEEDS`].
     pub(super) speed: usize,
     /// A status message, shown until the next key press.
-    pub(super) flash: Option<String>,
+    pub(super) status_message: Option<String>,
     /// The last search query.
     pub(super) search_query: String,
     /// The last event visited while following a chain of causes.
@@ -148,7 +148,7 @@ impl Lab {
             running,
             run_for_command: false,
             speed: NORMAL_SPEED,
-            flash: None,
+            status_message: None,
             search_query: String::new(),
             followed: None,
             journal_printed: 0,
@@ -210,7 +210,7 @@ impl Lab {
 
     /// Shows a status message until the next key press.
     pub fn say(&mut self, text: String) {
-        (self.flash, self.changed) = (Some(text), true);
+        (self.status_message, self.changed) = (Some(text), true);
     }
 
     /// Reports in the status line whether a file was saved.
@@ -224,11 +224,12 @@ impl Lab {
 
     /// The effective speed in thousandths of real time; 0 while paused.
     pub fn speed(&self) -> u32 {
-        let waits = || self.lesson_waits() || (self.run_for_command && self.is_command_running() && !self.wants_line());
+        let is_waiting =
+            || self.lesson_waits() || (self.run_for_command && self.is_command_running() && !self.wants_line());
         match self.running {
             // Respect a speed below real time even while a command runs.
-            true if self.speed < NORMAL_SPEED || !waits() => SPEEDS[self.speed],
-            false if !waits() => 0,
+            true if self.speed < NORMAL_SPEED || !is_waiting() => SPEEDS[self.speed],
+            false if !is_waiting() => 0,
             // Fast-forward while a command or the lesson is waiting.
             _ => SPEEDS[self.speed.max(COMMAND_SPEED)],
         }
@@ -253,11 +254,11 @@ impl Lab {
             (_, Some(_)) => 5,
             _ => 3,
         };
-        let lost = self.quorum().is_lost();
+        let quorum_lost = self.quorum().is_lost();
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
         let zoomed =
             self.zoomed || (self.shows_rerun() && self.focus == Focus::View && area.height < layout::TALL_HEIGHT);
-        let divide = |lesson| layout::divide(area, self.focus, zoomed, lanes, lesson, lost);
+        let divide = |lesson| layout::divide(area, self.focus, zoomed, lanes, lesson, quorum_lost);
         let Some(lesson) = &self.lesson else { return divide(None) };
         // A lesson gives up its blank rows when the last table, the prompt line and the border need them.
         let needed = u16::try_from(self.console.scrollback().last_table + 3).unwrap_or(u16::MAX);
@@ -293,7 +294,7 @@ impl Lab {
     pub fn pass(&mut self, time: Duration) {
         let past = self.timeline.is_past();
         if let Stop::Broken(text) = self.run_until(self.timeline.now() + time) {
-            (self.running, self.flash) = (false, Some(text));
+            (self.running, self.status_message) = (false, Some(text));
         }
         if past && !self.timeline.is_past() {
             // Playback has caught up with the present.
@@ -333,10 +334,10 @@ impl Lab {
     fn update_derived(&mut self) {
         self.history.go_on(self.timeline.present().world(), self.filter.as_ref());
         let world = self.timeline.session().world();
-        let same = self.filtered.as_mut().is_some_and(|filtered| filtered.is_still_of(&self.snapshot));
+        let is_current = self.filtered.as_mut().is_some_and(|filtered| filtered.is_still_of(&self.snapshot));
         match &self.filter {
             None => self.filtered = None,
-            Some(_) if same => {}
+            Some(_) if is_current => {}
             Some(filter) => self.filtered = Some(filter.sift(world, &self.snapshot)),
         }
         if let Some(other) = &mut self.compared {
@@ -356,7 +357,7 @@ impl Lab {
     pub fn key(&mut self, key: &KeyEvent) -> TerminalAction {
         self.catch_up();
         self.changed = true;
-        let previous_flash = self.flash.take();
+        let previous_flash = self.status_message.take();
         if let Some(popup) = self.popup.take() {
             return self.handle_popup_key(popup, key);
         }
@@ -396,7 +397,7 @@ impl Lab {
                 if previous_flash.as_deref() == Some(self.labels.how_to_leave) {
                     return self.act(Action::Quit);
                 }
-                self.flash = Some(self.labels.how_to_leave.to_owned());
+                self.status_message = Some(self.labels.how_to_leave.to_owned());
                 TerminalAction::Nothing
             }
             None => TerminalAction::Nothing,
@@ -449,7 +450,8 @@ impl Lab {
             Action::Copy => self.copy(),
             Action::Mouse => {
                 self.mouse = !self.mouse;
-                self.flash = Some(if self.mouse { self.labels.mouse_on } else { self.labels.mouse_off }.to_owned());
+                self.status_message =
+                    Some(if self.mouse { self.labels.mouse_on } else { self.labels.mouse_off }.to_owned());
             }
             Action::Picture => self.save_screenshot(),
             Action::Redraw => return TerminalAction::Redraw,
@@ -472,21 +474,23 @@ impl Lab {
             self.compared = None;
         } else if self.selected[self.view].take().is_none() && self.filter.is_some() {
             self.set_filter(None);
-            self.flash = Some(self.labels.filter_off.to_owned());
+            self.status_message = Some(self.labels.filter_off.to_owned());
         }
     }
 
     /// Cycles the comparison through the other branches, newest first, and then turns it off.
     fn compare(&mut self) {
         let branches = self.timeline.branches();
-        let shown = self.compared.take().and_then(|other| branches.iter().position(|branch| branch.name == other.name));
-        let next = shown.unwrap_or(branches.len()).checked_sub(1);
+        let current =
+            self.compared.take().and_then(|other| branches.iter().position(|branch| branch.name == other.name));
+        let next = current.unwrap_or(branches.len()).checked_sub(1);
         let Some(name) = next.map(|next| branches[next].name.clone()) else {
-            self.flash = Some(if branches.is_empty() { self.labels.no_branch } else { self.labels.alone }.to_owned());
+            self.status_message =
+                Some(if branches.is_empty() { self.labels.no_branch } else { self.labels.alone }.to_owned());
             return;
         };
         self.compared = ComparedBranch::new(&self.timeline, &name, self.timeline.now());
-        self.flash = Some(self.labels.render(&t!(ui_comparing, branch = name)));
+        self.status_message = Some(self.labels.render(&t!(ui_comparing, branch = name)));
     }
 
     /// The read-only context for drawing views.

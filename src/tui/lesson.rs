@@ -134,9 +134,9 @@ impl Lab {
     }
 
     /// Replaces the text of the lesson. Call it after [`Lab::set_locale`].
-    pub fn translate_lesson(&mut self, words: Arc<LessonText>) {
+    pub fn translate_lesson(&mut self, lesson_text: Arc<LessonText>) {
         let Some(pane) = &mut self.lesson else { return };
-        pane.presenter.translate(words, self.labels.locale());
+        pane.presenter.translate(lesson_text, self.labels.locale());
         let text = pane.presenter.standing(&self.timeline);
         pane.set_text(text);
         self.refresh();
@@ -168,19 +168,19 @@ impl Lab {
     /// Handles a presenter key that counts a vote or advances the lesson. Returns whether it was consumed.
     pub(super) fn handle_presenter_key(&mut self, key: &KeyEvent) -> bool {
         // At the prompt, option letters count as votes only while the line is empty.
-        let free = self.console.line.is_empty() && self.console.menu.is_none();
+        let line_empty = self.console.line.is_empty() && self.console.menu.is_none();
         let typing = self.focus == Focus::Prompt;
-        let leaving = match typing {
+        let is_quit_key = match typing {
             true => keymap::name(key).as_deref() == Some("ctrl-d"),
             false => self.keymap.action(key) == Some(Action::Quit),
         };
-        let Some(Pane { presenter, votes: Some(votes), quit_requested: leaves, .. }) = &mut self.lesson else {
+        let Some(Pane { presenter, votes: Some(votes), quit_requested, .. }) = &mut self.lesson else {
             return false;
         };
-        if !leaving {
-            *leaves = false;
+        if !is_quit_key {
+            *quit_requested = false;
         }
-        if typing && !free {
+        if typing && !line_empty {
             return false;
         }
         let Phase::Asks(index) = presenter.guide.flow.phase() else {
@@ -259,9 +259,9 @@ impl Lab {
         let Some(pane) = self.lesson.as_mut().filter(|_| !self.timeline.is_past()) else {
             return self.timeline.run(until);
         };
-        let until = pane.wait_until.map_or(until, |waits| waits.min(until));
+        let until = pane.wait_until.map_or(until, |deadline| deadline.min(until));
         let stop = pane.presenter.guide.run(&mut self.timeline, until);
-        let expired = pane.wait_until.is_some_and(|waits| self.timeline.now() >= waits);
+        let expired = pane.wait_until.is_some_and(|deadline| self.timeline.now() >= deadline);
         if expired || pane.presenter.guide.flow.phase() != Phase::Works {
             pane.wait_until = None;
         }
@@ -274,9 +274,9 @@ impl Lab {
         let Some(pane) = &mut self.lesson else { return false };
         let remaining: Vec<&str> = pane.text.lines().skip(pane.first).collect();
         if text.trim().is_empty() && remaining.len() > height {
-            let read = page_len(&remaining, pane.page_height(height));
+            let page_lines = page_len(&remaining, pane.page_height(height));
             // Skip blank lines at the top of the next page.
-            pane.first += read + remaining[read..].iter().take_while(|line| line.trim().is_empty()).count();
+            pane.first += page_lines + remaining[page_lines..].iter().take_while(|line| line.trim().is_empty()).count();
             return true;
         }
         let position = self.timeline.present().position();
@@ -365,13 +365,13 @@ impl Lab {
     /// Inserts the next suggested command into an empty line. Returns false if there is no lesson or the line is not
     /// empty.
     pub(super) fn insert_suggestion(&mut self) -> bool {
-        let offer = self.lesson.as_ref().and_then(|pane| pane.presenter.offer(&self.timeline));
+        let suggestion = self.lesson.as_ref().and_then(|pane| pane.presenter.offer(&self.timeline));
         if self.lesson.is_none() || !self.console.line.text().is_empty() {
             return false;
         }
         // Suppress normal completion, whose menu would cover the lesson.
-        let Some(offer) = offer else { return true };
-        self.console.line = offer.as_str().into();
+        let Some(suggestion) = suggestion else { return true };
+        self.console.line = suggestion.as_str().into();
         true
     }
 }
@@ -390,19 +390,19 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
     let height = usize::from(inside.height);
     let lines: Vec<&str> = pane.text.lines().skip(pane.first).collect();
     let more = lines.len() > height;
-    let shown = if more { page_len(&lines, pane.page_height(height)) } else { height };
-    for (row, line) in (0..inside.height).zip(lines.iter().take(shown)) {
+    let visible_rows = if more { page_len(&lines, pane.page_height(height)) } else { height };
+    for (row, line) in (0..inside.height).zip(lines.iter().take(visible_rows)) {
         let command = line.starts_with("  ");
         canvas.row(inside, row, &[(line, if command { StyleRole::Key } else { StyleRole::Plain })]);
     }
     if pane.presenter.is_framed() {
-        let below = if more { t!(lesson_more).render(pane.presenter.locale()) } else { footer };
-        if !below.is_empty() {
+        let footer_text = if more { t!(lesson_more).render(pane.presenter.locale()) } else { footer };
+        if !footer_text.is_empty() {
             canvas.text(
                 pane_area.x + 2,
                 pane_area.bottom() - 1,
                 pane_area.right() - 1,
-                &format!(" {below} "),
+                &format!(" {footer_text} "),
                 StyleRole::Quiet,
             );
         }

@@ -260,8 +260,8 @@ impl Messages {
     pub fn locale(&self) -> Locale {
         // Callers can construct this struct, so it cannot gain a field. The built-in tables are recognised by address
         // instead.
-        let known = LOCALES.iter().find(|(_, labels)| std::ptr::eq(labels, self)).map(|(locale, _)| *locale);
-        known.or_else(|| Locale::find(self.language.code())).unwrap_or_default()
+        let built_in = LOCALES.iter().find(|(_, labels)| std::ptr::eq(labels, self)).map(|(locale, _)| *locale);
+        built_in.or_else(|| Locale::find(self.language.code())).unwrap_or_default()
     }
 
     /// Renders a message in the locale of these labels.

@@ -107,13 +107,15 @@ impl Picker {
         }
         canvas.row(footer, 0, &[("> ", StyleRole::Key), (before, StyleRole::Strong), (after, StyleRole::Strong)]);
         canvas.set_cursor(footer.x + 2 + columns(before), footer.y);
-        let (text, ink) = match (&self.error, &self.entries[self.chosen]) {
+        let (text, role) = match (&self.error, &self.entries[self.chosen]) {
             (Some(error), _) => (error.clone(), StyleRole::Bad),
-            (None, (line, about)) if line == self.line.text() => (lab.labels.render(about), StyleRole::Plain),
+            (None, (line, description)) if line == self.line.text() => {
+                (lab.labels.render(description), StyleRole::Plain)
+            }
             (None, _) => (lab.labels.render(&t!(scheduler_picker_score)), StyleRole::Plain),
         };
         for (y, line) in (1..FOOTER - 2).zip(wrap_line(&text, footer.width.into())) {
-            canvas.row(footer, y, &[(&line, ink)]);
+            canvas.row(footer, y, &[(&line, role)]);
         }
         canvas.row(footer, FOOTER - 2, &[(&lab.labels.render(&t!(scheduler_picker_keys)), StyleRole::Quiet)]);
     }

@@ -74,7 +74,7 @@ impl Lab {
                     Some(Action::Move(_)) => self.popup = Some(Popup::Faults((chosen + 1).min(last))),
                     Some(Action::Open) => {
                         if let Some(Some(line)) = faults::lines(self).into_iter().nth(chosen) {
-                            self.flash = Some(self.labels.fault_about[chosen].to_owned());
+                            self.status_message = Some(self.labels.fault_about[chosen].to_owned());
                             self.focus = Focus::Prompt;
                             self.console.line = line.as_str().into();
                         }
@@ -121,7 +121,7 @@ impl Lab {
             Popup::Filter(mut typed, _) => match key.code {
                 KeyCode::Enter => match Filter::parse_in(&typed, self.labels.locale()) {
                     Ok(filter) => self.set_filter(filter),
-                    Err(problem) => self.popup = Some(Popup::Filter(typed, Some(problem))),
+                    Err(error) => self.popup = Some(Popup::Filter(typed, Some(error))),
                 },
                 KeyCode::Backspace => {
                     typed.pop();
@@ -158,12 +158,13 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             );
             canvas.set_cursor(x.min(line.right() - 1), line.y);
         }
-        Some(Popup::Filter(typed, problem)) => {
+        Some(Popup::Filter(typed, parse_error)) => {
             // Show the syntax help or the error above the input line.
             let above = Rect { y: line.y.saturating_sub(1), ..line };
-            let (said, ink) =
-                problem.as_deref().map_or((lab.labels.filter_help, StyleRole::Quiet), |error| (error, StyleRole::Bad));
-            message(canvas, above, said, ink);
+            let (hint, role) = parse_error
+                .as_deref()
+                .map_or((lab.labels.filter_help, StyleRole::Quiet), |error| (error, StyleRole::Bad));
+            message(canvas, above, hint, role);
             canvas.clear(line);
             let x = canvas.row(
                 line,
@@ -191,54 +192,54 @@ pub(super) fn centred_pane(canvas: &mut Canvas<'_>, area: Rect, title: &str, wid
 /// Draws the keys, commands and symbol legend. Uses two columns if one is too tall, and scrolls if that is still too
 /// tall.
 fn draw_help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
-    let (words, glyphs) = (lab.labels, lab.theme.glyphs);
+    let (labels, glyphs) = (lab.labels, lab.theme.glyphs);
     let mut lines: Vec<(String, String)> = Vec::new();
-    let arrows = words.render(&t!(ui_arrow_keys));
+    let arrows = labels.render(&t!(ui_arrow_keys));
     let text_width =
         if area.width < TWO_COLUMNS { usize::from(area.width) - 16 } else { usize::from(area.width) / 2 - 15 };
     let mut group = |title: &'static str, entries: &mut dyn Iterator<Item = (String, &'static str)>| {
         lines.push((String::new(), title.to_owned()));
-        for (keys, about) in entries {
+        for (keys, description) in entries {
             let mut keys = keys.replace(keymap::ARROWS, &arrows);
-            for line in wrap_line(about, text_width.min(35)) {
+            for line in wrap_line(description, text_width.min(35)) {
                 lines.push((format!(" {:<13}", std::mem::take(&mut keys)), line));
             }
         }
     };
-    for (entries, title) in [Group::Everywhere, Group::Move, Group::Time].into_iter().zip(words.groups) {
-        let of_group = KEYS.iter().filter(|binding| binding.group == entries);
-        group(title, &mut of_group.map(|binding| (lab.keymap.shown(binding), (binding.about)(words))));
+    for (entries, title) in [Group::Everywhere, Group::Move, Group::Time].into_iter().zip(labels.groups) {
+        let bindings = KEYS.iter().filter(|binding| binding.group == entries);
+        group(title, &mut bindings.map(|binding| (lab.keymap.shown(binding), (binding.about)(labels))));
     }
-    group(words.groups[3], &mut words.to_type.iter().map(|(line, about)| ((*line).to_owned(), *about)));
+    group(labels.groups[3], &mut labels.to_type.iter().map(|(line, description)| ((*line).to_owned(), *description)));
     let marks = format!("{} {} {}", glyphs.leader, glyphs.down, glyphs.differs);
-    let signs = [&*marks, "R", "N P A p r", "F X O", "C S"];
-    group(words.groups[4], &mut signs.iter().map(|sign| (*sign).to_owned()).zip(words.signs));
-    let room = usize::from(area.height.saturating_sub(2));
-    let columns = if lines.len() > room && area.width >= TWO_COLUMNS { 2 } else { 1 };
-    if columns == 2 && lines.len() > 2 * room {
+    let symbols = [&*marks, "R", "N P A p r", "F X O", "C S"];
+    group(labels.groups[4], &mut symbols.iter().map(|symbol| (*symbol).to_owned()).zip(labels.signs));
+    let available_rows = usize::from(area.height.saturating_sub(2));
+    let columns = if lines.len() > available_rows && area.width >= TWO_COLUMNS { 2 } else { 1 };
+    if columns == 2 && lines.len() > 2 * available_rows {
         // Drop the first heading to save a row.
         lines.remove(0);
     }
     let rows = lines.len().div_ceil(columns);
     let width = if columns == 2 { 98 } else { 56 };
-    if rows > room {
-        let inside = centred_pane(canvas, area, words.help, width, rows);
+    if rows > available_rows {
+        let inside = centred_pane(canvas, area, labels.help, width, rows);
         let height = inside.height.saturating_sub(1);
         let first = first.min(lines.len().saturating_sub(usize::from(height)));
-        for (row, (keys, about)) in (0..height).zip(&lines[first..]) {
-            let ink = if keys.is_empty() { StyleRole::Strong } else { StyleRole::Plain };
-            canvas.row(inside, row, &[(keys, StyleRole::Key), (about, ink)]);
+        for (row, (keys, description)) in (0..height).zip(&lines[first..]) {
+            let role = if keys.is_empty() { StyleRole::Strong } else { StyleRole::Plain };
+            canvas.row(inside, row, &[(keys, StyleRole::Key), (description, role)]);
         }
-        canvas.row(inside, height, &[(" ", StyleRole::Plain), (words.text_keys, StyleRole::Quiet)]);
+        canvas.row(inside, height, &[(" ", StyleRole::Plain), (labels.text_keys, StyleRole::Quiet)]);
         return;
     }
-    let inside = centred_pane(canvas, area, words.help, width, rows);
+    let inside = centred_pane(canvas, area, labels.help, width, rows);
     let column = inside.width / u16::try_from(columns).unwrap_or(1);
-    for (number, (keys, about)) in lines.iter().enumerate() {
+    for (number, (keys, description)) in lines.iter().enumerate() {
         let (x, row) = (u16::try_from(number / rows).unwrap_or(0), u16::try_from(number % rows).unwrap_or(0));
         let rect = Rect { x: inside.x + x * column, width: column, ..inside };
-        let ink = if keys.is_empty() { StyleRole::Strong } else { StyleRole::Plain };
-        canvas.row(rect, row, &[(keys, StyleRole::Key), (about, ink)]);
+        let role = if keys.is_empty() { StyleRole::Strong } else { StyleRole::Plain };
+        canvas.row(rect, row, &[(keys, StyleRole::Key), (description, role)]);
     }
 }
 
@@ -270,8 +271,8 @@ fn draw_fault_menu(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, chosen: usize
         }
     }
     let last = inside.height.saturating_sub(1);
-    let about = wrap_line(lab.labels.fault_about[chosen], usize::from(inside.width.saturating_sub(2)));
-    for (row, line) in (last.saturating_sub(below)..last).zip(&about) {
+    let description = wrap_line(lab.labels.fault_about[chosen], usize::from(inside.width.saturating_sub(2)));
+    for (row, line) in (last.saturating_sub(below)..last).zip(&description) {
         canvas.row(inside, row, &[(" ", StyleRole::Plain), (line, StyleRole::Plain)]);
     }
     canvas.row(inside, last, &[(" ", StyleRole::Plain), (lab.labels.faults_keys, StyleRole::Quiet)]);

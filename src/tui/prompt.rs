@@ -30,9 +30,10 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let input_rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(inside.height);
     let above = inside.height - input_rows;
     let rows = lab.console.rows();
-    let shown = rows.min(above);
-    let above = rows - shown;
-    let clipped = draw_output(lab, canvas, Rect { height: shown, ..inside }, above - lab.console.scrolled.min(above));
+    let output_rows = rows.min(above);
+    let above = rows - output_rows;
+    let clipped =
+        draw_output(lab, canvas, Rect { height: output_rows, ..inside }, above - lab.console.scrolled.min(above));
     if clipped && focused && typed.is_empty() {
         let [right, left] = canvas.theme.glyphs.arrows;
         let hint = format!(" {left} {right} {} ", lab.labels.render(&t!(ui_scroll_table)));
@@ -48,10 +49,10 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     }
     let first = lines.len() - usize::from(input_rows);
     for (row, line) in (0..input_rows).zip(&lines[first..]) {
-        canvas.row(inside, shown + row, &[(line, if focused { StyleRole::Plain } else { StyleRole::Quiet })]);
+        canvas.row(inside, output_rows + row, &[(line, if focused { StyleRole::Plain } else { StyleRole::Quiet })]);
     }
     if let Some(suggestion) = lab.console.suggestion().filter(|_| focused) {
-        let row = shown + input_rows.saturating_sub(1);
+        let row = output_rows + input_rows.saturating_sub(1);
         let column = lines.last().map_or(0, |line| u16::try_from(line.width()).unwrap_or(u16::MAX));
         canvas.text(inside.x.saturating_add(column), inside.y + row, inside.right(), suggestion, StyleRole::Ghost);
     }
@@ -61,10 +62,10 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         let row = u16::try_from(lines.len() - 1).unwrap_or(u16::MAX).saturating_sub(u16::try_from(first).unwrap_or(0));
         let column = lines.last().map_or(0, |line| line.width());
         let x = inside.x + u16::try_from(column).unwrap_or(u16::MAX).min(inside.width - 1);
-        let y = inside.y + (shown + row).min(inside.height - 1);
+        let y = inside.y + (output_rows + row).min(inside.height - 1);
         canvas.set_cursor(x, y);
-        if let Some(found) = &lab.console.menu {
-            draw_menu(lab, canvas, found, Rect { y, height: 1, ..inside });
+        if let Some(menu) = &lab.console.menu {
+            draw_menu(lab, canvas, menu, Rect { y, height: 1, ..inside });
         }
     }
 }
@@ -82,12 +83,12 @@ impl Lab {
             return true;
         }
         let height = self.areas(self.size).map_or(1, |areas| areas.prompt.height.saturating_sub(4)).max(1);
-        let back = match key.code {
+        let offset = match key.code {
             KeyCode::PageUp => (self.console.scrolled + height).min(self.console.rows().saturating_sub(height)),
             KeyCode::PageDown => self.console.scrolled.saturating_sub(height),
             _ => return false,
         };
-        self.console.scrolled = back;
+        self.console.scrolled = offset;
         true
     }
 }
@@ -96,11 +97,11 @@ impl Lab {
 const MENU_ROWS: usize = 8;
 
 /// Draws the completion menu above the input line.
-fn draw_menu(lab: &Lab, canvas: &mut Canvas<'_>, draw_menu: &Menu, line: Rect) {
-    let chosen = draw_menu.chosen.unwrap_or(0);
-    let room = usize::from(line.y.saturating_sub(2)).clamp(1, MENU_ROWS);
-    let first = (chosen + 1).saturating_sub(room);
-    let visible = &draw_menu.found[first.min(draw_menu.found.len())..(first + room).min(draw_menu.found.len())];
+fn draw_menu(lab: &Lab, canvas: &mut Canvas<'_>, menu: &Menu, line: Rect) {
+    let chosen = menu.chosen.unwrap_or(0);
+    let max_rows = usize::from(line.y.saturating_sub(2)).clamp(1, MENU_ROWS);
+    let first = (chosen + 1).saturating_sub(max_rows);
+    let visible = &menu.found[first.min(menu.found.len())..(first + max_rows).min(menu.found.len())];
     let widest = visible.iter().map(|(word, _)| word.width()).max().unwrap_or(0).min(usize::from(line.width) / 2);
     let indent = u16::try_from(widest + 3).unwrap_or(u16::MAX);
     let height = u16::try_from(visible.len() + 2).unwrap_or(u16::MAX).min(line.y);
@@ -110,14 +111,14 @@ fn draw_menu(lab: &Lab, canvas: &mut Canvas<'_>, draw_menu: &Menu, line: Rect) {
         ui_completions,
         first = first + 1,
         last = first + visible.len(),
-        total = draw_menu.found.len()
+        total = menu.found.len()
     ));
     let inside = canvas.pane(rect, &[(&count, StyleRole::Quiet)], true);
-    for (row, (number, (word, about))) in (0..inside.height).zip((first..).zip(visible)) {
-        let end = if about.is_empty() { inside.right() } else { inside.x + indent };
+    for (row, (number, (word, description))) in (0..inside.height).zip((first..).zip(visible)) {
+        let end = if description.is_empty() { inside.right() } else { inside.x + indent };
         canvas.text(inside.x + 1, inside.y + row, end, word, StyleRole::Strong);
-        canvas.text(end, inside.y + row, inside.right(), about, StyleRole::Plain);
-        if draw_menu.chosen == Some(number) {
+        canvas.text(end, inside.y + row, inside.right(), description, StyleRole::Plain);
+        if menu.chosen == Some(number) {
             canvas.restyle(Rect { y: inside.y + row, height: 1, ..inside }, Theme::selected());
         }
     }
@@ -128,14 +129,14 @@ fn wrapped(text: &str, width: u16) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut column = 0;
     for letter in text.chars() {
-        let wide = unicode_width::UnicodeWidthChar::width(letter).unwrap_or(0);
-        if letter == '\n' || column + wide > usize::from(width) {
+        let char_width = unicode_width::UnicodeWidthChar::width(letter).unwrap_or(0);
+        if letter == '\n' || column + char_width > usize::from(width) {
             lines.push(String::new());
             column = 0;
         }
         if letter != '\n' {
             lines.last_mut().expect("there is one").push(letter);
-            column += wide;
+            column += char_width;
         }
     }
     lines
@@ -144,9 +145,9 @@ fn wrapped(text: &str, width: u16) -> Vec<String> {
 /// Draws the output from row `first` on. Returns whether part of a table is out of view.
 fn draw_output(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: u16) -> bool {
     let mut clipped = false;
-    for (row, (line, handle_scroll_key)) in (0..area.height).zip(&lab.console.scrollback().rows[usize::from(first)..]) {
-        let skipped = if *handle_scroll_key { lab.console.panned } else { 0 };
-        clipped |= *handle_scroll_key && (skipped > 0 || line.width() > usize::from(area.width));
+    for (row, (line, scrolls)) in (0..area.height).zip(&lab.console.scrollback().rows[usize::from(first)..]) {
+        let skipped = if *scrolls { lab.console.panned } else { 0 };
+        clipped |= *scrolls && (skipped > 0 || line.width() > usize::from(area.width));
         canvas.row(area, row, &[(&line.chars().skip(skipped).collect::<String>(), StyleRole::Plain)]);
     }
     clipped

@@ -17,7 +17,7 @@ impl QuorumIndicator {
         self.0.is_lost()
     }
 
-    pub fn ink(self) -> StyleRole {
+    pub fn style_role(self) -> StyleRole {
         match self.0.total {
             0 => StyleRole::Quiet,
             _ if self.is_lost() => StyleRole::Bad,

@@ -63,8 +63,8 @@ pub(super) struct Comparison {
 }
 
 impl Comparison {
-    pub(super) fn new(of: &Session, line: &str, pinned: &Pinned) -> Self {
-        let current = Metered { runs: Rerun::new(of, pinned), meters: Default::default() };
+    pub(super) fn new(session: &Session, line: &str, pinned: &Pinned) -> Self {
+        let current = Metered { runs: Rerun::new(session, pinned), meters: Default::default() };
         Self { line: line.to_owned(), checkpoints: vec![current.clone()], current, spacing: CHECKPOINT_SPACING }
     }
 
@@ -115,8 +115,8 @@ impl Lab {
         let tasks = scheduler::live_tasks(self.view_context().picture);
         let selected =
             self.selected[SCHEDULER].as_ref().filter(|subject| matches!(subject, Subject::Task(..))).map(Subject::name);
-        let wanted = [selected.as_deref(), self.scheduling.task.as_deref(), self.view_context().task];
-        let task = wanted.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
+        let candidates = [selected.as_deref(), self.scheduling.task.as_deref(), self.view_context().task];
+        let task = candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
         let task = task.or(tasks.first()).map(|task| task.name.clone());
 
         let state = &mut self.scheduling;

@@ -23,7 +23,7 @@ impl Lab {
         let selected =
             self.selected[self.view].as_ref().filter(|subject| drawn.hits.iter().any(|hit| hit.subject == **subject));
         let subject = match (selected, drawn.here) {
-            (None, Some(here)) if !matches!(direction, Direction::First | Direction::Last) => Some(here),
+            (None, Some(default)) if !matches!(direction, Direction::First | Direction::Last) => Some(default),
             (selected, _) => nearest_item(&drawn.hits, selected, direction),
         };
         if let Some(subject) = subject {
@@ -44,7 +44,7 @@ impl Lab {
         let query = self.search_query.to_lowercase();
         match hits.into_iter().find(|hit| hit.subject.name().to_lowercase().contains(&query)) {
             Some(hit) => self.selected[self.view] = Some(hit.subject),
-            None => self.flash = Some(self.labels.render(&t!(ui_not_found, query = self.search_query))),
+            None => self.status_message = Some(self.labels.render(&t!(ui_not_found, query = self.search_query))),
         }
     }
 
@@ -52,7 +52,7 @@ impl Lab {
     pub(super) fn open(&mut self) {
         let subject = self.selected[self.view].clone().or_else(|| self.drawn().here);
         let Some(subject) = subject else {
-            self.flash = Some(self.labels.nothing_selected.to_owned());
+            self.status_message = Some(self.labels.nothing_selected.to_owned());
             return;
         };
         let text = self.detail(&subject);
@@ -69,7 +69,7 @@ impl Lab {
     pub(super) fn copy(&mut self) {
         let text = match &self.selected[self.view] {
             None => {
-                self.flash = Some(self.labels.nothing_selected.to_owned());
+                self.status_message = Some(self.labels.nothing_selected.to_owned());
                 return;
             }
             Some(Subject::Task(id, _)) => id.to_string(),
@@ -81,7 +81,7 @@ impl Lab {
     /// Queues text for the clipboard.
     pub(super) fn copy_text(&mut self, text: String) {
         let first = text.lines().next().unwrap_or_default().to_owned();
-        self.flash = Some(self.labels.render(&t!(ui_copied, text = first)));
+        self.status_message = Some(self.labels.render(&t!(ui_copied, text = first)));
         self.copied = Some(text);
     }
 
@@ -90,7 +90,7 @@ impl Lab {
         let mut buffer = Buffer::empty(self.size);
         self.draw(&mut buffer);
         let name = format!("swarmlab-{}.svg", self.snapshot.at);
-        self.flash = Some(self.labels.render(&t!(ui_saved, file = name)));
+        self.status_message = Some(self.labels.render(&t!(ui_saved, file = name)));
         self.files.push((name, export::svg(&buffer, false)));
     }
 
@@ -107,7 +107,7 @@ impl Lab {
             MouseEventKind::ScrollUp => self.move_selection(Direction::Up),
             MouseEventKind::ScrollDown => self.move_selection(Direction::Down),
             MouseEventKind::Down(MouseButton::Left) => {
-                (self.flash, self.popup) = (None, None);
+                (self.status_message, self.popup) = (None, None);
                 let drawn = self.drawn();
                 if let Some(ruler) = drawn.ruler.filter(|ruler| ruler.area.contains(at)) {
                     self.seek(ruler.moment(at.x - ruler.area.x));

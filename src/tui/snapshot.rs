@@ -36,13 +36,13 @@ pub struct ClusterSnapshot {
 
 /// Groups task indices by host.
 fn tasks_by_host(hosts: &[Host], tasks: Option<&[Task]>) -> Arc<Vec<Vec<usize>>> {
-    let mut tasks_by_host = vec![Vec::new(); hosts.len()];
+    let mut by_host = vec![Vec::new(); hosts.len()];
     for (number, task) in tasks.unwrap_or_default().iter().enumerate() {
         if let Ok(host) = hosts.binary_search_by(|host| host.name.cmp(&task.node)) {
-            tasks_by_host[host].push(number);
+            by_host[host].push(number);
         }
     }
-    Arc::new(tasks_by_host)
+    Arc::new(by_host)
 }
 
 fn running_by_service(containers: &[Container]) -> Arc<BTreeMap<Text, u64>> {
@@ -62,10 +62,10 @@ impl ClusterSnapshot {
     /// Takes a snapshot of a session.
     pub fn of(session: &Session) -> Self {
         let view = WorldView(session.world());
-        let (moment, hosts, tasks, containers) = (session.moment(), view.hosts(), view.tasks(), view.containers());
+        let (now, hosts, tasks, containers) = (session.moment(), view.hosts(), view.tasks(), view.containers());
         Self {
-            at: moment.at,
-            event: moment.event,
+            at: now.at,
+            event: now.event,
             nodes: view.nodes(),
             services: view.services(),
             raft: view.raft(),
@@ -115,8 +115,8 @@ impl ClusterSnapshot {
 
     /// Updates the snapshot from a later state of the same session, rereading only the parts that changed.
     pub fn go_on(&mut self, session: &Session) {
-        let (view, moment) = (WorldView(session.world()), session.moment());
-        (self.at, self.event) = (moment.at, moment.event);
+        let (view, now) = (WorldView(session.world()), session.moment());
+        (self.at, self.event) = (now.at, now.event);
         let stamps = stamps(&view);
         let [store, raft, hosts, containers] = std::array::from_fn(|part| stamps[part] != self.stamps[part]);
         self.stamps = stamps;

@@ -144,11 +144,11 @@ fn draw_faults(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Eve
     let glyphs = canvas.theme.glyphs;
     // Faults are drawn last, so they win if a column also has a repair.
     for wanted in [Kind::Repair, Kind::Fault] {
-        let (glyph, ink) =
+        let (glyph, role) =
             if wanted == Kind::Fault { (glyphs.down, StyleRole::Bad) } else { (glyphs.mended, StyleRole::Good) };
         for (at, ..) in history.faults.iter().filter(|(_, _, kind)| *kind == wanted) {
             let x = rect.x + ruler.column(*at);
-            canvas.text(x, rect.y, x + 1, glyph, ink);
+            canvas.text(x, rect.y, x + 1, glyph, role);
         }
     }
 }
@@ -156,21 +156,21 @@ fn draw_faults(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Eve
 /// Draws each leader's tenure, labelled with its name.
 fn draw_leaders(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &EventHistory, end: Time) {
     let glyphs = canvas.theme.glyphs;
-    for (number, (from, draw_leaders)) in history.reigns.iter().enumerate() {
+    for (number, (from, leader)) in history.reigns.iter().enumerate() {
         let until = history.reigns.get(number + 1).map_or(end, |(next, _)| *next);
         if until < Time::ZERO {
             continue;
         }
         let (first, last) = (rect.x + ruler.column(*from), rect.x + ruler.column(until));
-        let (glyph, ink) = match draw_leaders {
+        let (glyph, role) = match leader {
             Some(_) => (glyphs.border[0], StyleRole::Leader),
             None => (glyphs.none, StyleRole::Bad),
         };
         for x in first..=last {
-            canvas.text(x, rect.y, x + 1, glyph, ink);
+            canvas.text(x, rect.y, x + 1, glyph, role);
         }
-        if let Some(name) = draw_leaders.as_ref().filter(|name| name.chars().count() <= usize::from(last - first)) {
-            canvas.text(first, rect.y, last + 1, name, ink);
+        if let Some(name) = leader.as_ref().filter(|name| name.chars().count() <= usize::from(last - first)) {
+            canvas.text(first, rect.y, last + 1, name, role);
         }
     }
 }
@@ -190,27 +190,27 @@ fn max_count(history: &EventHistory) -> usize {
 /// Plots the running containers, with their number at the start of each level that is wide enough.
 fn draw_running(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, (history, max): (&EventHistory, usize), end: Time) {
     let glyphs = canvas.theme.glyphs;
-    let sample = |(x, moment)| {
-        let count = at(&history.actual, moment).copied().unwrap_or(0);
-        let ink = match (count, at(&history.levels, moment).map_or(0, |level| level.wanted as usize)) {
+    let sample = |(x, time)| {
+        let count = at(&history.actual, time).copied().unwrap_or(0);
+        let role = match (count, at(&history.levels, time).map_or(0, |level| level.wanted as usize)) {
             (0, 0) => StyleRole::Quiet,
             (0, _) => StyleRole::Bad,
             (_, desired) if count < desired => StyleRole::Waiting,
             _ => StyleRole::Good,
         };
-        (x, count, ink)
+        (x, count, role)
     };
     let samples: Vec<(u16, usize, StyleRole)> = columns(ruler, rect, end).map(sample).collect();
     for level in samples.chunk_by(|a, b| a.1 == b.1) {
-        let (start, count, ink) = level[0];
+        let (start, count, role) = level[0];
         // The full block is left out: it would touch the lane above.
         let glyph = if count == 0 { glyphs.none } else { glyphs.heights[count * (glyphs.heights.len() - 2) / max] };
-        for &(x, _, ink) in level {
-            canvas.text(x, rect.y, x + 1, glyph, ink);
+        for &(x, _, role) in level {
+            canvas.text(x, rect.y, x + 1, glyph, role);
         }
         let number = count.to_string();
         if count > 0 && number.len() < level.len() {
-            canvas.text(start, rect.y, rect.right(), &number, ink);
+            canvas.text(start, rect.y, rect.right(), &number, role);
         }
     }
 }
@@ -218,9 +218,9 @@ fn draw_running(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, (history, ma
 fn draw_updates(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &EventHistory, end: Time) {
     let glyphs = canvas.theme.glyphs;
     let mut paused = false;
-    for (x, moment) in columns(ruler, rect, end) {
-        let rollout = at(&history.rollouts, moment);
-        let (glyph, ink) = match rollout {
+    for (x, time) in columns(ruler, rect, end) {
+        let rollout = at(&history.rollouts, time);
+        let (glyph, role) = match rollout {
             Some(Rollout::Goes) => (glyphs.bar[1], StyleRole::Busy),
             // A pause is drawn as one cross followed by dots.
             Some(Rollout::Halted) if paused => (glyphs.none, StyleRole::Bad),
@@ -228,7 +228,7 @@ fn draw_updates(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Ev
             _ => (" ", StyleRole::Plain),
         };
         paused = rollout == Some(&Rollout::Halted);
-        canvas.text(x, rect.y, x + 1, glyph, ink);
+        canvas.text(x, rect.y, x + 1, glyph, role);
     }
     for (completed_at, _) in history.rollouts.iter().filter(|(_, rollout)| *rollout == Rollout::Over) {
         let x = rect.x + ruler.column(*completed_at);
@@ -239,10 +239,10 @@ fn draw_updates(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Ev
 /// Plots the outcomes of recent requests, and the spans and outages of load tests.
 fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect) {
     let (glyphs, table) = (canvas.theme.glyphs, &cx.timeline.present().world().env.asking);
-    let mut line = |from: Time, until: Time, glyph: &str, ink: StyleRole| {
+    let mut line = |from: Time, until: Time, glyph: &str, role: StyleRole| {
         for column in ruler.column(from)..=ruler.column(until) {
             let x = rect.x + column;
-            canvas.text(x, rect.y, x + 1, glyph, ink);
+            canvas.text(x, rect.y, x + 1, glyph, role);
         }
     };
     let succeeded =

@@ -34,9 +34,9 @@ impl Columns {
     /// Writes one row.
     pub fn draw<'c>(&self, canvas: &mut Canvas<'_>, area: Rect, cells: impl IntoIterator<Item = (&'c str, StyleRole)>) {
         let mut x = area.x;
-        for ((cell, ink), width) in cells.into_iter().zip(&self.0) {
+        for ((cell, role), width) in cells.into_iter().zip(&self.0) {
             let end = x.saturating_add(*width).min(area.right());
-            canvas.text(x, area.y, end, cell, ink);
+            canvas.text(x, area.y, end, cell, role);
             x = end;
         }
     }

@@ -28,14 +28,14 @@ const WORK_BUDGET: RealDuration = RealDuration::from_millis(25);
 
 /// The theme implied by the locale and `NO_COLOR`.
 pub fn theme() -> Theme {
-    let set = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
-    let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(set);
+    let env_var = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
+    let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(env_var);
     let unicode = locale.is_none_or(|locale| {
         let locale = locale.to_string_lossy().to_lowercase();
         locale.contains("utf-8") || locale.contains("utf8")
     });
     let glyphs = if unicode { &super::theme::UNICODE } else { &super::theme::ASCII };
-    let palette = if set("NO_COLOR").is_none() { Palette::Ansi } else { Palette::Mono };
+    let palette = if env_var("NO_COLOR").is_none() { Palette::Ansi } else { Palette::Mono };
     Theme { palette, glyphs }
 }
 
@@ -195,9 +195,9 @@ impl Screen {
                 serve(lab);
             }
             if last.elapsed() >= FRAME {
-                let passed = last.elapsed().min(2 * FRAME);
+                let elapsed = last.elapsed().min(2 * FRAME);
                 last = Instant::now();
-                lab.advance(passed, &|| last.elapsed() < WORK_BUDGET);
+                lab.advance(elapsed, &|| last.elapsed() < WORK_BUDGET);
                 serve(lab);
                 if lab.is_over() {
                     return Ok(None);

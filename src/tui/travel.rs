@@ -27,7 +27,7 @@ impl Lab {
         (self.running, self.run_for_command) = (false, false);
         self.console.type_ahead.clear();
         if let Err(error) = result {
-            self.flash = Some(error.render(self.labels.locale()));
+            self.status_message = Some(error.render(self.labels.locale()));
         }
         self.refresh();
         self.reprint_journal();
@@ -37,7 +37,7 @@ impl Lab {
     fn show_last_event(&mut self) {
         let world = self.timeline.session().world();
         if let Some(record) = world.env.trace.iter().next_back().filter(|record| record.at == world.now()) {
-            self.flash = Some(describe_record(world, record, self.labels).0);
+            self.status_message = Some(describe_record(world, record, self.labels).0);
         }
     }
 
@@ -76,7 +76,7 @@ impl Lab {
                 self.after_seek(result);
                 self.show_last_event();
             }
-            None => self.flash = Some(self.labels.no_moment.to_owned()),
+            None => self.status_message = Some(self.labels.no_moment.to_owned()),
         }
     }
 
@@ -103,7 +103,7 @@ impl Lab {
         if !back {
             let found = { after }.find(is_key_event).map(describe);
             match found {
-                Some(seek_key_event) => self.seek_event(seek_key_event),
+                Some(target) => self.seek_event(target),
                 None => self.seek_present(),
             }
             return;
@@ -119,13 +119,13 @@ impl Lab {
             }
         }
         let start_position = self.timeline.session().position();
-        for seek_key_event in candidates {
-            self.seek_event(seek_key_event);
+        for target in candidates {
+            self.seek_event(target);
             if self.timeline.session().position() < start_position {
                 return;
             }
         }
-        self.flash = Some(self.labels.nothing_before.to_owned());
+        self.status_message = Some(self.labels.nothing_before.to_owned());
     }
 
     /// Seeks to just after an event and shows its description.
@@ -133,14 +133,14 @@ impl Lab {
         let result = self.timeline.seek_after(event, at);
         self.after_seek(result);
         self.followed = Some(event);
-        self.flash.get_or_insert(text);
+        self.status_message.get_or_insert(text);
     }
 
     /// Returns to the present.
     pub(super) fn seek_present(&mut self) {
         self.timeline.seek_present();
         self.after_seek(Ok(()));
-        self.flash = Some(self.labels.the_present.to_owned());
+        self.status_message = Some(self.labels.the_present.to_owned());
     }
 
     /// Seeks to the cause of the last visited event, or else of the selection.
@@ -156,7 +156,7 @@ impl Lab {
             trace.get(cause).filter(|cause| cause.event != from)
         });
         let Some(cause) = cause else {
-            self.flash = Some(self.labels.no_cause.to_owned());
+            self.status_message = Some(self.labels.no_cause.to_owned());
             return;
         };
         let (event, at, (text, _)) = (cause.event, cause.at, describe_record(world, cause, self.labels));
@@ -166,7 +166,7 @@ impl Lab {
         if let Some(Subject::Event(_)) = self.selected[self.view] {
             self.selected[self.view] = Some(Subject::Event(event));
         }
-        self.flash.get_or_insert(self.labels.render(&t!(ui_caused_by, cause = text)));
+        self.status_message.get_or_insert(self.labels.render(&t!(ui_caused_by, cause = text)));
     }
 
     pub(super) fn undo(&mut self) {
@@ -175,9 +175,9 @@ impl Lab {
                 self.rebuild_history();
                 self.after_seek(Ok(()));
                 let line = line.lines().next().unwrap_or_default().to_owned();
-                self.flash = Some(self.labels.render(&t!(ui_undone, line, branch)));
+                self.status_message = Some(self.labels.render(&t!(ui_undone, line, branch)));
             }
-            Err(error) => self.flash = Some(error.render(self.labels.locale())),
+            Err(error) => self.status_message = Some(error.render(self.labels.locale())),
         }
     }
 
@@ -199,12 +199,12 @@ impl Lab {
         };
         self.rebuild_history();
         self.after_seek(Ok(()));
-        self.flash = Some(self.labels.render(&t!(ui_forked, branch)));
+        self.status_message = Some(self.labels.render(&t!(ui_forked, branch)));
     }
 
     pub(super) fn mark(&mut self) {
         let name = format!("mark-{}", self.timeline.present().marks().len() + 1);
         self.timeline.mark(&name);
-        self.flash = Some(self.labels.render(&t!(ui_marked, name)));
+        self.status_message = Some(self.labels.render(&t!(ui_marked, name)));
     }
 }

@@ -21,18 +21,22 @@ impl Lab {
     pub(super) fn print_journal(&mut self) {
         self.timeline.take_output(self.terminal);
         let mut text = String::new();
-        let teacher = self.lesson().map(|presenter| presenter.guide.teacher);
+        let lesson_terminal = self.lesson().map(|presenter| presenter.guide.teacher);
         // The lesson's terminal prints the summary of a load that the lesson started.
-        if let Some(teacher) = teacher {
-            self.timeline.take_output(teacher);
+        if let Some(lesson_terminal) = lesson_terminal {
+            self.timeline.take_output(lesson_terminal);
         }
         for (terminal, entry) in self.timeline.journal().skip(self.journal_printed) {
             self.journal_printed += 1;
             let line = match entry {
                 // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
                 // answer.
-                JournalItem::Typed(_, line) if line.starts_with(NOTE_PREFIX) || Some(terminal) == teacher => continue,
-                JournalItem::Printed(chunk) if Some(terminal) == teacher && is_error_output(&chunk.text) => continue,
+                JournalItem::Typed(_, line) if line.starts_with(NOTE_PREFIX) || Some(terminal) == lesson_terminal => {
+                    continue;
+                }
+                JournalItem::Printed(chunk) if Some(terminal) == lesson_terminal && is_error_output(&chunk.text) => {
+                    continue;
+                }
                 JournalItem::Typed(prompt, line) => format!("{prompt}{}\n", line.trim_end()),
                 JournalItem::Printed(chunk) => chunk.text.clone(),
             };
@@ -119,7 +123,7 @@ impl Lab {
     pub(super) fn run_type_ahead(&mut self) {
         while !self.console.type_ahead.is_empty() && !self.timeline.is_past() && !self.is_command_running() {
             let line = self.console.type_ahead.remove(0);
-            self.flash = self.flash.take().filter(|message| message != self.labels.waits_for_command);
+            self.status_message = self.status_message.take().filter(|message| message != self.labels.waits_for_command);
             self.print_journal();
             self.start_line(self.terminal, &line);
         }

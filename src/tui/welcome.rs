@@ -77,27 +77,29 @@ fn subject(number: usize) -> Subject {
 
 impl Welcome {
     /// Creates a menu with the built-in entries and the given ones.
-    pub fn new(config: &Config, shelf: MenuEntries) -> Self {
-        let words = config.words;
-        let file = |path: PathBuf, about: String, kind| {
+    pub fn new(config: &Config, entries: MenuEntries) -> Self {
+        let labels = config.words;
+        let file = |path: PathBuf, description: String, kind| {
             let name = path.file_stem().map_or_else(String::new, |name| name.to_string_lossy().into_owned());
-            (MenuItem::Open(Choice::File(path)), name, about, kind)
+            (MenuItem::Open(Choice::File(path)), name, description, kind)
         };
-        let new = |choice, title: &str| (choice, title.to_owned(), String::new(), words.new);
+        let new = |choice, title: &str| (choice, title.to_owned(), String::new(), labels.new);
         let mut choices = vec![
-            new(MenuItem::Open(Choice::Sandbox), words.sandbox),
-            new(MenuItem::Open(Choice::Machines), words.machines),
+            new(MenuItem::Open(Choice::Sandbox), labels.sandbox),
+            new(MenuItem::Open(Choice::Machines), labels.machines),
         ];
-        let last = |path| (MenuItem::Open(Choice::File(path)), words.last_lab.to_owned(), String::new(), words.resume);
-        choices.extend(shelf.last.map(last));
-        choices.push(new(MenuItem::PolicyLab, &words.render(&t!(scheduler_menu))));
+        let last =
+            |path| (MenuItem::Open(Choice::File(path)), labels.last_lab.to_owned(), String::new(), labels.resume);
+        choices.extend(entries.last.map(last));
+        choices.push(new(MenuItem::PolicyLab, &labels.render(&t!(scheduler_menu))));
         let lesson = |(number, title)| {
-            (MenuItem::Open(Choice::Lesson(number)), format!("{number:>2} {title}"), String::new(), words.lesson)
+            (MenuItem::Open(Choice::Lesson(number)), format!("{number:>2} {title}"), String::new(), labels.lesson)
         };
-        choices.extend(shelf.lessons.into_iter().map(lesson));
-        choices.extend(shelf.recordings.into_iter().map(|path| file(path, String::new(), words.recording)));
-        choices.extend(shelf.scenarios.into_iter().map(|(path, about)| file(path, about, words.scenario)));
-        Self { labels: words, theme: config.theme, keymap: config.keymap.clone(), choices, selected: subject(0) }
+        choices.extend(entries.lessons.into_iter().map(lesson));
+        choices.extend(entries.recordings.into_iter().map(|path| file(path, String::new(), labels.recording)));
+        choices
+            .extend(entries.scenarios.into_iter().map(|(path, description)| file(path, description, labels.scenario)));
+        Self { labels, theme: config.theme, keymap: config.keymap.clone(), choices, selected: subject(0) }
     }
 
     /// Handles a key. Breaks with the chosen item, or with `None` if the user quits.
@@ -126,12 +128,12 @@ impl Welcome {
     /// the list.
     fn draw_description(&self, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
         let found = (0..).zip(&self.choices).find(|(number, _)| subject(*number) == self.selected);
-        let Some((_, (_, title, about, _))) = found else { return area };
-        let room = usize::from(area.width);
-        if area.height < SHORT_HEIGHT || title.width() + about.width() + KIND_WIDTH + 2 <= room {
+        let Some((_, (_, title, description, _))) = found else { return area };
+        let width = usize::from(area.width);
+        if area.height < SHORT_HEIGHT || title.width() + description.width() + KIND_WIDTH + 2 <= width {
             return area;
         }
-        let lines = wrap_line(about, room.saturating_sub(2));
+        let lines = wrap_line(description, width.saturating_sub(2));
         let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 3);
         let rect = Rect { y: area.bottom() - height, height, ..area };
         for (row, line) in (0..height).zip(&lines) {
@@ -163,13 +165,13 @@ impl Welcome {
         let mut visible = Vec::new();
         canvas.list(list, &subjects, |canvas, row, number| {
             visible.push(number);
-            let (_, title, about, kind) = &self.choices[number];
+            let (_, title, description, kind) = &self.choices[number];
             let kind = format!(" {kind:<width$}", width = KIND_WIDTH - 1);
-            let (gap, ink) = if about.is_empty() { ("", StyleRole::Plain) } else { ("  ", StyleRole::Strong) };
+            let (gap, style) = if description.is_empty() { ("", StyleRole::Plain) } else { ("  ", StyleRole::Strong) };
             canvas.row(
                 row,
                 0,
-                &[(&kind, StyleRole::Quiet), (title, ink), (gap, StyleRole::Plain), (about, StyleRole::Quiet)],
+                &[(&kind, StyleRole::Quiet), (title, style), (gap, StyleRole::Plain), (description, StyleRole::Quiet)],
             );
         });
         if let (Some(first), Some(last)) = (visible.first(), visible.last()) {

@@ -131,7 +131,9 @@ pub fn expand(
             Ok(expanded) => return Ok(expanded),
             Err(Error::Suspended(_)) => journal.push(outputs.next().map(|output| output.as_str().into())),
             Err(Error::AmbiguousRedirect(word)) => return Err(ExpandError::AmbiguousRedirect { word }),
-            Err(Error::Invalid(text, why) | Error::Unset(text, why)) => return Err(ExpandError::Sum { text, why }),
+            Err(Error::Invalid(text, reason) | Error::Unset(text, reason)) => {
+                return Err(ExpandError::Sum { text, why: reason });
+            }
             Err(Error::NotModelled(text)) => return Err(ExpandError::Sum { text, why: "not modelled".into() }),
             Err(Error::TooLong | Error::OutOfMemory | Error::OutOfFuel) => return Err(ExpandError::TooLong),
         }
@@ -140,13 +142,13 @@ pub fn expand(
 
 fn attempt(command: &SimpleCommand, expander: &mut Expander<'_>) -> Result<Expanded, Error> {
     let words = command.words.iter().map(full_word).collect::<Result<Vec<_>, _>>()?;
-    let mut done = Expanded { argv: expander.arguments(&words)?, ..Expanded::default() };
+    let mut expanded = Expanded { argv: expander.arguments(&words)?, ..Expanded::default() };
     for redirect in &command.redirects {
         let mode = if matches!(redirect.kind, RedirectKind::Here(_)) { Mode::Here } else { Mode::Read };
         let mut target = |word: &Word| {
             expander.target(&full::Redirect { fd: 0, mode, target: full_word(word)?, span: redirect.span })
         };
-        done.redirects.push(match &redirect.kind {
+        expanded.redirects.push(match &redirect.kind {
             RedirectKind::Out(word) => ExpandedRedirect::Out(target(word)?),
             RedirectKind::Append(word) => ExpandedRedirect::Append(target(word)?),
             RedirectKind::In(word) => ExpandedRedirect::In(target(word)?),
@@ -161,9 +163,9 @@ fn attempt(command: &SimpleCommand, expander: &mut Expander<'_>) -> Result<Expan
     for set in &command.assignments {
         let assignment =
             full::Assignment { name: set.name.clone(), value: full_word(&set.value)?, append: false, span: set.span };
-        done.assignments.push((set.name.clone(), expander.assign(&assignment)?));
+        expanded.assignments.push((set.name.clone(), expander.assign(&assignment)?));
     }
-    Ok(done)
+    Ok(expanded)
 }
 
 /// Converts a word to the interpreter's tree.
@@ -240,11 +242,14 @@ mod tests {
 
     #[test]
     fn assignments_and_redirects() {
-        let done = run("A=$X B=\"$A!\"", &[]).expect("it expands");
-        assert_eq!(done.assignments, [("A".to_string(), "a  b".to_string()), ("B".to_string(), "a  b!".to_string())]);
-        let done = run("cat > \"$X\" 2>&1 <<E\nx $X \\$X `c`\nE\n", &["out\n"]).expect("it expands");
+        let expanded = run("A=$X B=\"$A!\"", &[]).expect("it expands");
+        assert_eq!(
+            expanded.assignments,
+            [("A".to_string(), "a  b".to_string()), ("B".to_string(), "a  b!".to_string())]
+        );
+        let expanded = run("cat > \"$X\" 2>&1 <<E\nx $X \\$X `c`\nE\n", &["out\n"]).expect("it expands");
         let here = ExpandedRedirect::Here("x a  b $X out\n".into());
-        assert_eq!(done.redirects, [ExpandedRedirect::Out("a  b".into()), ExpandedRedirect::ErrToOut, here]);
+        assert_eq!(expanded.redirects, [ExpandedRedirect::Out("a  b".into()), ExpandedRedirect::ErrToOut, here]);
         assert_eq!(run("cat > $X", &[]).unwrap_err().to_string(), "bash: $X: ambiguous redirect");
     }
 }

@@ -33,19 +33,19 @@ impl<'a> Caller<'a> {
     pub fn new(
         hosts: &'a [Arc<Host>],
         env: &'a Env,
-        place: RequestSource,
+        source: RequestSource,
         started: Time,
-        told: &'a [JournalEntry],
+        journal: &'a [JournalEntry],
     ) -> Self {
-        let network = NetworkAccess { hosts, env, place };
-        Self { network, started, journal: told, replay: RefCell::default(), clock: Cell::default() }
+        let network = NetworkAccess { hosts, env, source };
+        Self { network, started, journal, replay: RefCell::default(), clock: Cell::default() }
     }
 
-    fn with_client<T>(&self, act: impl FnOnce(&Client<'_>) -> T) -> T {
+    fn with_client<T>(&self, action: impl FnOnce(&Client<'_>) -> T) -> T {
         let client = Client::new(&self.network, self.started, self.journal);
         client.clock.set(self.clock.get());
         client.replay.swap(&self.replay);
-        let result = act(&client);
+        let result = action(&client);
         client.replay.swap(&self.replay);
         result
     }
@@ -95,16 +95,16 @@ impl<'a> Caller<'a> {
         self.with_client(|client| client.echo(address, bytes, number))
     }
 
-    /// Sends an HTTP request, and returns its outcome, duration and number. `on` is the number of an earlier request
+    /// Sends an HTTP request, and returns its outcome, duration and number. `connection` is the number of an earlier request
     /// whose connection is reused.
     pub fn page(
         &self,
         to: (Ipv4Addr, u16),
-        patience: RequestTimeouts,
-        on: Option<u64>,
-        what: HttpRequest,
+        timeouts: RequestTimeouts,
+        connection: Option<u64>,
+        request: HttpRequest,
     ) -> (Outcome, Duration, u64) {
-        self.with_client(|client| client.request(to, patience, on, what))
+        self.with_client(|client| client.request(to, timeouts, connection, request))
     }
 
     /// A reverse lookup.
@@ -120,7 +120,7 @@ pub fn on_host(
     host: HostId,
     words: &[String],
     started: Time,
-    told: &[JournalEntry],
+    journal: &[JournalEntry],
 ) -> Option<(CommandOutput, Vec<JournalEntry>, Option<PendingOperation>)> {
-    programs::run_command(&NetworkAccess { hosts, env, place: RequestSource::Host(host) }, words, "", started, told)
+    programs::run_command(&NetworkAccess { hosts, env, source: RequestSource::Host(host) }, words, "", started, journal)
 }

@@ -6,6 +6,6 @@
 /// # Errors
 ///
 /// Fails if the words are not a valid condition.
-pub fn holds(words: &[&str], seen: &dyn Fn(char, &str) -> bool) -> Result<bool, String> {
-    crate::shell::condition::holds(words, seen)
+pub fn holds(words: &[&str], test_path: &dyn Fn(char, &str) -> bool) -> Result<bool, String> {
+    crate::shell::condition::holds(words, test_path)
 }

@@ -26,15 +26,18 @@ pub fn run(hosts: &[Arc<Host>], env: &Env, host: HostId, number: u32) -> Option<
     let exec = hosts.get(host.index())?.engine.executing(number)?;
     let mut process = exec.process.as_deref()?.clone();
     let mut progress = step_process(hosts, env, host, exec, &mut process)?;
-    let took = env.kernel.now() - exec.started;
+    let elapsed = env.kernel.now() - exec.started;
     let end = match progress.status {
         Some(status) => {
             let mut result = ExecResult { status, ..exec.unread.clone() };
             progress.append_to(&mut result);
-            Ok((result, took))
+            Ok((result, elapsed))
         }
-        None => Err(progress.requests.pop().map_or(PendingOperation::Moment(process.next_wake()), |(_, wants)| wants)),
+        None => Err(progress
+            .requests
+            .pop()
+            .map_or(PendingOperation::Moment(process.next_wake()), |(_, operation)| operation)),
     };
-    let changes = progress.written.into_iter().flat_map(|written| written.changes).map(|change| (took, change));
+    let changes = progress.written.into_iter().flat_map(|written| written.changes).map(|change| (elapsed, change));
     Some(Look { new: progress.heard, end, changes: changes.collect() })
 }

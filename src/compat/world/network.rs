@@ -20,9 +20,9 @@ pub fn walk<'a>(
     entry: Option<IpvsEntry>,
     explain: bool,
 ) -> (PacketOutcome, PacketWalk<'a>) {
-    let (fate, mut walk) = follow(hosts, env, from, to, entry, explain);
+    let (outcome, mut walk) = follow(hosts, env, from, to, entry, explain);
     walk.hops = walk.steps.as_ref().map(|steps| steps.iter().map(Step::in_english).collect());
-    (fate, walk)
+    (outcome, walk)
 }
 
 /// Explains a failed lookup in English. Returns the resolver that was queried, and the reason.

@@ -93,8 +93,8 @@ pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
 fn container_row(context: &Context, container: &ContainerSummary, no_trunc: bool, sizes: bool) -> Row {
     let size = match sizes {
         true => {
-            let (written, no_trunc) = (container.size_rw, container.size_root_fs);
-            format!("{} (virtual {})", format::decimal_size(written), format::decimal_size(no_trunc))
+            let (writable, total) = (container.size_rw, container.size_root_fs);
+            format!("{} (virtual {})", format::decimal_size(writable), format::decimal_size(total))
         }
         // Sizes were not requested.
         false => "0B".to_owned(),
@@ -128,14 +128,14 @@ fn container_row(context: &Context, container: &ContainerSummary, no_trunc: bool
     ])
 }
 
-fn image_column(image_column: &str, no_trunc: bool) -> String {
-    match format::reference(image_column) {
-        _ if image_column.is_empty() => "<no image>".into(),
+fn image_column(image: &str, no_trunc: bool) -> String {
+    match format::reference(image) {
+        _ if image.is_empty() => "<no image>".into(),
         Some(reference) if !no_trunc => match reference.tag {
             Some(tag) => format!("{}:{tag}", reference.name),
             None => reference.name,
         },
-        _ => image_column.to_owned(),
+        _ => image.to_owned(),
     }
 }
 
@@ -210,8 +210,8 @@ pub fn start(context: &mut Context) -> Result<Finish, Stop> {
 /// Waits for containers to exit and prints their exit codes.
 pub fn wait(context: &mut Context) -> Result<Finish, Stop> {
     let (_, errors) = context.each_argument(|context, name| {
-        let ended = context.ended(name, false)?;
-        Ok(ended.map(|status| context.out(format!("{status}\n"))).map_err(|error| error.text))
+        let result = context.wait_container(name, false)?;
+        Ok(result.map(|status| context.out(format!("{status}\n"))).map_err(|error| error.text))
     })?;
     Finish::with(errors)
 }
@@ -220,10 +220,10 @@ pub fn wait(context: &mut Context) -> Result<Finish, Stop> {
 pub fn top(context: &mut Context) -> Result<Finish, Stop> {
     let (name, options) = (context.arguments()[0].clone(), context.arguments()[1..].to_vec());
     let top = context.top(&name, options)??;
-    let container_row = |cells: &[String]| cells.join("\t") + "\n";
-    let rows: String = top.processes.iter().map(|process| container_row(process)).collect();
+    let format_row = |cells: &[String]| cells.join("\t") + "\n";
+    let rows: String = top.processes.iter().map(|process| format_row(process)).collect();
     // `docker top` uses its own tabwriter settings.
-    context.out(tabwriter::layout_with(&(container_row(&top.titles) + &rows), 20, 3));
+    context.out(tabwriter::layout_with(&(format_row(&top.titles) + &rows), 20, 3));
     Ok(Finish::default())
 }
 
@@ -254,7 +254,7 @@ pub fn port(context: &mut Context) -> Result<Finish, Stop> {
         lines.extend(binding.iter().flatten().map(|binding| format!("{port} -> {}", format_binding(binding))));
     }
     lines.sort_by(|a, b| format::natural_cmp(a, b));
-    context.out(lines.iter().map(|container_row| format!("{container_row}\n")).collect::<String>());
+    context.out(lines.iter().map(|line| format!("{line}\n")).collect::<String>());
     Ok(Finish::default())
 }
 
@@ -282,7 +282,7 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     if !context.flags.is_set("force") && !network::prompt_yes_no(context, warning)? {
         return Err(Stop::Failed("container prune has been cancelled".into()));
     }
-    let pruned = context.cleared(Request::ContainerPrune(context.flags.filters()))??;
+    let pruned = context.prune(Request::ContainerPrune(context.flags.filters()))??;
     if !pruned.names.is_empty() {
         context.out(format!("Deleted Containers:\n{}\n\n", pruned.names.join("\n")));
     }
@@ -329,16 +329,16 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
     // Log cursor from which `--follow` resumes.
     let mut cursor = lines
         .iter()
-        .map(|container_row| u64::try_from(container_row.at).unwrap_or(0) + 1)
+        .map(|line| u64::try_from(line.at).unwrap_or(0) + 1)
         .max()
         .unwrap_or_else(|| u64::try_from(context.now()).unwrap_or(0));
     loop {
-        let end = lines.partition_point(|container_row| until.is_none_or(|until| container_row.at <= until));
+        let end = lines.partition_point(|line| until.is_none_or(|until| line.at <= until));
         print_log_lines(context, &lines[..end]);
         if !follow || end < lines.len() || until.is_some_and(|until| until <= context.clock()) {
             return Ok(Finish::default());
         }
-        let chunk = match context.attached(&id, cursor, false)? {
+        let chunk = match context.read_output(&id, cursor, false)? {
             Ok(chunk) => chunk,
             Err(error) if error.is_not_found() => return Ok(Finish::default()),
             Err(error) => return Err(error.into()),
@@ -352,10 +352,9 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
 }
 
 fn print_log_lines(context: &mut Context, lines: &[LogLine]) {
-    for container_row in lines {
-        let details = if context.flags.is_set("details") { container_row.attributes() + " " } else { String::new() };
-        let text =
-            format!("{}{details}{}\n", service_logs::timestamp_prefix(context, container_row), container_row.text);
-        if container_row.stderr { context.err(text) } else { context.out(text) }
+    for line in lines {
+        let details = if context.flags.is_set("details") { line.attributes() + " " } else { String::new() };
+        let text = format!("{}{details}{}\n", service_logs::timestamp_prefix(context, line), line.text);
+        if line.stderr { context.err(text) } else { context.out(text) }
     }
 }

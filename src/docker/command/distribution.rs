@@ -152,8 +152,8 @@ pub fn push(context: &mut Context) -> Result<Finish, Stop> {
 
 /// The registry that the optional argument names, as a domain or a URL.
 fn server(context: &Context) -> String {
-    let given = context.arguments().first().map_or("", String::as_str);
-    match given.rsplit("://").next().and_then(|rest| rest.split('/').next()) {
+    let argument = context.arguments().first().map_or("", String::as_str);
+    match argument.rsplit("://").next().and_then(|rest| rest.split('/').next()) {
         None | Some("" | "index.docker.io" | "registry-1.docker.io") => "docker.io".into(),
         Some(domain) => domain.into(),
     }
@@ -191,7 +191,7 @@ pub fn login(context: &mut Context) -> Result<Finish, Stop> {
 pub fn logout(context: &mut Context) -> Result<Finish, Stop> {
     let server = server(context);
     run_operation(context, Operation::Logout(server.clone()))?;
-    let shown = if server == "docker.io" { "https://index.docker.io/v1/" } else { &server };
-    context.out(format!("Removing login credentials for {shown}\n"));
+    let address = if server == "docker.io" { "https://index.docker.io/v1/" } else { &server };
+    context.out(format!("Removing login credentials for {address}\n"));
     Ok(Finish::default())
 }

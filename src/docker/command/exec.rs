@@ -44,7 +44,7 @@ pub fn exec(context: &mut Context) -> Result<Finish, Stop> {
 pub(super) fn stream(context: &mut Context, request: ExecRequest) -> ApiResult<Arc<ExecResult>> {
     let mut request = request.streaming();
     loop {
-        let chunk = match context.executed(request.clone())? {
+        let chunk = match context.exec(request.clone())? {
             Ok(chunk) => chunk,
             error => return Ok(error),
         };

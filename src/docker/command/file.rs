@@ -74,7 +74,7 @@ fn create(context: &mut Context, kind: FileKind, data: Vec<u8>) -> Result<Finish
         data,
         templating: templating.map(|name| Driver { name: name.to_owned(), ..Driver::default() }),
     };
-    let id = context.created(Request::FileCreate { kind, spec })??;
+    let id = context.create(Request::FileCreate { kind, spec })??;
     context.out(format!("{id}\n"));
     Ok(Finish::default())
 }
@@ -133,12 +133,12 @@ fn inspect_files(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> 
         return inspect::print(context, |context, reference| {
             Ok(match context.file_object(kind, reference)? {
                 Ok(file) => Ok(inspect::found(&*file, inspect::file_go_type(kind))?),
-                Err(refusal) => Err(refusal.text),
+                Err(error) => Err(error.text),
             })
         });
     }
     inspect::print_pretty(context, |context, reference| {
-        Ok(context.file_object(kind, reference)?.map(|file| describe(kind, &file)).map_err(|refusal| refusal.text))
+        Ok(context.file_object(kind, reference)?.map(|file| describe(kind, &file)).map_err(|error| error.text))
     })
 }
 
@@ -179,5 +179,5 @@ pub fn rm_configs(context: &mut Context) -> Result<Finish, Stop> {
 }
 
 fn rm(context: &mut Context, kind: FileKind) -> Result<Finish, Stop> {
-    context.order_each(|id| Request::FileRemove { kind, id })
+    context.send_each(|id| Request::FileRemove { kind, id })
 }

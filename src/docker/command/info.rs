@@ -83,7 +83,7 @@ fn print_template(
     value: &Value,
     kind: &'static str,
 ) -> Result<Finish, Stop> {
-    let (text, result) = template.written(value, kind);
+    let (text, result) = template.execute_partial(value, kind);
     context.out(text + "\n");
     Finish::with(result.err().map(|error| with_template_name(context, error)).into_iter().collect())
 }
@@ -130,24 +130,19 @@ fn describe(info: &Info) -> String {
     text + FOOTER
 }
 
-fn describe_swarm(describe_swarm: &SwarmInfo) -> String {
-    let mut text = format!(" Swarm: {}\n", describe_swarm.local_node_state);
-    if matches!(describe_swarm.local_node_state.as_str(), "inactive" | "locked") {
+fn describe_swarm(swarm: &SwarmInfo) -> String {
+    let mut text = format!(" Swarm: {}\n", swarm.local_node_state);
+    if matches!(swarm.local_node_state.as_str(), "inactive" | "locked") {
         return text;
     }
-    text += &format!("  NodeID: {}\n", describe_swarm.node_id);
-    if !describe_swarm.error.is_empty() {
-        text += &format!("  Error: {}\n", describe_swarm.error);
+    text += &format!("  NodeID: {}\n", swarm.node_id);
+    if !swarm.error.is_empty() {
+        text += &format!("  Error: {}\n", swarm.error);
     }
-    text += &format!("  Is Manager: {}\n", describe_swarm.control_available);
-    let show_cluster = describe_swarm.control_available
-        && describe_swarm.error.is_empty()
-        && describe_swarm.local_node_state != "error";
-    if let Some(cluster) = describe_swarm.cluster.as_ref().filter(|_| show_cluster) {
-        text += &format!(
-            "  ClusterID: {}\n  Managers: {}\n  Nodes: {}\n",
-            cluster.id, describe_swarm.managers, describe_swarm.nodes
-        );
+    text += &format!("  Is Manager: {}\n", swarm.control_available);
+    let show_cluster = swarm.control_available && swarm.error.is_empty() && swarm.local_node_state != "error";
+    if let Some(cluster) = swarm.cluster.as_ref().filter(|_| show_cluster) {
+        text += &format!("  ClusterID: {}\n  Managers: {}\n  Nodes: {}\n", cluster.id, swarm.managers, swarm.nodes);
         let pools = cluster.default_addr_pool.iter().flatten();
         let pools: String = pools.map(|pool| format!("{pool}  ")).collect();
         if !pools.is_empty() {
@@ -173,9 +168,8 @@ fn describe_swarm(describe_swarm: &SwarmInfo) -> String {
         text += &format!("  Autolock Managers: {}\n", spec.auto_lock_managers);
         text += &format!("  Root Rotation In Progress: {}\n", cluster.root_rotation_in_progress);
     }
-    text += &format!("  Node Address: {}\n", describe_swarm.node_addr);
-    let mut managers: Vec<&str> =
-        describe_swarm.remote_managers.iter().flatten().map(|peer| peer.addr.as_str()).collect();
+    text += &format!("  Node Address: {}\n", swarm.node_addr);
+    let mut managers: Vec<&str> = swarm.remote_managers.iter().flatten().map(|peer| peer.addr.as_str()).collect();
     managers.sort_unstable();
     if !managers.is_empty() {
         text += "  Manager Addresses:\n";

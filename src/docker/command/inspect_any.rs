@@ -66,10 +66,10 @@ fn find_of_kind(
     reference: &str,
 ) -> Result<Result<InspectedObject, RequestError>, Stop> {
     fn to_inspected<T: Serialize>(
-        answer: Result<Arc<T>, RequestError>,
+        result: Result<Arc<T>, RequestError>,
         kind: &'static str,
     ) -> Result<Result<InspectedObject, RequestError>, Stop> {
-        answer.map(|object| inspect::found(&*object, kind)).map_or_else(|error| Ok(Err(error)), |found| found.map(Ok))
+        result.map(|object| inspect::found(&*object, kind)).map_or_else(|error| Ok(Err(error)), |found| found.map(Ok))
     }
     match kind {
         "container" if context.flags.is_set("size") => container_with_size(context, reference),

@@ -128,7 +128,7 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     if !context.flags.is_set("force") && !confirm(context, PRUNE_WARNING)? {
         return Ok(Finish::default());
     }
-    let names = context.pruned(Request::NetworkPrune(context.flags.filters()))??;
+    let names = context.delete(Request::NetworkPrune(context.flags.filters()))??;
     if !names.is_empty() {
         let names: String = names.iter().map(|name| format!("{name}\n")).collect();
         context.out(format!("Deleted Networks:\n{names}\n"));

@@ -24,14 +24,14 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
         options: pairs(flags.all("opt")),
         labels: flags.labels("label"),
     };
-    let id = context.created(Request::NetworkCreate(Box::new(request)))??;
+    let id = context.create(Request::NetworkCreate(Box::new(request)))??;
     context.out(format!("{id}\n"));
     Ok(Finish::default())
 }
 
 /// Parses `KEY=VALUE` and `KEY` items.
-fn pairs<'a>(given: impl Iterator<Item = &'a str>) -> Labels {
-    given
+fn pairs<'a>(items: impl Iterator<Item = &'a str>) -> Labels {
+    items
         .map(|text| text.split_once('=').unwrap_or((text, "")))
         .map(|(key, value)| (key.to_owned(), value.to_owned()))
         .collect()

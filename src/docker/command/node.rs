@@ -244,5 +244,5 @@ fn change_role(context: &mut Context, role: &str, success_message: impl Fn(&str)
 /// Removes nodes.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
-    context.order_each(|id| Request::NodeRemove { id, force })
+    context.send_each(|id| Request::NodeRemove { id, force })
 }

@@ -45,8 +45,8 @@ fn create_container(context: &mut Context, config: &ContainerCreate) -> Result<R
         return Ok(Err(error));
     }
     let request = Request::ContainerCreate(Box::new(config.clone()));
-    let mut answer = context.request(&request)?;
-    if let Err(error) = &answer
+    let mut response = context.request(&request)?;
+    if let Err(error) = &response
         && error.is_not_found()
         && error.text.contains("No such image")
         && policy == "missing"
@@ -57,9 +57,9 @@ fn create_container(context: &mut Context, config: &ContainerCreate) -> Result<R
         if let Err(error) = image::fetch(context, &tagged, quiet)? {
             return Ok(Err(error));
         }
-        answer = context.request(&request)?;
+        response = context.request(&request)?;
     }
-    match answer {
+    match response {
         Err(error) => Ok(Err(error)),
         Ok(Response::ContainerCreated { id, warnings }) => {
             for warning in warnings {
@@ -117,11 +117,11 @@ pub fn run(context: &mut Context) -> Result<Finish, Stop> {
     }
     if interactive && !context.environment.terminal_input {
         let stdin = String::from_utf8_lossy(&context.file("-")?.unwrap_or_default()).into_owned();
-        context.executed(ExecRequest { id: id.clone(), stdin, main: true, ..ExecRequest::default() })??;
+        context.exec(ExecRequest { id: id.clone(), stdin, main: true, ..ExecRequest::default() })??;
     }
     let status = attach_and_wait(context, &id, Some(config.auto_remove))?;
     if config.auto_remove {
-        let _removed = context.ended(&id, true)?;
+        let _removed = context.wait_container(&id, true)?;
     }
     if status == 0 { Ok(Finish::default()) } else { Err(Stop::Status(status)) }
 }
@@ -146,13 +146,13 @@ pub fn attach_and_wait(context: &mut Context, id: &str, start: Option<bool>) -> 
     let mut cursor = 0;
     let mut first = start.is_some();
     loop {
-        let chunk = match context.attached(id, cursor, first)? {
+        let chunk = match context.read_output(id, cursor, first)? {
             Ok(chunk) => chunk,
             // The container has been removed, and all its output has been printed.
             Err(error) if error.is_not_found() && !first => return Ok(0),
             Err(error) => {
                 if start == Some(true) {
-                    let _removed = context.ended(id, true)?;
+                    let _removed = context.wait_container(id, true)?;
                 }
                 return Err(run_error(context, &error.text, start_status(&error.text)));
             }
@@ -173,7 +173,7 @@ pub fn attach_and_wait(context: &mut Context, id: &str, start: Option<bool>) -> 
 /// rather than an exec.
 pub fn interactive_shell(context: &mut Context, id: &str, main: bool, base: ExecRequest) -> Result<i32, Stop> {
     let first = ExecRequest { id: id.to_owned(), command: vec!["sh".into()], tty: true, ..base.clone() };
-    let mut state: ShellState = match context.executed(first)?? {
+    let mut state: ShellState = match context.exec(first)?? {
         result if result.shell.is_none() => {
             context.out(result.stdout.clone());
             return Ok(result.status);
@@ -337,7 +337,7 @@ fn published_ports(flags: &ParsedFlags) -> Result<Vec<PortRequest>, String> {
     for text in flags.all("publish") {
         // Unlike `service create`, `run` accepts a host address.
         let (address, rest) = match text.rsplitn(3, ':').collect::<Vec<_>>().as_slice() {
-            [target, published_ports, address] => ((*address).to_owned(), format!("{published_ports}:{target}")),
+            [target, published, address] => ((*address).to_owned(), format!("{published}:{target}")),
             _ => (String::new(), text.to_owned()),
         };
         let bare = address.trim_start_matches('[').trim_end_matches(']').to_owned();

@@ -152,8 +152,8 @@ pub fn environment(context: &mut Context) -> Result<Vec<String>, Stop> {
     for path in flags.all("env-file") {
         let content = context.file(path)?.map_err(|error| Stop::Failed(format!("open {path}: {error}")))?;
         // An unset bare `NAME` is dropped if it comes from a file, but sent unchanged if it comes from `--env`.
-        let resolved = environment_file(path, &content)?.into_iter().map(|variable| with_value(context, &variable));
-        variables.extend(resolved.filter(|variable| variable.contains('=')));
+        let entries = environment_file(path, &content)?.into_iter().map(|variable| with_value(context, &variable));
+        variables.extend(entries.filter(|variable| variable.contains('=')));
     }
     variables.extend(flags.all("env").map(|variable| with_value(context, variable)));
     let mut env: Vec<String> = Vec::new();
@@ -162,7 +162,7 @@ pub fn environment(context: &mut Context) -> Result<Vec<String>, Stop> {
             continue;
         }
         let name = name_of(&variable).to_owned() + "=";
-        env.retain(|resolved| !resolved.starts_with(&name));
+        env.retain(|entries| !entries.starts_with(&name));
         env.push(variable);
     }
     Ok(env)

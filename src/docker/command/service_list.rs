@@ -116,5 +116,5 @@ fn ports(ports: &[PortConfig]) -> String {
 
 /// Removes services.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
-    context.order_each(Request::ServiceRemove)
+    context.send_each(Request::ServiceRemove)
 }

@@ -39,7 +39,7 @@ pub fn logs(context: &mut Context) -> Result<Finish, Stop> {
     };
     let mut chunk = context.log_part(Request::ServiceLogs { id, task, options })??;
     loop {
-        context.on_leave(Request::ServiceLogsLeave(chunk.stream));
+        context.on_interrupt_exit(Request::ServiceLogsLeave(chunk.stream));
         for line in chunk.lines.iter() {
             let text = format_line(context, &mut prefixes, line, tty)?;
             if line.stderr && !tty { context.err(text) } else { context.out(text) }

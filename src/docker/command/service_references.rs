@@ -80,31 +80,31 @@ struct FileOption {
 
 fn parse_file_options(flags: &ParsedFlags, flag: &str) -> Vec<FileOption> {
     let parse = |text: &str| {
-        let mut parse_file_options = FileOption {
+        let mut file_option = FileOption {
             name: String::new(),
             target: FileTarget { name: String::new(), uid: "0".into(), gid: "0".into(), mode: 0o444 },
         };
         if !text.contains('=') && !text.contains(',') {
-            text.clone_into(&mut parse_file_options.name);
+            text.clone_into(&mut file_option.name);
         } else {
             for (key, value) in value::key_values(text).unwrap_or_default() {
                 match key.as_str() {
-                    "source" | "src" => parse_file_options.name = value,
-                    "target" => parse_file_options.target.name = value,
-                    "uid" => parse_file_options.target.uid = value,
-                    "gid" => parse_file_options.target.gid = value,
+                    "source" | "src" => file_option.name = value,
+                    "target" => file_option.target.name = value,
+                    "uid" => file_option.target.uid = value,
+                    "gid" => file_option.target.gid = value,
                     "mode" => {
                         let mode = value::unsigned(&value, 32).ok().and_then(|mode| u32::try_from(mode).ok());
-                        parse_file_options.target.mode = mode.unwrap_or(0o444);
+                        file_option.target.mode = mode.unwrap_or(0o444);
                     }
                     _ => {}
                 }
             }
         }
-        if parse_file_options.target.name.is_empty() {
-            parse_file_options.name.clone_into(&mut parse_file_options.target.name);
+        if file_option.target.name.is_empty() {
+            file_option.name.clone_into(&mut file_option.target.name);
         }
-        parse_file_options
+        file_option
     };
     flags.all(flag).map(parse).collect()
 }
@@ -137,11 +137,11 @@ fn resolve_files(context: &mut Context, kind: FileKind, flag: &str) -> Result<Ve
 /// Appends the secrets and configs named by `flags` to a container spec.
 pub fn add_files(context: &mut Context, container: &mut ContainerSpec, flags: [&str; 2]) -> Result<(), Stop> {
     let [secret, config] = flags;
-    for (id, parse_file_options) in resolve_files(context, FileKind::Secret, secret)? {
-        container.secrets.push(SecretReference { file: parse_file_options.target, id, name: parse_file_options.name });
+    for (id, option) in resolve_files(context, FileKind::Secret, secret)? {
+        container.secrets.push(SecretReference { file: option.target, id, name: option.name });
     }
-    for (id, parse_file_options) in resolve_files(context, FileKind::Config, config)? {
-        container.configs.push(ConfigReference { file: parse_file_options.target, id, name: parse_file_options.name });
+    for (id, option) in resolve_files(context, FileKind::Config, config)? {
+        container.configs.push(ConfigReference { file: option.target, id, name: option.name });
     }
     Ok(())
 }

@@ -62,15 +62,15 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Removes services that are no longer in the Compose files.
 fn prune(context: &mut Context, name: &str, project: &Project) -> Result<(), Stop> {
-    let deploy_services = match stack::services_of(context, name)? {
-        Ok(deploy_services) => deploy_services,
+    let services = match stack::services_of(context, name)? {
+        Ok(services) => services,
         Err(error) => {
             context.err(format!("Failed to list services: {}\n", error.text));
             return Ok(());
         }
     };
     let kept: BTreeSet<String> = project.services.keys().map(|key| convert::scoped(name, key)).collect();
-    stack::remove_services(context, deploy_services.iter().filter(|service| !kept.contains(&service.spec.name)))?;
+    stack::remove_services(context, services.iter().filter(|service| !kept.contains(&service.spec.name)))?;
     Ok(())
 }
 
@@ -78,9 +78,9 @@ fn deploy_networks(context: &mut Context, name: &str, project: &Project) -> Resu
     let (to_create, external) = convert::networks(name, project);
     for network in external.iter().filter(|network| convert::is_user_defined(network)) {
         match context.network(network, "")? {
-            Ok(resolve_files) if resolve_files.scope == "swarm" => {}
-            Ok(resolve_files) => {
-                let scope = &resolve_files.scope;
+            Ok(found) if found.scope == "swarm" => {}
+            Ok(found) => {
+                let scope = &found.scope;
                 return Err(Stop::Failed(format!(
                     "network \"{network}\" is declared as external, but it is not in the right scope: \"{scope}\" instead \
                      of \"swarm\""
@@ -102,7 +102,7 @@ fn deploy_networks(context: &mut Context, name: &str, project: &Project) -> Resu
         }
         context.out(format!("Creating network {network}\n"));
         context
-            .created(Request::NetworkCreate(Box::new(request)))?
+            .create(Request::NetworkCreate(Box::new(request)))?
             .map_err(|error| format!("failed to create network {network}: {}", error.text))?;
     }
     Ok(())
@@ -130,7 +130,7 @@ fn deploy_files(context: &mut Context, kind: FileKind, name: &str, project: &Pro
             Err(error) if error.is_not_found() => {
                 context.out(format!("Creating {noun} {name}\n"));
                 context
-                    .created(Request::FileCreate { kind, spec })?
+                    .create(Request::FileCreate { kind, spec })?
                     .map_err(|error| format!("failed to create {noun} {name}: {}", error.text))?;
             }
             Err(error) => return Err(error.into()),
@@ -163,22 +163,22 @@ fn resolve_files(
     project: &Project,
 ) -> Result<Vec<(String, String, FileTarget)>, Stop> {
     let service_error = |error: String| Stop::Failed(format!("service {key}: {error}"));
-    let uses = convert::file_references(kind, name, service, project).map_err(service_error)?;
-    if uses.is_empty() {
+    let references = convert::file_references(kind, name, service, project).map_err(service_error)?;
+    if references.is_empty() {
         return Ok(Vec::new());
     }
     let mut filters = Filters::default();
-    uses.iter().for_each(|(name, _)| filters.add("name", name));
-    let deploy_files = context.files(kind, filters)?.map_err(|error| service_error(error.text))?;
-    let mut resolve_files = Vec::new();
-    for (name, target) in uses {
-        match deploy_files.iter().find(|file| file.spec.name == name) {
-            Some(file) => resolve_files.push((file.id.clone(), name, target)),
+    references.iter().for_each(|(name, _)| filters.add("name", name));
+    let files = context.files(kind, filters)?.map_err(|error| service_error(error.text))?;
+    let mut resolved = Vec::new();
+    for (name, target) in references {
+        match files.iter().find(|file| file.spec.name == name) {
+            Some(file) => resolved.push((file.id.clone(), name, target)),
             None => return Err(service_error(format!("{} not found: {name}", kind.noun()))),
         }
     }
-    resolve_files.sort_by(|a, b| a.1.cmp(&b.1));
-    Ok(resolve_files)
+    resolved.sort_by(|a, b| a.1.cmp(&b.1));
+    Ok(resolved)
 }
 
 /// Creates or updates the services and returns their IDs.
@@ -207,10 +207,10 @@ fn deploy_services(
             continue;
         };
         context.out(format!("Updating service {name} (id: {})\n", service.id));
-        let same = service.spec.labels.get(IMAGE) == Some(&image);
+        let same_image = service.spec.labels.get(IMAGE) == Some(&image);
         let stored = &service.spec.task_template;
         let container = &mut spec.task_template.container_spec;
-        container.image = match resolve != ResolveImage::Always && same {
+        container.image = match resolve != ResolveImage::Always && same_image {
             true => stored.container_spec.image.clone(),
             false => format::with_default_tag(&image),
         };
@@ -220,7 +220,7 @@ fn deploy_services(
             version: service.version.index,
             spec: Box::new(spec),
             rollback: false,
-            query_registry: resolve == ResolveImage::Always || (resolve == ResolveImage::Changed && !same),
+            query_registry: resolve == ResolveImage::Always || (resolve == ResolveImage::Changed && !same_image),
         };
         let response = context.request(&request)?;
         let response = response.map_err(|error| format!("failed to update service {name}: {}", error.text))?;

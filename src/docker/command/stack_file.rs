@@ -44,9 +44,9 @@ pub fn load(
         LoadContext { directory, variables: &variables, skip_interpolation, read: &mut |path| context.file(path) };
     let loaded = compose::load(documents, &mut load_context)?;
     let timestamp = rfc3339(context.clock());
-    let second = timestamp.split(['.', 'Z']).next().unwrap_or_default().to_owned();
+    let whole_seconds = timestamp.split(['.', 'Z']).next().unwrap_or_default().to_owned();
     for warning in &loaded.warnings {
-        context.err(format!("time=\"{second}Z\" level=warning msg={}\n", quote(warning)));
+        context.err(format!("time=\"{whole_seconds}Z\" level=warning msg={}\n", quote(warning)));
     }
     Ok(loaded)
 }

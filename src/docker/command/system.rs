@@ -47,10 +47,10 @@ const CONTEXTS: Listing = Listing {
 
 /// Shows the disk usage of images, containers and volumes.
 pub fn df(context: &mut Context) -> Result<Finish, Stop> {
-    let mut remove_unused_images = context.images()??.to_vec();
+    let mut images = context.images()??.to_vec();
     // Count an image with several tags once.
-    remove_unused_images.sort_by(|a, b| a.id.cmp(&b.id));
-    remove_unused_images.dedup_by(|a, b| a.id == b.id);
+    images.sort_by(|a, b| a.id.cmp(&b.id));
+    images.dedup_by(|a, b| a.id == b.id);
     let containers = context.containers(true, None, Filters::default())??;
     let volumes = context.volumes(Filters::default())??;
     let mut dangling = Filters::default();
@@ -66,12 +66,12 @@ pub fn df(context: &mut Context) -> Result<Finish, Stop> {
             ("Reclaimable", format!("{}{share}", decimal_size(free)).into()),
         ])
     };
-    let used = |in_use: bool| remove_unused_images.iter().filter(move |image| (image.containers > 0) == in_use);
-    let size = remove_unused_images.iter().map(|image| image.size).sum();
+    let used = |in_use: bool| images.iter().filter(move |image| (image.containers > 0) == in_use);
+    let size = images.iter().map(|image| image.size).sum();
     let running =
         containers.iter().filter(|container| matches!(container.state.as_str(), "running" | "paused")).count();
     let rows = [
-        line("Images", remove_unused_images.len(), used(true).count(), size, used(false).map(|image| image.size).sum()),
+        line("Images", images.len(), used(true).count(), size, used(false).map(|image| image.size).sum()),
         line("Containers", containers.len(), running, 0, 0),
         line("Local Volumes", volumes.len(), volumes.len().saturating_sub(unused), 0, 0),
         line("Build Cache", 0, 0, 0, 0),
@@ -140,14 +140,14 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
             context.out(format!("Deleted {kind}:\n{}\n\n", names.join("\n")));
         }
     };
-    let containers = context.cleared(Request::ContainerPrune(filters.clone()))??;
+    let containers = context.prune(Request::ContainerPrune(filters.clone()))??;
     print_deleted(context, "Containers", &containers.names);
     if volumes {
-        let pruned = context.cleared(Request::VolumePrune(filters.clone()))??;
+        let pruned = context.prune(Request::VolumePrune(filters.clone()))??;
         print_deleted(context, "Volumes", &pruned.names);
         freed += pruned.reclaimed;
     }
-    let networks = context.pruned(Request::NetworkPrune(filters))??;
+    let networks = context.delete(Request::NetworkPrune(filters))??;
     print_deleted(context, "Networks", &networks);
     freed += containers.reclaimed + remove_unused_images(context, all)?;
     context.out(format!("Total reclaimed space: {}\n", decimal_size(freed)));
@@ -156,13 +156,13 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
 
 /// Lists the only context, `default`.
 pub fn contexts(context: &mut Context) -> Result<Finish, Stop> {
-    let only = row([
+    let default_context = row([
         ("Name", "default".into()),
         ("Description", "Current DOCKER_HOST based configuration".into()),
         ("DockerEndpoint", "unix:///var/run/docker.sock".into()),
         ("Error", "".into()),
         ("Current", true.into()),
     ]);
-    rows::print(context, &CONTEXTS, &[only], context.flags.is_set("quiet"))?;
+    rows::print(context, &CONTEXTS, &[default_context], context.flags.is_set("quiet"))?;
     Ok(Finish::default())
 }

@@ -69,7 +69,7 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
         labels: context.flags.labels("label"),
         options: context.flags.labels("opt"),
     };
-    let volume = context.volume_made(request)??;
+    let volume = context.create_volume(request)??;
     context.out(format!("{}\n", volume.name));
     Ok(Finish::default())
 }
@@ -87,7 +87,7 @@ pub fn inspect(context: &mut Context) -> Result<Finish, Stop> {
 /// Removes volumes.
 pub fn rm(context: &mut Context) -> Result<Finish, Stop> {
     let force = context.flags.is_set("force");
-    context.order_each(|name| Request::VolumeRemove { name, force })
+    context.send_each(|name| Request::VolumeRemove { name, force })
 }
 
 /// Removes unused volumes.
@@ -106,7 +106,7 @@ pub fn prune(context: &mut Context) -> Result<Finish, Stop> {
     if all {
         filters.add("all", "1");
     }
-    let pruned = context.cleared(Request::VolumePrune(filters))??;
+    let pruned = context.prune(Request::VolumePrune(filters))??;
     if !pruned.names.is_empty() {
         context.out(format!("Deleted Volumes:\n{}\n\n", pruned.names.join("\n")));
     }

@@ -52,52 +52,54 @@ impl Objects {
     }
 }
 
-/// The completions for the positional argument with index `number`.
-pub(super) fn argument(command: &Command, number: usize) -> CompletionSet {
+/// The completions for the positional argument with index `index`.
+pub(super) fn argument(command: &Command, index: usize) -> CompletionSet {
     let usage = command.usage.trim_start_matches("[OPTIONS]").trim_start();
     let tokens: Vec<&str> = usage.split(' ').filter(|token| !token.is_empty()).collect();
     let repeated = tokens.last().filter(|token| token.contains("..."));
-    let Some(token) = tokens.get(number).or(repeated) else { return CompletionSet::default() };
+    let Some(token) = tokens.get(index).or(repeated) else { return CompletionSet::default() };
     let verb = command.path.rsplit(' ').next().unwrap_or_default();
-    let mut offer = CompletionSet::default();
+    let mut completions = CompletionSet::default();
     for word in token.trim_matches(['[', ']', '(', ')']).split('|') {
         let word = word.trim_end_matches([']', '.']);
         match word {
             // `create` takes a new name.
             "CONFIG" | "SECRET" | "NETWORK" | "VOLUME" if verb == "create" => {}
-            "CONFIG" => offer.objects.push(Objects::Configs),
-            "CONTAINER" => offer.objects.push(containers(verb)),
-            "IMAGE" | "REPOSITORY[:TAG" | "SOURCE_IMAGE[:TAG" | "NAME[:TAG" => offer.objects.push(Objects::Images),
-            "NETWORK" => offer.objects.push(Objects::Networks),
-            "NODE" => offer.objects.push(Objects::Nodes),
-            "SECRET" => offer.objects.push(Objects::Secrets),
-            "SERVICE" if !command.path.starts_with("compose") => offer.objects.push(Objects::Services),
-            "SERVICE=REPLICAS" => {
-                offer.objects.push(Objects::Services);
-                offer.behind = "=";
+            "CONFIG" => completions.objects.push(Objects::Configs),
+            "CONTAINER" => completions.objects.push(containers(verb)),
+            "IMAGE" | "REPOSITORY[:TAG" | "SOURCE_IMAGE[:TAG" | "NAME[:TAG" => {
+                completions.objects.push(Objects::Images)
             }
-            "STACK" => offer.objects.push(Objects::Stacks),
-            "VOLUME" => offer.objects.push(Objects::Volumes),
+            "NETWORK" => completions.objects.push(Objects::Networks),
+            "NODE" => completions.objects.push(Objects::Nodes),
+            "SECRET" => completions.objects.push(Objects::Secrets),
+            "SERVICE" if !command.path.starts_with("compose") => completions.objects.push(Objects::Services),
+            "SERVICE=REPLICAS" => {
+                completions.objects.push(Objects::Services);
+                completions.behind = "=";
+            }
+            "STACK" => completions.objects.push(Objects::Stacks),
+            "VOLUME" => completions.objects.push(Objects::Volumes),
             // `docker inspect` accepts any kind of object.
-            "ID" => offer.objects.extend([
+            "ID" => completions.objects.extend([
                 Objects::Containers,
                 Objects::Networks,
                 Objects::Nodes,
                 Objects::Services,
                 Objects::Volumes,
             ]),
-            "COMMAND" if verb == "exec" => {
-                offer.words.extend(PROGRAMS.iter().map(|(word, description)| Completion::new(*word, *description)))
-            }
-            "file" => offer.objects.push(Objects::Files),
-            "-" => offer.words.push(Completion::new("-", "Read from standard input")),
-            "self" => offer.words.push(Completion::new("self", "This node")),
-            "manager" => offer.words.push(Completion::new("manager", "The token for managers")),
-            "worker" => offer.words.push(Completion::new("worker", "The token for workers")),
+            "COMMAND" if verb == "exec" => completions
+                .words
+                .extend(PROGRAMS.iter().map(|(word, description)| Completion::new(*word, *description))),
+            "file" => completions.objects.push(Objects::Files),
+            "-" => completions.words.push(Completion::new("-", "Read from standard input")),
+            "self" => completions.words.push(Completion::new("self", "This node")),
+            "manager" => completions.words.push(Completion::new("manager", "The token for managers")),
+            "worker" => completions.words.push(Completion::new("worker", "The token for workers")),
             _ => {}
         }
     }
-    offer
+    completions
 }
 
 /// The containers that a command applies to.

@@ -2,13 +2,13 @@
 
 use super::*;
 
-fn offer(line: &str) -> CompletionSet {
+fn complete_line(line: &str) -> CompletionSet {
     let line: Vec<String> = line.split(' ').map(str::to_owned).collect();
     complete(&line)
 }
 
 fn words(line: &str) -> Vec<String> {
-    offer(line).words.into_iter().map(|completion| completion.word).collect()
+    complete_line(line).words.into_iter().map(|completion| completion.word).collect()
 }
 
 #[test]
@@ -26,7 +26,7 @@ fn commands_flags_and_values() {
 
 #[test]
 fn object_names_are_deferred_to_the_daemon() {
-    let objects = |line: &str| offer(line).objects;
+    let objects = |line: &str| complete_line(line).objects;
     assert_eq!(objects("service update --replicas 3 "), [Objects::Services]);
     assert_eq!(objects("service ps web "), [Objects::Services]);
     assert_eq!(objects("service create --network "), [Objects::Networks]);
@@ -35,14 +35,14 @@ fn object_names_are_deferred_to_the_daemon() {
     assert_eq!(objects("stack deploy -c "), [Objects::Files]);
     assert_eq!(objects("node update --availability drain "), [Objects::Nodes]);
     assert_eq!(objects("network create "), []);
-    let by_flag = offer("service create --network=b");
+    let by_flag = complete_line("service create --network=b");
     assert_eq!((by_flag.objects, by_flag.before.as_str()), (vec![Objects::Networks], "--network="));
-    assert_eq!(offer("service scale w").behind, "=");
+    assert_eq!(complete_line("service scale w").behind, "=");
 }
 
 #[test]
 fn no_flags_are_offered_after_the_image() {
-    assert_eq!(offer("run nginx --"), CompletionSet::default());
+    assert_eq!(complete_line("run nginx --"), CompletionSet::default());
     assert!(words("exec web.1 ns").contains(&"nslookup".to_owned()));
 }
 
@@ -55,9 +55,9 @@ fn a_flag_is_offered_once_unless_it_may_be_repeated() {
 #[test]
 fn every_command_offers_help_and_describes_its_flags() {
     for command in COMMANDS {
-        let offer = offer(&format!("{} -", command.path));
-        assert!(offer.words.iter().any(|c| c.word == "--help"), "docker {}", command.path);
-        let undescribed = offer.words.iter().find(|completion| completion.description.is_empty());
+        let completions = complete_line(&format!("{} -", command.path));
+        assert!(completions.words.iter().any(|c| c.word == "--help"), "docker {}", command.path);
+        let undescribed = completions.words.iter().find(|completion| completion.description.is_empty());
         assert_eq!(undescribed, None, "docker {}", command.path);
     }
 }

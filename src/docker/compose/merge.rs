@@ -98,10 +98,7 @@ fn merge_value(name: &str, base: &Value, overlay: &Value, form: Form) -> Value {
                     let mut out = Map::new();
                     for key in ["aliases", "driver_opts", "ipv4_address", "ipv6_address"] {
                         out.extend(
-                            overlay
-                                .get(key)
-                                .or(inherited.get(key))
-                                .map(|merge_value| (key.to_owned(), merge_value.clone())),
+                            overlay.get(key).or(inherited.get(key)).map(|value| (key.to_owned(), value.clone())),
                         );
                     }
                     Value::Object(out)
@@ -127,12 +124,12 @@ fn merge_maps(
     overlay: &Map<String, Value>,
     combine: impl Fn(&Value, &Value) -> Value,
 ) -> Value {
-    let mut all: BTreeMap<&String, Value> = base.iter().map(|(key, merge_value)| (key, merge_value.clone())).collect();
-    for (key, merge_value) in overlay {
-        let merge_value = base.get(key).map_or_else(|| merge_value.clone(), |existing| combine(existing, merge_value));
-        all.insert(key, merge_value);
+    let mut all: BTreeMap<&String, Value> = base.iter().map(|(key, value)| (key, value.clone())).collect();
+    for (key, value) in overlay {
+        let value = base.get(key).map_or_else(|| value.clone(), |existing| combine(existing, value));
+        all.insert(key, value);
     }
-    Value::Object(all.into_iter().map(|(key, merge_value)| (key.clone(), merge_value)).collect())
+    Value::Object(all.into_iter().map(|(key, value)| (key.clone(), value)).collect())
 }
 
 fn sort(key: &str, items: &mut [Value]) {

@@ -219,7 +219,7 @@ impl Normalizer {
 
 /// The path of a field in Go's decoder errors: usually the key if it contains `_`, otherwise the Go field name.
 fn field_path(path: &str, key: &Key) -> String {
-    let go = match key.name {
+    let field = match key.name {
         "cpus" | "memory" | "pids" | "tty" => key.name.to_owned(),
         "dns" => "DNS".to_owned(),
         "healthcheck" => "HealthCheck".to_owned(),
@@ -229,7 +229,7 @@ fn field_path(path: &str, key: &Key) -> String {
             chars.next().map(|first| first.to_uppercase().chain(chars).collect()).unwrap_or_default()
         }
     };
-    if path.is_empty() { go } else { format!("{path}.{go}") }
+    if path.is_empty() { field } else { format!("{path}.{field}") }
 }
 
 fn non_empty_string(text: String) -> Option<Value> {

@@ -58,10 +58,10 @@ fn is_float(text: &str) -> bool {
 /// YAML reads a bare date as a timestamp, which Docker prints in Go's time format.
 fn date(word: &str) -> Option<String> {
     let parts: Vec<&str> = word.split('-').collect();
-    let [year, month, date] = parts[..] else { return None };
+    let [year, month, day] = parts[..] else { return None };
     let digits = |text: &str, count: usize| text.len() == count && text.bytes().all(|b| b.is_ascii_digit());
     let within = |text: &str, max: u8| text.parse::<u8>().is_ok_and(|value| (1..=max).contains(&value));
-    let is_date = digits(year, 4) && digits(month, 2) && digits(date, 2) && within(month, 12) && within(date, 31);
+    let is_date = digits(year, 4) && digits(month, 2) && digits(day, 2) && within(month, 12) && within(day, 31);
     is_date.then(|| format!("{word} 00:00:00 +0000 UTC"))
 }
 

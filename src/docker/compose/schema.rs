@@ -125,9 +125,9 @@ struct SchemaError {
 ///
 /// Returns the error that Docker would report.
 pub fn check(config: &Map<String, Value>, keys: &'static Keys, version: u32) -> Result<(), String> {
-    let mut checker = Validator { version, errors: Vec::new() };
-    checker.table("", config, keys);
-    let errors = checker.errors;
+    let mut validator = Validator { version, errors: Vec::new() };
+    validator.table("", config, keys);
+    let errors = validator.errors;
     let Some(chosen) = most_specific(&errors) else { return Ok(()) };
     let error = &errors[chosen];
     let text = match errors.get(chosen + 1) {
@@ -262,14 +262,14 @@ impl Validator {
             UnknownKeys::Rejected => false,
         };
         let version = self.version;
-        let known = |key: &&Key| key.since <= version;
+        let is_supported = |key: &&Key| key.since <= version;
         for key in map.keys() {
             let allowed = extra && (matches!(keys.extra, UnknownKeys::Ignored) || key.starts_with("x-"));
-            if !allowed && !keys.keys.iter().filter(known).any(|known| known.name == key) {
+            if !allowed && !keys.keys.iter().filter(is_supported).any(|entry| entry.name == key) {
                 self.add_error(path, format!("Additional property {key} is not allowed"));
             }
         }
-        for key in keys.keys.iter().filter(known) {
+        for key in keys.keys.iter().filter(is_supported) {
             if let Some(value) = map.get(key.name) {
                 self.shape(&child_path(path, key.name), value, key.shape(version));
             }

@@ -5,7 +5,7 @@ use super::*;
 /// Additional files, as `(path, content)`.
 type Files<'a> = &'a [(&'a str, &'a str)];
 
-fn loaded(texts: &[&str], files: Files) -> Result<Loaded, LoadError> {
+fn load_texts(texts: &[&str], files: Files) -> Result<Loaded, LoadError> {
     let documents: Vec<Document> =
         texts.iter().map(|text| parse("x.yml", text.as_bytes()).expect("it is YAML")).collect();
     let variables = [("HOME", "/home/lab"), ("SET", "yes")].map(|(name, value)| (name.into(), value.into())).into();
@@ -21,12 +21,12 @@ fn loaded(texts: &[&str], files: Files) -> Result<Loaded, LoadError> {
     load(&documents, &mut cx)
 }
 
-fn printed(texts: &[&str]) -> String {
-    loaded(texts, &[]).expect("it is well").project.print()
+fn render(texts: &[&str]) -> String {
+    load_texts(texts, &[]).expect("it is well").project.print()
 }
 
 fn load_error(text: &str) -> String {
-    match loaded(&[text], &[]).expect_err("it is not well") {
+    match load_texts(&[text], &[]).expect_err("it is not well") {
         LoadError::Text(text) => text,
         LoadError::Forbidden(keys) => keys.into_iter().map(|(key, advice)| format!("{key}: {advice}; ")).collect(),
         LoadError::Stop(stop) => panic!("{stop:?}"),
@@ -220,7 +220,7 @@ configs:
 x-more:
   - 1
 "#;
-    let loaded = loaded(&[text], &[]).expect("it is well");
+    let loaded = load_texts(&[text], &[]).expect("it is well");
     assert_eq!(loaded.project.print(), expected);
     assert_eq!(loaded.warnings, ["network old: network.external.name is deprecated in favor of network.name"]);
 }
@@ -239,8 +239,8 @@ fn later_file_overrides_earlier_file() {
                     - mode: ingress\n        target: 80\n        published: 80\n        protocol: tcp\n      - mode: ingress\n        target: 443\n        \
                     published: 443\n        protocol: tcp\n    secrets:\n      - source: a\n      - source: b\n    tty: true\nnetworks:\n  net:\n    \
                     attachable: true\n";
-    assert_eq!(printed(&[base, overlay]), expected);
-    let other = loaded(&["version: \"3.7\"\n", "version: \"3.8\"\n"], &[]);
+    assert_eq!(render(&[base, overlay]), expected);
+    let other = load_texts(&["version: \"3.7\"\n", "version: \"3.8\"\n"], &[]);
     assert!(
         matches!(other, Err(LoadError::Text(text)) if text == "version mismatched between two composefiles : 3.7 and 3.8")
     );
@@ -258,7 +258,7 @@ fn supported_format_versions() {
         assert_eq!(load_error(&format!("version: {version}\nservices: {{}}\n")), error);
     }
     for version in ["\"3\"", "\"3.0\"", "\"3.13\"", "\"\""] {
-        assert!(loaded(&[&format!("version: {version}\n")], &[]).is_ok(), "{version}");
+        assert!(load_texts(&[&format!("version: {version}\n")], &[]).is_ok(), "{version}");
     }
 }
 
@@ -299,7 +299,7 @@ fn invalid_files_are_rejected() {
 fn environment_overrides_env_file() {
     let text = "services:\n  a:\n    env_file: [one.env, ../two.env]\n    environment: [A, SET=, D=4]\n";
     let files = [("/home/lab/one.env", "# first\nA=1\nB=1\nSET\nNONE\n"), ("/home/two.env", "B=2\nC=\n")];
-    let loaded = loaded(&[text], &files).expect("it is well");
+    let loaded = load_texts(&[text], &files).expect("it is well");
     assert_eq!(
         loaded.project.services["a"]["environment"],
         json!({"A": null, "B": "2", "C": "", "D": "4", "SET": "yes"})
@@ -320,8 +320,8 @@ fn the_nesting_limit_fits_a_thread_stack() {
     for (open, close) in [("[", "]"), ("{a: ", "}")] {
         let deep = format!("{}$SET{}", open.repeat(97), close.repeat(97));
         let text = format!("x-deep: {deep}\nservices:\n  web:\n    image: nginx\n    x-deep: {deep}\n");
-        assert!(printed(&[&text, &text]).contains("image: nginx"));
+        assert!(render(&[&text, &text]).contains("image: nginx"));
     }
     let defaults = format!("{}x{}", "${A:-".repeat(10_000), "}".repeat(10_000));
-    assert!(loaded(&[&format!("services:\n  web:\n    image: '{defaults}'\n")], &[]).is_ok());
+    assert!(load_texts(&[&format!("services:\n  web:\n    image: '{defaults}'\n")], &[]).is_ok());
 }

@@ -24,10 +24,11 @@ impl StackRemoval {
     }
 
     /// Handles a response and returns the next action.
-    pub fn answer(&self, response: Response) -> NextAction {
-        let ended = |task: &Task| matches!(task.status.state.as_str(), "complete" | "shutdown" | "failed" | "rejected");
+    pub fn on_response(&self, response: Response) -> NextAction {
+        let is_terminal =
+            |task: &Task| matches!(task.status.state.as_str(), "complete" | "shutdown" | "failed" | "rejected");
         match response {
-            Response::Tasks(tasks) if tasks.iter().all(ended) => NextAction::Done(Ok(())),
+            Response::Tasks(tasks) if tasks.iter().all(is_terminal) => NextAction::Done(Ok(())),
             Response::Tasks(_) => NextAction::Sleep(POLL_INTERVAL),
             _ => unexpected_response(),
         }

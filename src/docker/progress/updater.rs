@@ -222,6 +222,6 @@ fn truncate_error(error: &str) -> String {
     if line.len() <= MAX_LEN {
         return line;
     }
-    let finish_poll = (0..MAX_LEN).rev().find(|&finish_poll| line.is_char_boundary(finish_poll)).unwrap_or(0);
-    format!("{}…", &line[..finish_poll])
+    let end = (0..MAX_LEN).rev().find(|&end| line.is_char_boundary(end)).unwrap_or(0);
+    format!("{}…", &line[..end])
 }

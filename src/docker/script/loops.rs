@@ -44,10 +44,10 @@ impl Context<'_> {
             self.skipped_outputs = checkpoint.outputs;
             self.output.clear();
         }
-        let (checkpoint, ended) = loop {
+        let (checkpoint, outcome) = loop {
             let (next, now, interrupt) = (self.next, self.now, self.interrupt.clone());
             let outputs = self.skipped_outputs + self.output.len();
-            let ended = match items.get(results.len()).map(|item| body(self, item, &results)) {
+            let outcome = match items.get(results.len()).map(|item| body(self, item, &results)) {
                 Some(Ok(result)) => {
                     Arc::make_mut(&mut results).push(result);
                     continue;
@@ -55,11 +55,11 @@ impl Context<'_> {
                 Some(Err(stop)) => Err(stop),
                 None => Ok(results.clone()),
             };
-            break (Checkpoint { results, next, now, outputs, interrupt }, ended);
+            break (Checkpoint { results, next, now, outputs, interrupt }, outcome);
         };
         (self.resumable, self.checkpoints) = (later, earlier);
         self.checkpoints.push_back(checkpoint);
-        ended
+        outcome
     }
 
     /// Like [`Self::map`] over the arguments, with the values and the error messages separated.
@@ -73,10 +73,10 @@ impl Context<'_> {
     }
 
     /// Sends a request for each argument, and prints the arguments whose request succeeds.
-    pub fn order_each(&mut self, request: impl Fn(String) -> Request) -> Result<Finish, Stop> {
+    pub fn send_each(&mut self, request: impl Fn(String) -> Request) -> Result<Finish, Stop> {
         let (_, errors) = self.each_argument(|context, name| {
             let result = context.order(&request(name.to_owned()))?;
-            Ok(result.map(|()| context.out(format!("{name}\n"))).map_err(|refusal| refusal.text))
+            Ok(result.map(|()| context.out(format!("{name}\n"))).map_err(|error| error.text))
         })?;
         Finish::with(errors)
     }

@@ -71,10 +71,10 @@ fn flag_errors() {
 
 #[test]
 fn argument_counts() {
-    let error = |line: &str, usage: &str, problem: &str, see: &str| {
+    let error = |line: &str, usage: &str, problem: &str, hint_verb: &str| {
         let path = line.split(" --").next().unwrap_or(line).trim_end_matches(" x").to_owned();
         let text = format!(
-            "docker: 'docker {path}' {problem}\n\nUsage:  docker {usage}\n\n{see} 'docker {path} --help' for more information\n"
+            "docker: 'docker {path}' {problem}\n\nUsage:  docker {usage}\n\n{hint_verb} 'docker {path} --help' for more information\n"
         );
         assert_eq!(run(line).all(), ("", text.as_str(), Some(1)));
     };
@@ -173,22 +173,22 @@ fn help_goes_to_stdout_and_a_bare_group_to_stderr() {
 
 #[test]
 fn connection_errors() {
-    let with = |no_answer: NoAnswer| {
+    let stderr_for = |no_answer: NoAnswer| {
         let result = run_with("service ls", |_, _| Err(Failure::NoAnswer(no_answer.clone())));
         assert_eq!((result.stdout.as_str(), result.status), ("", Some(1)));
         result.stderr
     };
     assert_eq!(
-        with(NoAnswer::NoSocket),
+        stderr_for(NoAnswer::NoSocket),
         "failed to connect to the docker API at unix:///var/run/docker.sock; check if the path is correct and if the \
          daemon is running: dial unix /var/run/docker.sock: connect: no such file or directory\n"
     );
     assert_eq!(
-        with(NoAnswer::Refused),
+        stderr_for(NoAnswer::Refused),
         "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?\n"
     );
     assert_eq!(
-        with(NoAnswer::Died),
+        stderr_for(NoAnswer::Died),
         "error during connect: Get \"http://%2Fvar%2Frun%2Fdocker.sock/v1.55/services\": EOF\n"
     );
     let info = run_with("info", |_, _| Err(Failure::NoAnswer(NoAnswer::NoSocket)));

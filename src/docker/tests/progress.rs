@@ -36,9 +36,9 @@ fn ticks<'a>(states: &'a [&'a [&'a str]], status: Option<UpdateStatus>) -> impl 
         Request::ServiceInspect { .. } => service(|service| service.update_status = status.clone()),
         Request::TaskList(filters) => {
             assert_eq!(filters.get("_up-to-date"), ["true"]);
-            let now = states[tick.min(states.len() - 1)];
+            let current = states[tick.min(states.len() - 1)];
             tick += 1;
-            Ok(Response::Tasks(Arc::new(now.iter().zip(1..).map(|(state, slot)| task(slot, state)).collect())))
+            Ok(Response::Tasks(Arc::new(current.iter().zip(1..).map(|(state, slot)| task(slot, state)).collect())))
         }
         other => cluster(other),
     }
@@ -68,14 +68,14 @@ overall progress: 3 out of 3 tasks
         verify(1..=5)
     );
     assert_eq!(result.all(), (expected.as_str(), "", Some(0)));
-    assert_eq!(result.took, 5 * SECOND + 400_000_000);
+    assert_eq!(result.elapsed, 5 * SECOND + 400_000_000);
 }
 
 #[test]
 fn quiet_waits_without_output() {
     let result = run_with("service create -q nginx", ticks(&START, None));
     assert_eq!(result.all(), ("qh8oh4a2z50v5cbvu0icl51j0\n", "", Some(0)));
-    assert_eq!(result.took, 5 * SECOND + 400_000_000);
+    assert_eq!(result.elapsed, 5 * SECOND + 400_000_000);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn task_failure_restarts_verification() {
 
 #[test]
 fn zero_or_many_replicas_have_no_bars() {
-    let with = |replicas: u64| {
+    let stdout_for = |replicas: u64| {
         run_with("service scale web=1", move |request, _| match request {
             Request::ServiceInspect { .. } => {
                 service(|service| service.spec.mode = ServiceMode::Replicated { replicas: Some(replicas) })
@@ -130,10 +130,10 @@ fn zero_or_many_replicas_have_no_bars() {
         })
         .stdout
     };
-    assert!(with(0).starts_with(
+    assert!(stdout_for(0).starts_with(
         "web scaled to 1\noverall progress: 0 out of 0 tasks\noverall progress: 0 out of 0 tasks\nverify: Waiting 5"
     ));
-    assert!(with(21).starts_with(
+    assert!(stdout_for(21).starts_with(
         "web scaled to 1\noverall progress: 0 out of 21 tasks\noverall progress: 21 out of 21 tasks\nverify: Waiting 5"
     ));
 }
@@ -305,7 +305,7 @@ fn job<'a>(mode: ServiceMode, ticks: &'a [&'a [(u64, u64, &'a str)]]) -> impl Fn
             service.job_status = Some(JobStatus { job_iteration: ObjectVersion { index: 2 }, ..JobStatus::default() });
         }),
         Request::TaskList(_) => {
-            let now = ticks[tick.min(ticks.len() - 1)];
+            let current = ticks[tick.min(ticks.len() - 1)];
             tick += 1;
             let task = |&(index, slot, state): &(u64, u64, &str)| {
                 let mut task = task(slot, state);
@@ -313,7 +313,7 @@ fn job<'a>(mode: ServiceMode, ticks: &'a [&'a [(u64, u64, &'a str)]]) -> impl Fn
                 task.job_iteration = Some(ObjectVersion { index });
                 task
             };
-            Ok(Response::Tasks(Arc::new(now.iter().map(task).collect())))
+            Ok(Response::Tasks(Arc::new(current.iter().map(task).collect())))
         }
         other => cluster(other),
     }

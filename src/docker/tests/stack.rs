@@ -275,7 +275,7 @@ fn invalid_arguments() {
     assert_eq!(run("stack ls", &[], empty).all(), ("NAME      SERVICES\n", "", Some(0)));
 }
 
-fn stored(change: impl Fn(&mut Service)) -> impl FnMut(&Request) -> Answer {
+fn daemon_with_web(change: impl Fn(&mut Service)) -> impl FnMut(&Request) -> Answer {
     let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
     web.spec.name = "demo_web".into();
     web.spec.labels.insert("com.docker.stack.image".into(), "nginx:1.25".into());
@@ -292,7 +292,7 @@ fn stored(change: impl Fn(&mut Service)) -> impl FnMut(&Request) -> Answer {
 fn redeploy_replaces_the_spec() {
     let text = "services:\n  web: {image: \"nginx:1.25\"}\n";
     let updated = |line: &str, text: &str| {
-        let result = run(line, &[("x.yml", text)], stored(|_| {}));
+        let result = run(line, &[("x.yml", text)], daemon_with_web(|_| {}));
         let sent = result.requests.iter().find_map(|request| match request {
             Request::ServiceUpdate { spec, query_registry, version: 21, .. } => {
                 let task = &spec.task_template;
@@ -319,14 +319,14 @@ fn redeploy_replaces_the_spec() {
 #[test]
 fn prune_removes_unlisted_services() {
     let text = "services:\n  other: {image: redis}\n";
-    let result = run("stack deploy -d --prune -c x.yml demo", &[("x.yml", text)], stored(|_| {}));
+    let result = run("stack deploy -d --prune -c x.yml demo", &[("x.yml", text)], daemon_with_web(|_| {}));
     let expected = "Removing service demo_web\nCreating network demo_default\nCreating service demo_other\n";
     assert_eq!(result.all(), (expected, "", Some(0)));
 }
 
 #[test]
 fn removal_error_has_no_trailing_newline() {
-    let mut daemon = stored(|_| {});
+    let mut daemon = daemon_with_web(|_| {});
     let result = run("stack rm demo", &[], |request| match request {
         Request::ServiceRemove(_) => api_error(500, "no"),
         other => daemon(other),

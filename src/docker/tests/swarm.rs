@@ -270,7 +270,7 @@ fn rotating() -> impl FnMut(&Request, i64) -> Answer {
 fn ca_rotate_shows_progress() {
     const DIGEST: &str = "sha256:0c8b4b8b8ffb1b7b";
     let result = run_with("swarm ca --rotate", rotating());
-    assert_eq!((result.status, result.took), (Some(0), 3 * 200_000_000));
+    assert_eq!((result.status, result.elapsed), (Some(0), 3 * 200_000_000));
     let lines: Vec<&str> = result.stdout.lines().collect();
     assert_eq!(lines[..3], ["desired root digest: ", "  rotated TLS certificates: ", "  rotated CA certificates:  "]);
     assert!(lines[3..6].iter().all(|line| line.starts_with("desired root digest: sha256:")), "{}", result.stdout);
@@ -343,35 +343,35 @@ fn every_command_reports_lost_quorum() {
 
 #[test]
 fn info_in_other_states() {
-    let with = |change: fn(&mut crate::swarm::api::Info)| {
+    let run_info = |change: fn(&mut crate::swarm::api::Info)| {
         run_with("info", move |_, _| {
             let mut info = info();
             change(&mut info);
             Ok(Response::Info(Arc::new(info)))
         })
     };
-    let locked = with(|info| info.swarm.local_node_state = "locked".into());
+    let locked = run_info(|info| info.swarm.local_node_state = "locked".into());
     assert!(locked.stdout.contains(" Swarm: locked\n Runtimes: "), "{}", locked.stdout);
-    let pending = with(|info| {
+    let pending = run_info(|info| {
         (info.swarm.local_node_state, info.swarm.node_id) = ("pending".into(), String::new());
         (info.swarm.control_available, info.swarm.cluster) = (false, None);
     });
     let text = " Swarm: pending\n  NodeID: \n  Is Manager: false\n  Node Address: 192.168.65.3\n";
     assert!(pending.stdout.contains(text), "{}", pending.stdout);
-    let failed = with(|info| {
+    let failed = run_info(|info| {
         (info.swarm.local_node_state, info.swarm.error) = ("error".into(), "it broke".into());
         (info.swarm.control_available, info.swarm.remote_managers) = (false, None);
     });
     let text = " Swarm: error\n  NodeID: uhxm9o0nuhtez09snald3c4wl\n  Error: it broke\n  Is Manager: false\n  Node Address: \
                 192.168.65.3\n Runtimes: ";
     assert!(failed.stdout.contains(text), "{}", failed.stdout);
-    let leaderless = with(|info| {
+    let leaderless = run_info(|info| {
         (info.swarm.error, info.swarm.cluster) = ("rpc error: no leader".into(), None);
     });
     let text =
         "  Error: rpc error: no leader\n  Is Manager: true\n  Node Address: 192.168.65.3\n  Manager Addresses:\n";
     assert!(leaderless.stdout.contains(text), "{}", leaderless.stdout);
-    let full = with(|info| {
+    let full = run_info(|info| {
         let cluster = info.swarm.cluster.as_mut().expect("a manager's");
         cluster.default_addr_pool = None;
         cluster.spec.force_rotate = 2;

@@ -164,8 +164,7 @@ fn activity(restored: &Restored) -> Vec<Activity> {
     for (index, entry) in session.inputs().iter().enumerate() {
         let Input::Typed { terminal, text } = &entry.input else { continue };
         if *terminal == flow.teacher() {
-            match (text.strip_prefix(NOTE_PREFIX).and_then(|remark| remark.split_whitespace().next()), steps.last_mut())
-            {
+            match (text.strip_prefix(NOTE_PREFIX).and_then(|note| note.split_whitespace().next()), steps.last_mut()) {
                 (Some("next"), _) => steps.push(Activity::default()),
                 (Some("again"), Some(step)) => step.failed_attempts += 1,
                 _ => {}

@@ -77,16 +77,16 @@ struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    fn words(&self, lesson: &str) -> Option<&'a LessonText> {
+    fn lesson_text(&self, lesson: &str) -> Option<&'a LessonText> {
         self.course.words(self.course.find(lesson)?.1, self.locale).map(AsRef::as_ref)
     }
 
     fn lesson_title(&self, lesson: &'a str) -> &'a str {
-        self.words(lesson).map_or(lesson, |words| &words.title)
+        self.lesson_text(lesson).map_or(lesson, |text| &text.title)
     }
 
     fn step_title(&self, lesson: &str, step: &str) -> String {
-        self.words(lesson).and_then(|words| words.steps.get(step)).map_or(step, |words| &words.title).to_owned()
+        self.lesson_text(lesson).and_then(|text| text.steps.get(step)).map_or(step, |text| &text.title).to_owned()
     }
 
     fn text(&self, text: &Text) -> String {
@@ -130,16 +130,16 @@ impl<'a> Report<'a> {
         let mut chosen: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
         for predicted in attempts.iter().flat_map(|attempt| &attempt.grade.steps).flat_map(|step| &step.predictions) {
             if let (Some(name), Some(false)) = (&predicted.misconception, predicted.right) {
-                let (all, sure) = chosen.entry(name).or_default();
-                *all += 1;
-                *sure += usize::from(predicted.sure == 3);
+                let (total, certain) = chosen.entry(name).or_default();
+                *total += 1;
+                *certain += usize::from(predicted.sure == 3);
             }
         }
         let mut chosen: Vec<_> = chosen.into_iter().collect();
-        chosen.sort_by_key(|(name, (all, _))| (Reverse(*all), *name));
-        let rows = chosen.into_iter().map(|(name, (all, sure))| {
+        chosen.sort_by_key(|(name, (total, _))| (Reverse(*total), *name));
+        let rows = chosen.into_iter().map(|(name, (total, certain))| {
             let belief = self.course.belief(name, self.locale);
-            json!([belief.unwrap_or(name), all, sure])
+            json!([belief.unwrap_or(name), total, certain])
         });
         self.table(&[t!(grade_misconception), t!(grade_chosen), t!(grade_certain)], rows)
     }
@@ -213,7 +213,7 @@ impl<'a> Report<'a> {
 
     fn predictions(&self, grade: &Grade) -> Vec<Value> {
         let paragraphs = grade.steps.iter().flat_map(|step| &step.predictions).filter_map(|predicted| {
-            let question = self.words(&grade.lesson)?.predictions.get(&predicted.id)?;
+            let question = self.lesson_text(&grade.lesson)?.predictions.get(&predicted.id)?;
             let option = question.options.get(&predicted.option)?;
             let verdict = predicted.right.map(|right| if right { t!(grade_correct) } else { t!(grade_incorrect) });
             let verdict = verdict.map(|verdict| self.text(&verdict)).unwrap_or_default();

@@ -14,10 +14,10 @@ impl LessonPresenter {
             Phase::Done => return self.completion_text(timeline),
             _ => {}
         }
-        let Some(judging) = self.guide.flow.judging().filter(|_| self.guide.flow.phase() == Phase::Works) else {
-            return format!("{}\n", self.wrapped(&self.words.goal));
+        let Some(evaluator) = self.guide.flow.judging().filter(|_| self.guide.flow.phase() == Phase::Works) else {
+            return format!("{}\n", self.wrapped(&self.lesson_text.goal));
         };
-        let unmet = judging.lacks(timeline.present());
+        let unmet = evaluator.lacks(timeline.present());
         if unmet.is_empty() {
             return format!("{}\n", self.message(t!(lesson_todo_stable)));
         }
@@ -29,8 +29,8 @@ impl LessonPresenter {
     /// Describes one unmet condition.
     fn describe_unmet(&self, timeline: &Timeline, condition: &UnmetCondition) -> String {
         let was_run = |command: &str, shows: &Option<String>, well: &Option<bool>| {
-            let judging = self.guide.flow.judging();
-            judging.is_some_and(|evaluator| evaluator.was_typed(timeline.present(), command, shows.as_deref(), *well))
+            let current = self.guide.flow.judging();
+            current.is_some_and(|evaluator| evaluator.was_typed(timeline.present(), command, shows.as_deref(), *well))
         };
         let text = match condition {
             UnmetCondition::Typed { command, shows, well } if was_run(command, shows, well) => {
@@ -53,7 +53,7 @@ impl LessonPresenter {
             }
             UnmetCondition::Time { passed, wanted } => t!(lesson_todo_wait, passed, wanted),
             UnmetCondition::Other { place, shown } => match self.step().and_then(|step| step.missing.get(*place)) {
-                Some(words) => self.filled(timeline, words).to_text(),
+                Some(description) => self.interpolate(timeline, description).to_text(),
                 None => shown.to_text(),
             },
         };
@@ -62,10 +62,10 @@ impl LessonPresenter {
 
     /// A command that was run too early and must be repeated.
     pub(super) fn command_to_repeat(&self, timeline: &Timeline) -> Option<String> {
-        let (judging, session) = (self.guide.flow.judging()?, timeline.present());
-        judging.lacks(session).into_iter().find_map(|condition| match condition {
+        let (evaluator, session) = (self.guide.flow.judging()?, timeline.present());
+        evaluator.lacks(session).into_iter().find_map(|condition| match condition {
             UnmetCondition::Typed { command, shows, well } => {
-                judging.was_typed(session, &command, shows.as_deref(), well).then_some(command)
+                evaluator.was_typed(session, &command, shows.as_deref(), well).then_some(command)
             }
             _ => None,
         })

@@ -9,7 +9,7 @@ use crate::session::Timeline;
 impl LessonPresenter {
     fn prediction(&self, index: usize) -> Option<(&Prediction, &PredictionText)> {
         let prediction = self.guide.flow.step()?.predictions.get(index)?;
-        Some((prediction, self.words.predictions.get(&prediction.id)?))
+        Some((prediction, self.lesson_text.predictions.get(&prediction.id)?))
     }
 
     /// Handles an option letter or a confidence level. Returns `None` for any other input.
@@ -24,8 +24,8 @@ impl LessonPresenter {
             (Some(option), [b'0'..=b'9']) => option,
             _ => option_index(typed)?,
         };
-        let (prediction, words) = self.prediction(index)?;
-        let chosen = words.options.get(&prediction.options.get(option)?.id)?;
+        let (prediction, prediction_text) = self.prediction(index)?;
+        let chosen = prediction_text.options.get(&prediction.options.get(option)?.id)?;
         let chosen = self.labelled(t!(lesson_prediction), &chosen.text);
         self.answer = Some(option);
         Some(format!("{chosen}\n{}\n", self.message(t!(lesson_confidence))))
@@ -33,14 +33,15 @@ impl LessonPresenter {
 
     /// The question, its options and how to answer.
     pub(super) fn question(&self, index: usize) -> String {
-        let question = self.prediction(index).map(|(prediction, words)| self.options(prediction, words));
+        let question =
+            self.prediction(index).map(|(prediction, prediction_text)| self.options(prediction, prediction_text));
         question.unwrap_or_default() + &self.plain_footer(t!(lesson_choose))
     }
 
-    fn options(&self, prediction: &Prediction, words: &PredictionText) -> String {
-        let mut text = format!("{}\n\n", self.wrapped(&words.ask));
+    fn options(&self, prediction: &Prediction, prediction_text: &PredictionText) -> String {
+        let mut text = format!("{}\n\n", self.wrapped(&prediction_text.ask));
         for (index, option) in prediction.options.iter().enumerate() {
-            let label = words.options.get(&option.id).map_or("", |option| option.text.as_str());
+            let label = prediction_text.options.get(&option.id).map_or("", |option| option.text.as_str());
             text += &self.item(&format!("  {}  ", letter(index)), label);
         }
         text
@@ -48,16 +49,16 @@ impl LessonPresenter {
 
     /// The question with its expected answer, which is the only option without a misconception.
     pub(super) fn answer_key(&self, index: usize) -> Option<String> {
-        let (prediction, words) = self.prediction(index)?;
+        let (prediction, prediction_text) = self.prediction(index)?;
         let correct = prediction.options.iter().position(|option| option.misconception.is_none())?;
-        let explanation = &words.options.get(&prediction.options[correct].id)?.why;
+        let explanation = &prediction_text.options.get(&prediction.options[correct].id)?.why;
         let answer = self.message(t!(lesson_answer, letter = letter(correct), explanation));
-        Some(format!("{}\n{answer}\n\n", self.options(prediction, words)))
+        Some(format!("{}\n{answer}\n\n", self.options(prediction, prediction_text)))
     }
 
     /// Compares the chosen option with the actual result. Each explanation follows the option that it is about.
-    pub(super) fn outcome(&self, words: &PredictionText, chosen: &str, actual: Option<&str>) -> String {
-        let explained = |label: Text, id: &str| match words.options.get(id) {
+    pub(super) fn outcome(&self, prediction_text: &PredictionText, chosen: &str, actual: Option<&str>) -> String {
+        let explained = |label: Text, id: &str| match prediction_text.options.get(id) {
             Some(OptionText { text, why }) => format!("{}{}\n", self.labelled(label, text), self.wrapped(why)),
             None => String::new(),
         };
@@ -71,7 +72,7 @@ impl LessonPresenter {
                 explained(t!(lesson_prediction), chosen) + "\n" + &result
             }
         };
-        format!("\n{}\n{feedback}", self.wrapped(&words.ask))
+        format!("\n{}\n{feedback}", self.wrapped(&prediction_text.ask))
     }
 
     fn labelled(&self, label: Text, text: &str) -> String {

@@ -41,7 +41,7 @@ impl NodeScores {
             selected: placement.made.as_ref().and_then(|made| made.key),
             verdicts: verdicts.iter().map(|verdict| (verdict.node, verdict.verdict)).collect(),
             scores: scheduler.scores(&earlier, state, task, world.now()),
-            obstacles: scheduler.obstacles(&earlier, state, task),
+            obstacles: scheduler.rejection_details(&earlier, state, task),
         })
     }
 }

@@ -18,8 +18,8 @@ use std::sync::Arc;
 
 /// Formats a node's values of the spread labels.
 pub(super) fn branch_name(values: &[String]) -> Text {
-    let shown = values.iter().map(|value| if value.is_empty() { t!(why_no_label) } else { value.to_text() });
-    Text::join(shown, "/")
+    let labels = values.iter().map(|value| if value.is_empty() { t!(why_no_label) } else { value.to_text() });
+    Text::join(labels, "/")
 }
 
 /// Renumbers the ranks within each branch.
@@ -48,7 +48,7 @@ pub(super) fn append_branch_table(
     world: &World,
     task: &Task,
     verdicts: &[NodeVerdict],
-    made: &PlacementDecision,
+    decision: &PlacementDecision,
     out: &mut Explanation,
 ) {
     let count = |nodes: &mut dyn Iterator<Item = &Arc<str>>| {
@@ -57,9 +57,9 @@ pub(super) fn append_branch_table(
             counts
         })
     };
-    let added = count(&mut made.together.iter());
+    let added = count(&mut decision.together.iter());
     // The verdicts' counts include earlier assignments of this turn, so subtract them.
-    let same_service = made.earlier.iter().filter(|(key, _)| is_of_service(world, *key, task));
+    let same_service = decision.earlier.iter().filter(|(key, _)| is_of_service(world, *key, task));
     let earlier = count(&mut same_service.map(|(_, node)| node));
     let mut branches: BTreeMap<&[String], (u32, u32, bool, bool)> = BTreeMap::new();
     for verdict in verdicts {
@@ -69,13 +69,13 @@ pub(super) fn append_branch_table(
         row.0 += verdict.of_service.saturating_sub(count_on_node(&earlier));
         row.1 += count_on_node(&added);
         row.2 |= matches!(verdict.verdict, Verdict::Rank(_)) || count_on_node(&added) > 0;
-        row.3 |= name == made.node;
+        row.3 |= name == decision.node;
     }
     let labels = task.spec.preferences.iter().map(|descriptor| descriptor.to_text());
     let labels = labels.reduce(|first, second| t!(why_then, first, second)).unwrap_or_default();
     out.extend([Line::legend(t!(why_spread_rule, labels, service = task.service_name))]);
-    let full = branches.values().any(|(_, _, eligible, _)| !eligible);
-    if full {
+    let any_ineligible = branches.values().any(|(_, _, eligible, _)| !eligible);
+    if any_ineligible {
         out.extend([Line::legend(t!(why_spread_overflow))]);
     }
     let mut rows = vec![vec![t!(why_column_group), t!(why_column_before), t!(why_column_added), Text::default()]];

@@ -37,12 +37,12 @@ pub(crate) enum TaskEvent {
 
 impl TaskEvent {
     /// Classifies a record. Intermediate states such as Preparing are not events.
-    pub(crate) fn of(event_record: &TraceEvent) -> Option<Self> {
-        let TraceEvent::Task { from, state, desired, err, why, .. } = event_record else { return None };
+    pub(crate) fn of(event: &TraceEvent) -> Option<Self> {
+        let TraceEvent::Task { from, state, desired, err, why, .. } = event else { return None };
         Some(match from {
             None => match why {
                 ChangeReason::Restart(_) | ChangeReason::NodeInvalid(_) => Self::Replacement,
-                _ if event_record.is_migration() => Self::Replacement,
+                _ if event.is_migration() => Self::Replacement,
                 ChangeReason::Update => Self::Update,
                 _ => Self::New,
             },
@@ -110,12 +110,12 @@ pub(crate) fn task_reason(world: &World, record: &Record<TraceEvent>) -> Option<
 }
 
 /// Like [`task_reason`], with `node_problem` to look up what was wrong with a task's node.
-pub(crate) fn reason(event_record: &TraceEvent, node_problem: impl Fn(TaskKey) -> Option<Text>) -> Option<Text> {
+pub(crate) fn reason(event: &TraceEvent, node_problem: impl Fn(TaskKey) -> Option<Text>) -> Option<Text> {
     use TaskEvent as Event;
-    let TraceEvent::Task { task, err, why, by_node, .. } = event_record else { return None };
+    let TraceEvent::Task { task, err, why, by_node, .. } = event else { return None };
     let problem = |task: &TaskKey| node_problem(*task).unwrap_or_else(|| t!(event_node_unavailable));
-    Some(match (Event::of(event_record)?, why) {
-        _ if event_record.is_migration() => t!(rebalance_reason),
+    Some(match (Event::of(event)?, why) {
+        _ if event.is_migration() => t!(rebalance_reason),
         (Event::New, ChangeReason::FillSlot) => t!(event_reason_empty_slot),
         (Event::New, ChangeReason::FillNode) => t!(event_reason_empty_node),
         (Event::Replacement, ChangeReason::NodeInvalid(old)) => t!(event_reason_old_node, problem = problem(old)),
@@ -153,15 +153,15 @@ pub(crate) fn reason(event_record: &TraceEvent, node_problem: impl Fn(TaskKey) -
 /// cause is recovered from the node's earlier records.
 fn node_problem(world: &World, record: &Record<TraceEvent>, task: TaskKey) -> Option<Text> {
     let earlier = || world.env.trace.back_from(record.at).map(|record| &record.what);
-    let (node, state) = earlier().find_map(|event_record| match event_record {
+    let (node, state) = earlier().find_map(|event| match event {
         TraceEvent::Task { task: key, node: Some(node), state, .. } if *key == task => Some((node, state)),
         _ => None,
     })?;
     // A task that terminated on its own is replaced whatever the state of its node.
     let node = Some(node).filter(|_| !state.is_terminal() || *state == TaskState::Orphaned)?;
     let mut latest = true;
-    for event_record in earlier() {
-        match event_record {
+    for event in earlier() {
+        match event {
             TraceEvent::NodeRemoved { name, .. } if name == node => return Some(t!(event_node_was_removed, node)),
             TraceEvent::Node { name, state, availability, joined, .. } if name == node => {
                 if std::mem::take(&mut latest) && *state == NodeState::Down {
@@ -181,8 +181,8 @@ fn node_problem(world: &World, record: &Record<TraceEvent>, task: TaskKey) -> Op
 /// One line for tasks of one service that made the same transition: `Assigned: web.1-6 on m1, w1`.
 pub(super) fn headline(event: TaskEvent, service: &str, records: &[&TraceEvent]) -> Text {
     let (mut slots, mut nodes, mut global) = (BTreeSet::new(), Vec::new(), Vec::new());
-    for event_record in records {
-        let TraceEvent::Task { slot, by_node, node, .. } = event_record else { continue };
+    for record in records {
+        let TraceEvent::Task { slot, by_node, node, .. } = record else { continue };
         if *by_node {
             global.push((mention(service, *slot, true, node.as_deref()), 1));
         } else {

@@ -38,8 +38,8 @@ pub(super) fn address_problem(world: &World, id: &str) -> Option<AddressProblem>
     let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
     let task = state.tasks.values().find(|task| task.id.text() == id)?;
-    let is_gone = |key: &NetworkKey| state.networks.get(*key).is_none();
-    if task.status.state == TaskState::New && task.spec.uses.networks.iter().any(is_gone) {
+    let is_removed = |key: &NetworkKey| state.networks.get(*key).is_none();
+    if task.status.state == TaskState::New && task.spec.uses.networks.iter().any(is_removed) {
         return Some(AddressProblem::NetworkRemoved);
     }
     let (waiting_node, place) = match task.status.state {
@@ -165,13 +165,13 @@ impl History<'_> {
         else {
             return None;
         };
-        let birth = self.birth(at, *task)?;
-        if self.records[at].at - self.records[birth].at < Duration::from_secs(1) {
+        let created = self.creation_record(at, *task)?;
+        if self.records[at].at - self.records[created].at < Duration::from_secs(1) {
             return None;
         }
         // Only a leader allocates addresses, so an election may also be the cause.
-        let leads = self.before(at, |event| matches!(event, TraceEvent::Leads { .. }));
-        leads.max(self.last_address_release(at)).filter(|freed| *freed > birth)
+        let election = self.before(at, |event| matches!(event, TraceEvent::Leads { .. }));
+        election.max(self.last_address_release(at)).filter(|freed| *freed > created)
     }
 
     /// The last service removal or scale-down before `at`.
@@ -188,19 +188,19 @@ impl History<'_> {
     /// For a running task whose predecessors were rejected for lack of an address, the event that freed one.
     pub(super) fn address_recovery_line(&self, chain: &[usize]) -> Option<Line> {
         let newest = self.running_since(chain)?;
-        let birth = chain.iter().find_map(|index| match self.event_at(*index) {
+        let created = chain.iter().find_map(|index| match self.event_at(*index) {
             TraceEvent::Task { task, err: Some(err), .. } if err.contains("missing network attachments") => {
-                self.birth(*index, *task)
+                self.creation_record(*index, *task)
             }
             _ => None,
         })?;
-        let freed = self.last_address_release(newest).filter(|freed| *freed > birth)?;
-        let by = self
+        let freed = self.last_address_release(newest).filter(|freed| *freed > created)?;
+        let command = self
             .cause(freed)
             .and_then(|request| self.originating_command(request))
             .or_else(|| self.originating_command(freed))
             .unwrap_or(freed);
-        let (text, _) = self.describe_record(by);
-        Some(Line::event(self.records[by].at, t!(why_until, event = text)))
+        let (text, _) = self.describe_record(command);
+        Some(Line::event(self.records[command].at, t!(why_until, event = text)))
     }
 }

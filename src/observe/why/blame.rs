@@ -96,9 +96,9 @@ impl History<'_> {
             TraceEvent::Task { id: other, node: Some(node), .. } if *other == id => Some(&**node),
             _ => None,
         });
-        let of_image = |failure| self.image_fault(until, image, failure, node);
+        let image_fault = |failure| self.image_fault(until, image, failure, node);
         let since = self.records[placed].at;
-        let broken = |parts: &[FaultTarget]| self.active_fault(at + 1, since, parts);
+        let active_fault = |targets: &[FaultTarget]| self.active_fault(at + 1, since, targets);
         let host = node.and_then(|node| self.world.host_named(node));
         let registries = host.map(|host| [FaultTarget::Registries, FaultTarget::RegistriesOf(host)]);
         if failure == FailureCause::SlowPull {
@@ -109,9 +109,11 @@ impl History<'_> {
             | FailureCause::Exited { .. }
             | FailureCause::OutOfMemory
             | FailureCause::Unhealthy
-            | FailureCause::SlowStart => of_image(failure),
-            FailureCause::Unreachable => registries.and_then(|parts| broken(&parts)).or_else(|| of_image(failure)),
-            FailureCause::DiskFull => host.and_then(|host| broken(&[FaultTarget::DiskSpace(host)])),
+            | FailureCause::SlowStart => image_fault(failure),
+            FailureCause::Unreachable => {
+                registries.and_then(|targets| active_fault(&targets)).or_else(|| image_fault(failure))
+            }
+            FailureCause::DiskFull => host.and_then(|host| active_fault(&[FaultTarget::DiskSpace(host)])),
             FailureCause::SlowPull => None,
         };
         let check = (failure == FailureCause::Unhealthy).then(|| self.failed_check(id)).flatten();
@@ -135,13 +137,14 @@ impl History<'_> {
         let mut lines: Vec<Line> = check.into_iter().chain([self.fault_line(fault)?]).collect();
         // If the task runs now, also report the fix. A slow start ends without one.
         if let Some(running_since) = self.running_since(chain).filter(|_| failure != FailureCause::SlowStart) {
-            let parts: Vec<FaultTarget> = match failure {
+            let targets: Vec<FaultTarget> = match failure {
                 FailureCause::Unreachable => registries.into_iter().flatten().collect(),
                 FailureCause::DiskFull => host.map(FaultTarget::DiskSpace).into_iter().collect(),
                 _ => Vec::new(),
             };
-            let fix =
-                self.last_repair(running_since, &parts).or_else(|| self.image_fix(running_since, image, failure, node));
+            let fix = self
+                .last_repair(running_since, &targets)
+                .or_else(|| self.image_fix(running_since, image, failure, node));
             lines.extend(fix.filter(|fix| *fix > fault).and_then(|fix| self.repair_line(fix)));
         }
         Some(lines)
@@ -158,21 +161,22 @@ impl History<'_> {
     pub(super) fn running_since(&self, chain: &[usize]) -> Option<usize> {
         let TraceEvent::Task { task: key, .. } = self.event_at(*chain.first()?) else { return None };
         let newest = self.newest(|event| matches!(event, TraceEvent::Task { task, .. } if task == key))?;
-        let running_since = |index: &usize| matches!(self.event_at(*index), TraceEvent::Task { task, state: TaskState::Running, .. } if task == key);
-        running_since(&newest).then(|| (chain[0]..=newest).find(running_since)).flatten()
+        let is_running = |index: &usize| matches!(self.event_at(*index), TraceEvent::Task { task, state: TaskState::Running, .. } if task == key);
+        is_running(&newest).then(|| (chain[0]..=newest).find(is_running)).flatten()
     }
 
     /// The path that a task's health check requests, if its web server does not serve it.
     fn missing_health_path(&self, at: usize, id: Id) -> Option<String> {
         let of_task = |container: &&Container| container.task().is_some_and(|task| task.id == id);
         let mut hosts = self.world.hosts().iter();
-        let (host, found) = hosts.find_map(|host| Some((host, host.engine.containers.values().find(of_task)?)))?;
-        let TraceEvent::Service { task, .. } = self.event_at(self.last_spec_change(at, &found.task()?.service_name)?)
+        let (host, container) = hosts.find_map(|host| Some((host, host.engine.containers.values().find(of_task)?)))?;
+        let TraceEvent::Service { task, .. } =
+            self.event_at(self.last_spec_change(at, &container.task()?.service_name)?)
         else {
             return None;
         };
-        let page = health_check_path(&task.container_spec.healthcheck.as_ref()?.test)?;
-        lacks_page(found, &host.engine.paths, &page).then_some(page)
+        let path = health_check_path(&task.container_spec.healthcheck.as_ref()?.test)?;
+        lacks_page(container, &host.engine.paths, &path).then_some(path)
     }
 
     /// Why the health check command of a task failed the last time that it ran.
@@ -308,14 +312,14 @@ impl History<'_> {
             TraceEvent::Task { state, err: Some(err), from, .. }
                 if *state == TaskState::Preparing || (*state == TaskState::Rejected && from.is_some()) =>
             {
-                let any = |words: &[&str]| words.iter().any(|word| err.contains(word));
-                if any(&["network is unreachable", "failed to copy"]) {
+                let mentions = |words: &[&str]| words.iter().any(|word| err.contains(word));
+                if mentions(&["network is unreachable", "failed to copy"]) {
                     return Some(FailureCause::Unreachable);
                 }
-                if any(&["no space left on device"]) {
+                if mentions(&["no space left on device"]) {
                     return Some(FailureCause::DiskFull);
                 }
-                any(&["not found", "pull access denied", "No such image"]).then_some(FailureCause::Refused)
+                mentions(&["not found", "pull access denied", "No such image"]).then_some(FailureCause::Refused)
             }
             // The latest status of a task that is still pulling its image.
             TraceEvent::Task {
@@ -324,15 +328,15 @@ impl History<'_> {
                 ..
             } if link == 0 => {
                 let slow = self.world.env.registry.delay() > Duration::ZERO;
-                let old = self.world.now() - self.records[chain[0]].at > Duration::from_secs(5);
-                (slow || old).then_some(FailureCause::SlowPull)
+                let is_stalled = self.world.now() - self.records[chain[0]].at > Duration::from_secs(5);
+                (slow || is_stalled).then_some(FailureCause::SlowPull)
             }
             // Its health check has not succeeded yet.
             TraceEvent::Task { id, state: TaskState::Starting, err: None, .. } if link == 0 => {
-                let old = self.world.now() - self.records[chain[0]].at > Duration::from_secs(5);
+                let is_stalled = self.world.now() - self.records[chain[0]].at > Duration::from_secs(5);
                 let is_start = |index: &usize| matches!(self.event_at(*index), TraceEvent::ContainerStarted { name, .. } if is_container_of(name, *id));
-                let running_since = (chain[0]..self.records.len()).any(|index| is_start(&index));
-                old.then_some(if running_since { FailureCause::Unhealthy } else { FailureCause::SlowStart })
+                let has_started = (chain[0]..self.records.len()).any(|index| is_start(&index));
+                is_stalled.then_some(if has_started { FailureCause::Unhealthy } else { FailureCause::SlowStart })
             }
             TraceEvent::ContainerEnded { name, code, oom, .. } => {
                 let by_itself = self.exited_on_its_own(chain, link);
@@ -425,7 +429,7 @@ impl FailureCause {
     }
 }
 
-/// Whether the reference `named` matches an image, either exactly or by its repository.
-pub(super) fn is_of_image(named: &str, image: &str) -> bool {
-    canonical(named) == canonical(image) || named == repository(familiar(image))
+/// Whether the reference `reference` matches an image, either exactly or by its repository.
+pub(super) fn is_of_image(reference: &str, image: &str) -> bool {
+    canonical(reference) == canonical(image) || reference == repository(familiar(image))
 }

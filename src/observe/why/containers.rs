@@ -20,14 +20,14 @@ impl History<'_> {
         match self.event_at(at) {
             TraceEvent::ContainerStarted { name, .. } => {
                 let assigned = assigned(name);
-                let released = |event: &TraceEvent| {
+                let start_request = |event: &TraceEvent| {
                     is_start_request(event)
                         && matches!(event, TraceEvent::Task { id, .. } if is_container_of(name, *id))
                 };
                 let since = assigned.unwrap_or(0)..at;
-                let released = since.rev().find(|index| released(self.event_at(*index)));
+                let start_request = since.rev().find(|index| start_request(self.event_at(*index)));
                 // A standalone container was started by a command.
-                released.or(assigned).or_else(|| self.originating_command(at))
+                start_request.or(assigned).or_else(|| self.originating_command(at))
             }
             TraceEvent::ContainerHealth { host, name, .. } => {
                 let start = started(name);
@@ -71,14 +71,15 @@ impl History<'_> {
                     self.before(at, |event| matches!(event, TraceEvent::Left { host: other } if other == host))
                         .filter(|left| start.is_none_or(|start| start < *left))
                 };
-                let lost = || self.host_stop_fault(at, *host).filter(|fault| start.is_none_or(|start| start < *fault));
+                let host_stopped =
+                    || self.host_stop_fault(at, *host).filter(|fault| start.is_none_or(|start| start < *fault));
                 let by_command = || request.and_then(|event| self.command_from_event(at, event));
                 fault
                     .or_else(by_command)
                     .or_else(left)
                     .or_else(unhealthy)
                     .or_else(shutdown_request)
-                    .or_else(lost)
+                    .or_else(host_stopped)
                     .or(start)
                     .or_else(|| assigned(name))
             }
@@ -91,11 +92,12 @@ impl History<'_> {
         let TraceEvent::Task { from: Some((before, _)), state, node: Some(node), .. } = self.event_at(at) else {
             return None;
         };
-        let took = self.cause(at).filter(|_| state.is_terminal() && before != state)?;
+        let stop_fault = self.cause(at).filter(|_| state.is_terminal() && before != state)?;
         let host = self.world.host_named(node)?;
-        let is_own = matches!(self.fault(took), Some(Fault::PowerCut(cut) | Fault::StopHost(cut)) if *cut == host);
-        let back = self.newest_fault(at, |fault| matches!(fault, Fault::Boot(booted) if *booted == host))?;
-        (is_own && took < back).then_some(back)
+        let is_same_host =
+            matches!(self.fault(stop_fault), Some(Fault::PowerCut(cut) | Fault::StopHost(cut)) if *cut == host);
+        let boot = self.newest_fault(at, |fault| matches!(fault, Fault::Boot(booted) if *booted == host))?;
+        (is_same_host && stop_fault < boot).then_some(boot)
     }
 
     /// The fault that stopped a host's containers, either immediately or when its daemon restarted.

@@ -27,8 +27,8 @@ impl History<'_> {
         let logged_reason = || describe(self.world, record)?.reason;
         match &record.what {
             TraceEvent::Task { .. } => self.describe_task_record(at),
-            TraceEvent::Command { host: on, line } | TraceEvent::Typed { host: on, line } => {
-                (t!(why_command, node = host(on), command = line), None)
+            TraceEvent::Command { host: host_id, line } | TraceEvent::Typed { host: host_id, line } => {
+                (t!(why_command, node = host(host_id), command = line), None)
             }
             TraceEvent::Fault { text, fault } => (self.describe_fault(text, fault), None),
             TraceEvent::Node { name, joined: true, .. } => (t!(why_node_joined, node = name), None),
@@ -38,8 +38,10 @@ impl History<'_> {
             TraceEvent::Node { name, state: NodeState::Ready, .. }
                 if self.cause(at).and_then(|cause| self.fault(cause)).is_some_and(|fault| !self.is_repair(fault)) =>
             {
-                let on = self.world.host_named(name);
-                if on.and_then(|on| self.silenced_by(self.records.len(), on, Time::MAX)) == self.cause(at) {
+                let host_id = self.world.host_named(name);
+                if host_id.and_then(|host_id| self.heartbeat_fault(self.records.len(), host_id, Time::MAX))
+                    == self.cause(at)
+                {
                     because(t!(why_node_ready_briefly, node = name), t!(why_node_flaps))
                 } else {
                     because(t!(why_node_ready, node = name), t!(why_node_flapped))
@@ -119,11 +121,11 @@ impl History<'_> {
                     _ => None,
                 });
                 match before {
-                    Some((number, of)) if number == *mode && of == image && *tasks_changed => {
-                        let part = self.describe_change(at).unwrap_or_else(|| t!(why_changed_template));
-                        (t!(why_service_settings_updated, service = name, settings = part), None)
+                    Some((old_mode, old_image)) if old_mode == *mode && old_image == image && *tasks_changed => {
+                        let settings = self.describe_change(at).unwrap_or_else(|| t!(why_changed_template));
+                        (t!(why_service_settings_updated, service = name, settings), None)
                     }
-                    Some((number, of)) if number == *mode && of == image => {
+                    Some((old_mode, old_image)) if old_mode == *mode && old_image == image => {
                         (t!(why_service_metadata_updated, service = name), None)
                     }
                     _ => (t!(why_service_updated, service = name, spec = service_spec(*mode, image)), None),
@@ -156,7 +158,7 @@ impl History<'_> {
                 because(text, reason)
             }
             TraceEvent::ServiceRemoved { name } => (t!(why_service_removed, service = name), None),
-            TraceEvent::ContainerStarted { host: on, name, .. } => {
+            TraceEvent::ContainerStarted { host: host_id, name, .. } => {
                 let took = match (self.slow_preparation(at), self.slow_start(at)) {
                     (Some(prepare_time), Some(other)) => {
                         Some(t!(why_slow_prepare_and_start, prepare = prepare_time, start = other))
@@ -164,25 +166,29 @@ impl History<'_> {
                     (Some(took), None) => Some(t!(why_slow_prepare, duration = took)),
                     (None, took) => took.map(|took| t!(why_slow_start, duration = took)),
                 };
-                (t!(why_container_started, node = host(on), container = name), took)
+                (t!(why_container_started, node = host(host_id), container = name), took)
             }
-            TraceEvent::ContainerEnded { host: on, name, code: 0, .. } => {
-                (t!(why_container_succeeded, node = host(on), container = name), None)
+            TraceEvent::ContainerEnded { host: host_id, name, code: 0, .. } => {
+                (t!(why_container_succeeded, node = host(host_id), container = name), None)
             }
-            TraceEvent::ContainerEnded { host: on, name, code, .. } => {
-                (t!(why_container_exited, node = host(on), task = without_id(name), code), logged_reason())
+            TraceEvent::ContainerEnded { host: host_id, name, code, .. } => {
+                (t!(why_container_exited, node = host(host_id), task = without_id(name), code), logged_reason())
             }
-            TraceEvent::ContainerHealth { host: on, name, healthy } => {
+            TraceEvent::ContainerHealth { host: host_id, name, healthy } => {
                 let health = if *healthy { "healthy" } else { "unhealthy" };
-                (t!(why_container_health, node = host(on), task = without_id(name), health), None)
+                (t!(why_container_health, node = host(host_id), task = without_id(name), health), None)
             }
             TraceEvent::Reachable { host: member, peer, active } => {
                 let (node, peer) = (host(member), host(peer));
                 (if *active { t!(why_peer_reachable, node, peer) } else { t!(why_peer_unreachable, node, peer) }, None)
             }
-            TraceEvent::DaemonUp { host: on } => (t!(why_daemon_started, node = host(on)), None),
-            TraceEvent::SwarmStopped { host: on, .. } => (t!(why_swarm_stopped, node = host(on)), logged_reason()),
-            TraceEvent::NotStarted { host: on, .. } => (t!(why_swarm_not_started, node = host(on)), logged_reason()),
+            TraceEvent::DaemonUp { host: host_id } => (t!(why_daemon_started, node = host(host_id)), None),
+            TraceEvent::SwarmStopped { host: host_id, .. } => {
+                (t!(why_swarm_stopped, node = host(host_id)), logged_reason())
+            }
+            TraceEvent::NotStarted { host: host_id, .. } => {
+                (t!(why_swarm_not_started, node = host(host_id)), logged_reason())
+            }
             TraceEvent::Object { kind: "network", name, change: "created", .. } => {
                 (t!(why_network_created, network = name), None)
             }
@@ -204,9 +210,9 @@ impl History<'_> {
 
     /// Describes a task record, with its reason.
     fn describe_task_record(&self, at: usize) -> (Text, Option<Text>) {
-        let record_event = self.event_at(at);
+        let trace_event = self.event_at(at);
         let TraceEvent::Task { task, id, service, slot, by_node, node, from, state, desired, err, why, .. } =
-            record_event
+            trace_event
         else {
             return (Text::default(), None);
         };
@@ -227,7 +233,7 @@ impl History<'_> {
         };
         let state_text = state_name(state.as_str());
         let became = t!(why_task_became, task, state = state_text);
-        let Some(event) = TaskEvent::of(record_event) else {
+        let Some(event) = TaskEvent::of(trace_event) else {
             let reason = err.as_ref().map(ToText::to_text).or(waits_for);
             if from.is_some_and(|(before, _)| before == *state) {
                 return (
@@ -293,15 +299,13 @@ impl History<'_> {
     /// The reason for a start request, based on why the task was held back at its creation.
     fn start_reason(&self, at: usize) -> Option<Text> {
         let TraceEvent::Task { task: key, .. } = self.event_at(at) else { return None };
-        let creation = self.before(
-            at,
-            |record_event| matches!(record_event, TraceEvent::Task { task, from: None, .. } if task == key),
-        )?;
+        let creation =
+            self.before(at, |event| matches!(event, TraceEvent::Task { task, from: None, .. } if task == key))?;
         let TraceEvent::Task { why, .. } = self.event_at(creation) else { return None };
         let reason = match why {
             ChangeReason::Restart(_) => t!(why_delay_elapsed),
             ChangeReason::NodeInvalid(old) => {
-                let ended = |record_event: &TraceEvent| matches!(record_event, TraceEvent::Task { task, state, .. } if task == old && state.is_terminal());
+                let ended = |event: &TraceEvent| matches!(event, TraceEvent::Task { task, state, .. } if task == old && state.is_terminal());
                 t!(why_old_task_released, stopped = self.before(at, ended).is_some())
             }
             ChangeReason::Update if self.predecessor_timed_out(at, creation) => {
@@ -322,17 +326,17 @@ impl History<'_> {
     /// Whether a task was started after the one-minute timeout for its predecessor to stop.
     fn predecessor_timed_out(&self, at: usize, creation: usize) -> bool {
         let subject = Subject::of_task(self.event_at(creation));
-        let of_slot = |record_event: &TraceEvent| {
-            matches!(record_event, TraceEvent::Task { .. }) && Subject::of_task(record_event) == subject
-        };
-        let Some(TraceEvent::Task { task: old, .. }) = self.before(creation, of_slot).map(|older| self.event_at(older))
+        let is_same_slot =
+            |event: &TraceEvent| matches!(event, TraceEvent::Task { .. }) && Subject::of_task(event) == subject;
+        let Some(TraceEvent::Task { task: old, .. }) =
+            self.before(creation, is_same_slot).map(|older| self.event_at(older))
         else {
             return false;
         };
-        let last = self.before(at, |record_event| matches!(record_event, TraceEvent::Task { task, .. } if task == old));
-        let runs = last
+        let last = self.before(at, |event| matches!(event, TraceEvent::Task { task, .. } if task == old));
+        let is_running = last
             .is_some_and(|last| matches!(self.event_at(last), TraceEvent::Task { state, .. } if !state.is_terminal()));
-        runs && self.records[at].at - self.records[creation].at >= Duration::from_minutes(1)
+        is_running && self.records[at].at - self.records[creation].at >= Duration::from_minutes(1)
     }
 
     /// The task in the leader's store.

@@ -51,13 +51,13 @@ impl History<'_> {
         let log = |manager: &Manager| (manager.raft.last_term(), manager.raft.last_index());
         let mut next: Option<(Duration, HostId)> = None;
         for (member, manager) in &electable {
-            let longer: Vec<&(HostId, &Manager)> =
+            let more_recent: Vec<&(HostId, &Manager)> =
                 electable.iter().filter(|(_, other)| log(other) > log(manager)).collect();
-            if electable.len() - longer.len() >= majority {
+            if electable.len() - more_recent.len() >= majority {
                 let ticks_left = manager.raft.randomized_timeout().saturating_sub(manager.raft.election_elapsed());
                 let asks = self.world.env.settings.tick * i64::from(ticks_left.max(1));
                 next = next.into_iter().chain([(asks, *member)]).min();
-            } else if let Some((other, newer)) = longer.first() {
+            } else if let Some((other, newer)) = more_recent.first() {
                 let (name, other) = (self.world.env.name(*member), self.world.env.name(*other));
                 out.detail(t!(
                     why_log_behind,
@@ -71,9 +71,9 @@ impl History<'_> {
         if let Some((asks, member)) = next {
             let name = self.world.env.name(member);
             let term = |host: HostId| self.world.host(host).manager.as_ref().map(|manager| manager.raft.term());
-            let is_old = electable.iter().any(|(other, _)| term(*other) > term(member).map(|term| term + 1));
-            let old = if is_old { t!(why_stale_term) } else { Text::default() };
-            out.detail(t!(why_next_candidate, node = name, timeout = asks, stale = old));
+            let has_stale_term = electable.iter().any(|(other, _)| term(*other) > term(member).map(|term| term + 1));
+            let stale_note = if has_stale_term { t!(why_stale_term) } else { Text::default() };
+            out.detail(t!(why_next_candidate, node = name, timeout = asks, stale = stale_note));
         }
     }
 
@@ -83,7 +83,10 @@ impl History<'_> {
             return BTreeSet::new();
         };
         let pairs = electable.iter().flat_map(|member| electable.iter().map(|other| between(*member, *other)));
-        pairs.filter_map(|parts| self.last_repair(self.records.len(), &parts)).filter(|repair| *repair > lost).collect()
+        pairs
+            .filter_map(|targets| self.last_repair(self.records.len(), &targets))
+            .filter(|repair| *repair > lost)
+            .collect()
     }
 
     /// Explains that a node is still down because its agent is trying unreachable managers.
@@ -91,17 +94,17 @@ impl History<'_> {
         let (leader, _) = WorldView(self.world).leader()?;
         let agent = self.world.host(host).agent.as_ref().filter(|agent| agent.manager().is_none())?;
         let (end, env) = (self.records.len(), &self.world.env);
-        let serves = |manager: HostId| {
+        let is_usable = |manager: HostId| {
             let member = self.managers_at(end).contains(&manager);
             member && self.active_fault(end, Time::MAX, &between(host, manager)).is_none()
         };
         // A manager's agent connects only to its local manager.
-        if self.managers_at(end).contains(&host) || !serves(leader) || self.cut_off(end, host, Time::MAX).is_some() {
+        if self.managers_at(end).contains(&host) || !is_usable(leader) || self.cut_off(end, host, Time::MAX).is_some() {
             return None;
         }
         let remotes: Vec<HostId> = agent.remotes.managers().map(|(_, manager)| manager).collect();
         let unreachable: Vec<&str> =
-            remotes.iter().filter(|other| !serves(**other)).map(|other| &**env.name(*other)).collect();
+            remotes.iter().filter(|other| !is_usable(**other)).map(|other| &**env.name(*other)).collect();
         (remotes.contains(&leader) && !unreachable.is_empty()).then(|| {
             let managers = unreachable
                 .iter()

@@ -21,7 +21,7 @@ pub(crate) struct Cause {
 
 impl History<'_> {
     /// The index of the event's first record that has a cause, or else of its first record.
-    fn record_of_event(&self, event: EventId) -> Option<usize> {
+    fn representative_record(&self, event: EventId) -> Option<usize> {
         let first = self.records.iter().position(|record| record.event == event)?;
         let records = (first..self.records.len()).take_while(|at| self.records[*at].event == event);
         Some(records.into_iter().find(|at| self.cause(*at).is_some()).unwrap_or(first))
@@ -32,7 +32,7 @@ impl History<'_> {
 pub(crate) fn causes(world: &World, event: EventId, max_steps: usize) -> Vec<Cause> {
     let history = History::of(world);
     let (mut steps, mut seen): (Vec<Cause>, _) = (Vec::new(), BTreeSet::new());
-    let mut next = history.record_of_event(event);
+    let mut next = history.representative_record(event);
     while let Some(at) = next.filter(|at| steps.len() < max_steps && seen.insert(*at)) {
         let record = history.records[at];
         // Records of the same event form one step.
@@ -50,7 +50,7 @@ pub(crate) fn causes(world: &World, event: EventId, max_steps: usize) -> Vec<Cau
 pub fn direct_effects(world: &World, event: EventId, candidates: impl IntoIterator<Item = EventId>) -> Vec<EventId> {
     let history = History::of(world);
     let is_effect = |other: &EventId| {
-        let cause = history.record_of_event(*other).and_then(|at| history.cause(at));
+        let cause = history.representative_record(*other).and_then(|at| history.cause(at));
         *other != event && cause.is_some_and(|cause| history.records[cause].event == event)
     };
     candidates.into_iter().filter(is_effect).collect()

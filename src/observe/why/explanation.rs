@@ -177,8 +177,8 @@ impl Error {
 }
 
 /// Renders either outcome, for the functions that return strings.
-pub(crate) fn rendered(answer: Result<Explanation, Error>, locale: Locale) -> Result<String, String> {
-    answer.map(|explanation| explanation.render(locale)).map_err(|error| error.render(locale))
+pub(crate) fn rendered(result: Result<Explanation, Error>, locale: Locale) -> Result<String, String> {
+    result.map(|explanation| explanation.render(locale)).map_err(|error| error.render(locale))
 }
 
 /// A state from the Engine API (`running`), capitalised as the Docker CLI prints it.

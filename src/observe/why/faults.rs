@@ -78,8 +78,8 @@ impl History<'_> {
     }
 
     /// The newest matching fault before `at`.
-    pub(super) fn newest_fault(&self, at: usize, wanted: impl Fn(&Fault) -> bool) -> Option<usize> {
-        self.faults_before(at).iter().copied().rfind(|index| self.fault(*index).is_some_and(&wanted))
+    pub(super) fn newest_fault(&self, at: usize, predicate: impl Fn(&Fault) -> bool) -> Option<usize> {
+        self.faults_before(at).iter().copied().rfind(|index| self.fault(*index).is_some_and(&predicate))
     }
 
     /// Whether the action is a repair.
@@ -101,7 +101,7 @@ impl History<'_> {
     /// Whether a fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
     fn fault_effect(&self, fault: &Fault, component: FaultTarget) -> Option<bool> {
         let pair = |a: &HostId, b: &HostId, x: HostId, y: HostId| (*a, *b) == (x, y) || (*a, *b) == (y, x);
-        let is = Some::<bool>;
+        let effect = Some::<bool>;
         match (component, fault) {
             (
                 FaultTarget::Host(target),
@@ -110,62 +110,64 @@ impl History<'_> {
                 | Fault::KillDaemon(host)
                 | Fault::StopDaemon(host)
                 | Fault::Pause(host),
-            ) if *host == target => is(true),
-            (FaultTarget::Host(target), Fault::Boot(host) | Fault::Resume(host)) if *host == target => is(false),
-            (FaultTarget::Power(target), Fault::PowerCut(host) | Fault::StopHost(host)) if *host == target => is(true),
-            (FaultTarget::Power(target), Fault::Boot(host)) if *host == target => is(false),
+            ) if *host == target => effect(true),
+            (FaultTarget::Host(target), Fault::Boot(host) | Fault::Resume(host)) if *host == target => effect(false),
+            (FaultTarget::Power(target), Fault::PowerCut(host) | Fault::StopHost(host)) if *host == target => {
+                effect(true)
+            }
+            (FaultTarget::Power(target), Fault::Boot(host)) if *host == target => effect(false),
             (FaultTarget::Link(..), Fault::Link { .. }) => None,
             (FaultTarget::Link(from, to), _) => self.fault_effect(fault, FaultTarget::Path(from, to)),
             (FaultTarget::Path(from, to), Fault::Partition(groups)) => {
-                let of = |host: HostId| groups.iter().filter(move |group| group.contains(&host));
-                let apart = of(from).all(|group| !group.contains(&to));
-                (apart && of(from).next().is_some() && of(to).next().is_some()).then_some(true)
+                let groups_of = |host: HostId| groups.iter().filter(move |group| group.contains(&host));
+                let apart = groups_of(from).all(|group| !group.contains(&to));
+                (apart && groups_of(from).next().is_some() && groups_of(to).next().is_some()).then_some(true)
             }
-            (FaultTarget::Path(from, to), Fault::Cut { from: a, to: b }) if (*a, *b) == (from, to) => is(true),
-            (FaultTarget::Path(..), Fault::Heal) => is(false),
+            (FaultTarget::Path(from, to), Fault::Cut { from: a, to: b }) if (*a, *b) == (from, to) => effect(true),
+            (FaultTarget::Path(..), Fault::Heal) => effect(false),
             (FaultTarget::Path(from, to), Fault::HealHosts(hosts)) if hosts.contains(&from) || hosts.contains(&to) => {
-                is(false)
+                effect(false)
             }
-            (FaultTarget::Path(from, to), Fault::LinkDown { a, b, down }) if pair(a, b, from, to) => is(*down),
+            (FaultTarget::Path(from, to), Fault::LinkDown { a, b, down }) if pair(a, b, from, to) => effect(*down),
             (FaultTarget::Path(from, to), Fault::LinkFlaps { a, b, every }) if pair(a, b, from, to) => {
-                is(every.is_some())
+                effect(every.is_some())
             }
             (FaultTarget::Path(from, to), Fault::Link { a, b, spec })
                 if pair(a, b, from, to) && spec.loss_per_million >= CUT_LOSS_RATE =>
             {
-                is(true)
+                effect(true)
             }
             (FaultTarget::LinkQuality(from, to), Fault::Link { a, b, spec }) if pair(a, b, from, to) => {
-                is(self.is_worse(spec))
+                effect(self.is_worse(spec))
             }
             (
                 FaultTarget::Port(target),
                 Fault::Block { host, port: SWARM_PORT } | Fault::BlockOut { host, port: SWARM_PORT },
-            ) if *host == target => is(true),
-            (FaultTarget::Port(_), Fault::Unblock(None)) => is(false),
+            ) if *host == target => effect(true),
+            (FaultTarget::Port(_), Fault::Unblock(None)) => effect(false),
             (FaultTarget::Port(target), Fault::Unblock(Some(host)) | Fault::UnblockPort { host, port: SWARM_PORT })
                 if *host == target =>
             {
-                is(false)
+                effect(false)
             }
             (FaultTarget::DiskLatency(target), Fault::Disk { host, .. }) if *host == target => {
-                is(!self.is_repair(fault))
+                effect(!self.is_repair(fault))
             }
-            (FaultTarget::DiskSpace(target), Fault::DiskFull(host)) if *host == target => is(true),
-            (FaultTarget::DiskSpace(target), Fault::Disk { host, .. }) if *host == target => is(false),
+            (FaultTarget::DiskSpace(target), Fault::DiskFull(host)) if *host == target => effect(true),
+            (FaultTarget::DiskSpace(target), Fault::Disk { host, .. }) if *host == target => effect(false),
             (FaultTarget::Clock(target), Fault::ClockDrift { host, drift }) if *host == target => {
-                is(drift.abs() > MAX_CLOCK_DRIFT)
+                effect(drift.abs() > MAX_CLOCK_DRIFT)
             }
             (FaultTarget::Registries, Fault::Registry { change, hosts }) if hosts.is_empty() => {
-                is(*change == RegistryChange::Down)
+                effect(*change == RegistryChange::Down)
             }
             (FaultTarget::RegistriesOf(target), Fault::Registry { change, hosts }) if hosts.contains(&target) => {
-                is(*change == RegistryChange::Down)
+                effect(*change == RegistryChange::Down)
             }
             (FaultTarget::RegistriesOf(_), Fault::Registry { change: RegistryChange::Up, hosts })
                 if hosts.is_empty() =>
             {
-                is(false)
+                effect(false)
             }
             _ => None,
         }
@@ -256,13 +258,15 @@ impl History<'_> {
     /// The fault that a repair cleared.
     pub(super) fn fault_cleared_by(&self, repair: usize) -> Option<usize> {
         let hosts = (0..self.world.hosts().len() as u16).map(HostId);
-        let of =
+        let link_targets =
             |a: HostId, b: HostId| [FaultTarget::Path(a, b), FaultTarget::Path(b, a), FaultTarget::LinkQuality(a, b)];
         let components: Vec<FaultTarget> = match self.fault(repair)? {
             Fault::Boot(host) => {
                 // If the host was paused and then stopped, the boot clears the stop.
-                let first =
-                    self.fault_state(repair + 1, FaultTarget::Host(*host)).repaired.filter(|(_, by)| *by == repair);
+                let first = self
+                    .fault_state(repair + 1, FaultTarget::Host(*host))
+                    .repaired
+                    .filter(|(_, repaired_by)| *repaired_by == repair);
                 let stopped = self.newest_fault(repair, |fault| match fault {
                     Fault::PowerCut(target)
                     | Fault::StopHost(target)
@@ -277,14 +281,14 @@ impl History<'_> {
             Fault::Unblock(None) => hosts.map(FaultTarget::Port).collect(),
             Fault::Unblock(Some(host)) | Fault::UnblockPort { host, .. } => vec![FaultTarget::Port(*host)],
             Fault::LinkDown { a, b, .. } | Fault::LinkFlaps { a, b, .. } | Fault::Link { a, b, .. } => {
-                of(*a, *b).into()
+                link_targets(*a, *b).into()
             }
             Fault::Disk { host, .. } => vec![FaultTarget::DiskLatency(*host), FaultTarget::DiskSpace(*host)],
             Fault::ClockJump { host, .. } => vec![FaultTarget::Clock(*host)],
             _ => return None,
         };
         let ended = components.into_iter().filter_map(|component| self.fault_state(repair + 1, component).repaired);
-        ended.filter(|(_, by)| *by == repair).map(|(fault, _)| fault).max()
+        ended.filter(|(_, repaired_by)| *repaired_by == repair).map(|(fault, _)| fault).max()
     }
 
     /// The newest cut that a `heal` cleared.
@@ -351,7 +355,7 @@ impl History<'_> {
     }
 
     /// Why a node's heartbeats timed out: it was cut off, or they were delayed.
-    pub(super) fn silenced_by(&self, at: usize, host: HostId, since: Time) -> Option<usize> {
+    pub(super) fn heartbeat_fault(&self, at: usize, host: HostId, since: Time) -> Option<usize> {
         let leader = self.leader_at(at)?;
         let direct = || self.active_fault(at, since, &between(host, leader));
         self.cut_off(at, host, since).or_else(direct).or_else(|| self.timing_fault(at, since, leader, host))
@@ -360,8 +364,8 @@ impl History<'_> {
     /// The two-hop paths from a node to each of `leaders`. A worker can use any manager, and a manager uses itself.
     fn paths_to_leaders(&self, at: usize, host: HostId, leaders: &[HostId]) -> Vec<[(HostId, HostId); 2]> {
         let managers = self.managers_at(at);
-        let by = if managers.contains(&host) { BTreeSet::from([host]) } else { managers };
-        leaders.iter().flat_map(|leader| by.iter().map(move |via| [(host, *via), (*via, *leader)])).collect()
+        let relays = if managers.contains(&host) { BTreeSet::from([host]) } else { managers };
+        leaders.iter().flat_map(|leader| relays.iter().map(move |via| [(host, *via), (*via, *leader)])).collect()
     }
 
     /// The hosts that a node must reach: the leader. If there is none now, the managers that reach a majority, or else
@@ -371,20 +375,20 @@ impl History<'_> {
             return self.leader_at(at).into_iter().collect();
         }
         let running = self.running_managers();
-        let (electable, alone): (Vec<HostId>, Vec<HostId>) =
+        let (electable, isolated): (Vec<HostId>, Vec<HostId>) =
             running.into_iter().partition(|member| self.majority_lost(at, *member, Time::MAX).is_none());
-        if electable.is_empty() { alone.into_iter().filter(|other| *other != host).collect() } else { electable }
+        if electable.is_empty() { isolated.into_iter().filter(|other| *other != host).collect() } else { electable }
     }
 
     /// The managers that are running now, according to the trace.
     pub(super) fn running_managers(&self) -> Vec<HostId> {
         let end = self.records.len();
-        let runs = |host: &HostId| {
+        let is_running = |host: &HostId| {
             self.active_fault(end, Time::MAX, &[FaultTarget::Host(*host)]).is_none()
                 && self.swarm_ended(end, *host).is_none()
         };
         let current = self.members_at(end).into_iter().filter(|member| member.left.is_none());
-        current.map(|member| member.host).filter(runs).collect::<BTreeSet<_>>().into_iter().collect()
+        current.map(|member| member.host).filter(is_running).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     /// The repair that reconnected a node to the leader, if it was cut off.
@@ -412,8 +416,8 @@ impl History<'_> {
 
     /// The fault that left a manager with too few reachable peers for a majority.
     pub(super) fn majority_lost(&self, at: usize, member: HostId, since: Time) -> Option<usize> {
-        if let Some(itself) = self.active_fault(at, since, &[FaultTarget::Host(member)]) {
-            return Some(itself);
+        if let Some(host_fault) = self.active_fault(at, since, &[FaultTarget::Host(member)]) {
+            return Some(host_fault);
         }
         let total = self.members_at(at).len();
         let mut lost = self.lost_peers(at, member, since);
@@ -430,8 +434,15 @@ impl History<'_> {
 
     /// The repairs that restored a manager's majority after the old leader was lost, newest first.
     pub(super) fn majority_repairs(&self, at: usize, member: HostId) -> Vec<usize> {
-        let Some((since, lost)) = self.majority_recovery(at, member) else { return Vec::new() };
-        since.into_iter().flatten().filter(|repair| lost < *repair).collect::<BTreeSet<_>>().into_iter().rev().collect()
+        let Some((repairs, lost)) = self.majority_recovery(at, member) else { return Vec::new() };
+        repairs
+            .into_iter()
+            .flatten()
+            .filter(|repair| lost < *repair)
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .rev()
+            .collect()
     }
 
     /// The repair, if any, of each of the first peers that complete a manager's majority, and the fault behind the
@@ -441,17 +452,18 @@ impl History<'_> {
         let others = self.peers_at(at, member).into_iter().filter(|peer| peer.left.is_none());
         let others = others.map(|peer| between(member, peer.host));
         let intact = others.filter(|components| self.active_fault(at, Time::MAX, components).is_none());
-        let mut since: Vec<Option<usize>> = intact.map(|components| self.last_repair(at, &components)).collect();
-        since.sort_unstable();
-        let repair = since.get(peers_needed.checked_sub(1)?).copied().flatten()?;
+        let mut repairs: Vec<Option<usize>> = intact.map(|components| self.last_repair(at, &components)).collect();
+        repairs.sort_unstable();
+        let repair = repairs.get(peers_needed.checked_sub(1)?).copied().flatten()?;
         let is_fault = |index: &usize| self.fault(*index).is_some();
         let lost = std::iter::successors(Some(at), |index| self.cause(*index)).take(6).find(is_fault)?;
         // If there has been a leader since the repair, this election has another cause.
-        let led = self.before(at, |event| matches!(event, TraceEvent::Leads { .. }));
-        let is_new = |repair: &usize| lost < *repair && led.is_none_or(|led| led < *repair);
+        let last_election = self.before(at, |event| matches!(event, TraceEvent::Leads { .. }));
+        let is_new =
+            |repair: &usize| lost < *repair && last_election.is_none_or(|last_election| last_election < *repair);
         self.majority_lost(repair, member, Time::MAX).map(|_| repair).filter(is_new)?;
-        since.truncate(peers_needed);
-        Some((since, lost))
+        repairs.truncate(peers_needed);
+        Some((repairs, lost))
     }
 }
 

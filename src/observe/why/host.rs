@@ -160,5 +160,5 @@ fn port_purpose(port: u16) -> Text {
 
 /// Whether a record is a `docker swarm join` on this host.
 fn is_join_command(event: &TraceEvent, host: HostId) -> bool {
-    matches!(event, TraceEvent::Command { host: on, line } if *on == host && line.contains("swarm join "))
+    matches!(event, TraceEvent::Command { host: command_host, line } if *command_host == host && line.contains("swarm join "))
 }

@@ -77,9 +77,10 @@ fn table(rows: &[Vec<Text>], locale: Locale, width: usize) -> String {
     for mut rest in aligned(&rows).lines() {
         let mut indent = 2;
         while !rest.is_empty() {
-            let (room, fixed) = (width - indent, last.saturating_sub(indent - 2));
+            let (available, fixed) = (width - indent, last.saturating_sub(indent - 2));
             let mut spaces = rest.rmatch_indices(' ').map(|(at, _)| at);
-            let space = spaces.find(|at| rest.width() > room && (fixed + 1..=room).contains(&rest[..*at].width()));
+            let space =
+                spaces.find(|at| rest.width() > available && (fixed + 1..=available).contains(&rest[..*at].width()));
             let (line, remainder) = space.map_or((rest, ""), |at| (&rest[..at], &rest[at + 1..]));
             out += &format!("{:indent$}{}\n", "", line.trim_end());
             (rest, indent) = (remainder, last + 4);

@@ -16,23 +16,23 @@ use std::collections::BTreeSet;
 impl History<'_> {
     pub(super) fn cause_of_election(&self, at: usize) -> Option<usize> {
         match self.event_at(at) {
-            TraceEvent::Leads { host: member_host, term: led } => self.before(
+            TraceEvent::Leads { host: member_host, term: leader_term } => self.before(
                 at,
-                |event| matches!(event, TraceEvent::Elected { host, term } if host == member_host && term == led),
+                |event| matches!(event, TraceEvent::Elected { host, term } if host == member_host && term == leader_term),
             ),
-            TraceEvent::Elected { host: member_host, term: won } => self.before(
+            TraceEvent::Elected { host: member_host, term: won_term } => self.before(
                 at,
-                |event| matches!(event, TraceEvent::Candidate { host, term } if host == member_host && term == won),
+                |event| matches!(event, TraceEvent::Candidate { host, term } if host == member_host && term == won_term),
             ),
             TraceEvent::Candidate { host: member_host, .. } => self.cause_of_candidacy(at, *member_host),
-            TraceEvent::SteppedDown { host: member_host, term: newer, no_quorum: false } => {
-                let other = |wanted: Option<u64>| {
+            TraceEvent::SteppedDown { host: member_host, term: newer_term, no_quorum: false } => {
+                let other = |wanted_term: Option<u64>| {
                     self.before(at, |event| {
                         matches!(event, TraceEvent::Candidate { host, term }
-                            if host != member_host && wanted.is_none_or(|wanted| *term == wanted))
+                            if host != member_host && wanted_term.is_none_or(|wanted_term| *term == wanted_term))
                     })
                 };
-                self.disruptive_rejoin(at, *member_host).or_else(|| other(Some(*newer))).or_else(|| other(None))
+                self.disruptive_rejoin(at, *member_host).or_else(|| other(Some(*newer_term))).or_else(|| other(None))
             }
             TraceEvent::SteppedDown { host, no_quorum: true, .. } => {
                 let since = self.election_window_start(at);
@@ -45,14 +45,15 @@ impl History<'_> {
     /// The repair that reconnected a manager whose term rose while it was cut off. Its first message makes the leader
     /// step down.
     fn disruptive_rejoin(&self, at: usize, member_host: HostId) -> Option<usize> {
-        let led = self.before(at, |event| matches!(event, TraceEvent::Leads { host, .. } if *host == member_host))?;
-        let TraceEvent::Leads { term: led, .. } = self.event_at(led) else { return None };
+        let leadership =
+            self.before(at, |event| matches!(event, TraceEvent::Leads { host, .. } if *host == member_host))?;
+        let TraceEvent::Leads { term: leadership, .. } = self.event_at(leadership) else { return None };
         (0..at).rev().find_map(|index| {
             let TraceEvent::Candidate { host, term } = self.event_at(index) else { return None };
             let components = between(member_host, *host);
-            let was_out =
-                *host != member_host && term > led && self.active_fault(index, Time::MAX, &components).is_some();
-            was_out.then(|| self.last_repair(at, &components)).flatten().filter(|repair| *repair > index)
+            let was_cut_off =
+                *host != member_host && term > leadership && self.active_fault(index, Time::MAX, &components).is_some();
+            was_cut_off.then(|| self.last_repair(at, &components)).flatten().filter(|repair| *repair > index)
         })
     }
 
@@ -88,11 +89,11 @@ impl History<'_> {
         let has_left =
             self.before(at, |event| matches!(event, TraceEvent::Left { host } if *host == member_host)).is_some();
         // Ignore the leaders of other swarms.
-        let led = (0..at).rev().find(|index| match self.event_at(*index) {
+        let leadership = (0..at).rev().find(|index| match self.event_at(*index) {
             TraceEvent::Leads { host, .. } => has_left || self.reinit_record(*index, *host).is_none(),
             _ => false,
         })?;
-        let TraceEvent::Leads { host: leader, .. } = self.event_at(led) else { return None };
+        let TraceEvent::Leads { host: leader, .. } = self.event_at(leadership) else { return None };
         let leader = *leader;
         let ended = self.before(at, |event| match event {
             TraceEvent::NewCluster { host } => *host == member_host,
@@ -104,20 +105,20 @@ impl History<'_> {
             _ => false,
         });
         // A host that left and created its own swarm never followed that leader.
-        if self.reinit_record(at, member_host) > Some(led) {
+        if self.reinit_record(at, member_host) > Some(leadership) {
             return None;
         }
         let since = self.election_window_start(at);
-        let ended = ended.filter(|index| *index > led);
+        let ended = ended.filter(|index| *index > leadership);
         // A leader that is re-elected after a daemon restart campaigns because of that restart.
-        let up = self.before(
+        let restart = self.before(
             at,
             |event| matches!(event, TraceEvent::DaemonUp { host } if *host == member_host && member_host == leader),
         );
         let stepped_down = ended.is_some_and(|ended| matches!(self.event_at(ended), TraceEvent::SteppedDown { .. }));
-        let up = up.filter(|up| *up > led && !stepped_down);
+        let restart = restart.filter(|restart| *restart > leadership && !stepped_down);
         ended
-            .max(up)
+            .max(restart)
             .or_else(|| self.active_fault(at, since, &between(leader, member_host)))
             .or_else(|| self.disk_fault(at, since, leader))
             .or_else(|| self.timing_fault(at, since, member_host, leader))
@@ -126,18 +127,18 @@ impl History<'_> {
     /// Why there is no leader now: what happened to the last one.
     pub(super) fn cause_of_no_leader(&self) -> Option<usize> {
         let end = self.records.len();
-        let led = self.newest(|event| matches!(event, TraceEvent::Leads { .. }))?;
+        let leadership = self.newest(|event| matches!(event, TraceEvent::Leads { .. }))?;
         let leader = self.leader_at(end)?;
         // Only the first event that ended its leadership matters.
-        let ended = (led..end).find(|index| match self.event_at(*index) {
+        let ended = (leadership..end).find(|index| match self.event_at(*index) {
             TraceEvent::SteppedDown { host, .. }
             | TraceEvent::SwarmStopped { host, .. }
             | TraceEvent::Left { host } => *host == leader,
             _ => false,
         });
         // The host may have recovered without regaining leadership.
-        let gone = || self.active_fault(end, self.records[led].at, &[FaultTarget::Host(leader)]);
-        ended.or_else(|| self.halted_by(end, leader)).or_else(gone).or(Some(led))
+        let host_fault = || self.active_fault(end, self.records[leadership].at, &[FaultTarget::Host(leader)]);
+        ended.or_else(|| self.halted_by(end, leader)).or_else(host_fault).or(Some(leadership))
     }
 
     /// The faults that prevent every running manager from reaching a majority. Empty if one can.
@@ -150,14 +151,14 @@ impl History<'_> {
             return self
                 .members_at(end)
                 .iter()
-                .filter_map(|member_host| member_host.left.or_else(|| stopped(member_host.host)))
+                .filter_map(|member| member.left.or_else(|| stopped(member.host)))
                 .collect();
         }
-        for member_host in running {
-            if self.majority_lost(end, member_host, Time::MAX).is_none() {
+        for member in running {
+            if self.majority_lost(end, member, Time::MAX).is_none() {
                 return BTreeSet::new();
             }
-            faults.extend(self.lost_peers(end, member_host, Time::MAX));
+            faults.extend(self.lost_peers(end, member, Time::MAX));
         }
         faults
     }
@@ -166,9 +167,9 @@ impl History<'_> {
     pub(super) fn explain_no_leader(&self, subject: &Subject, reported: &mut Vec<usize>, out: &mut Explanation) {
         // A manager with a full disk stops repeatedly, so report that only once.
         let is_reported = |lost: usize, reported: &[usize]| match self.event_at(lost) {
-            TraceEvent::SwarmStopped { host: member_host, .. } => reported.iter().any(
-                |index| matches!(self.event_at(*index), TraceEvent::SwarmStopped { host, .. } if host == member_host),
-            ),
+            TraceEvent::SwarmStopped { host: manager, .. } => reported
+                .iter()
+                .any(|index| matches!(self.event_at(*index), TraceEvent::SwarmStopped { host, .. } if host == manager)),
             _ => reported.contains(&lost),
         };
         if *subject != Subject::Leader
@@ -183,19 +184,17 @@ impl History<'_> {
         let (total, is_alone) = (members.len(), members.len() == 1);
         if is_alone && self.running_managers().is_empty() {
             out.note(t!(why_no_other_manager));
-            let alone =
+            let shrunk =
                 self.newest(|event| matches!(event, TraceEvent::MemberRemoved { .. } | TraceEvent::NewCluster { .. }));
-            if let Some(alone) = alone.filter(|alone| !reported.contains(alone)) {
-                self.render_chain(&self.chain(alone), out);
+            if let Some(shrunk) = shrunk.filter(|shrunk| !reported.contains(shrunk)) {
+                self.render_chain(&self.chain(shrunk), out);
             }
         }
         self.explain_pending_election(*subject == Subject::Leader, reported, out);
         let faults = if is_alone { BTreeSet::new() } else { self.quorum_faults() };
         let current = self.world.raft_members();
-        let without_peers = current.iter().filter(|member_host| {
-            !is_alone
-                && member_host.is_up()
-                && current.iter().all(|other| other.id == member_host.id || !member_host.knows(*other))
+        let without_peers = current.iter().filter(|manager| {
+            !is_alone && manager.is_up() && current.iter().all(|other| other.id == manager.id || !manager.knows(*other))
         });
         let without_peers: Vec<_> = without_peers.filter(|_| self.world.quorum_of(&current).is_lost()).collect();
         if !faults.is_empty() || !without_peers.is_empty() {
@@ -247,8 +246,8 @@ impl History<'_> {
         let Some((leader, manager)) = WorldView(self.world).leader() else { return };
         let end = self.records.len();
         for member in self.world.raft_members().into_iter().filter(|member| member.host.id != leader) {
-            let (host, runs) = (member.host, member.manager().filter(|_| member.is_up()));
-            let is_unaware = runs.is_some_and(|peer| peer.raft.leader() != manager.raft.id());
+            let (host, running) = (member.host, member.manager().filter(|_| member.is_up()));
+            let is_unaware = running.is_some_and(|peer| peer.raft.leader() != manager.raft.id());
             let cut = self.active_fault(end, Time::MAX, &between(leader, host.id)).filter(|_| is_unaware);
             if let Some(cut) = cut {
                 let (peer, leader) = (&host.name, self.world.env.name(leader));
@@ -318,7 +317,7 @@ impl History<'_> {
     /// The command that changed a node's role, removed it or joined it.
     fn role_command(&self, at: usize, host: HostId) -> Option<usize> {
         let name = self.world.env.name(host);
-        let wanted = self.before(at, |event| match event {
+        let role_change = self.before(at, |event| match event {
             TraceEvent::NodeWanted { name: node, change } => node == name && change.contains("role "),
             TraceEvent::NodeRemoved { name: node, .. } => node == name,
             _ => false,
@@ -334,12 +333,15 @@ impl History<'_> {
         let joins = || {
             self.before(
                 at,
-                |event| matches!(event, TraceEvent::Command { host: on, line } if *on == host && line.contains("swarm join")),
+                |event| matches!(event, TraceEvent::Command { host: command_host, line } if *command_host == host && line.contains("swarm join")),
             )
         };
         let is_member = matches!(self.event_at(at), TraceEvent::MemberAdded { .. } | TraceEvent::Certified { .. });
-        let joined = joins().filter(|joined| is_member && wanted < Some(*joined));
-        joined.or_else(|| wanted.and_then(|wanted| self.originating_command(wanted))).or_else(textual).or_else(joins)
+        let joined = joins().filter(|joined| is_member && role_change < Some(*joined));
+        joined
+            .or_else(|| role_change.and_then(|role_change| self.originating_command(role_change)))
+            .or_else(textual)
+            .or_else(joins)
     }
 }
 

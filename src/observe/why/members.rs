@@ -22,8 +22,8 @@ impl History<'_> {
             Some(index) => members[index].left = None,
             None => members.push(PastMember { host, left: None }),
         };
-        for &place in self.memberships.iter().take_while(|place| **place < at) {
-            match *self.event_at(place) {
+        for &position in self.memberships.iter().take_while(|position| **position < at) {
+            match *self.event_at(position) {
                 TraceEvent::Reachable { host, peer, .. } => {
                     [host, peer].into_iter().for_each(|host| activate(&mut members, host))
                 }
@@ -40,7 +40,7 @@ impl History<'_> {
                 TraceEvent::NewCluster { host } => members = vec![PastMember { host, left: None }],
                 TraceEvent::Left { host } => {
                     if let Some(index) = newest(&members, host) {
-                        members[index].left.get_or_insert(place);
+                        members[index].left.get_or_insert(position);
                     }
                 }
                 TraceEvent::MemberRemoved { peer, .. } => {
@@ -57,7 +57,8 @@ impl History<'_> {
     /// Which member of a host was removed: the oldest, unless the cluster still has all of the host's stale members.
     fn removed_member(&self, members: &[PastMember], host: HostId) -> Option<usize> {
         let stale_then = members.iter().filter(|member| member.host == host && member.left.is_some()).count();
-        let stale_now = || self.world.raft_members().iter().filter(|now| now.host.id == host && now.stale).count();
+        let stale_now =
+            || self.world.raft_members().iter().filter(|member| member.host.id == host && member.stale).count();
         let mut of_host = (0..members.len()).filter(|index| members[*index].host == host);
         if stale_then > 0 && stale_now() < stale_then { of_host.next() } else { of_host.next_back() }
     }

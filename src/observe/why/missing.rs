@@ -49,14 +49,15 @@ impl History<'_> {
             }
         }
         let mut indices: Vec<usize> = newest.into_values().flatten().collect();
-        let wanted = |task: &Task| task.desired <= TaskState::Complete;
+        let is_desired = |task: &Task| task.desired <= TaskState::Complete;
         let has_successor = |task: &Task| {
             let mut others = manager.state.tasks_of_service(service.key);
-            others.any(|other| other.slot == task.slot && (task.slot > 0 || other.node == task.node) && wanted(other))
+            others
+                .any(|other| other.slot == task.slot && (task.slot > 0 || other.node == task.node) && is_desired(other))
         };
         let reported_running = manager.state.tasks_of_service(service.key);
         let reported_running = reported_running.filter(|task| task.status.state == TaskState::Running);
-        let reported_running = reported_running.filter(|task| wanted(task) || !has_successor(task));
+        let reported_running = reported_running.filter(|task| is_desired(task) || !has_successor(task));
         indices.extend(reported_running.filter_map(|task| self.container_end(task.id)));
         indices.sort_unstable_by(|first, other| other.cmp(first));
         indices
@@ -64,17 +65,17 @@ impl History<'_> {
 
     /// Explains the missing tasks whose causes have not been reported yet.
     pub(super) fn explain_missing_tasks(&self, service: &str, reported: &mut Vec<usize>, out: &mut Explanation) {
-        let mut reasons = 0;
+        let mut count = 0;
         for index in self.missing_task_records(service) {
             let chain = self.chain(index);
             if self.is_reported(&chain, reported) {
                 continue;
             }
-            if reasons == MAX_CAUSES {
+            if count == MAX_CAUSES {
                 out.note(t!(why_more_causes));
                 return;
             }
-            reasons += 1;
+            count += 1;
             out.note(t!(why_other_cause_heading));
             self.render_chain(&chain, out);
             out.extend(self.blame(&chain));

@@ -33,7 +33,7 @@ impl History<'_> {
                 self.before(at, |event| matches!(event, TraceEvent::Leads { .. }))
             }
             TraceEvent::Node { name, state: NodeState::Ready, .. } => self.cause_of_recovery(at, name),
-            TraceEvent::Node { name, .. } => self.cause_of_silence(at, name),
+            TraceEvent::Node { name, .. } => self.cause_of_heartbeat_loss(at, name),
             TraceEvent::DaemonUp { host } | TraceEvent::NotStarted { host, .. } => {
                 let booted = || self.newest_fault(at, |fault| matches!(fault, Fault::Boot(booted) if booted == host));
                 self.start_blocker(at).or_else(booted).or_else(|| self.record_of_cause(at))
@@ -51,20 +51,20 @@ impl History<'_> {
     }
 
     /// Why a node's heartbeats stopped.
-    fn cause_of_silence(&self, at: usize, name: &str) -> Option<usize> {
+    fn cause_of_heartbeat_loss(&self, at: usize, name: &str) -> Option<usize> {
         let host = self.world.host_named(name)?;
         let key = match self.event_at(at) {
             TraceEvent::Node { node, .. } => Some(*node),
             _ => None,
         };
-        let cause_of_node = |event: &TraceEvent, wanted: &dyn Fn(NodeState) -> bool| match event {
+        let is_state_change = |event: &TraceEvent, predicate: &dyn Fn(NodeState) -> bool| match event {
             TraceEvent::Node { name: other, node, state, availability: None, .. } => {
-                **other == *name && key.is_none_or(|key| key == *node) && wanted(*state)
+                **other == *name && key.is_none_or(|key| key == *node) && predicate(*state)
             }
             _ => false,
         };
-        let ready = self.before(at, |event| cause_of_node(event, &|state| state == NodeState::Ready));
-        let unknown = self.before(at, |event| cause_of_node(event, &|state| state == NodeState::Unknown));
+        let ready = self.before(at, |event| is_state_change(event, &|state| state == NodeState::Ready));
+        let unknown = self.before(at, |event| is_state_change(event, &|state| state == NodeState::Unknown));
         let unknown = unknown.filter(|unknown| ready.is_none_or(|ready| ready < *unknown));
         // A new leader allows more time for nodes in the unknown state.
         let since = unknown.map_or(self.records[at].at - self.heartbeat_timeout(), |unknown| self.records[unknown].at);
@@ -75,7 +75,7 @@ impl History<'_> {
         let left = (since_join..at)
             .find(|index| matches!(self.event_at(*index), TraceEvent::Left { host: key } if *key == host));
         left.or_else(|| self.swarm_ended(at, host).filter(|ended| ready.is_none_or(|ready| ready < *ended)))
-            .or_else(|| self.silenced_by(at, host, since))
+            .or_else(|| self.heartbeat_fault(at, host, since))
             .or(unknown)
     }
 
@@ -128,16 +128,16 @@ impl History<'_> {
     /// For a pending task, explains the removal of any node that its predecessors ran on.
     pub(super) fn explain_removed_nodes(&self, subject: &Subject, reported: &[usize], out: &mut Explanation) {
         let is_subject = |event: &TraceEvent| Subject::of_task(event).as_ref() == Some(subject);
-        let waits = self.newest(is_subject).is_some_and(|newest| waits_for_node(self.event_at(newest)));
-        if !waits {
+        let is_pending = self.newest(is_subject).is_some_and(|newest| waits_for_node(self.event_at(newest)));
+        if !is_pending {
             return;
         }
-        let was_on =
+        let former_nodes =
             self.records.iter().filter(|record| is_subject(&record.what)).filter_map(|record| match &record.what {
                 TraceEvent::Task { node, .. } => node.as_deref(),
                 _ => None,
             });
-        for node in was_on.collect::<BTreeSet<_>>() {
+        for node in former_nodes.collect::<BTreeSet<_>>() {
             if let Some(removed) =
                 self.removal_record(self.records.len(), node).filter(|removed| !reported.contains(removed))
             {
@@ -150,12 +150,12 @@ impl History<'_> {
     /// The record that marked a node as not ready, if it still is.
     pub(super) fn down_record(&self, at: usize, node_name: &str) -> Option<usize> {
         let key = self.join_record(at, node_name).map(|(_, key)| key);
-        let is_own = |node: &NodeKey| key.is_none_or(|key| key == *node);
+        let is_current = |node: &NodeKey| key.is_none_or(|key| key == *node);
         let newest = self.before(at, |event| match event {
             TraceEvent::Node { node, name, availability, joined, .. } => {
-                **name == *node_name && is_own(node) && (*joined || availability.is_none())
+                **name == *node_name && is_current(node) && (*joined || availability.is_none())
             }
-            TraceEvent::NodeRemoved { node, name } => **name == *node_name && is_own(node),
+            TraceEvent::NodeRemoved { node, name } => **name == *node_name && is_current(node),
             _ => false,
         })?;
         let is_lost = |event: &TraceEvent| matches!(event, TraceEvent::Node { state, joined: false, .. } if *state != NodeState::Ready);
@@ -165,13 +165,13 @@ impl History<'_> {
     /// What keeps a lost node down, if that differs from the original cause.
     fn ongoing_cause(&self, at: usize, node: &str) -> Option<usize> {
         let host = self.world.host_named(node)?;
-        let taken = self.chain(self.down_record(at, node)?);
+        let original_chain = self.chain(self.down_record(at, node)?);
         let blocker = self
             .halted_by(at, host)
             .or_else(|| self.swarm_ended(at, host))
             .or_else(|| self.cut_off(at, host, Time::MAX));
         // A manager with a full disk stops repeatedly for the same root cause.
-        let is_new = |blocker: &usize| self.chain(*blocker).last().is_some_and(|root| !taken.contains(root));
+        let is_new = |blocker: &usize| self.chain(*blocker).last().is_some_and(|root| !original_chain.contains(root));
         blocker.filter(is_new)
     }
 
@@ -180,7 +180,7 @@ impl History<'_> {
         let end = self.records.len();
         if let Some(lost) = self.down_record(end, node) {
             let host = self.world.host_named(node);
-            let back = || {
+            let reconnection = || {
                 let reconnected =
                     host.and_then(|host| self.reconnected_by(end, host).max(self.disk_space_repair(end, host)));
                 reconnected.filter(|repair| *repair > lost)
@@ -195,7 +195,7 @@ impl History<'_> {
                     self.render_chain(&chain, out);
                     reported.extend(chain);
                 }
-            } else if let Some(repair) = back() {
+            } else if let Some(repair) = reconnection() {
                 let active_fault = host.and_then(|host| self.cut_off(end, host, Time::MAX));
                 if let Some(TraceEvent::Fault { text, .. }) = active_fault.map(|fault| self.event_at(fault)) {
                     out.note(t!(why_cannot_reconnect, node, command = text));
@@ -227,8 +227,8 @@ impl History<'_> {
             && let TraceEvent::Node { availability: Some(availability @ ("drain" | "pause")), joined: false, .. } =
                 self.event_at(set)
         {
-            let is = if *availability == "drain" { "drained" } else { "paused" };
-            out.note(t!(why_availability_heading, node, availability = is));
+            let label = if *availability == "drain" { "drained" } else { "paused" };
+            out.note(t!(why_availability_heading, node, availability = label));
             self.render_chain(&self.chain(set), out);
         }
     }
@@ -236,19 +236,19 @@ impl History<'_> {
     /// Why a node became ready: a repair, a new leader, its daemon's start, or its join.
     fn cause_of_recovery(&self, at: usize, name: &str) -> Option<usize> {
         let host = self.world.host_named(name)?;
-        let cause_of_node = |wanted: &dyn Fn(NodeState, bool) -> bool| {
+        let last_node_record = |predicate: &dyn Fn(NodeState, bool) -> bool| {
             self.before(at, |event| match event {
-                TraceEvent::Node { name: other, state, joined, .. } => **other == *name && wanted(*state, *joined),
+                TraceEvent::Node { name: other, state, joined, .. } => **other == *name && predicate(*state, *joined),
                 _ => false,
             })
         };
-        let joined = cause_of_node(&|_, joined| joined);
-        let lost = cause_of_node(&|state, joined| matches!(state, NodeState::Down | NodeState::Unknown) && !joined);
+        let joined = last_node_record(&|_, joined| joined);
+        let lost = last_node_record(&|state, joined| matches!(state, NodeState::Down | NodeState::Unknown) && !joined);
         let lost = lost.filter(|lost| joined.is_none_or(|joined| joined < *lost));
         let cause = lost.and_then(|lost| self.cause(lost));
         // A new leader may mark a node as down before its first heartbeat. Changes that the old leader could not commit
         // are not in the trace.
-        let ready = cause_of_node(&|state, _| state == NodeState::Ready);
+        let ready = last_node_record(&|state, _| state == NodeState::Ready);
         let last_ready = ready.filter(|ready| joined.is_none_or(|joined| joined < *ready));
         let since = cause.or(lost).or(last_ready).or(joined).unwrap_or(0);
         let leader = match (lost, last_ready) {
@@ -265,36 +265,37 @@ impl History<'_> {
         let reconnected =
             self.reconnected_by(at, host).max(self.disk_space_repair(at, host)).filter(|repair| *repair > since);
         // A locked manager returns when it is unlocked.
-        let unlocks = |event: &TraceEvent| matches!(event, TraceEvent::Command { host: on, line } if *on == host && line.contains("swarm unlock") && !line.contains("unlock-key"));
+        let unlocks = |event: &TraceEvent| matches!(event, TraceEvent::Command { host: command_host, line } if *command_host == host && line.contains("swarm unlock") && !line.contains("unlock-key"));
         let unlocked = self.before(at, unlocks).filter(|unlock| *unlock > since);
         // If the fault is still active, heartbeats get through intermittently.
         let active_fault = cause.filter(|cause| self.fault(*cause).is_some());
-        let by_another = || lost.and_then(|lost| self.reachable_new_leader(at, lost, host));
-        let back = reconnected.max(leader).max(unlocked).or_else(|| up.filter(|up| *up > since)).or_else(by_another);
-        back.or(active_fault).or(lost).or(joined)
+        let new_leader = || lost.and_then(|lost| self.reachable_new_leader(at, lost, host));
+        let recovery =
+            reconnected.max(leader).max(unlocked).or_else(|| up.filter(|up| *up > since)).or_else(new_leader);
+        recovery.or(active_fault).or(lost).or(joined)
     }
 
     /// For a node lost under an earlier leader, the current leader's election, if the node can reach it.
     fn reachable_new_leader(&self, at: usize, lost: usize, host: HostId) -> Option<usize> {
         let newer = self.before(at, |event| matches!(event, TraceEvent::Leads { .. })).filter(|leads| *leads > lost)?;
-        self.silenced_by(at, host, Time::MAX).is_none().then_some(newer)
+        self.heartbeat_fault(at, host, Time::MAX).is_none().then_some(newer)
     }
 
     /// Explains the state of the rejected nodes at time `until` (default: now), skipping the records in `reported`.
     pub(super) fn explain_rejected_nodes<'s>(
         &self,
-        stopped: impl Iterator<Item = &'s RejectedNode>,
+        rejected: impl Iterator<Item = &'s RejectedNode>,
         until: Option<Time>,
         reported: &[usize],
         out: &mut Explanation,
     ) {
         let end = until.map_or(self.records.len(), |until| self.records.partition_point(|record| record.at <= until));
-        let stopped: Vec<&RejectedNode> = stopped.collect();
+        let rejected: Vec<&RejectedNode> = rejected.collect();
         let (mut explained, mut more) = (0, 0);
         let mut unexplained_keys: Vec<&str> = Vec::new();
         let mut seen: BTreeSet<usize> = BTreeSet::new();
         let mut grouped: BTreeSet<&str> = BTreeSet::new();
-        for (index, node) in stopped.iter().enumerate() {
+        for (index, node) in rejected.iter().enumerate() {
             if grouped.contains(&*node.node) {
                 continue;
             }
@@ -302,17 +303,19 @@ impl History<'_> {
                 more += u32::from(node.filter == Filter::Ready);
                 continue;
             }
-            let found = self.rejection_chains(node, end, until.is_none(), reported);
-            if found.is_empty() {
+            let chains = self.rejection_chains(node, end, until.is_none(), reported);
+            if chains.is_empty() {
                 unexplained_keys.extend(node.constraint.as_deref().filter(|key| !unexplained_keys.contains(key)));
                 continue;
             }
             explained += 1;
             // Group nodes that have the same cause.
-            let same_cause = stopped[index + 1..].iter().take(GROUPING_WINDOW).filter(|other| {
-                let theirs = self.rejection_chains(other, end, until.is_none(), reported);
+            let same_cause = rejected[index + 1..].iter().take(GROUPING_WINDOW).filter(|other| {
+                let other_chains = self.rejection_chains(other, end, until.is_none(), reported);
                 let same = |(first, other): (&Vec<usize>, &Vec<usize>)| first.len() > 1 && first[1..] == other[1..];
-                other.filter == node.filter && found.len() == theirs.len() && found.iter().zip(&theirs).all(same)
+                other.filter == node.filter
+                    && chains.len() == other_chains.len()
+                    && chains.iter().zip(&other_chains).all(same)
             });
             let same_cause: Vec<&str> = same_cause.map(|other| &*other.node).collect();
             grouped.extend(&same_cause);
@@ -324,7 +327,7 @@ impl History<'_> {
                 (_, None) => t!(why_constraint_heading, nodes, count),
                 (_, Some(_)) => t!(why_past_constraint_heading, nodes, count),
             });
-            for mut chain in found {
+            for mut chain in chains {
                 // Report a shared cause only once.
                 let fresh = chain.iter().position(|index| seen.contains(index)).unwrap_or(chain.len()).max(1);
                 let root = chain.last().copied().filter(|_| fresh < chain.len());
@@ -344,14 +347,14 @@ impl History<'_> {
         for key in unexplained_keys.into_iter().filter(|_| until.is_none()) {
             out.note(t!(why_constraint_hint, key, hint = constraint_hint(key)));
         }
-        out.extend(capacity_note(&stopped).filter(|_| until.is_none()).map(Line::Note));
+        out.extend(capacity_note(&rejected).filter(|_| until.is_none()).map(Line::Note));
         // Resource holders matter only while the task is pending.
-        let lacking = stopped.iter().filter(|_| until.is_none());
+        let lacking = rejected.iter().filter(|_| until.is_none());
         let mut holders: Vec<&str> = lacking.flat_map(|node| node.held_by.iter().map(|name| &**name)).collect();
         holders.sort_unstable();
         holders.dedup();
         for holder in holders.into_iter().take(MAX_NODES) {
-            let held = stopped.iter().filter(|node| node.held_by.iter().any(|name| **name == *holder));
+            let held = rejected.iter().filter(|node| node.held_by.iter().any(|name| **name == *holder));
             let resource = if held.clone().all(|node| node.filter == Filter::HostPort) { "port" } else { "resources" };
             let mut origins: BTreeSet<usize> =
                 held.flat_map(|node| self.placement_origins(end, holder, &node.node, node.filter)).collect();
@@ -368,18 +371,20 @@ impl History<'_> {
     /// The causal chains of a rejected node's state, except those in `reported`. For a past decision, only the ends of
     /// each chain are kept.
     fn rejection_chains(&self, node: &RejectedNode, end: usize, now: bool, reported: &[usize]) -> Vec<Vec<usize>> {
-        let found = self.rejection_records(node, end, now).into_iter().filter(|index| !reported.contains(index));
-        let chains = found.map(|index| {
+        let records = self.rejection_records(node, end, now).into_iter().filter(|index| !reported.contains(index));
+        let chains = records.map(|index| {
             let chain = self.chain(index);
             if now {
                 return chain;
             }
-            let led = chain.iter().copied().find(|at| matches!(self.event_at(*at), TraceEvent::Leads { .. }));
+            let election = chain.iter().copied().find(|at| matches!(self.event_at(*at), TraceEvent::Leads { .. }));
             // A node that a new leader marked as unknown may have been down before.
-            let away = led.and_then(|_| self.ongoing_cause(end, &node.node)).filter(|away| *away < index);
-            let began = if away.is_some() { away } else { chain.last().copied() };
+            let earlier_fault = election
+                .and_then(|_| self.ongoing_cause(end, &node.node))
+                .filter(|earlier_fault| *earlier_fault < index);
+            let root = if earlier_fault.is_some() { earlier_fault } else { chain.last().copied() };
             let mut ends: Vec<usize> =
-                [Some(index), led.filter(|_| away.is_none()), began].into_iter().flatten().collect();
+                [Some(index), election.filter(|_| earlier_fault.is_none()), root].into_iter().flatten().collect();
             ends.dedup();
             ends
         });
@@ -399,8 +404,8 @@ impl History<'_> {
                 });
                 let cut_off = || self.cut_off(end, self.world.host_named(&node.node)?, Time::MAX);
                 let down = node.unheard.then(|| self.down_record(end, &node.node).or_else(cut_off));
-                let kept = (node.unheard && now).then(|| self.ongoing_cause(end, &node.node));
-                return [drained, down, kept].into_iter().flatten().flatten().collect();
+                let ongoing = (node.unheard && now).then(|| self.ongoing_cause(end, &node.node));
+                return [drained, down, ongoing].into_iter().flatten().flatten().collect();
             }
             Filter::Constraint => node.constraint.as_ref().and_then(|key| {
                 self.before(end, |event| match event {
@@ -415,13 +420,13 @@ impl History<'_> {
 }
 
 /// Reports a reservation that exceeds the nodes' total capacity, so that waiting cannot help.
-fn capacity_note(stopped: &[&RejectedNode]) -> Option<Text> {
-    let lacking = stopped.iter().filter(|node| node.filter == Filter::Resource);
+fn capacity_note(rejected: &[&RejectedNode]) -> Option<Text> {
+    let lacking = rejected.iter().filter(|node| node.filter == Filter::Resource);
     let names: Vec<&str> = lacking.clone().filter(|node| node.too_small).map(|node| &*node.node).collect();
     if names.is_empty() || names.len() < lacking.count() {
         return None;
     }
-    let others = stopped.iter().any(|node| node.filter != Filter::Resource);
+    let others = rejected.iter().any(|node| node.filter != Filter::Resource);
     Some(if others {
         t!(why_exceeds_nodes, nodes = names.join(", "), count = names.len())
     } else {

@@ -74,8 +74,8 @@ fn cut_off_note(history: &History<'_>, task: &Task) -> Option<Text> {
 fn health_check_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let host = world.host(world.host_named(&task.node)?);
-    let candidate = |container: &&Container| container.task().is_some_and(|candidate| candidate.id.text() == *task.id);
-    let container = host.engine.containers.values().find(candidate)?;
+    let is_task = |container: &&Container| container.task().is_some_and(|owner| owner.id.text() == *task.id);
+    let container = host.engine.containers.values().find(is_task)?;
     (&*task.state == "starting" && container.runs() && container.health.is_some())
         .then(|| t!(why_awaiting_health_check))
 }
@@ -90,10 +90,14 @@ fn running_task_note(world: &World, task: &Task) -> Option<Text> {
     if host.engine.containers.values().any(is_paused) {
         return Some(t!(why_container_paused, node = task.node));
     }
-    let (has, wanted) =
+    let (current_image, desired_image) =
         (familiar(without_digest(&stored.spec.image)), familiar(without_digest(&service.spec.task.image)));
     let waits = stored.desired <= TaskState::Running && rollout::is_outdated(stored, service);
-    let outdated = if has == wanted { t!(why_old_spec) } else { t!(why_old_image, image = has, desired = wanted) };
+    let outdated = if current_image == desired_image {
+        t!(why_old_spec)
+    } else {
+        t!(why_old_image, image = current_image, desired = desired_image)
+    };
     if let Some(reason) = rollout::skipped_task_note(world, stored, service) {
         return Some(t!(why_outdated, outdated, reason));
     }
@@ -142,11 +146,11 @@ fn never_retried_note(history: &History<'_>, task: &Task) -> Option<Text> {
     }
     let scheduler = manager.leader.as_ref()?.scheduler()?;
     let is_free = manager.state.nodes.values().any(|node| scheduler.passes(&manager.state, stored.key, node.key));
-    let now = match is_free {
+    let outlook = match is_free {
         true => t!(why_node_eligible_now),
         false => t!(why_no_node_eligible_yet),
     };
-    Some(t!(why_unscheduled_outdated, service = task.service, changed, outlook = now))
+    Some(t!(why_unscheduled_outdated, service = task.service, changed, outlook))
 }
 
 /// A start-first deadlock: the new task needs what the old one holds, and the old one runs until the new one does.
@@ -161,7 +165,7 @@ fn start_first_deadlock_note(world: &World, task: &Task) -> Option<Text> {
         wanted && other.slot == stored.slot && other.key < stored.key
     });
     // Whether the new task would fit on the old task's node without the old task.
-    let is_held = |other: &Arc<swarm::Task>| {
+    let blocks = |other: &Arc<swarm::Task>| {
         let Some(node) = other.node.and_then(|node| state.nodes.get(node)) else { return false };
         let others = state.tasks_of_node(node.key).filter(|other_task| other_task.key != other.key);
         let others = others.filter(|other_task| other_task.status.state <= TaskState::Running);
@@ -170,15 +174,15 @@ fn start_first_deadlock_note(world: &World, task: &Task) -> Option<Text> {
             cpus -= other_task.spec.reserved.nano_cpus;
             memory -= other_task.spec.reserved.memory_bytes;
         }
-        let has_room = stored.spec.reserved.nano_cpus <= cpus && stored.spec.reserved.memory_bytes <= memory;
+        let fits = stored.spec.reserved.nano_cpus <= cpus && stored.spec.reserved.memory_bytes <= memory;
         let publishes = other.spec.ports.iter().any(|port| !port.ingress && stored.spec.ports.contains(port));
         let conflicts = (error.contains("insufficient resources") && other.spec.reserved != Default::default())
             || (error.contains("host-mode port") && publishes)
             || (error.contains("max replicas") && other.spec.max_replicas > 0);
-        conflicts && has_room && stored.spec.constraints.iter().all(|constraint| constraint.matches(node))
+        conflicts && fits && stored.spec.constraints.iter().all(|constraint| constraint.matches(node))
     };
-    let first = service.spec.update.order == UpdateOrder::StartFirst;
-    (stored.status.state == TaskState::Pending && first && older.any(is_held))
+    let start_first = service.spec.update.order == UpdateOrder::StartFirst;
+    (stored.status.state == TaskState::Pending && start_first && older.any(blocks))
         .then(|| t!(why_start_first_deadlock, task = docker_name_of(stored), service = task.service))
 }
 
@@ -189,8 +193,8 @@ fn pulling_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
     let stored = manager.state.tasks.values().find(|other| other.id.text() == *task.id)?;
     let image = &stored.spec.image;
-    let fetches = &*task.state == "preparing" && task.error.is_empty();
-    if !fetches
+    let is_pulling = &*task.state == "preparing" && task.error.is_empty();
+    if !is_pulling
         || host.engine.images.contains_key(&canonical(image))
         || describe_address_problem(world, &task.id).is_some()
     {
@@ -336,14 +340,14 @@ pub(super) fn unreachable_node_notes(world: &World, task: &Task) -> Option<Vec<T
         .any(|c| c.runs() && c.task().is_some_and(|other_task| other_task.id.text() == *task.id));
     let actual = if runs { t!(why_container_still_running) } else { t!(why_container_not_running) };
     let service = manager.state.services.get(stored.service);
-    let stays = match service.map(|service| (service.spec.mode.is_job(), service.spec.mode.is_by_node())) {
+    let job_note = match service.map(|service| (service.spec.mode.is_job(), service.spec.mode.is_by_node())) {
         Some((true, false)) => Some(t!(why_job_ignores_node, outlook = job_awaits_node_note(&task.node))),
         Some((true, true)) => Some(no_retry_note(&task.node, &task.service)),
         _ => None,
     };
     let reported =
         t!(why_last_reported_running, node = task.node, state = state_name(node.status.state.as_str()), actual);
-    Some(std::iter::once(reported).chain(stays).collect())
+    Some(std::iter::once(reported).chain(job_note).collect())
 }
 
 /// A job's task keeps running on a drained node (control-plane.md §8.1).

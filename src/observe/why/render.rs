@@ -19,9 +19,9 @@ impl History<'_> {
         });
         let (moved, old) = moved?;
         let subject = Subject::of_task(self.event_at(moved));
-        let failed = |event_record: &TraceEvent| {
-            let ended = matches!(event_record, TraceEvent::Task { state: TaskState::Failed | TaskState::Rejected, .. });
-            ended && Subject::of_task(event_record) == subject
+        let failed = |event: &TraceEvent| {
+            let ended = matches!(event, TraceEvent::Task { state: TaskState::Failed | TaskState::Rejected, .. });
+            ended && Subject::of_task(event) == subject
         };
         self.before(moved, failed).and(self.node_of(moved, old))
     }

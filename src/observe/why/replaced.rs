@@ -22,10 +22,10 @@ impl History<'_> {
         self.successor(index).map(|_| *id)
     }
 
-    /// The id of the task that replaced the one created at `birth`.
-    fn successor(&self, birth: usize) -> Option<Id> {
-        let subject = Subject::of_task(self.event_at(birth))?;
-        self.records[birth + 1..].iter().find_map(|record| match &record.what {
+    /// The id of the task that replaced the one created at `created`.
+    fn successor(&self, created: usize) -> Option<Id> {
+        let subject = Subject::of_task(self.event_at(created))?;
+        self.records[created + 1..].iter().find_map(|record| match &record.what {
             TraceEvent::Task { id, from: None, .. } if Subject::of_task(&record.what).as_ref() == Some(&subject) => {
                 Some(*id)
             }
@@ -44,9 +44,9 @@ impl History<'_> {
         let TraceEvent::Task { service, slot, node, state, err, .. } = self.event_at(newest) else { return None };
         let name = docker_name(self.world, service, *slot, node.as_deref());
         let (on, error) = (on_node(node.as_ref()), error_suffix(err.as_deref().unwrap_or_default()));
-        let birth =
+        let created =
             self.before(newest + 1, |event| is_task(event) && matches!(event, TraceEvent::Task { from: None, .. }))?;
-        let successor = self.successor(birth)?;
+        let successor = self.successor(created)?;
         let short = |id: Id| id.text()[..12].to_owned();
         let state = state_name(state.as_str());
         let mut out = Explanation::from(t!(why_old_task_status, task = name, id = short(old), state, on, error));

@@ -157,15 +157,15 @@ pub(super) fn service_summary(history: &History<'_>, name: &str) -> Explanation 
         let tasks = view.tasks().unwrap_or_default();
         let service_tasks =
             |task: &&Task| *task.service == *name && matches!(&*task.desired, "running" | "ready" | "complete");
-        let mut hint = service.spec.mode.is_by_node();
+        let mut hint_shown = service.spec.mode.is_by_node();
         for task in tasks.iter().filter(service_tasks).filter(|task| &*task.state != "running").take(3) {
             let task_name = match (task.slot, task.node.is_empty()) {
                 (0, true) => format!("{name}."),
                 _ => task.name.to_string(),
             };
-            if let Some(held_up) = describe_address_problem(world, &task.id).or_else(|| waiting_note(history, task)) {
-                text.detail(t!(why_task_note, task = task_name, note = held_up));
-            } else if &*task.state == "pending" && !task.error.is_empty() && !std::mem::replace(&mut hint, true) {
+            if let Some(note) = describe_address_problem(world, &task.id).or_else(|| waiting_note(history, task)) {
+                text.detail(t!(why_task_note, task = task_name, note));
+            } else if &*task.state == "pending" && !task.error.is_empty() && !std::mem::replace(&mut hint_shown, true) {
                 text.detail(t!(why_pending_hint, task = task_name));
             }
         }

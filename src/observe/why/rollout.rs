@@ -104,8 +104,8 @@ pub(super) fn is_outdated(task: &Task, service: &Service) -> bool {
 pub(super) fn skipped_task_note(world: &World, task: &Task, service: &Service) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
     let node = manager.state.nodes.get(task.node?)?;
-    let stays = service.spec.mode.is_by_node() && !service.spec.mode.is_job() && is_outdated(task, service);
-    (stays && node.spec.availability == Availability::Pause).then(|| {
+    let is_skipped = service.spec.mode.is_by_node() && !service.spec.mode.is_job() && is_outdated(task, service);
+    (is_skipped && node.spec.availability == Availability::Pause).then(|| {
         let name = world.env.name(node.host);
         t!(why_update_skips_paused_node, node = name)
     })

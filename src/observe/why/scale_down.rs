@@ -30,8 +30,8 @@ struct Slot {
     node: Option<String>,
     running: bool,
     /// The slot's ordinal among the replicas on its node; `None` if it is unassigned or has several tasks.
-    copy: Option<u32>,
-    several: bool,
+    ordinal_on_node: Option<u32>,
+    has_several_tasks: bool,
 }
 
 impl History<'_> {
@@ -73,7 +73,7 @@ impl History<'_> {
         let near = |index: usize| index + CONTEXT_ROWS >= kept.len() && index < kept.len() + CONTEXT_ROWS;
         let shown = |index: usize| count <= MAX_ROWS || near(index) || index.abs_diff(requested_index) <= CONTEXT_ROWS;
         for (index, slot) in slots.iter().enumerate().filter(|(index, _)| shown(*index)) {
-            let copy = match (slot.copy, slot.several, &slot.node) {
+            let copy = match (slot.ordinal_on_node, slot.has_several_tasks, &slot.node) {
                 (Some(copy), _, Some(node)) => t!(why_located, name = ordinal(copy), node),
                 (_, true, _) => t!(why_slot_several_tasks),
                 _ => t!(why_slot_unassigned),
@@ -127,38 +127,43 @@ impl History<'_> {
             }
             let running = *state == TaskState::Running;
             match slots.get_mut(number) {
-                Some(slot) => (slot.several, slot.running) = (true, slot.running || running),
+                Some(slot) => (slot.has_several_tasks, slot.running) = (true, slot.running || running),
                 None => {
                     let node = node.as_ref().map(|node| node.to_string());
-                    slots.insert(*number, Slot { number: *number, node, running, copy: None, several: false });
+                    slots.insert(
+                        *number,
+                        Slot { number: *number, node, running, ordinal_on_node: None, has_several_tasks: false },
+                    );
                 }
             }
         }
         let mut slots: Vec<Slot> = slots.into_values().collect();
         slots.sort_by_key(|slot| !slot.running);
         let mut copies: BTreeMap<String, u32> = BTreeMap::new();
-        for slot in slots.iter_mut().filter(|slot| !slot.several) {
+        for slot in slots.iter_mut().filter(|slot| !slot.has_several_tasks) {
             let Some(node) = &slot.node else { continue };
             let copy = copies.entry(node.clone()).or_insert(0);
             *copy += 1;
-            slot.copy = Some(*copy);
+            slot.ordinal_on_node = Some(*copy);
         }
-        slots.sort_by_key(|slot| slot.copy.unwrap_or(u32::MAX));
+        slots.sort_by_key(|slot| slot.ordinal_on_node.unwrap_or(u32::MAX));
         slots
     }
 }
 
 /// Why a slot was removed.
 fn reason(target: &Slot, kept: &[Slot]) -> Text {
-    let worst = kept.iter().filter_map(|slot| slot.copy).max();
-    match (target.copy, worst) {
-        (None, _) if target.several => t!(why_removed_several_tasks),
+    let worst = kept.iter().filter_map(|slot| slot.ordinal_on_node).max();
+    match (target.ordinal_on_node, worst) {
+        (None, _) if target.has_several_tasks => t!(why_removed_several_tasks),
         (None, _) => t!(why_removed_unassigned),
         (_, None) => t!(why_removed_all),
         (Some(copy), Some(worst)) if copy > worst => {
             t!(why_removed_crowded_node, position = ordinal(copy), last = ordinal(worst), kept = worst)
         }
-        (Some(copy), Some(_)) if !target.running && kept.iter().any(|slot| slot.copy == Some(copy) && slot.running) => {
+        (Some(copy), Some(_))
+            if !target.running && kept.iter().any(|slot| slot.ordinal_on_node == Some(copy) && slot.running) =>
+        {
             t!(why_removed_not_running, position = ordinal(copy))
         }
         (Some(copy), Some(_)) => {
@@ -170,9 +175,9 @@ fn reason(target: &Slot, kept: &[Slot]) -> Text {
 /// Formats `1st`, `2nd` and so on.
 fn ordinal(number: u32) -> Text {
     let ending = match (number % 10, number % 100) {
-        (1, hundredth) if hundredth != 11 => "st",
-        (2, hundredth) if hundredth != 12 => "nd",
-        (3, hundredth) if hundredth != 13 => "rd",
+        (1, last_two) if last_two != 11 => "st",
+        (2, last_two) if last_two != 12 => "nd",
+        (3, last_two) if last_two != 13 => "rd",
         _ => "th",
     };
     t!(why_ordinal, number, ending)
@@ -200,7 +205,7 @@ mod tests {
     fn removal_reason_follows_the_ordering_rule() {
         let slot = |copy: Option<u32>, running: bool, several: bool| {
             let node = copy.map(|_| "m1".to_owned());
-            Slot { number: 9, node, running, copy, several }
+            Slot { number: 9, node, running, ordinal_on_node: copy, has_several_tasks: several }
         };
         let kept = [slot(Some(1), true, false), slot(Some(2), true, false)];
         let reason_for = |target: Slot| reason(&target, &kept);

@@ -66,11 +66,11 @@ impl SpecSetting {
     }
 
     /// Whether two service records differ in this setting.
-    fn differs(self, one_service: &TraceEvent, other_service: &TraceEvent) -> bool {
+    fn differs(self, first_record: &TraceEvent, other_record: &TraceEvent) -> bool {
         let (
-            TraceEvent::Service { task: first, ports: one_ports, .. },
+            TraceEvent::Service { task: first, ports: first_ports, .. },
             TraceEvent::Service { task: other, ports: other_ports, .. },
-        ) = (one_service, other_service)
+        ) = (first_record, other_record)
         else {
             return false;
         };
@@ -88,19 +88,17 @@ impl SpecSetting {
             }
             SpecSetting::Health => {
                 first.container_spec.healthcheck != other.container_spec.healthcheck
-                    || SpecSetting::Program.differs(one_service, other_service)
+                    || SpecSetting::Program.differs(first_record, other_record)
             }
             SpecSetting::Reservation => reserved(first) != reserved(other),
             SpecSetting::Constraint => {
-                placement(first, |placement_spec| placement_spec.constraints.clone())
-                    != placement(other, |placement_spec| placement_spec.constraints.clone())
+                placement(first, |spec| spec.constraints.clone()) != placement(other, |spec| spec.constraints.clone())
             }
-            SpecSetting::Port => one_ports != other_ports,
+            SpecSetting::Port => first_ports != other_ports,
             SpecSetting::Mount => first.container_spec.mounts != other.container_spec.mounts,
             SpecSetting::Resources => first.resources != other.resources,
             SpecSetting::MaxReplicas => {
-                placement(first, |placement_spec| placement_spec.max_replicas)
-                    != placement(other, |placement_spec| placement_spec.max_replicas)
+                placement(first, |spec| spec.max_replicas) != placement(other, |spec| spec.max_replicas)
             }
         }
     }
@@ -112,7 +110,7 @@ impl History<'_> {
         let mut found: Vec<(SpecSetting, usize)> = Vec::new();
         for (link, index) in chain.iter().enumerate() {
             let TraceEvent::Task { service, state, desired, err, .. } = self.event_at(*index) else { continue };
-            let settings_found: Vec<SpecSetting> = match (state, err) {
+            let settings: Vec<SpecSetting> = match (state, err) {
                 // A task that is being shut down no longer needs a node.
                 (TaskState::Pending, Some(err)) if link == 0 && *desired <= TaskState::Complete => {
                     SpecSetting::from_scheduler_error(err).collect()
@@ -138,7 +136,7 @@ impl History<'_> {
                 _ => continue,
             };
             found.extend(
-                settings_found
+                settings
                     .into_iter()
                     .filter_map(|setting| Some((setting, self.setting_origin(*index, service, setting)?))),
             );
@@ -212,8 +210,8 @@ impl History<'_> {
     /// Whether a chain's root cause and its responsible settings have all been reported.
     pub(super) fn is_reported(&self, chain: &[usize], reported: &[usize]) -> bool {
         let seen = |index: &usize| reported.contains(index);
-        let responsible_settings = self.responsible_settings(chain);
-        chain.last().is_none_or(seen) && responsible_settings.iter().all(|(_, origin)| seen(origin))
+        let settings = self.responsible_settings(chain);
+        chain.last().is_none_or(seen) && settings.iter().all(|(_, origin)| seen(origin))
     }
 
     /// Reports the commands that introduced the responsible settings, unless the chain includes them, and adds them to
@@ -227,16 +225,14 @@ impl History<'_> {
                 .originating_command(*origin)
                 .filter(|command| !reported.contains(origin) && !reported.contains(command));
             match (command, by_command.iter_mut().find(|(existing, _)| Some(*existing) == command)) {
-                (_, Some((_, settings_found))) => settings_found.push(setting.label()),
+                (_, Some((_, labels))) => labels.push(setting.label()),
                 (Some(command), None) => by_command.push((command, vec![setting.label()])),
                 (None, None) => {}
             }
         }
-        for (command, settings_found) in by_command {
-            let settings = settings_found
-                .into_iter()
-                .reduce(|first, second| t!(why_setting_pair, first, second))
-                .unwrap_or_default();
+        for (command, labels) in by_command {
+            let settings =
+                labels.into_iter().reduce(|first, second| t!(why_setting_pair, first, second)).unwrap_or_default();
             let (line, _) = self.describe_record(command);
             let at = self.records[command].at;
             out.event(at, t!(why_setting_origin, settings, event = line));

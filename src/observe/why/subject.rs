@@ -136,17 +136,17 @@ impl Subject {
         if let Some(ended) = self.unreported_exit(history).or_else(|| self.node_lost(history)) {
             return Some(ended);
         }
-        let of_task = self.current(history.world).and_then(|current| {
+        let newest = self.current(history.world).and_then(|current| {
             let of_task = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if id.text() == *current.id);
             history.newest(|event| of_task(event) && !is_unassigned_start_request(event))
         });
         // The slot's newest record may belong to an older task.
         let last = || {
-            let of_task = self.representative_task(history)?;
-            let of_task = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if *id == of_task);
+            let task_id = self.representative_task(history)?;
+            let of_task = |event: &TraceEvent| matches!(event, TraceEvent::Task { id, .. } if *id == task_id);
             history.newest(|event| of_task(event) && !is_unassigned_start_request(event))
         };
-        of_task
+        newest
             .or_else(last)
             .or_else(|| self.halted_update(history))
             .or_else(|| self.first_missing_task(history))
@@ -175,10 +175,10 @@ impl Subject {
         };
         let newest = history.newest(is_task)?;
         let TraceEvent::Task { id, state, .. } = history.event_at(newest) else { return None };
-        let is_forgotten = WorldView(history.world)
+        let is_deleted = WorldView(history.world)
             .leader()
             .is_some_and(|(_, manager)| !manager.state.tasks.values().any(|task| task.id == *id));
-        if state.is_terminal() || is_forgotten { None } else { history.container_end(*id) }
+        if state.is_terminal() || is_deleted { None } else { history.container_end(*id) }
     }
 
     /// For a task that cannot start because its node is unreachable or ineligible, the record that made the node so.
@@ -207,23 +207,23 @@ impl Subject {
     fn latest_service_record(&self, history: &History<'_>) -> Option<usize> {
         let Self::Service(service) = self else { return None };
         // A global task was created because a node joined or returned.
-        let came_with_node = |index: usize| {
+        let created_for_node = |index: usize| {
             matches!(history.event_at(index), TraceEvent::Task { service: other, from: None, why: ChangeReason::FillNode, .. } if **other == **service)
                 && history
                     .cause(index)
                     .is_some_and(|cause| !matches!(history.event_at(cause), TraceEvent::Service { .. }))
         };
-        let came_late = |index: usize| {
+        let was_delayed = |index: usize| {
             matches!(history.event_at(index), TraceEvent::Task { service: other, .. } if **other == **service)
                 && (history.pending_span(index).is_some() || history.addresses_freed(index).is_some())
         };
         // Date a requested shutdown by the request, however late its completion was reported.
         let since = |index: usize| match history.event_at(index) {
-            TraceEvent::Task { task, state, from: Some((_, wanted)), .. }
-                if state.is_terminal() && *wanted > TaskState::Complete =>
+            TraceEvent::Task { task, state, from: Some((_, was_desired)), .. }
+                if state.is_terminal() && *was_desired > TaskState::Complete =>
             {
                 let is_shutdown = |at: &usize| matches!(history.event_at(*at), TraceEvent::Task { task: other, desired, .. } if other == task && *desired > TaskState::Complete);
-                (history.birth_or_start(index, *task)..index).find(is_shutdown).unwrap_or(index)
+                (history.creation_or_start(index, *task)..index).find(is_shutdown).unwrap_or(index)
             }
             _ => index,
         };
@@ -232,7 +232,7 @@ impl Subject {
             if newest.is_some_and(|(since, _)| index < since) {
                 break;
             }
-            if self.concerns(history.world, history.event_at(index)) || came_with_node(index) || came_late(index) {
+            if self.concerns(history.world, history.event_at(index)) || created_for_node(index) || was_delayed(index) {
                 newest = newest.max(Some((since(index), index)));
             }
         }
@@ -357,8 +357,9 @@ impl Subject {
                         .unwrap_or_else(|| self.explain_removal(history, service, &name)),
                 };
                 // The note on a lost node already gives the container's actual state.
-                let is_lost =
-                    self.listed(history).is_some_and(|task| pending::unreachable_node_notes(world, &task).is_some());
+                let is_lost = self
+                    .listed_task(history)
+                    .is_some_and(|task| pending::unreachable_node_notes(world, &task).is_some());
                 if self.unreported_exit(history).is_some() && !is_lost {
                     text.detail(t!(why_exit_unreported));
                 }
@@ -419,11 +420,11 @@ impl Subject {
     }
 
     /// The slot's desired task, or else its newest one.
-    fn listed(&self, history: &History<'_>) -> Option<Task> {
+    fn listed_task(&self, history: &History<'_>) -> Option<Task> {
         let Self::Task { service, slot, node } = self else { return None };
         let (world, view) = (history.world, WorldView(history.world));
         let services = view.services()?;
-        let service_is_there = services.iter().any(|other| *other.name == **service);
+        let service_exists = services.iter().any(|other| *other.name == **service);
         let tasks = view.tasks()?;
         let is_match = |task: &&Task| {
             *task.service == **service
@@ -432,8 +433,8 @@ impl Subject {
         };
         let task = self.current(world).or_else(|| tasks.iter().rfind(is_match).cloned())?;
         // A later task of the slot may already have been deleted by a scale-down.
-        let is_newest = self.representative_task(history).is_none_or(|is_match| is_match.text() == *task.id);
-        if !service_is_there || (!is_newest && self.was_scaled_away(history, history.records.len())) {
+        let is_newest = self.representative_task(history).is_none_or(|id| id.text() == *task.id);
+        if !service_exists || (!is_newest && self.was_scaled_away(history, history.records.len())) {
             return None;
         }
         Some(task)
@@ -441,8 +442,8 @@ impl Subject {
 
     /// The state of the slot's task, and what it is waiting for.
     fn slot_status(&self, history: &History<'_>, name: &str) -> Option<Explanation> {
-        let task = self.listed(history)?;
-        let shown = match (task.slot, task.node.is_empty()) {
+        let task = self.listed_task(history)?;
+        let label = match (task.slot, task.node.is_empty()) {
             (0, false) => t!(why_task_named_by_node, task = task.name, node = task.node),
             (0, true) => t!(why_unnamed_task, service = task.service),
             _ => name.to_text(),
@@ -454,7 +455,7 @@ impl Subject {
             other => state_name(other),
         };
         let mut out =
-            Explanation::from(t!(why_task_status, task = shown, state = state_name(&task.state), on, desired, error));
+            Explanation::from(t!(why_task_status, task = label, state = state_name(&task.state), on, desired, error));
         out.extend(pending::task_notes(history, &task).into_iter().map(Line::Note));
         Some(out)
     }
@@ -504,8 +505,8 @@ impl Subject {
     pub(super) fn is_initial_manager(&self, history: &History<'_>) -> bool {
         let Self::Node(node) = self else { return false };
         let Some(host) = history.world.host_named(node) else { return false };
-        let since = history.newest(|event| matches!(event, TraceEvent::Reachable { .. }));
-        since.is_some() && history.managers_at(history.records.len()).contains(&host)
+        let reachable_record = history.newest(|event| matches!(event, TraceEvent::Reachable { .. }));
+        reachable_record.is_some() && history.managers_at(history.records.len()).contains(&host)
     }
 
     pub(super) fn concerns(&self, world: &World, event: &TraceEvent) -> bool {

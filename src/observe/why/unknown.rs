@@ -32,7 +32,7 @@ pub(super) fn unknown_subject_error(history: &History<'_>, name: &str) -> Text {
 /// For a service that was never created, or a task of it, the command that failed.
 fn failed_creation(history: &History<'_>, name: &str) -> Option<Text> {
     let service = name.rsplit_once('.').map(|(service, _)| service);
-    let service = service.filter(|service| !history.services().iter().any(|name_in_use| name_in_use == service));
+    let service = service.filter(|service| !history.services().iter().any(|existing| existing == service));
     let (index, line) = create_command(history, name).or_else(|| create_command(history, service?))?;
     let at = history.records[index].at;
     Some(t!(why_create_failed, name, command = line, time = at))
@@ -42,9 +42,9 @@ fn failed_creation(history: &History<'_>, name: &str) -> Option<Text> {
 fn object_kind(history: &History<'_>, name: &str) -> Option<Text> {
     let world = history.world;
     let object = history.newest(|event| matches!(event, TraceEvent::Object { name: other, .. } if **other == *name));
-    if let Some(TraceEvent::Object { kind: object_kind, change, .. }) = object.map(|object| history.event_at(object)) {
-        let object_kind = t!(why_kind_object, kind = object_kind);
-        return Some(if *change == "removed" { t!(why_kind_removed, kind = object_kind) } else { object_kind });
+    if let Some(TraceEvent::Object { kind, change, .. }) = object.map(|object| history.event_at(object)) {
+        let kind = t!(why_kind_object, kind);
+        return Some(if *change == "removed" { t!(why_kind_removed, kind) } else { kind });
     }
     let mut engines = world.hosts().iter().map(|host| &host.engine);
     if engines.clone().any(|engine| engine.containers.values().any(|container| *container.name == *name)) {

@@ -48,26 +48,26 @@
 
 use std::fmt::Write;
 
-use super::group::{Crash, Draws, Group, Input, Text};
+use super::group::{Crash, Group, Input, TestTimeouts, Text};
 use crate::raft::{
     ConfChangeKind, Config, Entry, EntryKind, HardState, Log, MemberId, Message, MessageKind, NONE, ProgressState,
     Ready, Role, Stored, Term,
 };
 
 /// Runs one file and compares it with the actual output.
-fn converse(text: &str) {
-    let told = retell(text);
-    assert!(told == text, "the conversation went differently:\n{}", difference(text, &told));
+fn check_script(text: &str) {
+    let actual = run_script(text);
+    assert!(actual == text, "the conversation went differently:\n{}", difference(text, &actual));
 }
 
 /// Runs a file's commands and returns the file with their actual output.
-fn retell(text: &str) -> String {
+fn run_script(text: &str) -> String {
     let mut group = Group::default();
-    let mut told = String::new();
+    let mut transcript = String::new();
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
-        told.push_str(line);
-        told.push('\n');
+        transcript.push_str(line);
+        transcript.push('\n');
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
@@ -75,20 +75,20 @@ fn retell(text: &str) -> String {
         while lines.peek().is_some_and(|next| !next.is_empty()) {
             lines.next();
         }
-        let mut shown = String::new();
+        let mut output = String::new();
         let words: Vec<&str> = line.split_whitespace().collect();
         match words[..] {
             ["quietly", ..] => run(&mut group, &words[1..], &mut String::new()),
-            _ => run(&mut group, &words, &mut shown),
+            _ => run(&mut group, &words, &mut output),
         }
-        if shown.is_empty() {
-            shown.push_str("ok\n");
+        if output.is_empty() {
+            output.push_str("ok\n");
         }
-        told.push_str("----\n");
-        told.push_str(&shown);
+        transcript.push_str("----\n");
+        transcript.push_str(&output);
         assert_eq!(group.ledger.broken, None, "after `{line}`");
     }
-    told
+    transcript
 }
 
 /// The two texts line by line, as `diff` would show them around the first difference.
@@ -120,7 +120,7 @@ fn option<'a>(words: &[&'a str], key: &str) -> Option<&'a str> {
     words.iter().find_map(|word| word.strip_prefix(key)?.strip_prefix('='))
 }
 
-fn run(group: &mut Group, words: &[&str], shown: &mut String) {
+fn run(group: &mut Group, words: &[&str], output: &mut String) {
     match *words {
         ["members", count, ..] => {
             let voters: Vec<MemberId> = (1..=number(count)).collect();
@@ -138,7 +138,7 @@ fn run(group: &mut Group, words: &[&str], shown: &mut String) {
         ["tick", id, count] => (0..number(count)).for_each(|_| group.tick(number(id))),
         ["propose", id, text] => {
             if let Err(error) = group.give(number(id), Input::Propose(Text(text.to_string()))) {
-                let _ = writeln!(shown, "refused: {error}");
+                let _ = writeln!(output, "refused: {error}");
             }
         }
         ["add", id, member] => drop(group.change(number(id), ConfChangeKind::AddMember, number(member))),
@@ -147,47 +147,47 @@ fn run(group: &mut Group, words: &[&str], shown: &mut String) {
         ["unreachable", id, peer] => drop(group.give(number(id), Input::Unreachable(number(peer)))),
         ["reports", "off"] => group.no_reports = true,
         ["report", id, peer, "failed"] => drop(group.give(number(id), Input::SnapshotArrived(number(peer), false))),
-        ["ready", id, "crash=before-write"] => crash(group, number(id), Crash::BeforeWrite, shown),
-        ["ready", id, "crash=after-write"] => crash(group, number(id), Crash::AfterWrite, shown),
-        ["ready", id, "crash=after-send"] => crash(group, number(id), Crash::AfterSend, shown),
+        ["ready", id, "crash=before-write"] => crash(group, number(id), Crash::BeforeWrite, output),
+        ["ready", id, "crash=after-write"] => crash(group, number(id), Crash::AfterWrite, output),
+        ["ready", id, "crash=after-send"] => crash(group, number(id), Crash::AfterSend, output),
         ["ready", id] => {
             while let Some(ready) = group.ready(number(id), Crash::No) {
-                show_ready(number(id), &ready, shown);
+                show_ready(number(id), &ready, output);
             }
         }
         ["deliver", to, ref from @ ..] => {
             for message in pick(group, to, from) {
-                let _ = writeln!(shown, "{to} receives {}", show_message(&message));
+                let _ = writeln!(output, "{to} receives {}", show_message(&message));
                 group.deliver(message);
             }
         }
         ["drop", to, ref from @ ..] => {
             for message in pick(group, to, from) {
-                let _ = writeln!(shown, "lost: {}", show_message(&message));
+                let _ = writeln!(output, "lost: {}", show_message(&message));
                 group.lose(message);
             }
         }
         ["stabilize", ref ids @ ..] => {
             let all = group.nodes.keys().copied().collect();
             let ids = if ids.is_empty() { all } else { ids.iter().map(|id| number(id)).collect::<Vec<_>>() };
-            group.stabilize(&ids, &mut |id, ready| show_ready(id, ready, shown));
+            group.stabilize(&ids, &mut |id, ready| show_ready(id, ready, output));
         }
         ["crash", id] => group.crash(number(id)),
         ["powercut", id] => group.cut_power(number(id)),
         ["restart", id] => group.restart(number(id)),
         ["compact", id, through] => group.compact(number(id), number(through)),
-        ["status", id] => show_status(group, number(id), shown),
+        ["status", id] => show_status(group, number(id), output),
         ["log", id] => {
             let log = group.raft(number(id)).log();
             let entries: Vec<_> = log.iter_from(1).map(show_entry).collect();
-            let _ = writeln!(shown, "{}", if entries.is_empty() { "(empty)".to_string() } else { entries.join(", ") });
+            let _ = writeln!(output, "{}", if entries.is_empty() { "(empty)".to_string() } else { entries.join(", ") });
         }
         _ => panic!("no such command: `{}`", words.join(" ")),
     }
 }
 
 /// Works on one Ready up to a crash, and shows what was done before it.
-fn crash(group: &mut Group, id: MemberId, when: Crash, shown: &mut String) {
+fn crash(group: &mut Group, id: MemberId, when: Crash, output: &mut String) {
     let (mut all, written) = (String::new(), format!("{id} writes"));
     if let Some(ready) = group.ready(id, when) {
         show_ready(id, &ready, &mut all);
@@ -197,10 +197,10 @@ fn crash(group: &mut Group, id: MemberId, when: Crash, shown: &mut String) {
         let done = line.starts_with(&written) && when != Crash::BeforeWrite
             || line.starts_with(&sent) && when == Crash::AfterSend;
         if done {
-            let _ = writeln!(shown, "{line}");
+            let _ = writeln!(output, "{line}");
         }
     }
-    let _ = writeln!(shown, "{id} crashes");
+    let _ = writeln!(output, "{id} crashes");
 }
 
 fn start(group: &mut Group, id: MemberId, words: &[&str], stored: Stored<Text>) {
@@ -208,7 +208,7 @@ fn start(group: &mut Group, id: MemberId, words: &[&str], stored: Stored<Text>) 
     config.check_quorum = option(words, "checkquorum") != Some("no");
     config.max_inflight = option(words, "inflight").map_or(config.max_inflight, |count| number(count) as usize);
     config.max_message_size = option(words, "bytes").map_or(config.max_message_size, |size| number(size) as usize);
-    group.start(config, Draws::Fixed(id as u32 - 1), stored);
+    group.start(config, TestTimeouts::Fixed(id as u32 - 1), stored);
 }
 
 /// The disk that `terms=`, `term=` and `commit=` describe: empty entries, one for each term listed.
@@ -237,17 +237,17 @@ fn pick(group: &mut Group, to: &str, which: &[&str]) -> Vec<Message<Text>> {
             _ => panic!("after the receiver comes nothing, `first`, `from` a sender or `only` a kind"),
         }
     });
-    group.wire.extend(left);
+    group.network.extend(left);
     taken
 }
 
-fn show_ready(id: MemberId, ready: &Ready<Text>, shown: &mut String) {
+fn show_ready(id: MemberId, ready: &Ready<Text>, output: &mut String) {
     if let Some((role, leader)) = ready.soft_state {
         let _ = match (role, leader) {
-            (Role::Leader, _) => writeln!(shown, "{id} leads"),
-            (Role::Candidate, _) => writeln!(shown, "{id} is a candidate"),
-            (Role::Follower, NONE) => writeln!(shown, "{id} follows nobody"),
-            (Role::Follower, leader) => writeln!(shown, "{id} follows {leader}"),
+            (Role::Leader, _) => writeln!(output, "{id} leads"),
+            (Role::Candidate, _) => writeln!(output, "{id} is a candidate"),
+            (Role::Follower, NONE) => writeln!(output, "{id} follows nobody"),
+            (Role::Follower, leader) => writeln!(output, "{id} follows {leader}"),
         };
     }
     let mut writes = Vec::new();
@@ -260,17 +260,17 @@ fn show_ready(id: MemberId, ready: &Ready<Text>, shown: &mut String) {
     }
     writes.extend(ready.entries.iter().map(show_entry));
     if !writes.is_empty() {
-        let _ = writeln!(shown, "{id} writes {}", writes.join("; "));
+        let _ = writeln!(output, "{id} writes {}", writes.join("; "));
     }
     for message in &ready.messages {
-        let _ = writeln!(shown, "{}", show_message(message));
+        let _ = writeln!(output, "{}", show_message(message));
     }
     if let Some(snapshot) = &ready.snapshot {
-        let _ = writeln!(shown, "{id} restores {}/{}", snapshot.term, snapshot.index);
+        let _ = writeln!(output, "{id} restores {}/{}", snapshot.term, snapshot.index);
     }
     if !ready.committed.is_empty() {
         let entries: Vec<_> = ready.committed.iter().map(show_entry).collect();
-        let _ = writeln!(shown, "{id} applies {}", entries.join(", "));
+        let _ = writeln!(output, "{id} applies {}", entries.join(", "));
     }
 }
 
@@ -312,7 +312,7 @@ fn show_message(message: &Message<Text>) -> String {
     text.trim_end().to_string()
 }
 
-fn show_status(group: &mut Group, id: MemberId, shown: &mut String) {
+fn show_status(group: &mut Group, id: MemberId, output: &mut String) {
     let raft = group.raft(id);
     let (term, commit, last, leader) = (raft.term(), raft.commit(), raft.last_index(), raft.leader());
     let role = match raft.role() {
@@ -322,29 +322,29 @@ fn show_status(group: &mut Group, id: MemberId, shown: &mut String) {
         Role::Follower => format!("follows {leader}"),
     };
     let voters: Vec<MemberId> = raft.voters().collect();
-    let _ = writeln!(shown, "{id} {role}, term {term}, commit {commit}, last {last}, voters {voters:?}");
+    let _ = writeln!(output, "{id} {role}, term {term}, commit {commit}, last {last}, voters {voters:?}");
     if raft.role() != Role::Leader {
         return;
     }
     for progress in raft.progress().filter(|progress| progress.id != id) {
         let _ = write!(
-            shown,
+            output,
             "  {}: {:?}, match {}, next {}",
             progress.id, progress.state, progress.matched, progress.next
         );
         if progress.state == ProgressState::Snapshot {
-            let _ = write!(shown, ", snapshot {}", progress.pending_snapshot);
+            let _ = write!(output, ", snapshot {}", progress.pending_snapshot);
         }
         if progress.inflight() > 0 {
-            let _ = write!(shown, ", {} in flight", progress.inflight());
+            let _ = write!(output, ", {} in flight", progress.inflight());
         }
         if progress.paused {
-            shown.push_str(", paused");
+            output.push_str(", paused");
         }
         if !progress.recent_active {
-            shown.push_str(", not heard");
+            output.push_str(", not heard");
         }
-        shown.push('\n');
+        output.push('\n');
     }
 }
 

@@ -147,7 +147,7 @@ fn the_schedules_lead_to_every_corner() {
             let group = &history.group;
             let rejected = |message: &Message<_>| message.reject && message.kind == MessageKind::AppendResponse;
             let mut see = |what: &'static str, holds: bool| holds.then(|| seen.insert(what));
-            see("a rejected append", group.wire.iter().any(rejected));
+            see("a rejected append", group.network.iter().any(rejected));
             for (raft, node) in group.nodes.values().filter_map(|node| node.raft.as_ref().map(|raft| (raft, node))) {
                 see("a snapshot to write", raft.unstable_snapshot.is_some());
                 see("two voters", raft.voters().len() == 2 && members > 2);

@@ -25,18 +25,18 @@ impl Payload for Text {
 
 /// Deterministic election timeouts.
 #[derive(Clone, Debug)]
-pub enum Draws {
+pub enum TestTimeouts {
     /// A fixed offset from the minimum timeout.
     Fixed(u32),
     /// From a small generator with this state.
     Spread(u64),
 }
 
-impl Timeouts for Draws {
+impl Timeouts for TestTimeouts {
     fn draw(&mut self, low: u32, high: u32) -> u32 {
         match self {
-            Draws::Fixed(above) => (low + *above).min(high),
-            Draws::Spread(state) => {
+            TestTimeouts::Fixed(above) => (low + *above).min(high),
+            TestTimeouts::Spread(state) => {
                 *state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
                 low + ((*state >> 33) as u32) % (high - low + 1)
             }
@@ -45,13 +45,13 @@ impl Timeouts for Draws {
 }
 
 /// The machine under test.
-pub type Machine = Raft<Text, Draws>;
+pub type Machine = Raft<Text, TestTimeouts>;
 
 /// One member with its disk and state machine.
 #[derive(Clone, Debug)]
 pub struct Node {
     pub config: Config,
-    pub draws: Draws,
+    pub draws: TestTimeouts,
     /// `None` while it is crashed.
     pub raft: Option<Machine>,
     pub disk: Stored<Text>,
@@ -98,7 +98,7 @@ pub trait Reference: std::any::Any {
 #[derive(Default)]
 pub struct Group {
     pub nodes: BTreeMap<MemberId, Node>,
-    pub wire: Vec<Message<Text>>,
+    pub network: Vec<Message<Text>>,
     pub ledger: Ledger,
     /// Disables snapshot status reports to the sender.
     pub no_reports: bool,
@@ -112,16 +112,16 @@ impl Group {
         let mut group = Group::default();
         for id in 1..=count {
             let stored = Stored { voters: (1..=count).collect(), ..Stored::default() };
-            group.start(Config::swarm(id), Draws::Fixed(id as u32 - 1), stored);
+            group.start(Config::swarm(id), TestTimeouts::Fixed(id as u32 - 1), stored);
         }
         group
     }
 
     /// Starts a member for the first time.
-    pub fn start(&mut self, config: Config, draws: Draws, disk: Stored<Text>) {
+    pub fn start(&mut self, config: Config, timeouts: TestTimeouts, disk: Stored<Text>) {
         let id = config.id;
         let flushed = disk.hard_state;
-        let node = Node { config, draws, raft: None, disk, flushed, state: Vec::new(), ticks: 0 };
+        let node = Node { config, draws: timeouts, raft: None, disk, flushed, state: Vec::new(), ticks: 0 };
         self.nodes.insert(id, node);
         self.restart(id);
     }
@@ -246,9 +246,9 @@ impl Group {
 
     /// Removes and returns the pending messages to these members.
     pub fn take(&mut self, to: &[MemberId]) -> Vec<Message<Text>> {
-        let all = std::mem::take(&mut self.wire);
+        let all = std::mem::take(&mut self.network);
         let (taken, left) = all.into_iter().partition(|message| to.contains(&message.to));
-        self.wire = left;
+        self.network = left;
         taken
     }
 
@@ -287,7 +287,7 @@ impl Group {
         for message in &ready.messages {
             self.ledger.sent(&self.nodes[&id], message);
         }
-        self.wire.extend(ready.messages.iter().cloned());
+        self.network.extend(ready.messages.iter().cloned());
         if crash == Crash::AfterSend {
             self.crash(id);
             return Some(ready);
@@ -342,14 +342,14 @@ impl Group {
         self.check(id);
     }
 
-    /// Processes Readys and delivers messages among `ids` until they are idle, calling `see` for each Ready. Messages
+    /// Processes Readys and delivers messages among `ids` until they are idle, calling `on_ready` for each Ready. Messages
     /// to other members stay queued.
-    pub fn stabilize(&mut self, ids: &[MemberId], see: &mut dyn FnMut(MemberId, &Ready<Text>)) {
+    pub fn stabilize(&mut self, ids: &[MemberId], on_ready: &mut dyn FnMut(MemberId, &Ready<Text>)) {
         for _ in 0..1000 {
             let mut quiet = true;
             for &id in ids {
                 while let Some(ready) = self.ready(id, Crash::No) {
-                    see(id, &ready);
+                    on_ready(id, &ready);
                     quiet = false;
                 }
             }
@@ -361,7 +361,7 @@ impl Group {
                 return;
             }
         }
-        panic!("the members talk without end: {:?}", self.wire);
+        panic!("the members talk without end: {:?}", self.network);
     }
 
     /// Stabilizes all members.

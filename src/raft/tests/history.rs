@@ -8,7 +8,7 @@ use std::ops::Range;
 use proptest::prelude::*;
 
 use super::group::Reference;
-use super::group::{Crash, Draws, Group, Input, Text};
+use super::group::{Crash, Group, Input, TestTimeouts, Text};
 use crate::raft::{ConfChangeKind, Config, MemberId, Message, Role, Stored};
 
 /// One step of a random history. Member IDs start at 1; message indices wrap around.
@@ -37,7 +37,7 @@ pub enum Action {
     Campaign(MemberId),
     Transfer(MemberId, MemberId),
     /// Partitions the members whose bit is set from the others.
-    Part(u8),
+    Partition(u8),
     Crash(MemberId),
     /// A crash in which the disk loses what it had not flushed.
     PowerCut(MemberId),
@@ -63,21 +63,21 @@ pub fn actions(members: MemberId, episodes: Range<usize>) -> impl Strategy<Value
         2 => (id(), 0..3usize, 10..25u32).prop_map(|(id, lost, ticks)| {
             // Isolate one member. If it leads, it appends entries that never commit while the others elect a new
             // leader.
-            let mut steps = vec![Action::Part(1 << (id - 1))];
+            let mut steps = vec![Action::Partition(1 << (id - 1))];
             steps.extend(std::iter::repeat_n(Action::Propose(id), lost));
             steps.extend([Action::Rounds(1), Action::TickAll(ticks), Action::Rounds(3), Action::ProposeToLeader]);
             steps
         }),
-        2 => (1..12u32).prop_map(|ticks| vec![Action::Part(0), Action::Rounds(1), Action::TickAll(ticks), Action::Rounds(3)]),
+        2 => (1..12u32).prop_map(|ticks| vec![Action::Partition(0), Action::Rounds(1), Action::TickAll(ticks), Action::Rounds(3)]),
         2 => Just(()).prop_map(move |()| (1..=members).map(Action::Restart).collect()),
         2 => Just(()).prop_map(move |()| (1..=members).map(Action::Compact).collect()),
         2 => (id(), 3..9usize, any::<usize>(), 0..4u32).prop_map(move |(id, count, at, rounds)| {
             // One member misses entries that the others compact, so it needs a snapshot.
-            let mut steps = vec![Action::Part(1 << (id - 1))];
+            let mut steps = vec![Action::Partition(1 << (id - 1))];
             steps.extend(std::iter::repeat_n(Action::ProposeToLeader, count));
             steps.push(Action::Rounds(3));
             steps.extend((1..=members).map(Action::Compact));
-            steps.extend([Action::Part(0), Action::TickAll(1), Action::Rounds(2), Action::Work]);
+            steps.extend([Action::Partition(0), Action::TickAll(1), Action::Rounds(2), Action::Work]);
             steps.extend([Action::Duplicate(at), Action::Rounds(rounds)]);
             steps
         }),
@@ -114,8 +114,8 @@ fn step(members: MemberId) -> impl Strategy<Value = Action> {
         1 => id().prop_map(Action::Update),
         2 => id().prop_map(Action::Campaign),
         2 => (id(), id()).prop_map(|(id, to)| Action::Transfer(id, to)),
-        1 => any::<u8>().prop_map(Action::Part),
-        1 => Just(Action::Part(0)),
+        1 => any::<u8>().prop_map(Action::Partition),
+        1 => Just(Action::Partition(0)),
         1 => id().prop_map(Action::Crash),
         1 => id().prop_map(Action::PowerCut),
         4 => id().prop_map(Action::Restart),
@@ -131,7 +131,7 @@ const COPIES: usize = 6;
 pub struct History {
     pub group: Group,
     members: MemberId,
-    pub parted: u8,
+    pub partition_mask: u8,
     proposals: u32,
     /// Copies of messages, at most [`COPIES`].
     copies: Vec<Message<Text>>,
@@ -150,9 +150,9 @@ impl History {
             let config = if seed.is_multiple_of(3) { Config::swarm(id) } else { small };
             let voters: Vec<_> = (1..=voters).map(|id| (id, 0)).collect();
             let stored = if id <= voters.len() as MemberId { Stored::bootstrap(&voters) } else { Stored::joining() };
-            group.start(config, Draws::Spread(seed.wrapping_add(id)), stored);
+            group.start(config, TestTimeouts::Spread(seed.wrapping_add(id)), stored);
         }
-        History { group, members, parted: 0, proposals: 0, copies: Vec::new(), removed: BTreeSet::new() }
+        History { group, members, partition_mask: 0, proposals: 0, copies: Vec::new(), removed: BTreeSet::new() }
     }
 
     pub fn leader(&self) -> Option<MemberId> {
@@ -165,14 +165,14 @@ impl History {
         self.group.propose(id, &format!("p{}", self.proposals));
     }
 
-    fn parts(&self, a: MemberId, b: MemberId) -> bool {
-        (self.parted >> (a - 1) & 1) != (self.parted >> (b - 1) & 1)
+    fn is_partitioned(&self, a: MemberId, b: MemberId) -> bool {
+        (self.partition_mask >> (a - 1) & 1) != (self.partition_mask >> (b - 1) & 1)
     }
 
     /// Delivers one pending message, or drops it if it crosses the partition.
     fn deliver(&mut self, at: usize) {
-        let message = self.group.wire.remove(at);
-        if self.parts(message.from, message.to) {
+        let message = self.group.network.remove(at);
+        if self.is_partitioned(message.from, message.to) {
             self.group.lose(message);
         } else {
             self.group.deliver(message);
@@ -187,13 +187,13 @@ impl History {
 
     pub fn round(&mut self) {
         self.work();
-        for _ in 0..self.group.wire.len() {
+        for _ in 0..self.group.network.len() {
             self.deliver(0);
         }
     }
 
     pub fn act(&mut self, action: &Action) {
-        let waiting = self.group.wire.len();
+        let waiting = self.group.network.len();
         match *action {
             Action::Tick(id, ticks) => (0..ticks).for_each(|_| self.group.tick(id)),
             Action::TickAll(ticks) => {
@@ -205,15 +205,15 @@ impl History {
             Action::Deliver(at) if waiting > 0 => self.deliver(at % waiting),
             Action::Duplicate(at) if waiting > 0 => {
                 self.copies.truncate(COPIES - 1);
-                self.copies.insert(0, self.group.wire[at % waiting].clone());
+                self.copies.insert(0, self.group.network[at % waiting].clone());
             }
             Action::Late(at) if !self.copies.is_empty() => {
                 let copy = self.copies.remove(at % self.copies.len());
-                self.group.wire.push(copy);
+                self.group.network.push(copy);
             }
             Action::Work => self.work(),
             Action::Lose(at) if waiting > 0 => {
-                let message = self.group.wire.remove(at % waiting);
+                let message = self.group.network.remove(at % waiting);
                 self.group.lose(message);
             }
             Action::Deliver(_) | Action::Duplicate(_) | Action::Late(_) | Action::Lose(_) => {}
@@ -246,7 +246,7 @@ impl History {
             }
             Action::Campaign(id) => drop(self.group.give(id, Input::Campaign)),
             Action::Transfer(id, to) => drop(self.group.give(id, Input::Transfer(to))),
-            Action::Part(mask) => self.parted = mask,
+            Action::Partition(mask) => self.partition_mask = mask,
             Action::Crash(id) => self.group.crash(id),
             Action::PowerCut(id) => self.group.cut_power(id),
             Action::Restart(id) => self.group.restart(id),

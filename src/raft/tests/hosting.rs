@@ -3,7 +3,7 @@
 //!
 //! Follows raft-and-security.md §1.3, §1.8, §2.10 and §4.4 of the project's reference.
 
-use super::group::{Crash, Draws, Group, Text};
+use super::group::{Crash, Group, TestTimeouts, Text};
 use crate::raft::{
     ConfChange, ConfChangeKind, Config, Entry, EntryKind, HardState, Log, MemberId, MessageKind, Role, Snapshot, Stored,
 };
@@ -30,23 +30,27 @@ fn disk(voters: &[MemberId], commit: u64, kinds: Vec<EntryKind<Text>>) -> Stored
 }
 
 #[test]
-fn a_snapshot_on_its_way_names_the_voters_of_now() {
+fn a_sent_snapshot_lists_the_current_voters() {
     let mut group = led_by_1(1);
     group.propose(1, "a");
     group.settle();
     group.compact(1, 2);
-    assert_eq!(group.raft(1).snapshot().map(|kept| kept.voters.clone()), Some(vec![1]));
-    group.start(Config::swarm(2), Draws::Fixed(1), Stored::joining());
+    assert_eq!(group.raft(1).snapshot().map(|snapshot| snapshot.voters.clone()), Some(vec![1]));
+    group.start(Config::swarm(2), TestTimeouts::Fixed(1), Stored::joining());
     group.change(1, ConfChangeKind::AddMember, 2);
     let mut sent = Vec::new();
     group.stabilize(&[1, 2], &mut |_, ready| sent.extend(ready.messages.iter().filter_map(|m| m.snapshot.clone())));
     assert_eq!(sent.iter().map(|snapshot| snapshot.voters.clone()).collect::<Vec<_>>(), [[1, 2]]);
-    assert_eq!(group.raft(1).snapshot().map(|kept| kept.voters.clone()), Some(vec![1]), "its own keeps what it was");
+    assert_eq!(
+        group.raft(1).snapshot().map(|snapshot| snapshot.voters.clone()),
+        Some(vec![1]),
+        "its own keeps what it was"
+    );
     assert_eq!((group.node(2).state.clone(), group.raft(2).promotable()), (vec!["a".to_string()], true));
 }
 
 #[test]
-fn who_applies_the_removal_of_its_leader_campaigns_at_once() {
+fn followers_campaign_when_their_leader_is_removed() {
     let mut group = led_by_1(3);
     group.change(1, ConfChangeKind::RemoveMember, 1);
     // The harness calls `campaign` from its apply loop, before `advance`.
@@ -62,7 +66,7 @@ fn who_applies_the_removal_of_its_leader_campaigns_at_once() {
 }
 
 #[test]
-fn a_campaign_asked_for_in_the_apply_loop_begins_with_the_advance() {
+fn a_campaign_in_the_apply_loop_is_deferred_to_advance() {
     let mut group = led_by_1(3);
     group.change(1, ConfChangeKind::RemoveMember, 1);
     group.stabilize(&[1], &mut |_, _| {});
@@ -90,7 +94,7 @@ fn a_campaign_asked_for_in_the_apply_loop_begins_with_the_advance() {
 }
 
 #[test]
-fn the_one_that_stays_of_two_commits_alone() {
+fn the_remaining_leader_of_two_commits_alone() {
     let mut group = led_by_1(2);
     group.change(1, ConfChangeKind::RemoveMember, 2);
     group.stabilize(&[1], &mut |_, _| {});
@@ -111,7 +115,7 @@ fn the_one_that_stays_of_two_commits_alone() {
 }
 
 #[test]
-fn the_follower_that_stays_of_two_leads_alone() {
+fn the_remaining_follower_of_two_becomes_leader() {
     let mut group = led_by_1(2);
     group.change(1, ConfChangeKind::RemoveMember, 1);
     // The removed leader stops as soon as it applies its removal; messages it already sent are delivered.
@@ -131,7 +135,7 @@ fn the_follower_that_stays_of_two_leads_alone() {
 }
 
 #[test]
-fn a_disk_tells_its_voters_and_who_was_removed() {
+fn stored_state_reports_voters_and_removed_members() {
     let kinds = vec![
         change(ConfChangeKind::AddMember, 9),
         change(ConfChangeKind::RemoveMember, 2),
@@ -151,7 +155,7 @@ fn a_disk_tells_its_voters_and_who_was_removed() {
 }
 
 #[test]
-fn a_disk_written_as_a_ready_says_starts_the_member_again() {
+fn a_member_restarts_from_persisted_readys() {
     let mut group = led_by_1(3);
     (0..5).for_each(|n| assert!(group.propose(1, &n.to_string())));
     group.settle();
@@ -159,7 +163,10 @@ fn a_disk_written_as_a_ready_says_starts_the_member_again() {
     group.propose(1, "last");
     group.settle();
     let disk = &group.nodes[&1].disk;
-    assert_eq!((disk.log.first_index(), disk.snapshot.as_ref().map(|kept| kept.index), disk.commit()), (5, Some(6), 7));
+    assert_eq!(
+        (disk.log.first_index(), disk.snapshot.as_ref().map(|snapshot| snapshot.index), disk.commit()),
+        (5, Some(6), 7)
+    );
     group.crash(1);
     group.restart(1);
     assert_eq!((group.raft(1).applied(), group.raft(1).commit(), group.raft(1).last_index()), (6, 7, 7));
@@ -168,7 +175,7 @@ fn a_disk_written_as_a_ready_says_starts_the_member_again() {
 }
 
 #[test]
-fn a_forced_new_cluster_keeps_what_was_committed_and_nobody_else() {
+fn force_new_cluster_keeps_committed_entries_and_removes_peers() {
     for compacted in [false, true] {
         let mut group = led_by_1(3);
         group.propose(1, "kept");
@@ -179,7 +186,7 @@ fn a_forced_new_cluster_keeps_what_was_committed_and_nobody_else() {
         group.propose(1, "lost");
         group.stabilize(&[1], &mut |_, _| {});
         (1..=3).for_each(|id| group.crash(id));
-        group.wire.clear();
+        group.network.clear();
         let stored = &mut group.node(1).disk;
         assert_eq!(stored.force_new_cluster(1, 0), [2, 3]);
         assert_eq!((stored.voters_at_commit(), stored.removed()), (vec![1], vec![2, 3]));
@@ -202,7 +209,7 @@ fn a_forced_new_cluster_keeps_what_was_committed_and_nobody_else() {
 }
 
 #[test]
-fn a_forced_new_cluster_of_one_that_was_no_voter_adds_it_first() {
+fn force_new_cluster_adds_a_non_voter_first() {
     let mut stored = disk(&[1, 2], 1, vec![EntryKind::Empty, EntryKind::Empty]);
     assert_eq!(stored.force_new_cluster(7, 70), [1, 2]);
     let kinds: Vec<_> = stored.log.iter_from(2).map(|entry| (entry.term, entry.kind.clone())).collect();

@@ -11,9 +11,9 @@ use crate::raft::{Entry, EntryKind, Index, Log, MemberId, Message, MessageKind, 
 
 /// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Broken {
+pub struct RuleViolation {
     pub rule: &'static str,
-    pub how: String,
+    pub detail: String,
 }
 
 /// The last observed state of a member since its restart.
@@ -26,7 +26,7 @@ struct Seen {
     /// If it leads: the term, and its log when last seen.
     leading: Option<(Term, Log<Text>)>,
     /// On a leader: the tick of each member's last response.
-    heard: BTreeMap<MemberId, u64>,
+    last_response: BTreeMap<MemberId, u64>,
     lead_since: u64,
     voters: Vec<MemberId>,
     /// The member's last observed voters.
@@ -36,7 +36,7 @@ struct Seen {
 /// The history of a group.
 #[derive(Clone, Debug, Default)]
 pub struct Ledger {
-    pub broken: Option<Broken>,
+    pub broken: Option<RuleViolation>,
     leaders: BTreeMap<Term, MemberId>,
     /// Entries known to be committed, with the term in which that was first seen.
     committed: BTreeMap<Index, (Entry<Text>, Term)>,
@@ -51,9 +51,9 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    fn hold(&mut self, rule: &'static str, holds: bool, how: impl FnOnce() -> String) {
+    fn require(&mut self, rule: &'static str, holds: bool, detail: impl FnOnce() -> String) {
         if !holds && self.broken.is_none() {
-            self.broken = Some(Broken { rule, how: how() });
+            self.broken = Some(RuleViolation { rule, detail: detail() });
         }
     }
 
@@ -69,20 +69,22 @@ impl Ledger {
         let (state, disk) = (raft.hard_state(), &node.disk);
         let kept = (state.term, state.vote) == (disk.hard_state.term, disk.hard_state.vote)
             && raft.log().iter_from(1).eq(disk.log.iter_from(1));
-        self.hold("durability", kept, || format!("{} began with {state:?}, not with what its disk has", raft.id()));
+        self.require("durability", kept, || format!("{} began with {state:?}, not with what its disk has", raft.id()));
     }
 
     /// Records lease and liveness information before a message is stepped.
     pub fn before_step(&mut self, node: &Node, message: &Message<Text>) {
         let Some(raft) = &node.raft else { return };
-        let asked = message.kind == MessageKind::Vote && !message.campaign_transfer && message.term > raft.term();
+        let is_vote_request =
+            message.kind == MessageKind::Vote && !message.campaign_transfer && message.term > raft.term();
         let leased = raft.leader() != NONE && raft.election_elapsed() < node.config.election_tick;
-        self.leased = (asked && leased && node.config.check_quorum).then_some((raft.id(), message.from, message.term));
+        self.leased =
+            (is_vote_request && leased && node.config.check_quorum).then_some((raft.id(), message.from, message.term));
         if message.is_response()
             && message.term == raft.term()
             && let Some(seen) = self.seen.get_mut(&raft.id())
         {
-            seen.heard.insert(message.from, node.ticks);
+            seen.last_response.insert(message.from, node.ticks);
         }
     }
 
@@ -94,7 +96,7 @@ impl Ledger {
                 // A vote need not be on the disk if a later term is: it cannot be given twice any more.
                 self.votes.entry((from, message.term)).or_insert(to);
                 let state = disk.hard_state;
-                self.hold(
+                self.require(
                     "durability",
                     state.term > message.term || (state.term, state.vote) == (message.term, to),
                     || format!("{from} granted {to} its vote of term {} but its disk says {state:?}", message.term),
@@ -104,7 +106,7 @@ impl Ledger {
                 // A newer leader may have replaced the entries within the same Ready. That is safe: the majority that
                 // elected it did not have them.
                 let (last, over) = (disk.log.last_index(), disk.hard_state.term > message.term);
-                self.hold("durability", message.index <= last || over, || {
+                self.require("durability", message.index <= last || over, || {
                     format!("{from} acknowledged {} but its disk ends at {last}", message.index)
                 });
             }
@@ -115,13 +117,13 @@ impl Ledger {
     /// Checks that all members apply the same entry at each index.
     pub fn applied(&mut self, id: MemberId, entry: &Entry<Text>) {
         let first = self.applied.entry(entry.index).or_insert_with(|| entry.clone()).clone();
-        self.hold("state machine safety", first == *entry, || format!("{id} applied {entry:?}, another {first:?}"));
+        self.require("state machine safety", first == *entry, || format!("{id} applied {entry:?}, another {first:?}"));
     }
 
     /// Checks that all members have the same state at each index.
     pub fn state_at(&mut self, id: MemberId, index: Index, state: &[String]) {
         let first = self.states.entry(index).or_insert_with(|| state.to_vec()).clone();
-        self.hold("state machine safety", first == state, || {
+        self.require("state machine safety", first == state, || {
             format!("{id} has {state:?} at {index}, another {first:?}")
         });
     }
@@ -165,26 +167,26 @@ impl Ledger {
         let seen = self.seen.get(&id).filter(|seen| seen.term == term && seen.vote != NONE).map(|seen| seen.vote);
         for first in [self.votes.get(&(id, term)).copied(), seen].into_iter().flatten() {
             let kept = first == vote;
-            self.hold("one vote per term", kept, || format!("{id} voted for {first}, then {vote}, in {term}"));
+            self.require("one vote per term", kept, || format!("{id} voted for {first}, then {vote}, in {term}"));
         }
-        if let Some((voter, candidate, asked)) = self.leased.take() {
-            let granted = voter == id && vote == candidate && term == asked;
-            self.hold("lease", !granted, || format!("{id} voted for {candidate} while it knew a live leader"));
+        if let Some((voter, candidate, vote_term)) = self.leased.take() {
+            let granted = voter == id && vote == candidate && term == vote_term;
+            self.require("lease", !granted, || format!("{id} voted for {candidate} while it knew a live leader"));
         }
     }
 
     fn check_ranges(&mut self, node: &Node, raft: &Machine) {
         let seen = self.seen.get(&raft.id()).cloned().unwrap_or_default();
         let (id, term, commit, applied) = (raft.id(), raft.term(), raft.commit(), raft.applied());
-        self.hold("monotonicity", seen.term <= term && seen.commit <= commit && seen.applied <= applied, || {
+        self.require("monotonicity", seen.term <= term && seen.commit <= commit && seen.applied <= applied, || {
             format!("{id} went back from {seen:?} to term {term}, commit {commit}, applied {applied}")
         });
         let disk = node.disk.hard_state;
-        self.hold("monotonicity", disk.term <= term && disk.commit <= commit, || format!("{id} is behind its disk"));
+        self.require("monotonicity", disk.term <= term && disk.commit <= commit, || format!("{id} is behind its disk"));
         let (base, last) = (raft.log().first_index() - 1, raft.last_index());
         // An unwritten snapshot covers entries that are not applied yet.
         let covered = if raft.unstable_snapshot.is_some() { commit } else { applied };
-        self.hold("ranges", base <= covered && applied <= commit && commit <= last && raft.stable() <= last, || {
+        self.require("ranges", base <= covered && applied <= commit && commit <= last && raft.stable() <= last, || {
             format!("{id}: base {base} <= applied {applied} <= commit {commit} <= last {last}")
         });
     }
@@ -198,14 +200,14 @@ impl Ledger {
         {
             let base = log.first_index() - 1;
             let covered = base <= snapshot.or(raft.snapshot()).map_or(0, |snapshot| snapshot.index);
-            self.hold("ranges", covered, || {
+            self.require("ranges", covered, || {
                 format!("{id} has dropped entries up to {base} without a snapshot of them")
             });
             let Some(snapshot) = snapshot else { continue };
             let now = (snapshot.term, snapshot.data.clone());
             let first = self.snapshots.entry(snapshot.index).or_insert_with(|| now.clone()).clone();
             let state = self.states.get(&snapshot.index).is_none_or(|state| *state == now.1);
-            self.hold("snapshots agree", first == now && state, || {
+            self.require("snapshots agree", first == now && state, || {
                 format!("{id} has {now:?} of {}, before {first:?}", snapshot.index)
             });
         }
@@ -215,9 +217,9 @@ impl Ledger {
     fn check_config(&mut self, raft: &Machine) {
         let before = self.seen.get(&raft.id()).and_then(|seen| seen.config.clone());
         let Some(before) = before.filter(|_| raft.unstable_snapshot.is_none()) else { return };
-        let came = raft.voters().filter(|voter| !before.contains(voter)).count();
-        let went = before.iter().filter(|&&voter| raft.progress_of(voter).is_none()).count();
-        self.hold("one change at a time", came + went <= 1, || {
+        let added = raft.voters().filter(|voter| !before.contains(voter)).count();
+        let removed = before.iter().filter(|&&voter| raft.progress_of(voter).is_none()).count();
+        self.require("one change at a time", added + removed <= 1, || {
             format!("{} went from {before:?} to {:?}", raft.id(), raft.voters().collect::<Vec<_>>())
         });
     }
@@ -226,18 +228,18 @@ impl Ledger {
     fn check_commit(&mut self, nodes: &BTreeMap<MemberId, Node>, raft: &Machine) {
         let (id, term, commit) = (raft.id(), raft.term(), raft.commit());
         let seen = self.seen.get(&id).map_or(0, |seen| seen.commit);
-        let news = seen.max(raft.log().first_index() - 1)..commit;
-        for index in news.map(|before| before + 1) {
+        let newly_committed = seen.max(raft.log().first_index() - 1)..commit;
+        for index in newly_committed.map(|before| before + 1) {
             let entry = raft.log().entry(index).expect("ranges were checked").clone();
             let (first, _) = self.committed.entry(index).or_insert_with(|| (entry.clone(), term)).clone();
-            self.hold("committed entries agree", first == entry, || format!("{id}: {entry:?}, before {first:?}"));
+            self.require("committed entries agree", first == entry, || format!("{id}: {entry:?}, before {first:?}"));
         }
         let led = self.seen.get(&id).and_then(|seen| seen.leading.as_ref()).is_some_and(|&(led, _)| led == term);
         if commit > seen && led && raft.role() == Role::Leader {
             let held = |log: &Log<Text>| log.first_index() > commit || log.matches(commit, term);
             let holders = raft.voters().filter(|voter| nodes.get(voter).is_some_and(|node| held(&node.disk.log)));
             let (holders, voters) = (holders.count(), raft.voters().len());
-            self.hold("commit rule", raft.log().matches(commit, term) && 2 * holders > voters, || {
+            self.require("commit rule", raft.log().matches(commit, term) && 2 * holders > voters, || {
                 format!("leader {id} of term {term} committed {commit}: on {holders} of {voters} disks")
             });
         }
@@ -246,32 +248,32 @@ impl Ledger {
     fn check_leader(&mut self, nodes: &BTreeMap<MemberId, Node>, node: &Node, raft: &Machine) {
         let (id, term, log) = (raft.id(), raft.term(), raft.log());
         let first = *self.leaders.entry(term).or_insert(id);
-        self.hold("election safety", first == id, || format!("both {first} and {id} led term {term}"));
+        self.require("election safety", first == id, || format!("both {first} and {id} led term {term}"));
         let before = self.seen.entry(id).or_default().leading.take().filter(|&(led, _)| led == term);
         if let Some((_, before)) = before {
             let mut held = before.iter_from(log.first_index());
             let changed = held.find(|entry| log.entry(entry.index) != Some(entry)).map(|entry| entry.index);
-            self.hold("leader append-only", changed.is_none(), || {
+            self.require("leader append-only", changed.is_none(), || {
                 format!("leader {id} of {term} changed its log at {changed:?}")
             });
         } else {
             let chose = |voter: &MemberId| self.votes.get(&(*voter, term)) == Some(&id);
             let (chosen, voters) = (raft.voters().filter(chose).count(), raft.voters().len());
-            self.hold("majority of votes", 2 * chosen > voters, || {
+            self.require("majority of votes", 2 * chosen > voters, || {
                 format!("{id} leads term {term} with {chosen} votes of {voters}")
             });
             let seen = self.seen.get_mut(&id).expect("it was entered above");
             seen.lead_since = node.ticks;
-            seen.heard.clear();
+            seen.last_response.clear();
         }
         let missing = self.committed.values().find(|(entry, in_term)| {
             *in_term < term && entry.index >= log.first_index() && log.entry(entry.index) != Some(entry)
         });
         let missing = missing.map(|(entry, _)| entry.clone());
-        self.hold("leader completeness", missing.is_none(), || format!("leader {id} of {term} lacks {missing:?}"));
+        self.require("leader completeness", missing.is_none(), || format!("leader {id} of {term} lacks {missing:?}"));
         let highest = self.highest_commit();
         let open = log.iter_from(highest + 1).filter(|entry| matches!(entry.kind, EntryKind::ConfChange(_))).count();
-        self.hold("one change at a time", open <= 1, || format!("leader {id} has {open} open changes"));
+        self.require("one change at a time", open <= 1, || format!("leader {id} has {open} open changes"));
         self.check_followers(nodes, node, raft);
     }
 
@@ -282,13 +284,13 @@ impl Ledger {
             let sane = progress.matched < progress.next
                 && progress.inflight() <= config.max_inflight
                 && (!waiting || progress.next > progress.pending_snapshot);
-            self.hold("ranges", sane, || format!("leader {id} knows {progress:?}"));
+            self.require("ranges", sane, || format!("leader {id} knows {progress:?}"));
             let Some(peer) = nodes.get(&progress.id) else { continue };
             let same_term = peer.raft.as_ref().is_some_and(|peer| peer.term() == raft.term());
             if same_term && let Some(term) = raft.log().term(progress.matched) {
                 let disk = &peer.disk.log;
                 let holds = disk.first_index() > progress.matched || disk.matches(progress.matched, term);
-                self.hold("match is durable", holds, || format!("leader {id} knows {progress:?}"));
+                self.require("match is durable", holds, || format!("leader {id} knows {progress:?}"));
             }
         }
         if !config.check_quorum {
@@ -304,11 +306,11 @@ impl Ledger {
         let window = 2 * u64::from(config.election_tick);
         let fresh = raft.voters().filter(|voter| {
             // A voter that has never responded counts as active from its first check.
-            let heard = *seen.heard.entry(*voter).or_insert(node.ticks);
-            *voter == id || node.ticks - heard.max(seen.lead_since) <= window
+            let last_response = *seen.last_response.entry(*voter).or_insert(node.ticks);
+            *voter == id || node.ticks - last_response.max(seen.lead_since) <= window
         });
         let fresh = fresh.count();
-        self.hold("CheckQuorum", 2 * fresh > raft.voters().len(), || {
+        self.require("CheckQuorum", 2 * fresh > raft.voters().len(), || {
             format!("leader {id} heard only {fresh} voters in {window} ticks")
         });
     }
@@ -319,7 +321,7 @@ impl Ledger {
         let high = a.last_index().min(b.last_index());
         let agree = (low..=high).rev().find(|&index| a.term(index) == b.term(index));
         let differ = agree.and_then(|agree| (low..=agree).find(|&index| a.entry(index) != b.entry(index)));
-        self.hold("log matching", differ.is_none(), || {
+        self.require("log matching", differ.is_none(), || {
             format!("{} and {} agree at {agree:?} but not at {differ:?}", one.id(), other.id())
         });
     }

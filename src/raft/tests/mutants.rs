@@ -5,23 +5,23 @@
 
 use std::sync::Arc;
 
-use super::group::{Crash, Draws, Group, Text};
+use super::group::{Crash, Group, TestTimeouts, Text};
 use crate::raft::{
     ConfChangeKind, Config, Entry, EntryKind, HardState, Log, MemberId, Message, MessageKind, Mutant, Snapshot, Stored,
     Term,
 };
 
 /// One line of the table.
-struct Story {
+struct MutantCase {
     test: &'static str,
     mutant: Mutant,
     /// The rule of the ledger that the mutant breaks.
     rule: &'static str,
     group: fn() -> Group,
-    tale: fn(&mut Group),
+    scenario: fn(&mut Group),
 }
 
-impl Story {
+impl MutantCase {
     /// Runs the scenario with and without the mutant.
     fn catches(&self) {
         for fault in [None, Some(self.mutant)] {
@@ -29,7 +29,7 @@ impl Story {
             for node in group.nodes.values_mut() {
                 node.raft.as_mut().expect("all members start up").set_mutant(fault);
             }
-            (self.tale)(&mut group);
+            (self.scenario)(&mut group);
             let broken = group.ledger.broken.map(|broken| broken.rule);
             assert_eq!(broken, fault.map(|_| self.rule), "{}: the members' fault: {fault:?}", self.test);
         }
@@ -41,14 +41,14 @@ fn work(group: &mut Group, id: MemberId) {
     while group.ready(id, Crash::No).is_some() {}
 }
 
-fn arrive(group: &mut Group, to: MemberId) {
+fn deliver_to(group: &mut Group, to: MemberId) {
     for message in group.take(&[to]) {
         group.deliver(message);
     }
 }
 
 /// Starts a member whose log has entries of these terms, and that sends one entry per message.
-fn holding(group: &mut Group, id: MemberId, voters: MemberId, terms: &[Term], term: Term, commit: u64) {
+fn start_with_log(group: &mut Group, id: MemberId, voters: MemberId, terms: &[Term], term: Term, commit: u64) {
     let entries: Vec<_> =
         terms.iter().zip(1..).map(|(&term, index)| Entry { term, index, kind: EntryKind::Empty }).collect();
     let mut log = Log::new();
@@ -56,7 +56,7 @@ fn holding(group: &mut Group, id: MemberId, voters: MemberId, terms: &[Term], te
     let hard_state = HardState { term, vote: 0, commit };
     let stored = Stored { hard_state, log, snapshot: None, voters: (1..=voters).collect() };
     let config = Config { max_message_size: 0, ..Config::swarm(id) };
-    group.start(config, Draws::Fixed(0), stored);
+    group.start(config, TestTimeouts::Fixed(0), stored);
 }
 
 fn vote(from: MemberId, to: MemberId, term: Term, transfer: bool) -> Message<Text> {
@@ -75,18 +75,18 @@ fn led_by_1() -> Group {
 /// and can still win: nothing of term 2 may be committed by counting.
 fn figure_8() -> Group {
     let mut group = Group::default();
-    holding(&mut group, 1, 3, &[1, 2], 3, 1);
-    holding(&mut group, 2, 3, &[1], 3, 1);
-    holding(&mut group, 3, 3, &[1, 3], 3, 1);
+    start_with_log(&mut group, 1, 3, &[1, 2], 3, 1);
+    start_with_log(&mut group, 2, 3, &[1], 3, 1);
+    start_with_log(&mut group, 3, 3, &[1, 3], 3, 1);
     group
 }
 
 /// Member 2 holds uncommitted entries from a former leader.
 fn diverged() -> Group {
     let mut group = Group::default();
-    holding(&mut group, 1, 3, &[1, 3, 3], 3, 1);
-    holding(&mut group, 2, 3, &[1, 2, 2, 2, 2], 3, 1);
-    holding(&mut group, 3, 3, &[1, 3, 3], 3, 1);
+    start_with_log(&mut group, 1, 3, &[1, 3, 3], 3, 1);
+    start_with_log(&mut group, 2, 3, &[1, 2, 2, 2, 2], 3, 1);
+    start_with_log(&mut group, 3, 3, &[1, 3, 3], 3, 1);
     group
 }
 
@@ -95,16 +95,16 @@ fn count_copies_of_an_old_term(group: &mut Group) {
     // One entry per message: the old one is acknowledged before the leader's own is even sent.
     while group.raft(1).progress_of(2).is_some_and(|progress| progress.matched < 2) {
         work(group, 1);
-        arrive(group, 2);
+        deliver_to(group, 2);
         work(group, 2);
-        arrive(group, 1);
+        deliver_to(group, 1);
     }
 }
 
 fn a_vote_of_the_term_before_comes_late(group: &mut Group) {
     group.raft(1).campaign();
     work(group, 1);
-    arrive(group, 2);
+    deliver_to(group, 2);
     work(group, 2);
     let late = group.take(&[1]);
     group.raft(1).campaign();
@@ -124,7 +124,7 @@ fn an_old_snapshot_arrives(group: &mut Group) {
 macro_rules! stories {
     ($($test:ident: $mutant:ident breaks $rule:literal, $group:expr, $tale:expr;)*) => {
         /// Which test catches which mutant, and by which rule.
-        const TABLE: &[Story] = &[$(Story {
+        const TABLE: &[MutantCase] = &[$(MutantCase {
             test: stringify!($test),
             mutant: Mutant::$mutant,
             rule: $rule,
@@ -179,7 +179,7 @@ stories! {
             // With the fault they never agree.
             for id in (1..=3).cycle().take(60) {
                 work(group, id);
-                (1..=3).for_each(|to| arrive(group, to));
+                (1..=3).for_each(|to| deliver_to(group, to));
             }
         };
     a_member_that_applies_before_the_commit_breaks_the_ranges:
@@ -211,10 +211,10 @@ stories! {
             group.raft(1).campaign();
             group.stabilize(&[1, 3], &mut |_, _| {});
             // Member 2 receives only the next heartbeat.
-            group.wire.clear();
+            group.network.clear();
             group.tick(1);
             work(group, 1);
-            arrive(group, 2);
+            deliver_to(group, 2);
         };
     a_snapshot_that_moves_the_commit_back_breaks_monotonicity:
         RestoreOldSnapshot breaks "monotonicity", led_by_1, an_old_snapshot_arrives;
@@ -222,8 +222,8 @@ stories! {
 
 #[test]
 fn the_table_has_every_mutant_once_and_each_is_caught() {
-    let mut listed: Vec<Mutant> = TABLE.iter().map(|story| story.mutant).collect();
+    let mut listed: Vec<Mutant> = TABLE.iter().map(|case| case.mutant).collect();
     listed.sort_unstable();
     assert_eq!(listed, Mutant::ALL, "each mutant has one line");
-    TABLE.iter().for_each(Story::catches);
+    TABLE.iter().for_each(MutantCase::catches);
 }

@@ -9,7 +9,7 @@ use proptest::prelude::*;
 
 use super::group::{Group, Machine};
 use super::history::{Action, History, actions};
-use super::ledger::Broken;
+use super::ledger::RuleViolation;
 use crate::raft::{MemberId, Mutant};
 
 /// All members that can ever exist; those above the first voters join later, if at all.
@@ -19,7 +19,7 @@ impl History {
     /// Heals the network, restarts all members and stops removed ones. Returns whether a proposal then reaches every
     /// voter.
     fn recovers(&mut self) -> bool {
-        self.parted = 0;
+        self.partition_mask = 0;
         (1..=MEMBERS).for_each(|id| self.group.restart(id));
         for step in 0..600 {
             (1..=MEMBERS).for_each(|id| self.group.tick(id));
@@ -30,8 +30,8 @@ impl History {
             for id in 1..=MEMBERS {
                 // Stop a removed member only once every voter has applied the removal: in a group of two, the remaining
                 // member may still need its vote.
-                let counts = |member| self.group.nodes[member].raft.as_ref().is_some_and(|raft| knows(raft, id));
-                if knows_any(&self.group, id) && !voters.contains(&id) && !voters.iter().any(counts) {
+                let counts = |member| self.group.nodes[member].raft.as_ref().is_some_and(|raft| has_voter(raft, id));
+                if has_joined(&self.group, id) && !voters.contains(&id) && !voters.iter().any(counts) {
                     self.group.crash(id);
                 }
             }
@@ -52,17 +52,17 @@ impl History {
 }
 
 /// Whether `raft` has `id` as a voter.
-fn knows(raft: &Machine, id: MemberId) -> bool {
+fn has_voter(raft: &Machine, id: MemberId) -> bool {
     raft.progress_of(id).is_some()
 }
 
 /// Whether a member has learned of a group at all.
-fn knows_any(group: &Group, id: MemberId) -> bool {
+fn has_joined(group: &Group, id: MemberId) -> bool {
     group.nodes[&id].raft.as_ref().is_some_and(|raft| raft.voters().len() > 0)
 }
 
 /// Runs a history and returns the first violation.
-fn run(voters: MemberId, seed: u64, actions: &[Action], mutant: Option<Mutant>) -> Result<(), Broken> {
+fn run(voters: MemberId, seed: u64, actions: &[Action], mutant: Option<Mutant>) -> Result<(), RuleViolation> {
     let mut history = History::new(MEMBERS, voters, seed, None);
     for action in actions {
         for node in history.group.nodes.values_mut() {
@@ -78,7 +78,9 @@ fn run(voters: MemberId, seed: u64, actions: &[Action], mutant: Option<Mutant>) 
     let recovers = history.recovers();
     match history.group.ledger.broken.take() {
         Some(broken) => Err(broken),
-        None if !recovers => Err(Broken { rule: "recovery", how: "no proposal reached everybody".to_string() }),
+        None if !recovers => {
+            Err(RuleViolation { rule: "recovery", detail: "no proposal reached everybody".to_string() })
+        }
         None => Ok(()),
     }
 }

@@ -52,16 +52,16 @@ pub struct Shadows {
 
 /// One member of the other library.
 struct Shadow {
-    raft: Theirs<MenuEntries>,
-    shelf: MenuEntries,
+    raft: Theirs<ShadowStorage>,
+    storage: ShadowStorage,
 }
 
 /// A shadow's disk.
 #[derive(Clone, Default)]
-struct MenuEntries(Rc<RefCell<Kept>>);
+struct ShadowStorage(Rc<RefCell<ShadowDisk>>);
 
 #[derive(Default)]
-struct Kept {
+struct ShadowDisk {
     base: (Index, Term),
     entries: Vec<TheirEntry>,
     snapshot: TheirSnapshot,
@@ -75,14 +75,14 @@ impl Reference for Shadows {
     fn adopt(&mut self, node: &Node) {
         let Some(ours) = &node.raft else { return };
         let disk = &node.disk;
-        let kept = Kept {
+        let kept = ShadowDisk {
             base: base(disk),
             entries: disk.log.iter_from(1).map(their_entry).collect(),
             snapshot: disk.snapshot.as_ref().map_or_else(TheirSnapshot::default, |kept| their_snapshot(kept)),
             hard_state: ours.hard_state(),
             voters: ours.voters().collect(),
         };
-        let shelf = MenuEntries(Rc::new(RefCell::new(kept)));
+        let storage = ShadowStorage(Rc::new(RefCell::new(kept)));
         let config = raft_rs::Config {
             id: ours.id(),
             election_tick: node.config.election_tick as usize,
@@ -94,11 +94,11 @@ impl Reference for Shadows {
             ..raft_rs::Config::default()
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
-        let mut raft = Theirs::new(&config, shelf.clone(), &logger).expect("what our member starts from is sound");
+        let mut raft = Theirs::new(&config, storage.clone(), &logger).expect("what our member starts from is sound");
         raft.leader_id = ours.leader();
         raft.election_elapsed = ours.election_elapsed() as usize;
         raft.set_randomized_election_timeout(ours.randomized_timeout() as usize);
-        self.shadows.insert(ours.id(), Shadow { raft, shelf });
+        self.shadows.insert(ours.id(), Shadow { raft, storage });
         self.compare(node);
     }
 
@@ -131,7 +131,7 @@ impl Reference for Shadows {
     /// The member has compacted its log.
     fn compacted(&mut self, node: &Node) {
         let Some(shadow) = self.shadows.get_mut(&node.config.id) else { return };
-        let mut kept = shadow.shelf.0.borrow_mut();
+        let mut kept = shadow.storage.0.borrow_mut();
         let (disk, old) = (&node.disk, kept.base.0);
         kept.base = base(disk);
         let gone = (kept.base.0 - old) as usize;
@@ -254,7 +254,7 @@ impl Shadow {
     /// Persists the shadow's unstable state. Returns the last entry written.
     fn write(&mut self) -> Option<(Index, Term)> {
         let log = &mut self.raft.r.raft_log;
-        let mut kept = self.shelf.0.borrow_mut();
+        let mut kept = self.storage.0.borrow_mut();
         if let Some(snapshot) = log.unstable_snapshot().clone() {
             let meta = snapshot.get_metadata();
             kept.base = (meta.index, meta.term);
@@ -282,7 +282,7 @@ impl Shadow {
     }
 
     fn compare_disks(&self, disk: &Stored<Text>) -> Result<(), String> {
-        let kept = self.shelf.0.borrow();
+        let kept = self.storage.0.borrow();
         let last = kept.entries.last().map_or(kept.base, |entry| (entry.index, entry.term));
         same("base on the disk", base(disk), kept.base)?;
         same("end on the disk", (disk.log.last_index(), disk.log.last_term()), last)?;
@@ -326,7 +326,7 @@ impl Shadow {
 
     /// Every entry that both still hold.
     fn compare_logs(&self, ours: &Machine) -> Result<(), String> {
-        let (kept, unstable) = (self.shelf.0.borrow(), self.raft.raft_log.unstable());
+        let (kept, unstable) = (self.storage.0.borrow(), self.raft.raft_log.unstable());
         let restoring = unstable.snapshot.is_some();
         let stable = kept.entries.iter().filter(|entry| !restoring && entry.index < unstable.offset);
         let mut theirs = stable.chain(&unstable.entries).skip_while(|entry| entry.index < ours.log().first_index());
@@ -352,7 +352,7 @@ fn base(disk: &Stored<Text>) -> (Index, Term) {
     (before, disk.log.term(before).expect("a log knows its base"))
 }
 
-impl Storage for MenuEntries {
+impl Storage for ShadowStorage {
     fn initial_state(&self) -> raft_rs::Result<RaftState> {
         let kept = self.0.borrow();
         let HardState { term, vote, commit } = kept.hard_state;

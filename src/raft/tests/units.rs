@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::group::{Crash, Draws, Group, Machine, Text};
+use super::group::{Crash, Group, Machine, TestTimeouts, Text};
 use crate::raft::{Config, Entry, EntryKind, Index, Log, MessageKind, Progress, Raft, Role, Stored, Term};
 
 fn entries(from: Index, terms: &[Term]) -> Vec<Entry<Text>> {
@@ -11,7 +11,7 @@ fn entries(from: Index, terms: &[Term]) -> Vec<Entry<Text>> {
 }
 
 #[test]
-fn a_log_answers_for_its_base_and_for_nothing_beyond() {
+fn a_compacted_log_keeps_only_the_term_of_its_base() {
     let mut log = Log::new();
     log.append(&entries(1, &[1, 1, 2, 2, 3]));
     log.compact(3);
@@ -37,7 +37,7 @@ fn a_conflict_hint_skips_whole_terms() {
 }
 
 #[test]
-fn clones_of_a_log_share_chunks_and_yet_go_their_own_ways() {
+fn clones_of_a_log_are_independent() {
     let mut one = Log::new();
     one.append(&entries(1, &[1; 1000]));
     let mut other = one.clone();
@@ -117,7 +117,7 @@ fn an_old_rejection_does_not_move_a_follower_back() {
 }
 
 #[test]
-fn a_snapshot_that_arrives_or_not_decides_where_probing_begins() {
+fn snapshot_status_determines_where_probing_resumes() {
     for (arrived, next) in [(true, 21), (false, 4)] {
         let mut progress = Progress::new(2, 4);
         progress.maybe_update(3);
@@ -132,9 +132,9 @@ fn a_snapshot_that_arrives_or_not_decides_where_probing_begins() {
 }
 
 #[test]
-fn nothing_is_outstanding_twice_and_an_own_vote_counts_after_the_write() {
+fn one_ready_at_a_time_and_the_self_vote_counts_once_durable() {
     let stored = Stored { voters: vec![1], ..Stored::default() };
-    let mut alone: Machine = Raft::new(Config::swarm(1), Draws::Fixed(0), stored);
+    let mut alone: Machine = Raft::new(Config::swarm(1), TestTimeouts::Fixed(0), stored);
     assert!(!alone.has_ready(), "a member that starts has nothing to say");
     alone.campaign();
     let ready = alone.ready();
@@ -205,7 +205,7 @@ fn after_a_restart_what_was_committed_is_applied_again() {
 #[test]
 fn a_new_group_bootstraps_and_a_joining_member_learns_all_from_a_snapshot() {
     let mut group = Group::default();
-    group.start(Config::swarm(7), Draws::Fixed(0), Stored::bootstrap(&[(7, 70)]));
+    group.start(Config::swarm(7), TestTimeouts::Fixed(0), Stored::bootstrap(&[(7, 70)]));
     group.raft(7).campaign();
     assert_eq!(group.raft(7).role(), Role::Follower, "its own admission is not applied yet");
     group.settle();
@@ -214,7 +214,7 @@ fn a_new_group_bootstraps_and_a_joining_member_learns_all_from_a_snapshot() {
     assert_eq!((group.raft(7).role(), group.raft(7).term(), group.raft(7).commit()), (Role::Leader, 2, 2));
     group.propose(7, "a");
     group.settle();
-    group.start(Config::swarm(9), Draws::Fixed(0), Stored::joining());
+    group.start(Config::swarm(9), TestTimeouts::Fixed(0), Stored::joining());
     assert!(!group.raft(9).promotable());
     group.change(7, crate::raft::ConfChangeKind::AddMember, 9);
     group.settle();

@@ -27,7 +27,9 @@ fn the_reference_page_names_every_key_that_is_read() {
             line.starts_with(&format!("{key} = "))
                 || line.split(']').next().is_some_and(|head| head.split(['[', '.']).any(|word| word == key))
                 || line.split_once(" = {").is_some_and(|(_, rest)| rest.contains(&format!("{key} = ")))
-                || line.split_once('#').is_some_and(|(_, remark)| remark.split([' ', ',', ';']).any(|word| word == key))
+                || line
+                    .split_once('#')
+                    .is_some_and(|(_, comment)| comment.split([' ', ',', ';']).any(|word| word == key))
         })
     };
     let missing: Vec<_> = accepted_keys().into_iter().flatten().filter(|key| !is_named(key)).collect();

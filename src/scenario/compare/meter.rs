@@ -44,7 +44,7 @@ impl Integral {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Meter {
     /// The world's change counters at the last observation.
-    seen: Option<(u64, u64)>,
+    last_changes: Option<(u64, u64)>,
     /// The leader's store. The last one is kept while there is no leader.
     store: Arc<State>,
     placement: Placement,
@@ -57,7 +57,7 @@ impl Meter {
     /// Must be called after every event. It returns at once unless the store or a host may have changed.
     pub(crate) fn observe(&mut self, world: &World) {
         let changes = (world.env.changes.belief, world.env.changes.hosts);
-        if self.seen.replace(changes) == Some(changes) {
+        if self.last_changes.replace(changes) == Some(changes) {
             return;
         }
         if let Some((_, leader)) = WorldView(world).leader()

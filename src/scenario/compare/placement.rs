@@ -85,14 +85,15 @@ impl Placement {
         let live: Vec<_> =
             store.tasks.values().filter(|task| is_wanted(task) && !task.status.state.is_terminal()).collect();
         for run in live.chunk_by(|a, b| a.service == b.service && Arc::ptr_eq(&a.spec, &b.spec)) {
-            let wanted = [run[0].spec.reserved.nano_cpus, run[0].spec.reserved.memory_bytes];
+            let reservation = [run[0].spec.reserved.nano_cpus, run[0].spec.reserved.memory_bytes];
             let replica = u32::from(is_replica(run[0], store));
-            *placement.demand.entry(wanted).or_default() += replica * run.len() as u32;
+            *placement.demand.entry(reservation).or_default() += replica * run.len() as u32;
             for task in run {
                 if task.status.state < TaskState::Assigned {
                     placement.pending += 1;
                 } else if let Some(load) = task.node.and_then(|node| loads.get_mut(node.index())) {
-                    load.reserved = [load.reserved[CPU] + wanted[CPU], load.reserved[MEMORY] + wanted[MEMORY]];
+                    load.reserved =
+                        [load.reserved[CPU] + reservation[CPU], load.reserved[MEMORY] + reservation[MEMORY]];
                     load.replicas += replica;
                 }
             }
@@ -112,7 +113,7 @@ impl Placement {
         if self.demand.values().all(|replicas| *replicas == 0) {
             return [None; LEVELS.len()];
         }
-        let reserves = self.demand.keys().any(|wanted| *wanted != [0, 0]);
+        let reserves = self.demand.keys().any(|reservation| *reservation != [0, 0]);
         [
             Some(self.used().count() as f64),
             self.utilisation(CPU).filter(|_| reserves),
@@ -142,10 +143,10 @@ impl Placement {
     /// The percentage of all CPU that is free but unusable for one more copy of a randomly chosen replica.
     fn stranded(&self) -> Option<f64> {
         let (mut unusable, mut total) = (0.0, 0.0);
-        for (wanted, &replicas) in &self.demand {
+        for (reservation, &replicas) in &self.demand {
             for node in &self.nodes {
                 total += f64::from(replicas) * node.capacity[CPU] as f64;
-                if node.free(CPU) < wanted[CPU] || node.free(MEMORY) < wanted[MEMORY] {
+                if node.free(CPU) < reservation[CPU] || node.free(MEMORY) < reservation[MEMORY] {
                     unusable += f64::from(replicas) * node.free(CPU) as f64;
                 }
             }

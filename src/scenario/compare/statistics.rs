@@ -3,10 +3,10 @@
 /// The 0.975 quantiles of the t distribution for 1 to 9 degrees of freedom.
 const SMALL_SAMPLES: [f64; 9] = [12.7062, 4.3027, 3.1824, 2.7764, 2.5706, 2.4469, 2.3646, 2.3060, 2.2622];
 
-fn t_quantile(freedom: usize) -> f64 {
-    SMALL_SAMPLES.get(freedom - 1).copied().unwrap_or_else(|| {
+fn t_quantile(degrees_of_freedom: usize) -> f64 {
+    SMALL_SAMPLES.get(degrees_of_freedom - 1).copied().unwrap_or_else(|| {
         // The Cornish-Fisher expansion around the normal quantile. From here on, its error is below 0.0001.
-        let n = freedom as f64;
+        let n = degrees_of_freedom as f64;
         1.959_964 + (2.372_271 + (2.822_499 + (2.555_850 + 1.589_534 / n) / n) / n) / n
     })
 }

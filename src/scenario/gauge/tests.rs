@@ -19,7 +19,7 @@ fn at(second: i64) -> Time {
     Time::ZERO + seconds(second)
 }
 
-fn holds() -> Condition {
+fn any_condition() -> Condition {
     Condition::parse("raft.quorum").expect("a condition")
 }
 
@@ -27,8 +27,8 @@ fn measure(from: i64, from_when: bool, within: Option<i64>) -> Measure {
     Measure {
         name: "it".into(),
         from: seconds(from),
-        from_when: from_when.then(holds),
-        until: EndCondition::Holds(holds()),
+        from_when: from_when.then(any_condition),
+        until: EndCondition::Holds(any_condition()),
         within: within.map(seconds),
     }
 }

@@ -35,7 +35,7 @@ impl StepAudit {
 pub(super) struct Finished<'a> {
     pub(super) session: &'a Session,
     /// The outcome of each expectation, with the `sometimes` ones last.
-    pub(super) judgements: &'a [ExpectationOutcome],
+    pub(super) outcomes: &'a [ExpectationOutcome],
     pub(super) measured: &'a [Measured],
     pub(super) faults_fired: u64,
     /// False if an invariant violation or a limit stopped the run early.

@@ -15,7 +15,7 @@ pub(crate) struct Execution<'a> {
     faults: Vec<chaos::Injection>,
     runner: Runner<'a>,
     /// The invariant violation or limit that stopped the run early.
-    broken: Option<String>,
+    stop_reason: Option<String>,
 }
 
 impl<'a> Execution<'a> {
@@ -27,21 +27,21 @@ impl<'a> Execution<'a> {
         let faults = plan.faults_in(&config);
         let mut runner = Runner::new(plan, plan.schedule_in(&config, &faults));
         // `why` reads the trace, and a step must give the same result in a sweep as in a single run.
-        let asks_why =
+        let uses_why =
             plan.steps.iter().any(|step| step.run.split(|c: char| !c.is_alphanumeric()).any(|word| word == "why"));
-        let mut session = Session::with_trace(&config, options.trace || asks_why);
+        let mut session = Session::with_trace(&config, options.trace || uses_why);
         session.keep_failures();
         for (path, content) in &plan.files {
             session.put_file(path, content.as_bytes());
         }
         runner.set_up(&mut session, plan.setup.len());
-        Self { plan, session, faults, runner, broken: None }
+        Self { plan, session, faults, runner, stop_reason: None }
     }
 
     /// Runs until all events at `time` are handled. `observer` is called after every event and input.
     pub(crate) fn run_until(&mut self, time: Time, observer: &mut dyn FnMut(&Session)) -> &Session {
-        if self.broken.is_none() {
-            self.broken = self.runner.run_until(&mut self.session, time, observer).err();
+        if self.stop_reason.is_none() {
+            self.stop_reason = self.runner.run_until(&mut self.session, time, observer).err();
         }
         &self.session
     }
@@ -49,7 +49,7 @@ impl<'a> Execution<'a> {
     /// Runs to the end.
     pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
         self.run_until(Time::ZERO + self.plan.duration, observer);
-        let Self { plan, session, faults, mut runner, broken } = self;
+        let Self { plan, session, faults, mut runner, stop_reason: broken } = self;
         let measured = runner.finish_measures();
         let mut judgements = runner.finish_expectations(&session);
         let mut fired: BTreeMap<String, u64> =
@@ -61,7 +61,7 @@ impl<'a> Execution<'a> {
         }
         let warnings = runner.warnings(&Finished {
             session: &session,
-            judgements: &judgements,
+            outcomes: &judgements,
             measured: &measured,
             faults_fired: fired.values().sum(),
             complete: broken.is_none(),
@@ -72,7 +72,7 @@ impl<'a> Execution<'a> {
             values: runner.values(&session),
             reached: judgements
                 .drain(plan.expectations.len()..)
-                .map(|judgement| judgement == ExpectationOutcome::Held)
+                .map(|outcome| outcome == ExpectationOutcome::Held)
                 .collect(),
             faults: fired,
         };

@@ -148,10 +148,10 @@ impl<'a> Runner<'a> {
     ) -> Result<(), String> {
         loop {
             let due = self.schedule.first().map_or(end, |(at, _)| *at);
-            let moment = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
+            let next_stop = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
             self.schedule_changed = false;
-            let stop = session.run(moment, |session| {
-                self.update_checks(session, moment);
+            let stop = session.run(next_stop, |session| {
+                self.update_checks(session, next_stop);
                 if self.active.iter().any(|active| session.has_output_or_is_idle(active.audit.terminal))
                     || session.asks_owner()
                 {
@@ -164,21 +164,21 @@ impl<'a> Runner<'a> {
                 return Err(text);
             }
             if self.schedule_changed {
-                // The newly scheduled step may be due before `moment`.
+                // The newly scheduled step may be due before `next_stop`.
                 continue;
             }
-            self.check_times.retain(|at| *at > moment);
+            self.check_times.retain(|at| *at > next_stop);
             while let Some(&(at, step)) = self.schedule.first()
-                && at <= moment
+                && at <= next_stop
             {
                 self.schedule.pop_first();
                 self.start_step(session, step);
             }
-            self.update_checks(session, moment);
+            self.update_checks(session, next_stop);
             self.save_final_explanations(session);
             self.collect(session);
             observer(session);
-            if moment >= end {
+            if next_stop >= end {
                 return Ok(());
             }
         }
@@ -229,13 +229,13 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Updates expectations and measures. No expectation's window opens before `moment`.
-    fn update_checks(&mut self, session: &Session, moment: Time) {
+    /// Updates expectations and measures. No expectation's window opens before `next_stop`.
+    fn update_checks(&mut self, session: &Session, next_stop: Time) {
         let world = session.world();
         let now = world.now();
         let ChangeCounters { belief, raft, hosts, containers, network } = world.env.changes;
         let revision = belief + raft + hosts + containers + network + world.requests().total;
-        if std::mem::replace(&mut self.revision, revision) != revision || self.reads_time || now >= moment {
+        if std::mem::replace(&mut self.revision, revision) != revision || self.reads_time || now >= next_stop {
             self.judge(session);
         }
         if self.measures_each_event {
@@ -267,9 +267,10 @@ impl<'a> Runner<'a> {
     /// Saves the explanation of each expectation whose window ends now.
     fn save_final_explanations(&mut self, session: &Session) {
         let now = session.world().now();
-        for ((judge, watcher), closing) in self.judges.iter().zip(&self.watchers).zip(&mut self.final_explanations) {
+        for ((judge, watcher), explanation) in self.judges.iter().zip(&self.watchers).zip(&mut self.final_explanations)
+        {
             if judge.span().1 == now && judge.explains_at_end() {
-                *closing = Some(watcher.condition().explain(&WorldView(session.world())));
+                *explanation = Some(watcher.condition().explain(&WorldView(session.world())));
             }
         }
     }
@@ -280,8 +281,8 @@ impl<'a> Runner<'a> {
         let view = WorldView(session.world());
         let ended = self.judges.drain(..).zip(&self.watchers).zip(&mut self.final_explanations);
         ended
-            .map(|((judge, watcher), closing)| {
-                judge.finish(now, || closing.take().unwrap_or_else(|| watcher.condition().explain(&view)))
+            .map(|((judge, watcher), explanation)| {
+                judge.finish(now, || explanation.take().unwrap_or_else(|| watcher.condition().explain(&view)))
             })
             .collect()
     }
@@ -347,7 +348,7 @@ impl<'a> Runner<'a> {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);
         }
         for (index, (evidence, watcher)) in self.evidence.iter().zip(&self.watchers).enumerate() {
-            if run.judgements[index] == ExpectationOutcome::Held
+            if run.outcomes[index] == ExpectationOutcome::Held
                 && let Some((at, reason)) = evidence.gap(watcher.condition())
             {
                 self.audit.vacuous(index, at, &reason);

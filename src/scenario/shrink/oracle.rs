@@ -166,7 +166,7 @@ impl<'a> Oracle<'a> {
             _ => explanation.clone(),
         };
         let attainable = outcome.judgements.get(1) == Some(&ExpectationOutcome::Held);
-        Verdict::Fails(Symptom { at: finding.moment.unwrap_or(end) - Time::ZERO, explanation, reason, attainable })
+        Verdict::Fails(Symptom { at: finding.inspect_at.unwrap_or(end) - Time::ZERO, explanation, reason, attainable })
     }
 }
 

@@ -35,11 +35,11 @@ fn explain(session: &Session, condition: &Condition) -> String {
         }
     };
     let names = condition.subjects(&WorldView(world)).into_iter().filter_map(name);
-    let answers = names.filter_map(|name| Some((session.why(&name).ok()?, name)));
+    let explanations = names.filter_map(|name| Some((session.why(&name).ok()?, name)));
     let mut out = String::new();
-    for (answer, name) in answers.take(MAX_SUBJECTS) {
+    for (explanation, name) in explanations.take(MAX_SUBJECTS) {
         out += &format!("why {name}:\n");
-        let mut lines = answer.lines().filter(|line| !line.trim().is_empty());
+        let mut lines = explanation.lines().filter(|line| !line.trim().is_empty());
         out.extend(lines.by_ref().take(MAX_LINES).flat_map(|line| ["  ", line, "\n"]));
         if let omitted @ 1.. = lines.count() {
             out += &format!("  ... and {omitted} more lines\n");

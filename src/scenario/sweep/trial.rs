@@ -15,7 +15,7 @@ pub(crate) fn check_names(scenario: &Scenario) -> Vec<String> {
 }
 
 /// The end of an expectation's window, or the time of a checked step's last output.
-fn moment_of(scenario: &Scenario, run: &Run, check: usize) -> Option<Time> {
+fn check_time(scenario: &Scenario, run: &Run, check: usize) -> Option<Time> {
     if let Some(expectation) = scenario.expectations.get(check) {
         return Some(Time::ZERO + expectation.when.span().1);
     }
@@ -32,7 +32,7 @@ pub(crate) struct Finding {
     /// False if the check was inconclusive.
     pub(crate) failed: bool,
     /// The time at which to open the UI. Unlike `detail.at`, it is also set for output checks and inconclusive checks.
-    pub(crate) moment: Option<Time>,
+    pub(crate) inspect_at: Option<Time>,
     pub(crate) detail: Fault,
     /// The output of `why` for the objects in the condition. Empty unless a report shows this finding.
     pub(crate) why: String,
@@ -44,8 +44,8 @@ pub(crate) struct Finding {
 const WARNING: usize = u32::MAX as usize;
 
 impl Finding {
-    fn new(check: usize, failed: bool, moment: Option<Time>, detail: Fault) -> Self {
-        Self { check, failed, moment, detail, why: String::new(), line: None }
+    fn new(check: usize, failed: bool, inspect_at: Option<Time>, detail: Fault) -> Self {
+        Self { check, failed, inspect_at, detail, why: String::new(), line: None }
     }
 
     pub(crate) fn is_warning(&self) -> bool {
@@ -102,7 +102,7 @@ impl Trial {
 
     pub(super) fn of_run(scenario: &Scenario, run: &Run) -> Self {
         let (world, names) = (run.session.world(), check_names(scenario));
-        let expectations = run.judgements.iter().map(|judgement| match judgement {
+        let expectations = run.judgements.iter().map(|outcome| match outcome {
             ExpectationOutcome::Held => None,
             ExpectationOutcome::Failed { at, explanation } => Some((true, Some(*at), explanation.clone())),
             ExpectationOutcome::Unknown { reason } => Some((false, None, reason.clone())),
@@ -112,8 +112,8 @@ impl Trial {
         let mut findings = Vec::new();
         for (check, (found, name)) in expectations.chain(outputs).zip(&names).enumerate() {
             if let Some((failed, at, explanation)) = found {
-                let moment = at.or_else(|| moment_of(scenario, run, check)).map(|at| at.min(world.now()));
-                findings.push(Finding::new(check, failed, moment, Fault { name: name.clone(), at, explanation }));
+                let inspect_at = at.or_else(|| check_time(scenario, run, check)).map(|at| at.min(world.now()));
+                findings.push(Finding::new(check, failed, inspect_at, Fault { name: name.clone(), at, explanation }));
             }
         }
         let ending = match &run.broken {
@@ -166,9 +166,9 @@ impl Trial {
 
     /// A compact, lossless encoding.
     pub fn encode(&self) -> Value {
-        let findings = self.findings.iter().map(|Finding { check, failed, moment, detail, why, line }| {
-            let (at, moment) = (detail.at.map(Time::nanos), moment.map(Time::nanos));
-            json!([check, failed, detail.name, at, detail.explanation, moment, why, line])
+        let findings = self.findings.iter().map(|Finding { check, failed, inspect_at, detail, why, line }| {
+            let (at, inspect_at) = (detail.at.map(Time::nanos), inspect_at.map(Time::nanos));
+            json!([check, failed, detail.name, at, detail.explanation, inspect_at, why, line])
         });
         let measured = self.measured.iter().map(|measured| match measured {
             Measured::Took { from, took } => json!([from.nanos(), took.as_nanos()]),
@@ -188,7 +188,7 @@ impl Trial {
             Some(Finding {
                 check: value[0].as_u64()?.try_into().ok()?,
                 failed: value[1].as_bool()?,
-                moment: time(&value[5]),
+                inspect_at: time(&value[5]),
                 detail,
                 why: text(&value[6]).unwrap_or_default(),
                 line: value[7].as_u64().and_then(|line| line.try_into().ok()),

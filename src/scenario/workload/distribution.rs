@@ -43,9 +43,9 @@ impl Unit {
             Self::Millicores => (number.map(|cpus| cpus * 1e3), "a number of CPUs such as 0.5"),
             Self::Mebibytes => (mebibytes(text), "a size with a unit, such as 512m or 1.5g"),
         };
-        let (most, written) = self.limit();
+        let (max, written) = self.limit();
         match value {
-            Some(value) if (0.0..=most as f64).contains(&value) => Ok(value.round() as i64),
+            Some(value) if (0.0..=max as f64).contains(&value) => Ok(value.round() as i64),
             Some(_) => Err(format!("{text} is out of range; expected 0 to {written}")),
             None => Err(format!("expected {expected}, found {text:?}")),
         }

@@ -175,10 +175,10 @@ struct Services {
 impl Services {
     fn apply(&mut self, row: &Row, values: Arrival) -> Result<(), TraceError> {
         let name = &values.name;
-        let known = self.by_name.get(name).map(|index| &mut self.arrivals[*index]);
+        let existing = self.by_name.get(name).map(|index| &mut self.arrivals[*index]);
         let exists_at = |service: &Arrival, at| service.removal().is_none_or(|removal| at < removal);
         match row.cell("action").unwrap_or("create").to_lowercase().as_str() {
-            "create" if known.as_ref().is_some_and(|service| exists_at(service, values.at - MIN_GAP)) => {
+            "create" if existing.as_ref().is_some_and(|service| exists_at(service, values.at - MIN_GAP)) => {
                 Err(row.error("name", &format!("`{name}` already exists; use another name, or set `action` to scale")))
             }
             "create" if values.kind == Kind::Job && values.lifetime.is_none() => Err(row.missing("lifetime")),
@@ -187,7 +187,7 @@ impl Services {
                 self.arrivals.push(values);
                 Ok(())
             }
-            action @ ("scale" | "remove") => match known.filter(|service| exists_at(service, values.at)) {
+            action @ ("scale" | "remove") => match existing.filter(|service| exists_at(service, values.at)) {
                 Some(service) => row.change(service, &values, action == "remove"),
                 None => Err(row.error("name", &format!("`{name}` does not exist at this time; create it first"))),
             },

@@ -143,9 +143,9 @@ impl System for HostSystem<'_> {
     }
 
     fn random(&mut self) -> u64 {
-        let draws = &mut self.session.terminals[self.terminal.0].random_draws;
-        *draws += 1;
-        self.session.world.env.seed.key("shell", &(self.terminal.0 as u64)).at(*draws)
+        let counter = &mut self.session.terminals[self.terminal.0].rng_counter;
+        *counter += 1;
+        self.session.world.env.seed.key("shell", &(self.terminal.0 as u64)).at(*counter)
     }
 
     fn lookup(&self, argv: &[String]) -> Lookup {

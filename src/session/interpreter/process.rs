@@ -177,7 +177,7 @@ impl Session {
                         _ => None,
                     };
                     self.end_process(id, client, status);
-                    self.terminals[id.0].failed = args.map(|args| FailedCommand { args, said: last_stderr }.into());
+                    self.terminals[id.0].failed = args.map(|args| FailedCommand { args, stderr: last_stderr }.into());
                     return;
                 }
             }

@@ -39,9 +39,9 @@ impl Session {
             return self.delegate_script(id, &command, None);
         };
         let (host, millis) = (self.world.env.name(terminal.host), interval.as_millis());
-        let room = usize::from(width).saturating_sub(host.len() + DATE_WIDTH + 3);
+        let title_width = usize::from(width).saturating_sub(host.len() + DATE_WIDTH + 3);
         let title = format!("Every {}.{}s: {command}", millis / 1000, millis / 100 % 10);
-        let header = quote(&format!("+\x1b[H\x1b[2J{title:room$.room$} {host}: ").replace('%', "%%"));
+        let header = quote(&format!("+\x1b[H\x1b[2J{title:title_width$.title_width$} {host}: ").replace('%', "%%"));
         // The pipe hides the terminal from the command, as the real `watch` does.
         let script =
             format!("while date {header}%c%n; do eval {} | cat; sleep {millis}e-3 || exit; done", quote(&command));

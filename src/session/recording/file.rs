@@ -50,8 +50,8 @@ fn invalid(location: impl Into<String>, problem: impl Into<String>) -> Recording
 }
 
 pub(super) fn write(recording: &Recording) -> String {
-    let parse_config = &recording.start;
-    let name = |host: HostId| parse_config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
+    let config = &recording.start;
+    let name = |host: HostId| config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
     let input = |entry: &Entry| {
         let mut out = FileInput { at: format_time(entry.at.at), event: entry.at.event, ..FileInput::default() };
         match &entry.input {
@@ -72,26 +72,18 @@ pub(super) fn write(recording: &Recording) -> String {
         }
         out
     };
-    let Seed(seed) = parse_config.seed;
+    let Seed(seed) = config.seed;
     let file = FileRecording {
         format: FORMAT,
         model: recording.model.clone(),
         seed: seed.into(),
         fingerprint: recording.fingerprint.map(|fingerprint| fingerprint.to_string()),
         end: shape::FileMoment { at: format_time(recording.end.at), event: recording.end.event },
-        hosts: Hosts::of(parse_config),
-        network: (&parse_config.link).into(),
-        daemon: (&parse_config.settings).into(),
-        host: if Hosts::of(parse_config).is_some() {
-            Vec::new()
-        } else {
-            parse_config.hosts.iter().map(Into::into).collect()
-        },
-        image: parse_config
-            .catalogue
-            .entries()
-            .map(|(name, _)| image::FileImage::of(name, &parse_config.catalogue))
-            .collect(),
+        hosts: Hosts::of(config),
+        network: (&config.link).into(),
+        daemon: (&config.settings).into(),
+        host: if Hosts::of(config).is_some() { Vec::new() } else { config.hosts.iter().map(Into::into).collect() },
+        image: config.catalogue.entries().map(|(name, _)| image::FileImage::of(name, &config.catalogue)).collect(),
         mark: recording
             .marks
             .iter()
@@ -123,16 +115,16 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     }
     let file: FileRecording = toml::from_str(text).map_err(|error| RecordingError::Shape(error.to_string()))?;
     let start = parse_config(&file)?;
-    let mut reader = Reader { parse_config: &start, last: Moment { at: Time::ZERO, event: 0 }, terminals: 0 };
+    let mut reader = Reader { config: &start, last: Moment { at: Time::ZERO, event: 0 }, terminals: 0 };
     let mut inputs = Vec::new();
     for (number, input) in file.input.into_iter().enumerate() {
         inputs.push(reader.entry(input, &format!("input {}", number + 1))?);
     }
-    let end = reader.moment(&file.end.at, file.end.event, "end")?;
+    let end = reader.parse_time(&file.end.at, file.end.event, "end")?;
     let mut marks = Vec::new();
     for mark in file.mark {
         let location = format!("mark {:?}", mark.name);
-        let at = Moment { at: moment(&mark.at, &location)?, event: mark.event };
+        let at = Moment { at: parse_time(&mark.at, &location)?, event: mark.event };
         marks.push(Mark { name: mark.name, at, position: mark.position });
     }
     let fingerprint = file.fingerprint.map(|text| text.parse()).transpose();
@@ -143,14 +135,14 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
 
 /// Parser state for checking that inputs are in order and refer to open terminals.
 struct Reader<'a> {
-    parse_config: &'a WorldConfig,
+    config: &'a WorldConfig,
     last: Moment,
     terminals: usize,
 }
 
 impl Reader<'_> {
-    fn moment(&mut self, at: &str, event: u64, location: &str) -> Result<Moment, RecordingError> {
-        let moment = Moment { at: moment(at, location)?, event };
+    fn parse_time(&mut self, at: &str, event: u64, location: &str) -> Result<Moment, RecordingError> {
+        let moment = Moment { at: parse_time(at, location)?, event };
         if moment.at < self.last.at || moment.event < self.last.event {
             return Err(invalid(location, "inputs must be ordered by time and event number"));
         }
@@ -159,7 +151,7 @@ impl Reader<'_> {
     }
 
     fn entry(&mut self, file: FileInput, location: &str) -> Result<Entry, RecordingError> {
-        let at = self.moment(&file.at, file.event, location)?;
+        let at = self.parse_time(&file.at, file.event, location)?;
         let terminal = |number: Option<usize>| match number {
             Some(number) if number < self.terminals => Ok(TerminalId(number)),
             Some(number) => Err(invalid(location, format!("terminal {number} is not open: {} are", self.terminals))),
@@ -177,7 +169,7 @@ impl Reader<'_> {
         }
         let input = match (file.open, file.typed, file.interrupt, file.put, file.handed_in) {
             (Some(host), None, false, None, false) => {
-                let found = self.parse_config.hosts.iter().position(|spec| spec.name == host);
+                let found = self.config.hosts.iter().position(|spec| spec.name == host);
                 let number = found.ok_or_else(|| invalid(location, format!("there is no host {host}")))?;
                 self.terminals += 1;
                 Input::Open { host: HostId(number as u16), width: file.width }
@@ -247,7 +239,7 @@ fn format_time(at: Time) -> String {
     at.since(Time::ZERO).to_string()
 }
 
-fn moment(text: &str, location: &str) -> Result<Time, RecordingError> {
+fn parse_time(text: &str, location: &str) -> Result<Time, RecordingError> {
     let since = Duration::parse(text).map_err(|error| invalid(location, error.to_string()))?;
     if since.is_negative() || since > limits::MAX_DURATION {
         let longest = limits::MAX_DURATION;

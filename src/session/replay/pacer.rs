@@ -86,9 +86,9 @@ impl Pacer {
         if let Input::Typed { terminal, .. } | Input::HandIn { terminal, .. } = entry.input {
             self.run_while(session, MAX_WAIT, &mut |session| {
                 each(session);
-                let asks = session.wants().iter().any(|want| want.terminal == terminal);
+                let needs_input = session.wants().iter().any(|request| request.terminal == terminal);
                 // A lesson's `load` runs in the background while the lesson records its notes.
-                !(session.is_idle(terminal) || asks || session.is_loading(terminal))
+                !(session.is_idle(terminal) || needs_input || session.is_loading(terminal))
             })?;
         }
         self.align(session, entry.at.at);

@@ -186,7 +186,8 @@ mod tests {
                 recording.model = "another".into();
                 recording.end.event += 1;
                 let inputs = Arc::make_mut(&mut recording.inputs);
-                let is_comment = |it: &Entry| matches!(&it.input, Input::Typed { text, .. } if text.starts_with('#'));
+                let is_comment =
+                    |entry: &Entry| matches!(&entry.input, Input::Typed { text, .. } if text.starts_with('#'));
                 inputs.retain(|entry| self.records_outcomes || !is_comment(entry));
                 for entry in inputs {
                     if let Input::Typed { text, .. } = &mut entry.input

@@ -45,9 +45,9 @@ impl Level {
         }
     }
 
-    fn push(&mut self, letter: char, at: usize) {
+    fn push(&mut self, c: char, at: usize) {
         self.begin_word(at);
-        self.command.word.push(letter);
+        self.command.word.push(c);
     }
 
     fn end_word(&mut self) {
@@ -75,20 +75,20 @@ impl Level {
 pub fn at_cursor(text: &str) -> Option<AtCursor> {
     let mut levels = vec![Level::at(0, false)];
     let mut delimiters: Vec<String> = Vec::new();
-    let mut letters = text.char_indices().peekable();
-    while let Some((at, letter)) = letters.next() {
-        let next = at + letter.len_utf8();
+    let mut chars = text.char_indices().peekable();
+    while let Some((at, c)) = chars.next() {
+        let next = at + c.len_utf8();
         let depth = levels.len();
         let level = levels.last_mut()?;
-        let peeked = letters.peek().map(|(_, letter)| *letter);
-        match letter {
-            '\\' => match letters.next() {
+        let peeked = chars.peek().map(|(_, c)| *c);
+        match c {
+            '\\' => match chars.next() {
                 Some((_, '\n')) => {}
-                Some((_, letter)) => level.push(letter, at),
+                Some((_, c)) => level.push(c, at),
                 None => level.push('\\', at),
             },
             '$' if peeked == Some('(') => {
-                letters.next();
+                chars.next();
                 level.begin_word(at);
                 levels.push(Level::at(next + 1, false));
             }
@@ -103,11 +103,11 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
                 level.begin_word(at);
                 level.quoted = !level.quoted;
             }
-            letter if level.quoted => level.push(letter, at),
+            c if level.quoted => level.push(c, at),
             '\'' => {
                 level.begin_word(at);
-                for (_, letter) in letters.by_ref().take_while(|(_, letter)| *letter != '\'') {
-                    level.command.word.push(letter);
+                for (_, c) in chars.by_ref().take_while(|(_, c)| *c != '\'') {
+                    level.command.word.push(c);
                 }
             }
             ' ' | '\t' | '\r' => {
@@ -125,27 +125,27 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
                 for end in delimiters.drain(..) {
                     from += heredoc_len(&text[from..], &end)?;
                 }
-                while letters.next_if(|(at, _)| *at < from).is_some() {}
+                while chars.next_if(|(at, _)| *at < from).is_some() {}
                 levels.last_mut()?.end_command(from, false);
             }
             ';' => level.end_command(next, false),
             // A lab verb's arguments have no other special characters.
-            letter if is_verb(text, level) => level.push(letter, at),
+            c if is_verb(text, level) => level.push(c, at),
             '#' if !level.in_word => {
-                letters.by_ref().find(|(_, letter)| *letter == '\n')?;
+                chars.by_ref().find(|(_, c)| *c == '\n')?;
                 level.end_command(text[at..].find('\n').map_or(text.len(), |length| at + length + 1), false);
             }
             ')' if depth > 1 => {
                 levels.pop();
             }
             '|' if peeked == Some('|') => {
-                letters.next();
+                chars.next();
                 level.end_command(next + 1, false);
             }
             '|' => level.end_command(next, true),
             '&' => level.end_command(next, false),
             '<' if peeked == Some('<') => {
-                letters.next();
+                chars.next();
                 level.end_word();
                 let word = text[next + 1..].trim_start_matches('-').trim_start_matches(' ');
                 let end = word.find(|c: char| c.is_whitespace() || ";|&<>".contains(c)).unwrap_or(word.len());
@@ -158,10 +158,10 @@ pub fn at_cursor(text: &str) -> Option<AtCursor> {
                     (level.in_word, level.command.word) = (false, String::new());
                 }
                 level.end_word();
-                letters.next_if(|(_, letter)| matches!(letter, '>' | '&'));
+                chars.next_if(|(_, c)| matches!(c, '>' | '&'));
                 level.command.redirect = true;
             }
-            letter => level.push(letter, at),
+            c => level.push(c, at),
         }
     }
     let level = levels.pop()?;

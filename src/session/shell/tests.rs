@@ -130,7 +130,7 @@ fn parses_grammar_examples() {
 
 #[test]
 fn syntax_errors_show_position_and_cause() {
-    let mut shown = String::new();
+    let mut rendered = String::new();
     for source in [
         "a 'b",
         "a \"b $(c)",
@@ -183,12 +183,12 @@ fn syntax_errors_show_position_and_cause() {
         "line one\nline `two",
     ] {
         let error = parse(source, Dialect::Lab).expect_err(source);
-        shown += &error.render(source);
+        rendered += &error.render(source);
         if error.incomplete {
-            shown += "  (more may follow)\n";
+            rendered += "  (more may follow)\n";
         }
     }
-    settings().bind(|| insta::assert_snapshot!("shell_wrong_texts", shown));
+    settings().bind(|| insta::assert_snapshot!("shell_wrong_texts", rendered));
 }
 
 #[test]

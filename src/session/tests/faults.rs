@@ -143,9 +143,9 @@ fn link_flaps_until_disabled() {
     lab.out("link m1 m2 flap=2s");
     let mut seen = Vec::new();
     for _ in 0..4 {
-        lab.pass(1);
+        lab.advance_secs(1);
         seen.push(cuts(&lab));
-        lab.pass(1);
+        lab.advance_secs(1);
     }
     assert_eq!(seen, [2, 0, 2, 0]);
     lab.out("wait 1s; link m1 m2 flap=off; wait 10s");
@@ -177,7 +177,7 @@ fn a_paused_leader_comes_back_as_a_follower() {
 #[test]
 fn slow_registry_delays_every_pull() {
     let mut lab = swarm(1, 1);
-    let took = |lab: &mut TestShell, line: &str| {
+    let time_to_run = |lab: &mut TestShell, line: &str| {
         let before = lab.session.world().now();
         lab.out(&format!(
             "docker service create -d --name {line} > /dev/null; wait until services[\"{}\"].running == 1 for up to 5m",
@@ -185,17 +185,17 @@ fn slow_registry_delays_every_pull() {
         ));
         lab.session.world().now() - before
     };
-    let usual = took(&mut lab, "a --constraint node.role==worker redis:1");
+    let usual = time_to_run(&mut lab, "a --constraint node.role==worker redis:1");
     lab.out("registry slow=40s");
     assert!(lab.out("look").contains("registry  up, pulls delayed by 40s\n"));
-    let slow = took(&mut lab, "b --constraint node.role==worker redis:2") - usual;
+    let slow = time_to_run(&mut lab, "b --constraint node.role==worker redis:2") - usual;
     assert!((Duration::from_secs(38)..Duration::from_secs(42)).contains(&slow), "{slow}");
     // An image that is already present is not pulled.
-    let again = took(&mut lab, "c --constraint node.role==worker redis:2");
+    let again = time_to_run(&mut lab, "c --constraint node.role==worker redis:2");
     assert!(again < Duration::from_secs(10), "{again}");
     lab.out("registry up");
     assert!(lab.out("look").contains("registry  up\n"));
-    let recovered = took(&mut lab, "d --constraint node.role==worker redis:3");
+    let recovered = time_to_run(&mut lab, "d --constraint node.role==worker redis:3");
     assert!(recovered < Duration::from_secs(20), "{recovered}");
 }
 
@@ -216,7 +216,7 @@ fn container_ages_use_the_hosts_clock() {
     assert_eq!(ages(&mut lab), "Less than a second ago, Up Less than a second\n");
     // After an orderly shutdown, a host reports the actual exit times of its containers.
     lab.out("clock w1 +8h");
-    lab.pass(3600);
+    lab.advance_secs(3600);
     lab.out("stop w1; wait 10s; boot w1; wait 15s");
     let text = ages(&mut lab);
     assert!(text.lines().any(|line| line.contains("Exited (") && line.contains("seconds ago")), "{text}");

@@ -86,10 +86,10 @@ fn excessive_port_ranges_are_rejected() {
 fn third_ctrl_c_forces_the_client_to_exit() {
     let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "false; docker run --name own nginx sleep 1000000; echo after").unwrap();
-    lab.pass(20);
+    lab.advance_secs(20);
     for _ in 0..2 {
         lab.session.interrupt(lab.terminal);
-        lab.pass(1);
+        lab.advance_secs(1);
         assert!(!lab.session.is_idle(lab.terminal), "its program has not ended");
     }
     lab.session.interrupt(lab.terminal);

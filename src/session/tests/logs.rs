@@ -74,14 +74,14 @@ fn tty_logs_require_raw() {
 }
 
 /// Runs a streaming command for some time and interrupts it.
-fn interrupted(lab: &mut TestShell, line: &str, seconds: i64, meanwhile: Option<&str>) -> (String, String, i32) {
+fn interrupted(lab: &mut TestShell, line: &str, seconds: i64, concurrent_line: Option<&str>) -> (String, String, i32) {
     lab.session.type_lines(lab.terminal, line).expect("the line parses");
-    if let Some(meanwhile) = meanwhile {
-        lab.pass(2);
+    if let Some(concurrent_line) = concurrent_line {
+        lab.advance_secs(2);
         let other = lab.session.open(HostId(0), None);
-        lab.session.type_lines(other, meanwhile).expect("the line parses");
+        lab.session.type_lines(other, concurrent_line).expect("the line parses");
     }
-    lab.pass(seconds);
+    lab.advance_secs(seconds);
     lab.session.interrupt(lab.terminal);
     let (mut out, mut err) = (String::new(), String::new());
     for chunk in lab.session.take_output(lab.terminal) {
@@ -97,7 +97,7 @@ fn follow_streams_until_interrupted() {
     assert_eq!((err.as_str(), status), ("", 130));
     assert_eq!(slots(&out), ["1", "1", "1", "2", "2", "2", "3", "3", "3", "4", "4", "4"], "{out}");
     // The streams are closed after the client has gone.
-    lab.pass(30);
+    lab.advance_secs(30);
     let world = lab.session.world();
     assert!(world.hosts().iter().all(|host| host.log_streams.is_empty()));
 }
@@ -112,7 +112,7 @@ fn new_tasks_are_followed_too() {
 }
 
 #[test]
-fn a_node_that_was_lost_leaves_the_log_incomplete() {
+fn lost_node_makes_the_log_incomplete() {
     let mut lab = timecheck();
     let node = lab.out("docker node ls -f name=w2 -q");
     let reason = |detail: &str| {
@@ -129,13 +129,13 @@ fn a_node_that_was_lost_leaves_the_log_incomplete() {
     assert_eq!((err, status), (reason("disconnected unexpectedly"), 1));
     assert!(lab.session.world().now() - started >= Duration::from_secs(20));
     assert!(!out.contains("@w2") && out.contains("@w1"), "{out}");
-    lab.pass(40);
+    lab.advance_secs(40);
     let (_, err, _) = lab.run("docker service logs --tail 1 web");
     assert_eq!(err, reason("is not available"));
 }
 
 #[test]
-fn a_daemon_that_is_killed_is_noticed_at_once() {
+fn killed_daemon_is_detected_immediately() {
     let mut lab = timecheck();
     lab.out("kill w1 daemon; wait 1s");
     let (_, err, _) = lab.run("docker service logs --tail 1 web");

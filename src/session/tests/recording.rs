@@ -11,13 +11,13 @@ fn lab() -> TestShell {
     lab.session.put_file("binary", &[0, 255, 7]);
     lab.run("docker service create -d --name web --replicas 2 nginx; wait 5s; kill w1");
     lab.session.type_lines(lab.terminal, "docker service create --name two 'nginx:\"1\"'").unwrap();
-    lab.pass(1);
+    lab.advance_secs(1);
     lab.session.interrupt(lab.terminal);
     lab.run("mark here; note 'a remark'\nput local.txt as there");
     lab.session.hand_in(lab.terminal, Ok(b"from outside".as_slice().into()));
     lab.run("cat there; put other as x");
     lab.session.hand_in(lab.terminal, Err("cannot be read".into()));
-    lab.pass(7);
+    lab.advance_secs(7);
     lab.session.discard_output();
     lab
 }
@@ -51,12 +51,12 @@ fn a_file_rebuilds_the_session() {
 #[test]
 fn replayed_session_continues_identically() {
     let mut lab = lab();
-    let mut again =
+    let mut replayed =
         TestShell { session: Session::replay(&lab.session.recording()).unwrap().session, terminal: lab.terminal };
     for line in ["boot w1; wait 30s", "docker service ps web", "docker node ls"] {
-        assert_eq!(lab.run(line), again.run(line));
+        assert_eq!(lab.run(line), replayed.run(line));
     }
-    assert_same_state(&again.session, &lab.session);
+    assert_same_state(&replayed.session, &lab.session);
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn custom_hosts_and_settings_round_trip() {
 #[test]
 fn damaged_files_are_refused_with_a_reason() {
     let text = lab().session.recording().to_text();
-    let refused = |from: &str, to: &str| {
+    let error_after_edit = |from: &str, to: &str| {
         assert!(text.contains(from), "{from}");
         let damaged = text.replacen(from, to, 1);
         match Recording::parse(&damaged) {
@@ -100,7 +100,7 @@ fn damaged_files_are_refused_with_a_reason() {
         ("kill w1", "kill", "syntax error"),
         ("heartbeat_period = \"5s\"", "heartbeat_period = \"0s\"", "expected a duration from 1ms"),
     ] {
-        let error = refused(from, to);
+        let error = error_after_edit(from, to);
         assert!(error.contains(expected), "{from} -> {to}: {error}");
     }
     assert!(Recording::parse("").is_err());

@@ -20,7 +20,7 @@ fn a_leave_waits_for_the_calls_in_flight() {
     lab.out("wait 5s; kill m2; kill m3; wait 21s");
     // Without a leader the call hangs, and stays in flight after its client gives up.
     lab.session.type_lines(lab.terminal, "docker node ls").expect("it parses");
-    lab.pass(4);
+    lab.advance_secs(4);
     assert!(!lab.session.is_idle(lab.terminal), "it hangs");
     lab.session.interrupt(lab.terminal);
     lab.finish(lab.terminal);
@@ -49,7 +49,7 @@ fn force_new_cluster_waits_for_calls_and_a_daemon_kill_aborts_them() {
     lab.out("wait 5s; kill m2; kill m3; wait 21s");
     let other = lab.session.open(HostId(0), None);
     lab.session.type_lines(other, "docker service ls").expect("it parses");
-    lab.pass(8);
+    lab.advance_secs(8);
     let terminal = lab.terminal;
     let (took, out, err) = timed(&mut lab, terminal, "docker swarm init --force-new-cluster");
     assert!(took > Duration::from_secs(12) && took < Duration::from_secs(14), "{took} {out}{err}");
@@ -59,7 +59,7 @@ fn force_new_cluster_waits_for_calls_and_a_daemon_kill_aborts_them() {
     let other = lab.session.open(HostId(0), None);
     lab.session.type_lines(other, "docker service ls").expect("it parses");
     lab.session.type_lines(lab.terminal, "docker swarm leave --force").expect("it parses");
-    lab.pass(1);
+    lab.advance_secs(1);
     let third = lab.session.open(HostId(1), None);
     lab.session.type_lines(third, "kill m1 daemon").expect("it parses");
     let (_, err, _) = lab.finish(lab.terminal);
@@ -67,7 +67,7 @@ fn force_new_cluster_waits_for_calls_and_a_daemon_kill_aborts_them() {
 }
 
 /// Creates a service, backs up m2, and then creates a second service.
-fn backed_up(lab: &mut TestShell) {
+fn create_backup(lab: &mut TestShell) {
     lab.out("wait 10s; docker service create -d --name before --replicas 3 nginx; wait 20s");
     lab.out("stop m2 daemon; backup m2 as monday; boot m2; wait 20s");
     lab.out("docker service create -d --name after --replicas 3 nginx; wait 20s");
@@ -76,7 +76,7 @@ fn backed_up(lab: &mut TestShell) {
 #[test]
 fn backup_is_restored_as_a_new_cluster() {
     let mut lab = swarm(3, 2);
-    backed_up(&mut lab);
+    create_backup(&mut lab);
     lab.out("kill m1; kill m3; on m2; stop m2 daemon; restore m2 from monday; boot m2; wait 2s");
     lab.run("docker swarm init --force-new-cluster");
     lab.out("wait 1m");
@@ -146,7 +146,7 @@ fn backup_needs_its_original_unlock_key() {
 #[test]
 fn restoring_into_a_live_cluster_violates_no_invariant() {
     let mut lab = swarm(3, 2);
-    backed_up(&mut lab);
+    create_backup(&mut lab);
     lab.out("stop m2 daemon; restore m2 from monday; on m3; boot m2; wait 1m");
     // The leader's commit index is beyond the restored log, so the manager crashes repeatedly until another leader is
     // elected.
@@ -211,7 +211,7 @@ fn renewal_with_a_wrong_clock_retries_with_backoff() {
     let before = (not_after(&lab, 1), not_after(&lab, 2));
     lab.out("wait 10s; clock w1 +2400h");
     let handled = lab.session.world().env.kernel.handled();
-    lab.pass(2 * 3600);
+    lab.advance_secs(2 * 3600);
     // By w1's clock every new certificate has already expired, so it keeps retrying with the normal backoff.
     assert_eq!(not_after(&lab, 1), before.0);
     assert!(not_after(&lab, 2) > before.1);
@@ -219,7 +219,7 @@ fn renewal_with_a_wrong_clock_retries_with_backoff() {
     assert!(events < 200_000, "{events}");
     // Once the certificate has also expired by the managers' clocks, correcting the clock no longer helps.
     lab.out("clock w1 -2400h");
-    lab.pass(90 * 60);
+    lab.advance_secs(90 * 60);
     assert_eq!(not_after(&lab, 1), before.0);
     lab.out("docker swarm join-token -q worker > /dev/null; on w1; docker swarm leave; on m1; wait 20s");
     assert!(lab.out("docker node ls --format '{{.Hostname}} {{.Status}}'").contains("w1 Down\n"));
@@ -228,14 +228,14 @@ fn renewal_with_a_wrong_clock_retries_with_backoff() {
 
 #[test]
 fn violation_after_a_restore_names_the_restore() {
-    let restored = |lab: &mut TestShell| {
+    let report_violation = |lab: &mut TestShell| {
         lab.session.world.env.violate("Leader Completeness", "an entry is missing".into());
         let violation = lab.session.world().violation().expect("it was reported").clone();
         (violation.restored, violation.detail.contains("m2 was restored from an older backup"))
     };
     let mut lab = swarm(3, 0);
     lab.out("stop m2 daemon; backup m2 as monday; boot m2; wait 10s");
-    assert_eq!(restored(&mut lab.clone()), (None, false));
+    assert_eq!(report_violation(&mut lab.clone()), (None, false));
     lab.out("stop m2 daemon; restore m2 from monday");
-    assert_eq!(restored(&mut lab), (Some(HostId(1)), true));
+    assert_eq!(report_violation(&mut lab), (Some(HostId(1)), true));
 }

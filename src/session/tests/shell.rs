@@ -109,7 +109,7 @@ fn wait_until_time_is_independent_of_the_run_slice() {
 fn ctrl_c_detaches_from_service_create() {
     let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "docker service create --name web --replicas 3 nginx; echo next").unwrap();
-    lab.pass(1);
+    lab.advance_secs(1);
     assert!(!lab.session.is_idle(lab.terminal));
     lab.session.interrupt(lab.terminal);
     let (out, err, status) = lab.finish(lab.terminal);
@@ -127,7 +127,7 @@ fn ctrl_c_in_a_wait_aborts_the_line() {
         let mut lab = TestShell::new();
         lab.session.type_lines(lab.terminal, line).unwrap();
         lab.session.type_lines(lab.terminal, "echo typed ahead $?").unwrap();
-        lab.pass(1);
+        lab.advance_secs(1);
         lab.session.interrupt(lab.terminal);
         assert_eq!(lab.finish(lab.terminal), ok("typed ahead 130\n"), "{line}");
     }

@@ -70,12 +70,12 @@ fn init_settings_appear_in_info() {
     assert!(key.starts_with("SWMKEY-1-") && key.trim().len() == 52, "{key}");
     assert!(text.contains(&format!("\n    {key}\nRemember")), "{text}");
     let info = lab.out("docker info");
-    let shown = "  Default Address Pool: 10.20.0.0/16  \n  SubnetSize: 26\n  Data Path Port: 5000\n  Orchestration:\n   Task \
+    let expected = "  Default Address Pool: 10.20.0.0/16  \n  SubnetSize: 26\n  Data Path Port: 5000\n  Orchestration:\n   Task \
                  History Retention Limit: 3\n  Raft:\n   Snapshot Interval: 500\n   Number of Old Snapshots to Retain: 2\n   \
                  Heartbeat Tick: 1\n   Election Tick: 10\n  Dispatcher:\n   Heartbeat Period: 7 seconds\n  CA \
                  Configuration:\n   Expiry Duration: 2 days\n   Force Rotate: 0\n   External CAs:\n     cfssl: \
                  https://ca\n  Autolock Managers: true\n";
-    assert!(info.contains(shown), "{info}");
+    assert!(info.contains(expected), "{info}");
 }
 
 #[test]
@@ -173,8 +173,8 @@ fn a_removed_node_is_pending_once_its_daemon_starts_again() {
     );
     // A worker that starts without a reachable manager is pending. One that loses its managers later stays active.
     lab.out("stop w2 daemon; kill m1; boot w2 daemon; wait 1m");
-    let waits = lab.out("on w2; docker info -f '{{.Swarm.LocalNodeState}}'");
-    assert_eq!(waits, "pending\n");
+    let node_state = lab.out("on w2; docker info -f '{{.Swarm.LocalNodeState}}'");
+    assert_eq!(node_state, "pending\n");
     lab.out("boot m1; wait 1m");
     assert_eq!(
         lab.out(
@@ -218,11 +218,11 @@ fn join_honours_advertise_addr() {
         " 1 Leader\n 3 Reachable\n"
     );
     // Advertising another host's address is rejected.
-    let (taken, not_yet) = (address_of(&lab, 0), "Error response from daemon: swarmlab: ");
+    let (taken, prefix) = (address_of(&lab, 0), "Error response from daemon: swarmlab: ");
     let (_, err, status) = join(&mut lab, "h5", &format!("--advertise-addr {taken}"));
-    assert!(err.starts_with(&format!("{not_yet}{taken} is the address of h1: ")) && status == 1, "{err}");
+    assert!(err.starts_with(&format!("{prefix}{taken} is the address of h1: ")) && status == 1, "{err}");
     let (_, err, status) = join(&mut lab, "h5", "--advertise-addr ::1");
-    assert!(err.starts_with(not_yet) && err.contains("version 6") && status == 1, "{err}");
+    assert!(err.starts_with(prefix) && err.contains("version 6") && status == 1, "{err}");
 }
 
 /// cli.md §5.1, §6.5: in a pipe, each progress message without a bar is printed as a new line on every update.
@@ -246,7 +246,7 @@ fn ca_rotation_prints_progress_and_the_new_root() {
     assert_eq!(lab.out("docker swarm ca --rotate -q"), "");
     // Ctrl-C detaches, and the rotation continues.
     lab.session.type_lines(lab.terminal, "docker swarm ca --rotate").unwrap();
-    lab.pass(1);
+    lab.advance_secs(1);
     lab.session.interrupt(lab.terminal);
     let (out, err, status) = lab.finish(lab.terminal);
     let end = "Operation continuing in background.\nUse `swarmctl cluster inspect default` to check progress.\n";
@@ -258,8 +258,8 @@ fn ca_rotation_prints_progress_and_the_new_root() {
 fn an_advertised_address_is_forgotten_on_leaving() {
     let mut lab = machine();
     assert!(lab.out("docker swarm init --advertise-addr 1.2.3.4").contains(" 1.2.3.4:2377\n"));
-    let again = lab.out("docker swarm leave --force; docker swarm init");
-    assert!(again.contains(":2377\n") && !again.contains("1.2.3.4"), "{again}");
+    let output = lab.out("docker swarm leave --force; docker swarm init");
+    assert!(output.contains(":2377\n") && !output.contains("1.2.3.4"), "{output}");
 }
 
 /// As in Docker 29, the Engine binds a host port for both IPv4 and IPv6, and the task reports both bindings.
@@ -276,7 +276,7 @@ fn another_endpoint_mode_replaces_the_tasks() {
     let mut lab = TestShell::new();
     lab.out("docker service create -d --name web nginx; wait 10s; docker service update -d --endpoint-mode dnsrr web");
     assert!(lab.out("docker service inspect --pretty web").contains(" State:\t\tupdating\n"));
-    lab.pass(30);
+    lab.advance_secs(30);
     assert_eq!(lab.out("docker service ps -q web | wc -l"), "2\n");
     // Setting the same mode again replaces no tasks.
     lab.out("docker service update -d --endpoint-mode dnsrr web; wait 10s");

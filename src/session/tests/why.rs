@@ -17,7 +17,7 @@ fn replay_from_a_checkpoint_gives_the_same_answer() {
     enter(&mut timeline, "docker service create --name never --constraint node.labels.x==1 nginx");
     enter(&mut timeline, "docker service create -d --name web nginx");
     enter(&mut timeline, "wait 30s");
-    let answer = enter(&mut timeline, "why web.1");
+    let explanation = enter(&mut timeline, "why web.1");
     let checkpoint = timeline.session().nearby_checkpoint.clone().expect("a copy is kept");
     assert!(
         checkpoint.position() > timeline.session().position() / 2,
@@ -27,7 +27,7 @@ fn replay_from_a_checkpoint_gives_the_same_answer() {
     );
     let mut without_checkpoint = timeline.session().clone();
     without_checkpoint.nearby_checkpoint = None;
-    assert_eq!(without_checkpoint.why("web.1").as_deref(), Ok(&*answer));
+    assert_eq!(without_checkpoint.why("web.1").as_deref(), Ok(&*explanation));
     let facts = without_checkpoint.explain("web.1").expect("the task exists").facts();
-    assert!(facts.iter().flat_map(|line| &line.parts).any(|fact| fact.kind == "decision"), "{answer}");
+    assert!(facts.iter().flat_map(|line| &line.parts).any(|fact| fact.kind == "decision"), "{explanation}");
 }

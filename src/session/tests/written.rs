@@ -74,13 +74,13 @@ fn a_script_sees_concurrent_writes() {
 fn continuous_writes_are_visible_to_another_container() {
     let mut lab = with_box("");
     lab.out("docker run -d --name clock -v notes:/n alpine sh -c 'touch /n/ready; while true; do date +%S >> /n/log; sleep 1; done'");
-    lab.pass(3);
+    lab.advance_secs(3);
     let lines = lab.out("docker exec box cat /notes/log").lines().count();
-    lab.pass(5);
+    lab.advance_secs(5);
     assert_eq!(lab.out("docker exec box cat /notes/log").lines().count(), lines + 5);
     lab.out("docker pause clock");
     let before = lab.out("docker exec box cat /notes/log");
-    lab.pass(5);
+    lab.advance_secs(5);
     assert_eq!(lab.out("docker exec box cat /notes/log"), before);
     assert_eq!(lab.out("docker exec box ls /notes"), "log\nready\n");
 }

@@ -42,7 +42,8 @@ impl Timeline {
         let mut shell = copy.terminal(terminal).clone();
         if shell.is_idle() && !shell.exited {
             shell.id = id;
-            let state = |it: &Terminal| (it.host, it.dir.clone(), it.shell.environment().variables());
+            let state =
+                |terminal: &Terminal| (terminal.host, terminal.dir.clone(), terminal.shell.environment().variables());
             // An unchanged shell keeps following the recorded one when another moment is displayed.
             self.past_shell = (state(&shell) != state(&self.recorded_shell(id))).then_some(shell);
         }

@@ -165,10 +165,7 @@ impl Timeline {
         *previous = session
             .terminals
             .iter()
-            .map(|terminal_state| TerminalState {
-                host: terminal_state.host,
-                echoes: echoes(session, terminal_state.id),
-            })
+            .map(|terminal| TerminalState { host: terminal.host, echoes: echoes(session, terminal.id) })
             .collect();
         for terminal in &mut session.terminals {
             self.record_output(terminal.id, std::mem::take(&mut terminal.output), position);

@@ -126,7 +126,7 @@ impl Timeline {
                 break;
             }
             if probe.position() < current {
-                self.snapshot_on_the_way(&probe, current);
+                self.snapshot_near_target(&probe, current);
             }
         }
         self.seek_position(before)
@@ -200,11 +200,11 @@ impl Timeline {
     }
 
     /// Like [`Session::node_scores`] at the displayed moment, replaying from the nearest checkpoint.
-    pub(crate) fn node_scores(&mut self, task: &str, known: Option<NodeScores>) -> Option<NodeScores> {
+    pub(crate) fn node_scores(&mut self, task: &str, cached: Option<NodeScores>) -> Option<NodeScores> {
         if let Ok(list) = parse_script(&format!("why {task}")) {
             self.prepare_why(&list);
         }
-        self.session().node_scores(task, known)
+        self.session().node_scores(task, cached)
     }
 
     /// Seeks to a [position](Session::position).
@@ -224,7 +224,7 @@ impl Timeline {
     }
 
     /// Takes checkpoints and snapshots while replaying to `target`, so that later seeks nearby are fast.
-    fn snapshot_on_the_way(&mut self, session: &Session, target: u64) {
+    fn snapshot_near_target(&mut self, session: &Session, target: u64) {
         checkpoint_if_due(&mut self.checkpoints, session);
         let position = session.position();
         let close = target.saturating_sub(position) < 2 * SNAPSHOT_SPACING;
@@ -240,7 +240,7 @@ impl Timeline {
         let script = self.script();
         let mut session = self.nearest(position);
         while !is_target(&session) && script.step(&mut session)? {
-            self.snapshot_on_the_way(&session, position);
+            self.snapshot_near_target(&session, position);
         }
         session.discard_output();
         session.marks = self.head.marks.clone();

@@ -17,7 +17,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(super) struct NodeNetworkUsage {
     /// Per node: the number of live tasks on each network, in order of first use.
-    needs_load_balancer: BTreeMap<NodeKey, Vec<(NetworkKey, u32)>>,
+    task_counts: BTreeMap<NodeKey, Vec<(NetworkKey, u32)>>,
     /// Nodes whose attachment failed. They are retried at their next event.
     unallocated: BTreeSet<NodeKey>,
     /// Per node: the networks on which its standalone containers have addresses.
@@ -44,7 +44,7 @@ impl NodeNetworkUsage {
         let mut changed = None;
         match (before, after) {
             (None, Some((node, networks))) => {
-                let node_counts = self.needs_load_balancer.entry(node).or_default();
+                let node_counts = self.task_counts.entry(node).or_default();
                 for attachment in networks.iter().filter(|attachment| needs_load_balancer(attachment)) {
                     let key = attachment.network.key;
                     match node_counts.iter_mut().find(|(network, _)| *network == key) {
@@ -57,7 +57,7 @@ impl NodeNetworkUsage {
                 }
             }
             (Some((node, networks)), None) => {
-                let node_counts = self.needs_load_balancer.entry(node).or_default();
+                let node_counts = self.task_counts.entry(node).or_default();
                 for attachment in networks.iter().filter(|attachment| needs_load_balancer(attachment)) {
                     let Some(index) = node_counts.iter().position(|(network, _)| *network == attachment.network.key)
                     else {
@@ -70,7 +70,7 @@ impl NodeNetworkUsage {
                     }
                 }
                 if node_counts.is_empty() {
-                    self.needs_load_balancer.remove(&node);
+                    self.task_counts.remove(&node);
                 }
             }
             _ => {}
@@ -120,7 +120,7 @@ impl NodeNetworkUsage {
 
     /// Drops the counts of a removed network, including those of tasks that are still stopping.
     pub(super) fn remove_network(&mut self, network: NetworkKey) {
-        for node_counts in self.needs_load_balancer.values_mut() {
+        for node_counts in self.task_counts.values_mut() {
             node_counts.retain(|(key, _)| *key != network);
         }
     }
@@ -133,16 +133,14 @@ impl NodeNetworkUsage {
     }
 
     fn networks(&self, node: NodeKey) -> impl Iterator<Item = NetworkKey> {
-        let guests = self.containers.get(&node).into_iter().flatten().copied();
-        self.needs_load_balancer.get(&node).into_iter().flatten().map(|(network, _)| *network).chain(guests)
+        let container_networks = self.containers.get(&node).into_iter().flatten().copied();
+        self.task_counts.get(&node).into_iter().flatten().map(|(network, _)| *network).chain(container_networks)
     }
 
     /// Whether the node has exactly the attachments that it needs.
     pub(super) fn is_allocated(&self, node: &Node, ingress: Option<NetworkKey>) -> bool {
         let has = |key: NetworkKey| node.attachments.iter().any(|attachment| attachment.network.key == key);
-        let wanted = |key: NetworkKey| {
-            Some(key) == ingress || self.networks(node.key).any(|attachments_in_use| attachments_in_use == key)
-        };
+        let wanted = |key: NetworkKey| Some(key) == ingress || self.networks(node.key).any(|network| network == key);
         node.guests.iter().all(|container| container.place.address.is_some())
             && self.networks(node.key).chain(ingress).all(has)
             && node.attachments.iter().all(|attachment| wanted(attachment.network.key))

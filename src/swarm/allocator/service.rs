@@ -11,17 +11,17 @@ use std::sync::Arc;
 /// Whether the service has the ports in its spec and, in VIP mode, a VIP on each of its networks.
 pub(super) fn is_allocated(service: &Service, ingress: Option<NetworkKey>) -> bool {
     let networks = &service.spec.task.uses.networks;
-    let allocate_vips = &service.endpoint.vips;
+    let vips = &service.endpoint.vips;
     if service.is_dnsrr() {
-        if !allocate_vips.is_empty() {
+        if !vips.is_empty() {
             return false;
         }
     } else {
-        let has = |key: &NetworkKey| allocate_vips.iter().any(|vip| vip.network.key == *key);
+        let has = |key: &NetworkKey| vips.iter().any(|vip| vip.network.key == *key);
         let is_needed = |vip: &Attachment| {
             networks.contains(&vip.network.key) || (Some(vip.network.key) == ingress && service.needs_ingress())
         };
-        if !networks.iter().all(has) || !allocate_vips.iter().all(is_needed) {
+        if !networks.iter().all(has) || !vips.iter().all(is_needed) {
             return false;
         }
     }

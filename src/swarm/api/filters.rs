@@ -72,14 +72,14 @@ impl Filters {
 
     /// Whether the labels match every `label` filter and no `label!` filter.
     pub(crate) fn selects_for_pruning(&self, labels: &super::Labels) -> bool {
-        self.labelled("label", labels) && !self.get("label!").iter().any(|wanted| has_label(labels, wanted))
+        self.labelled("label", labels) && !self.get("label!").iter().any(|filter| has_label(labels, filter))
     }
 }
 
-fn has_label(labels: &super::Labels, wanted: &str) -> bool {
-    match wanted.split_once('=') {
-        Some((key, value)) => labels.get(key).is_some_and(|own| own == value),
-        None => labels.contains_key(wanted),
+fn has_label(labels: &super::Labels, filter: &str) -> bool {
+    match filter.split_once('=') {
+        Some((key, value)) => labels.get(key).is_some_and(|actual| actual == value),
+        None => labels.contains_key(filter),
     }
 }
 

@@ -73,11 +73,11 @@ pub fn magnitude(text: &str) -> Result<u64, NumberError> {
         [b'0', _, ..] => (8, &lower[1..]),
         _ => (10, &lower[..]),
     };
-    decimal_digits(digits, radix)
+    parse_digits(digits, radix)
 }
 
 /// Parses unsigned digits in the given radix.
-pub fn decimal_digits(digits: &str, radix: u32) -> Result<u64, NumberError> {
+pub fn parse_digits(digits: &str, radix: u32) -> Result<u64, NumberError> {
     if digits.is_empty() || !digits.chars().all(|c| c.is_digit(radix)) {
         return Err(NumberError::Syntax);
     }

@@ -59,16 +59,16 @@ fn pairs(attributes: &Labels) -> String {
 
 /// Go's `url.QueryEscape`.
 fn query_escape(text: &str) -> String {
-    let mut query_escape = String::new();
+    let mut escaped = String::new();
     for byte in text.bytes() {
         match byte {
-            b' ' => query_escape.push('+'),
-            b'-' | b'_' | b'.' | b'~' => query_escape.push(char::from(byte)),
-            _ if byte.is_ascii_alphanumeric() => query_escape.push(char::from(byte)),
-            _ => query_escape += &format!("%{byte:02X}"),
+            b' ' => escaped.push('+'),
+            b'-' | b'_' | b'.' | b'~' => escaped.push(char::from(byte)),
+            _ if byte.is_ascii_alphanumeric() => escaped.push(char::from(byte)),
+            _ => escaped += &format!("%{byte:02X}"),
         }
     }
-    query_escape
+    escaped
 }
 
 /// A chunk of a service or task log stream.

@@ -9,17 +9,19 @@ const OFFICIAL: &str = "library/";
 const MAX_NAME_LEN: usize = 255;
 
 /// Whether `text` is not empty and every byte passes `test` or is one of `others`.
-fn made_of(text: &str, test: impl Fn(&u8) -> bool, others: &[u8]) -> bool {
+fn consists_of(text: &str, test: impl Fn(&u8) -> bool, others: &[u8]) -> bool {
     !text.is_empty() && text.bytes().all(|byte| test(&byte) || others.contains(&byte))
 }
 
 /// A host name or a bracketed IPv6 address, with an optional port.
 fn is_domain(text: &str) -> bool {
-    let host =
-        text.rsplit_once(':').filter(|(_, port)| made_of(port, u8::is_ascii_digit, b"")).map_or(text, |(host, _)| host);
-    let label = |label: &str| made_of(label, u8::is_ascii_alphanumeric, b"-") && label.trim_matches('-') == label;
+    let host = text
+        .rsplit_once(':')
+        .filter(|(_, port)| consists_of(port, u8::is_ascii_digit, b""))
+        .map_or(text, |(host, _)| host);
+    let label = |label: &str| consists_of(label, u8::is_ascii_alphanumeric, b"-") && label.trim_matches('-') == label;
     match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
-        Some(address) => made_of(address, u8::is_ascii_hexdigit, b":"),
+        Some(address) => consists_of(address, u8::is_ascii_hexdigit, b":"),
         None => host.split('.').all(label),
     }
 }
@@ -33,15 +35,16 @@ fn is_path(text: &str) -> bool {
 }
 
 fn is_tag(text: &str) -> bool {
-    made_of(text, u8::is_ascii_alphanumeric, b"_.-") && !text.starts_with(['.', '-']) && text.len() <= 128
+    consists_of(text, u8::is_ascii_alphanumeric, b"_.-") && !text.starts_with(['.', '-']) && text.len() <= 128
 }
 
 fn is_digest(text: &str) -> bool {
-    let word = |word: &str| made_of(word, u8::is_ascii_alphanumeric, b"") && word.as_bytes()[0].is_ascii_alphabetic();
+    let word =
+        |word: &str| consists_of(word, u8::is_ascii_alphanumeric, b"") && word.as_bytes()[0].is_ascii_alphabetic();
     text.split_once(':').is_some_and(|(algorithm, digits)| {
         algorithm.split(['-', '_', '+', '.']).all(word)
             && digits.len() >= 32
-            && made_of(digits, u8::is_ascii_hexdigit, b"")
+            && consists_of(digits, u8::is_ascii_hexdigit, b"")
     })
 }
 

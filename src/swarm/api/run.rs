@@ -149,8 +149,8 @@ impl ExecRequest {
 
 impl ShellState {
     /// Records the engine's handle for the shell, and whether its command is still running.
-    pub(crate) fn with_handle(mut self, number: u32, running: bool) -> Self {
-        self.variables.insert(HANDLE.into(), number.to_string());
+    pub(crate) fn with_handle(mut self, handle: u32, running: bool) -> Self {
+        self.variables.insert(HANDLE.into(), handle.to_string());
         self.variables.extend(running.then(|| (RUNNING.into(), String::new())));
         self
     }

@@ -33,12 +33,12 @@ impl Template {
     /// Executes the template on `value`, whose Go type is `kind`. A type not listed in `types`, such as a list row, has
     /// the fields of its JSON. The error is Go's text after `template parsing error: `.
     pub fn execute(&self, value: &Value, kind: &'static str) -> Result<String, String> {
-        let (text, result) = self.written(value, kind);
+        let (text, result) = self.execute_partial(value, kind);
         result.map(|()| text)
     }
 
     /// Like [`Self::execute`], but also returns the output produced before an error.
-    pub fn written(&self, value: &Value, kind: &'static str) -> (String, Result<(), String>) {
+    pub fn execute_partial(&self, value: &Value, kind: &'static str) -> (String, Result<(), String>) {
         let dot = Typed::new(value.clone(), kind);
         let variables = if self.has_variables { vec![("$".into(), dot.clone())] } else { Vec::new() };
         let mut executor =
@@ -209,7 +209,7 @@ impl Executor<'_> {
         {
             let time = fields(dot, before, position)?;
             let layout = self.term(argument, dot)?.display();
-            if let Some(text) = time.formatted(&layout) {
+            if let Some(text) = time.format_time(&layout) {
                 return Ok(Value::String(text).into());
             }
         }
@@ -453,9 +453,9 @@ mod tests {
         assert!(error("{{.UpdateStatus.State}}").ends_with(r#"map has no entry for key "UpdateStatus""#));
         // `info` has no raw JSON fallback.
         let info = json!({"Swarm": {"LocalNodeState": "active"}});
-        let executor = |text: &str| Template::parse(text)?.execute(&info, "system.dockerInfo");
-        assert_eq!(executor("{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").as_deref(), Ok("active 0"));
-        assert!(executor("{{.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type system.dockerInfo"));
-        assert!(executor("{{.Swarm.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type swarm.Info"));
+        let execute = |text: &str| Template::parse(text)?.execute(&info, "system.dockerInfo");
+        assert_eq!(execute("{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").as_deref(), Ok("active 0"));
+        assert!(execute("{{.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type system.dockerInfo"));
+        assert!(execute("{{.Swarm.Foo}}").unwrap_err().ends_with("can't evaluate field Foo in type swarm.Info"));
     }
 }

@@ -145,7 +145,7 @@ fn progress(state: &State) -> impl Iterator<Item = Progress> + '_ {
 fn renew(call: &RenewCall, tx: &mut Transaction) -> Result<(Certificate, Kek), ApiError> {
     let stage = if tx.state().cluster.is_some() { Stage::Running } else { Stage::Starting };
     let cluster = tx.state().cluster.clone().unwrap_or_default();
-    let realm = CaContext {
+    let context = CaContext {
         organization: cluster.id,
         root: &cluster.root,
         worker_secret: cluster.worker_secret,
@@ -159,7 +159,7 @@ fn renew(call: &RenewCall, tx: &mut Transaction) -> Result<(Certificate, Kek), A
         token: "",
     };
     let find = |id: Id, tx: &Transaction| tx.state().nodes.values().find(|node| node.id == id).cloned();
-    let decision = decide(stage, &request, &realm, tx.wall(), |id| find(id, tx).map(|node| node.role))?;
+    let decision = decide(stage, &request, &context, tx.wall(), |id| find(id, tx).map(|node| node.role))?;
     let Decision::Renew { node, role } = decision else {
         return Err(ApiError::grpc(Code::InvalidArgument, "A valid join token is necessary to join this cluster"));
     };

@@ -113,8 +113,8 @@ impl Renewer {
     }
 
     /// Handles a timer.
-    pub fn alarm_rings(&mut self, alarm: RenewerTimer, wall: Time, out: &mut RenewerOutbox) {
-        match alarm {
+    pub fn alarm_rings(&mut self, timer: RenewerTimer, wall: Time, out: &mut RenewerOutbox) {
+        match timer {
             RenewerTimer::Wake(generation) if generation == self.generation => self.send_request(0, out),
             RenewerTimer::Timeout(generation) if generation == self.generation => self.attempt_failed(wall, out),
             _ => {}
@@ -245,9 +245,14 @@ mod tests {
         next
     }
 
-    fn answer(renewer: &mut Renewer, out: &RenewerOutbox, with: Option<Certificate>, wall: Time) -> RenewerOutbox {
+    fn respond(
+        renewer: &mut Renewer,
+        out: &RenewerOutbox,
+        certificate: Option<Certificate>,
+        wall: Time,
+    ) -> RenewerOutbox {
         let mut next = RenewerOutbox::default();
-        renewer.answer(out.ask.expect("it asks").0, with, wall, &mut next);
+        renewer.answer(out.ask.expect("it asks").0, certificate, wall, &mut next);
         next
     }
 
@@ -255,7 +260,7 @@ mod tests {
     fn fail(renewer: &mut Renewer, mut out: RenewerOutbox, wall: Time) -> RenewerOutbox {
         for attempt in 0..ATTEMPTS {
             assert_eq!(out.ask.map(|(_, remote)| remote), Some(attempt > 0), "attempt {attempt}");
-            out = answer(renewer, &out, None, wall);
+            out = respond(renewer, &out, None, wall);
         }
         assert_eq!(out.ask, None);
         out
@@ -308,7 +313,7 @@ mod tests {
         assert_eq!(out.ask, Some((2, false)));
         assert_eq!(pending_timer(&out), (SECOND * 5, RenewerTimer::Timeout(2)));
         let new = certificate(Role::Worker, wall, DEFAULT_EXPIRY);
-        let out = answer(&mut renewer, &out, Some(new), wall);
+        let out = respond(&mut renewer, &out, Some(new), wall);
         assert_eq!(out.install, Some(new));
         assert!(pending_timer(&out).0 > Duration::from_hours(1000));
         // Stale timers and responses are ignored.
@@ -330,12 +335,12 @@ mod tests {
         assert_eq!(again, RenewerOutbox::default());
         let out = fire_timer(&mut renewer, &out, Time::ZERO);
         let wrong = certificate(Role::Worker, Time::ZERO, DEFAULT_EXPIRY);
-        let out = answer(&mut renewer, &out, Some(wrong), Time::ZERO);
+        let out = respond(&mut renewer, &out, Some(wrong), Time::ZERO);
         assert_eq!(renewer.failures(), 1);
         assert!(pending_timer(&out).0 < SECOND * 10);
         let out = fire_timer(&mut renewer, &out, Time::ZERO);
         let right = certificate(Role::Manager, Time::ZERO, DEFAULT_EXPIRY);
-        let out = answer(&mut renewer, &out, Some(right), Time::ZERO);
+        let out = respond(&mut renewer, &out, Some(right), Time::ZERO);
         assert_eq!((renewer.failures(), renewer.certificate().role), (0, Role::Manager));
         assert!(pending_timer(&out).0 > Duration::from_hours(1000));
     }
@@ -348,12 +353,12 @@ mod tests {
         let out = fire_timer(&mut renewer, &out, Time::ZERO);
         // The leader's clock is two hours ahead, so the certificate becomes valid here in one hour.
         let early = certificate(Role::Worker, Time::ZERO + Duration::from_hours(2), DEFAULT_EXPIRY);
-        let out = answer(&mut renewer, &out, Some(early), Time::ZERO);
+        let out = respond(&mut renewer, &out, Some(early), Time::ZERO);
         assert_eq!((out.install, out.ask, renewer.failures()), (None, None, 1));
         assert!(pending_timer(&out).0 < SECOND * 10);
         let later = Time::ZERO + Duration::from_hours(1);
         let out = fire_timer(&mut renewer, &out, later);
-        let out = answer(&mut renewer, &out, Some(early), later);
+        let out = respond(&mut renewer, &out, Some(early), later);
         assert_eq!((out.install, renewer.failures()), (Some(early), 0));
     }
 

@@ -121,7 +121,7 @@ mod tests {
         signer: Signer,
     }
 
-    fn lab() -> CaFixture {
+    fn fixture() -> CaFixture {
         let root = RootCa::new(RootId(1), Time::ZERO);
         let signer =
             Signer { organization: Id(9), issuer: root.id, cross_signed_by: None, expiry: Duration::from_hours(10) };
@@ -156,15 +156,15 @@ mod tests {
 
     #[test]
     fn a_valid_certificate_renews_with_the_current_role() {
-        let lab = lab();
+        let ca = fixture();
         // The certificate has the worker role, but the node object has the manager role.
-        let presented = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
+        let presented = ca.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
         let renewed = Ok(Decision::Renew { node: NODE, role: Role::Manager });
-        assert_eq!(lab.request(Some(&presented), "", 1), renewed);
-        assert_eq!(lab.request(Some(&presented), "nonsense", 1), renewed);
-        let removed = lab.signer.sign(Id(6), Role::Worker, Time::ZERO, 1);
+        assert_eq!(ca.request(Some(&presented), "", 1), renewed);
+        assert_eq!(ca.request(Some(&presented), "nonsense", 1), renewed);
+        let removed = ca.signer.sign(Id(6), Role::Worker, Time::ZERO, 1);
         assert_eq!(
-            lab.request(Some(&removed), &lab.token(1), 1),
+            ca.request(Some(&removed), &ca.token(1), 1),
             Err(format!(
                 "rpc error: code = NotFound desc = node {} not found when attempting to renew certificate",
                 Id(6)
@@ -174,31 +174,31 @@ mod tests {
 
     #[test]
     fn without_a_good_certificate_the_token_decides() {
-        let mut lab = lab();
-        let presented = lab.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
+        let mut ca = fixture();
+        let presented = ca.signer.sign(NODE, Role::Worker, Time::ZERO, 1);
         let foreign = Certificate { organization: Id(8), ..presented };
-        let (worker, manager) = (lab.token(1), lab.token(2));
+        let (worker, manager) = (ca.token(1), ca.token(2));
         let admitted = |role| Ok(Decision::Admit { role });
-        assert_eq!(lab.request(None, &worker, 0), admitted(Role::Worker));
-        assert_eq!(lab.request(None, &manager, 0), admitted(Role::Manager));
-        assert_eq!(lab.request(Some(&foreign), &worker, 0), admitted(Role::Worker));
+        assert_eq!(ca.request(None, &worker, 0), admitted(Role::Worker));
+        assert_eq!(ca.request(None, &manager, 0), admitted(Role::Manager));
+        assert_eq!(ca.request(Some(&foreign), &worker, 0), admitted(Role::Worker));
         // The certificate is expired or not yet valid.
-        assert_eq!(lab.request(Some(&presented), &worker, 11), admitted(Role::Worker));
+        assert_eq!(ca.request(Some(&presented), &worker, 11), admitted(Role::Worker));
         for (presented, hours) in [(None, 0), (Some(&foreign), 0), (Some(&presented), 11), (Some(&presented), -2)] {
-            for token in ["", "foobaz", &lab.token(3)] {
-                assert_eq!(lab.request(presented, token, hours), Err(REFUSED.to_owned()), "{token}");
+            for token in ["", "foobaz", &ca.token(3)] {
+                assert_eq!(ca.request(presented, token, hours), Err(REFUSED.to_owned()), "{token}");
             }
         }
-        lab.blacklist.add(NODE, Duration::from_hours(10), Time::ZERO);
-        assert_eq!(lab.request(Some(&presented), "", 1), Err(REFUSED.to_owned()));
+        ca.blacklist.add(NODE, Duration::from_hours(10), Time::ZERO);
+        assert_eq!(ca.request(Some(&presented), "", 1), Err(REFUSED.to_owned()));
     }
 
     #[test]
     fn a_stopped_or_starting_ca_rejects_requests() {
-        let lab = lab();
+        let ca = fixture();
         let text = |authority, has_csr| {
             let request = IssueRequest { has_csr, local: Some(NODE), shown: None, token: "" };
-            decide(authority, &request, &lab.context(), Time::ZERO, |_| Some(Role::Worker))
+            decide(authority, &request, &ca.context(), Time::ZERO, |_| Some(Role::Worker))
                 .map_err(|error| error.message)
         };
         assert_eq!(text(Authority::Stopped, true), Err("rpc error: code = Aborted desc = CA signer is stopped".into()));
@@ -212,9 +212,9 @@ mod tests {
 
     #[test]
     fn a_too_short_expiry_falls_back_to_the_default() {
-        let short = Signer { expiry: Duration::from_minutes(5), ..lab().signer };
+        let short = Signer { expiry: Duration::from_minutes(5), ..fixture().signer };
         assert_eq!(short.sign(NODE, Role::Worker, Time::ZERO, 1).validity(), DEFAULT_EXPIRY + BACKDATE);
-        assert_eq!(lab().signer.sign(NODE, Role::Worker, Time::ZERO, 1).validity(), Duration::from_hours(11));
+        assert_eq!(fixture().signer.sign(NODE, Role::Worker, Time::ZERO, 1).validity(), Duration::from_hours(11));
     }
 
     proptest! {
@@ -223,14 +223,14 @@ mod tests {
         fn access_requires_a_valid_token_or_certificate(
             organization in 8u128..10, issuer in 0u128..3, node in 4u128..7, hours in -3i64..15, secret in 0u128..4,
         ) {
-            let lab = lab();
+            let ca = fixture();
             let presented = Certificate {
                 organization: Id(organization),
                 issuer: RootId(issuer),
-                ..lab.signer.sign(Id(node), Role::Worker, Time::ZERO, 1)
+                ..ca.signer.sign(Id(node), Role::Worker, Time::ZERO, 1)
             };
             let good = organization == 9 && issuer == 1 && (-1..=10).contains(&hours);
-            match lab.request(Some(&presented), &lab.token(secret), hours) {
+            match ca.request(Some(&presented), &ca.token(secret), hours) {
                 Ok(Decision::Renew { node, .. }) => prop_assert!(good && node == NODE),
                 Ok(Decision::Admit { role }) => {
                     prop_assert!(!good);

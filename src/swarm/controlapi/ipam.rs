@@ -57,7 +57,7 @@ pub fn read(configs: &[api::IpamConfig]) -> Result<Vec<IpamConfig>, ApiError> {
     }
     match errors.as_slice() {
         [] => Ok(subnets),
-        [error_text] => Err(ApiError::new(400, format!("invalid network config:\n{error_text}"))),
+        [error] => Err(ApiError::new(400, format!("invalid network config:\n{error}"))),
         all => Err(ApiError::new(400, format!("invalid network config:\n* {}", all.join("\n* ")))),
     }
 }

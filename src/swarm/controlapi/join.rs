@@ -25,13 +25,13 @@ pub struct Setup {
 }
 
 /// Creates a cluster object with a new ID, root CA and join secrets, at the host's wall-clock time `wall`.
-pub fn new_cluster(ids: &mut Ids, host: &str, env_settings: &crate::swarm::settings::Settings, wall: Time) -> Cluster {
+pub fn new_cluster(ids: &mut Ids, host: &str, settings: &crate::swarm::settings::Settings, wall: Time) -> Cluster {
     Cluster {
         id: ids.secret("id.cluster", host),
-        task_history_limit: env_settings.task_history_limit,
-        task_log_driver: env_settings.task_log_driver.clone().map(Arc::new),
-        heartbeat_period: env_settings.heartbeat_period,
-        node_cert_expiry: env_settings.node_cert_expiry,
+        task_history_limit: settings.task_history_limit,
+        task_log_driver: settings.task_log_driver.clone().map(Arc::new),
+        heartbeat_period: settings.heartbeat_period,
+        node_cert_expiry: settings.node_cert_expiry,
         root: RootCa::new(RootId(ids.secret("secret.root", host).0), wall),
         worker_secret: ids.secret("secret.worker", host),
         manager_secret: ids.secret("secret.manager", host),

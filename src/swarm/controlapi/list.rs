@@ -23,15 +23,15 @@ pub(super) fn matches_any(filters: &Filters, key: &str, test: impl Fn(&str) -> b
 
 /// Like [`matches_any`], but ignores empty values.
 fn matches_any_nonempty(filters: &Filters, key: &str, test: impl Fn(&str) -> bool) -> bool {
-    let mut words = filters.get(key).iter().filter(|matches_any_nonempty| !matches_any_nonempty.is_empty()).peekable();
-    words.peek().is_none() || words.any(|matches_any_nonempty| test(matches_any_nonempty))
+    let mut values = filters.get(key).iter().filter(|value| !value.is_empty()).peekable();
+    values.peek().is_none() || values.any(|value| test(value))
 }
 
 /// Whether the labels match all values of the filter `key`, each either `name` or `name=value`.
-pub(super) fn matches_labels(filters: &Filters, key: &str, matches_labels: &api::Labels) -> bool {
+pub(super) fn matches_labels(filters: &Filters, key: &str, labels: &api::Labels) -> bool {
     filters.get(key).iter().all(|wanted| match wanted.split_once('=') {
-        Some((name, value)) => matches_labels.get(name).is_some_and(|found| found == value),
-        None => matches_labels.contains_key(wanted),
+        Some((name, value)) => labels.get(name).is_some_and(|found| found == value),
+        None => labels.contains_key(wanted),
     })
 }
 

@@ -210,10 +210,10 @@ fn random_name(state: &State, seed: Seed) -> String {
     ];
     let key = seed.key("service.name", &0u8);
     (0u64..)
-        .map(|draw| {
-            let first = FIRST[key.below(draw * 2, 16) as usize];
-            let second = SECOND[key.below(draw * 2 + 1, 16) as usize];
-            if draw < 256 { format!("{first}_{second}") } else { format!("{first}_{second}{draw}") }
+        .map(|attempt| {
+            let first = FIRST[key.below(attempt * 2, 16) as usize];
+            let second = SECOND[key.below(attempt * 2 + 1, 16) as usize];
+            if attempt < 256 { format!("{first}_{second}") } else { format!("{first}_{second}{attempt}") }
         })
         .find(|name| !state.services.values().any(|service| **service.name() == **name))
         .expect("numbers never run out")
@@ -240,14 +240,14 @@ mod tests {
         handler: impl FnOnce(&mut Transaction, &mut Ids) -> Result<Response, ApiError>,
     ) -> Result<(), String> {
         let mut tx = Transaction::new(state, crate::engine::Time::ZERO);
-        let answer = handler(&mut tx, &mut Ids::new(Seed(1)));
+        let result = handler(&mut tx, &mut Ids::new(Seed(1)));
         let changes: Vec<(Change, ChangeReason)> = tx.into_changes();
-        let answer = answer.map(|_| ()).map_err(|error| error.message);
-        if answer.is_ok() {
+        let result = result.map(|_| ()).map_err(|error| error.message);
+        if result.is_ok() {
             state.index += 1;
             changes.iter().for_each(|(change, _)| drop(state.apply(change)));
         }
-        answer
+        result
     }
 
     fn state_with_service(mode: api::ServiceMode) -> Result<State, String> {
@@ -292,8 +292,8 @@ mod tests {
             max_failure_ratio: 0.0,
             order: "stop-first".into(),
         });
-        let answer = write(&mut State::default(), |tx, ids| create(&with_update, tx, ids, Seed(1)));
-        assert_eq!(answer, Err(invalid("Jobs may not have an update config")));
+        let result = write(&mut State::default(), |tx, ids| create(&with_update, tx, ids, Seed(1)));
+        assert_eq!(result, Err(invalid("Jobs may not have an update config")));
     }
 
     #[test]

@@ -98,48 +98,48 @@ pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
 }
 
 /// Validates a service or network name: a DNS label that may also contain `_`.
-pub(super) fn validate_name(validate_name: &str) -> Result<(), ApiError> {
-    if validate_name.is_empty() {
+pub(super) fn validate_name(name: &str) -> Result<(), ApiError> {
+    if name.is_empty() {
         return Err(invalid("meta: name must be provided"));
     }
-    let parts = validate_name.split(['-', '_']);
+    let parts = name.split(['-', '_']);
     let well_formed = parts.clone().all(|part| part.bytes().all(|b| b.is_ascii_alphanumeric()))
         && parts.clone().next().is_some_and(|part| !part.is_empty())
         && parts.clone().next_back().is_some_and(|part| !part.is_empty());
     if !well_formed {
         return Err(invalid("name must be valid as a DNS name component"));
     }
-    if validate_name.len() > 63 {
+    if name.len() > 63 {
         return Err(invalid("name must be 63 characters or fewer"));
     }
     Ok(())
 }
 
 /// Validates the mount types. This is the engine's check, which precedes SwarmKit's.
-fn validate_mount_types(validate_mounts: &[api::Mount]) -> Result<(), ApiError> {
+fn validate_mount_types(mounts: &[api::Mount]) -> Result<(), ApiError> {
     let supported = ["", "bind", "volume", "tmpfs", "npipe", "cluster", "image"];
-    match validate_mounts.iter().find(|mount| !supported.contains(&mount.kind.as_str())) {
+    match mounts.iter().find(|mount| !supported.contains(&mount.kind.as_str())) {
         Some(mount) => Err(ApiError::new(400, format!("invalid MountType: \"{}\"", mount.kind))),
         None => Ok(()),
     }
 }
 
-fn validate_mounts(validate_mounts: &[api::Mount]) -> Result<(), ApiError> {
-    for (index, mount) in validate_mounts.iter().enumerate() {
-        if validate_mounts[..index].iter().any(|other| other.target == mount.target) {
+fn validate_mounts(mounts: &[api::Mount]) -> Result<(), ApiError> {
+    for (index, mount) in mounts.iter().enumerate() {
+        if mounts[..index].iter().any(|other| other.target == mount.target) {
             return Err(invalid(format!("ContainerSpec: duplicate mount point: {}", mount.target)));
         }
     }
     Ok(())
 }
 
-fn validate_image(validate_image: &str) -> Result<(), ApiError> {
-    if validate_image.is_empty() {
+fn validate_image(image: &str) -> Result<(), ApiError> {
+    if image.is_empty() {
         return Err(invalid("ContainerSpec: image reference must be provided"));
     }
-    match api::Reference::parse(validate_image) {
+    match api::Reference::parse(image) {
         Ok(_) => Ok(()),
-        Err(_) => Err(invalid(format!("ContainerSpec: \"{validate_image}\" is not a valid repository/tag"))),
+        Err(_) => Err(invalid(format!("ContainerSpec: \"{image}\" is not a valid repository/tag"))),
     }
 }
 
@@ -179,11 +179,10 @@ fn platform(platform: &api::Platform) -> Platform {
 fn plugins(template: &api::TaskSpec) -> Vec<Plugin> {
     let volumes = template.container_spec.mounts.iter().filter(|mount| mount.kind == "volume");
     let volumes = volumes.filter_map(|mount| mount.volume_options.as_ref()?.driver_config.as_ref());
-    let volumes =
-        volumes.map(|driver| driver.name.as_str()).filter(|validate_name| !matches!(*validate_name, "" | "local"));
+    let volumes = volumes.map(|driver| driver.name.as_str()).filter(|name| !matches!(*name, "" | "local"));
     let log = template.log_driver.as_ref().map(|driver| driver.name.as_str());
-    let log = log.filter(|validate_name| !matches!(*validate_name, "" | "none"));
-    let plugin = |kind| move |validate_name: &str| Plugin { kind, name: validate_name.into() };
+    let log = log.filter(|name| !matches!(*name, "" | "none"));
+    let plugin = |kind| move |name: &str| Plugin { kind, name: name.into() };
     volumes.map(plugin(PluginKind::Volume)).chain(log.map(plugin(PluginKind::Log))).collect()
 }
 
@@ -205,9 +204,9 @@ fn validate_healthcheck(check: Option<&api::HealthConfig>) -> Result<(), ApiErro
         ("StartPeriod", check.start_period),
         ("StartInterval", check.start_interval),
     ];
-    for (validate_name, span) in spans {
+    for (name, span) in spans {
         if span != 0 && span < 1_000_000 {
-            return Err(invalid(format!("ContainerSpec: {validate_name} in HealthConfig cannot be less than 1ms")));
+            return Err(invalid(format!("ContainerSpec: {name} in HealthConfig cannot be less than 1ms")));
         }
     }
     if check.retries < 0 {

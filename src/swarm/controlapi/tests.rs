@@ -29,14 +29,14 @@ impl Fixture {
         handler: impl FnOnce(&mut Transaction, &mut crate::swarm::world::Env) -> Result<Response, ApiError>,
     ) -> Result<String, String> {
         let mut tx = Transaction::new(&self.state, Time::ZERO);
-        let answer = handler(&mut tx, &mut self.world.env);
+        let result = handler(&mut tx, &mut self.world.env);
         let changes = tx.into_changes();
-        assert!(answer.is_ok() || changes.is_empty(), "what is refused changes nothing");
+        assert!(result.is_ok() || changes.is_empty(), "what is refused changes nothing");
         for (change, _) in changes {
             self.state.apply(&change);
         }
         self.state.index += 1;
-        match answer {
+        match result {
             Ok(Response::Created(id)) => Ok(id),
             Ok(Response::ServiceCreated { id, .. }) => Ok(id),
             Ok(other) => Ok(format!("{other:?}")),

@@ -20,7 +20,7 @@ pub(in crate::swarm) struct AttachCall {
 }
 
 impl AttachCall {
-    pub fn refused(&self, status: u16, text: &str) -> ApiError {
+    pub fn error(&self, status: u16, text: &str) -> ApiError {
         let text = if self.starts { format!("{NETWORK_SETUP_ERROR}{text}") } else { text.to_owned() };
         ApiError::new(status, text)
     }

@@ -38,7 +38,7 @@ struct Leases {
 
 impl Leases {
     /// The lowest free address in `first..last`.
-    fn lowest(&mut self, first: u32, last: u32, gateway: Ipv4Addr) -> Option<Ipv4Addr> {
+    fn lowest_free(&mut self, first: u32, last: u32, gateway: Ipv4Addr) -> Option<Ipv4Addr> {
         let from = self.full_below.map_or(first, |below| first.max(below.into()));
         let mut free = (from..last).map(Ipv4Addr::from);
         let found = free.find(|address| *address != gateway && !self.taken.contains(address))?;
@@ -82,9 +82,9 @@ pub(super) fn status(
         if subnet.length < 31 {
             used.extend([subnet.first(), subnet.last()].map(Ipv4Addr::from));
         }
-        let free = range.unwrap_or(subnet);
-        let taken = used.iter().filter(|address| free.contains(**address)).count() as u64;
-        let status = api::SubnetStatus { in_use: used.len() as u64, available: free.size().saturating_sub(taken) };
+        let range = range.unwrap_or(subnet);
+        let taken = used.iter().filter(|address| range.contains(**address)).count() as u64;
+        let status = api::SubnetStatus { in_use: used.len() as u64, available: range.size().saturating_sub(taken) };
         (subnet.to_string(), status)
     });
     api::NetworkStatus { ipam: api::IpamStatus { subnets: subnets.collect() } }
@@ -103,7 +103,7 @@ fn options(pairs: &[(&str, &str)]) -> Labels {
     pairs.iter().map(|(key, value)| (format!("com.docker.network.{key}"), (*value).to_owned())).collect()
 }
 
-fn block(a: u8, b: u8, c: u8, length: u8) -> Subnet {
+fn ipv4_subnet(a: u8, b: u8, c: u8, length: u8) -> Subnet {
     Subnet { base: Ipv4Addr::new(a, b, c, 0), length }
 }
 
@@ -164,10 +164,10 @@ impl Bridges {
         let bridge = self.user_defined.iter().find(|bridge| bridge.request.name == network);
         // Docker treats the default bridge's subnet as user-configured.
         let configured = network == BRIDGE || bridge.is_some_and(|bridge| !bridge.request.ipam.is_empty());
-        let block = self.subnet_and_gateway(network);
-        if block.is_some_and(|(subnet, _)| configured && !subnet.contains(requested)) {
+        let pool = self.subnet_and_gateway(network);
+        if pool.is_some_and(|(subnet, _)| configured && !subnet.contains(requested)) {
             errors.push(format!("no configured subnet or ip-range contain the IP address {requested}"));
-        } else if !configured && (block.is_some() || matches!(network, "host" | "none")) {
+        } else if !configured && (pool.is_some() || matches!(network, "host" | "none")) {
             errors.push(
                 "user specified IP address is supported only when connecting to networks with user configured subnets"
                     .into(),
@@ -183,7 +183,7 @@ impl Bridges {
     /// A bridge's subnet and gateway, or `None` if there is no such bridge.
     fn subnet_and_gateway(&self, network: &str) -> Option<(Subnet, Ipv4Addr)> {
         if network == BRIDGE {
-            let subnet = block(172, 17, 0, 16);
+            let subnet = ipv4_subnet(172, 17, 0, 16);
             return Some((subnet, first_address(subnet)));
         }
         if network == GATEWAY_BRIDGE {
@@ -236,7 +236,7 @@ impl Bridges {
         };
         let leases = self.leases.entry(network.to_owned()).or_default();
         // Release the container's current address first, so that it can request it again.
-        let before = leases.remove(container);
+        let previous = leases.remove(container);
         let address = match requested {
             Some(address) if leases.taken.contains(&address) || address == gateway => {
                 Err(ApiError::new(403, "Address already in use"))
@@ -245,11 +245,11 @@ impl Bridges {
             None => {
                 // The second address of `docker_gwbridge` is reserved for the ingress sandbox.
                 let first = subnet.first() + if network == GATEWAY_BRIDGE { 3 } else { 1 };
-                let free = leases.lowest(first, subnet.last(), gateway);
+                let free = leases.lowest_free(first, subnet.last(), gateway);
                 free.ok_or_else(|| ApiError::new(500, "no available IPv4 addresses on this network's address pools"))
             }
         };
-        if let Some(address) = address.as_ref().ok().copied().or(before) {
+        if let Some(address) = address.as_ref().ok().copied().or(previous) {
             leases.insert(container, address);
         }
         address.map(|_| ())
@@ -288,15 +288,15 @@ impl Bridges {
     }
 
     pub(super) fn subnets(&self) -> impl Iterator<Item = Subnet> {
-        let first = [block(172, 17, 0, 16)];
+        let first = [ipv4_subnet(172, 17, 0, 16)];
         let gateway = self.gateway.map(|(_, subnet)| subnet);
         first.into_iter().chain(gateway).chain(self.user_defined.iter().map(|bridge| bridge.ipam.subnet))
     }
 
     /// The first default address pool that no bridge uses.
     fn free_subnet(&self) -> Option<Subnet> {
-        let large = (17..=31).map(|second| block(172, second, 0, 16));
-        let small = (0..16).map(|part| block(192, 168, part * 16, 20));
+        let large = (17..=31).map(|second| ipv4_subnet(172, second, 0, 16));
+        let small = (0..16).map(|part| ipv4_subnet(192, 168, part * 16, 20));
         large.chain(small).find(|pool| self.subnets().all(|taken| !taken.overlaps(*pool)))
     }
 
@@ -326,9 +326,9 @@ impl Bridges {
             ..api::Network::default()
         };
         let default = IpamConfig {
-            subnet: block(172, 17, 0, 16),
+            subnet: ipv4_subnet(172, 17, 0, 16),
             range: None,
-            gateway: Some(first_address(block(172, 17, 0, 16))),
+            gateway: Some(first_address(ipv4_subnet(172, 17, 0, 16))),
         };
         let bridge = api::Network {
             ipam: ipam(&default),
@@ -358,15 +358,15 @@ impl Bridges {
                 ..network(3, GATEWAY_BRIDGE, "bridge", since)
             });
         }
-        all.extend(self.user_defined.iter().map(|bridge_state| api::Network {
-            id: bridge_state.id.clone(),
-            ipam: api::Ipam { options: Some(Labels::new()), ..ipam(&bridge_state.ipam) },
-            status: in_use(&bridge_state.request.name, &bridge_state.ipam),
-            internal: bridge_state.request.internal,
-            attachable: bridge_state.request.attachable,
-            options: Some(bridge_state.request.options.clone()),
-            labels: Some(bridge_state.request.labels.clone()),
-            ..network(0, &bridge_state.request.name, "bridge", bridge_state.created_at)
+        all.extend(self.user_defined.iter().map(|bridge| api::Network {
+            id: bridge.id.clone(),
+            ipam: api::Ipam { options: Some(Labels::new()), ..ipam(&bridge.ipam) },
+            status: in_use(&bridge.request.name, &bridge.ipam),
+            internal: bridge.request.internal,
+            attachable: bridge.request.attachable,
+            options: Some(bridge.request.options.clone()),
+            labels: Some(bridge.request.labels.clone()),
+            ..network(0, &bridge.request.name, "bridge", bridge.created_at)
         }));
         all
     }
@@ -442,7 +442,7 @@ impl Bridges {
             let text = format!("{} is a pre-defined network and cannot be removed", network.name);
             return Err(ApiError::new(403, text));
         }
-        let is_user_defined = self.user_defined.iter().any(|is_user_defined| is_user_defined.id == network.id);
+        let is_user_defined = self.user_defined.iter().any(|bridge| bridge.id == network.id);
         if let Some(endpoint) = network.containers.values().next().filter(|_| is_user_defined) {
             let text = format!(
                 "error while removing network: network {} has active endpoints (name:\"{}\" id:\"{}\")",
@@ -452,7 +452,7 @@ impl Bridges {
             );
             return Err(ApiError::new(403, text));
         }
-        if let Some(index) = self.user_defined.iter().position(|is_user_defined| is_user_defined.id == network.id) {
+        if let Some(index) = self.user_defined.iter().position(|bridge| bridge.id == network.id) {
             self.user_defined.remove(index);
         } else if in_swarm {
             let id = &network.id;
@@ -490,7 +490,7 @@ mod tests {
         bridges
     }
 
-    fn last(bridges: &Bridges, network: &str, container: u128) -> u8 {
+    fn last_octet(bridges: &Bridges, network: &str, container: u128) -> u8 {
         bridges.leased(network, ContainerId(container)).unwrap().address.octets()[3]
     }
 
@@ -501,25 +501,25 @@ mod tests {
             bridges.lease(BRIDGE, ContainerId(container), None).unwrap();
             bridges.lease(GATEWAY_BRIDGE, ContainerId(container), None).unwrap();
         }
-        assert_eq!([1, 2, 3].map(|container| last(&bridges, BRIDGE, container)), [2, 3, 4]);
-        assert_eq!([1, 2, 3].map(|container| last(&bridges, GATEWAY_BRIDGE, container)), [3, 4, 5]);
+        assert_eq!([1, 2, 3].map(|container| last_octet(&bridges, BRIDGE, container)), [2, 3, 4]);
+        assert_eq!([1, 2, 3].map(|container| last_octet(&bridges, GATEWAY_BRIDGE, container)), [3, 4, 5]);
         bridges.release(ContainerId(2));
         bridges.lease(BRIDGE, ContainerId(4), None).unwrap();
         bridges.lease(BRIDGE, ContainerId(5), None).unwrap();
-        assert_eq!([4, 5].map(|container| last(&bridges, BRIDGE, container)), [3, 5]);
+        assert_eq!([4, 5].map(|container| last_octet(&bridges, BRIDGE, container)), [3, 5]);
     }
 
     #[test]
     fn container_can_request_its_own_address_again() {
         let mut bridges = host();
-        let wanted = Some(Ipv4Addr::new(172, 17, 0, 9));
-        bridges.lease(BRIDGE, ContainerId(1), wanted).unwrap();
-        bridges.lease(BRIDGE, ContainerId(1), wanted).unwrap();
-        let error = bridges.lease(BRIDGE, ContainerId(2), wanted).unwrap_err();
+        let requested = Some(Ipv4Addr::new(172, 17, 0, 9));
+        bridges.lease(BRIDGE, ContainerId(1), requested).unwrap();
+        bridges.lease(BRIDGE, ContainerId(1), requested).unwrap();
+        let error = bridges.lease(BRIDGE, ContainerId(2), requested).unwrap_err();
         assert_eq!((error.status, error.message.as_str()), (403, "Address already in use"));
         bridges.lease(BRIDGE, ContainerId(2), None).unwrap();
         let gateway = Some(Ipv4Addr::new(172, 17, 0, 1));
         assert!(bridges.lease(BRIDGE, ContainerId(2), gateway).is_err());
-        assert_eq!(last(&bridges, BRIDGE, 2), 2, "a refusal leaves it what it had");
+        assert_eq!(last_octet(&bridges, BRIDGE, 2), 2, "a refusal leaves it what it had");
     }
 }

@@ -147,13 +147,17 @@ impl Builder<'_> {
         if let Some((name, _)) = instruction.flags.iter().find(|(name, _)| !supported_flags.contains(&name.as_str())) {
             return Err(format!("swarmlab: {keyword} --{name} is not modelled yet"));
         }
-        let other = instruction.flag("from").map(|name| self.source(name, earlier)).transpose()?;
-        let from = other.as_ref().map_or(&self.context, |other| &other.contents.files);
+        let source_stage = instruction.flag("from").map(|name| self.source(name, earlier)).transpose()?;
+        let from = source_stage.as_ref().map_or(&self.context, |source_stage| &source_stage.contents.files);
         let target = stage.path(destination);
         let into_folder = destination.ends_with(['/', '.']) || sources.len() > 1 || stage.has_folder(&target);
         let mode = instruction.flag("chmod").map(|mode| u32::from_str_radix(mode, 8).unwrap_or(0o755));
-        let mut documents = instruction.documents.iter();
-        stage.record(&format!("{} {:?}", instruction.cache_key(), other.as_ref().map(|other| &other.contents.id)));
+        let mut documents = instruction.heredocs.iter();
+        stage.record(&format!(
+            "{} {:?}",
+            instruction.cache_key(),
+            source_stage.as_ref().map(|source_stage| &source_stage.contents.id)
+        ));
         for source in sources {
             let is_archive = source.contains(".tar") || source.ends_with(".tgz");
             let opaque = keyword == "ADD" && (source.contains("://") || is_archive);
@@ -167,15 +171,17 @@ impl Builder<'_> {
                 }
                 None => context::select(from, source, &target, into_folder)?,
             };
-            let optional = other.is_some() || source.contains(['*', '?', '[', ':']) || normalize_path(source) == "/";
+            let optional =
+                source_stage.is_some() || source.contains(['*', '?', '[', ':']) || normalize_path(source) == "/";
             if entries.is_empty() && !optional {
                 return Err(format!("failed to compute cache key: {:?}: not found", normalize_path(source)));
             }
-            if opaque || (entries.is_empty() && other.is_some()) {
+            if opaque || (entries.is_empty() && source_stage.is_some()) {
                 stage.contents.skipped_run = true;
                 self.assumptions.push(t!(images_copy_unknown, source));
             }
-            stage.contents.skipped_run |= other.as_ref().is_some_and(|other| other.contents.skipped_run);
+            stage.contents.skipped_run |=
+                source_stage.as_ref().is_some_and(|source_stage| source_stage.contents.skipped_run);
             *copied += entries.len();
             if *copied > MAX_FILES {
                 return Err(format!("swarmlab: a build can copy at most {MAX_FILES} files"));
@@ -323,7 +329,7 @@ impl Stage {
             }
             "VOLUME" => {
                 for volume in self.list(instruction)?.iter().map(|path| normalize_path(path)) {
-                    self.contents.volumes.retain(|known| *known != volume);
+                    self.contents.volumes.retain(|existing| *existing != volume);
                     self.contents.volumes.push(volume);
                 }
             }

@@ -187,7 +187,7 @@ fn summary(container: &Container, now: Time, wall_time: Time) -> ContainerSummar
         ports: ports.join(", "),
         labels: labels(container),
         size_rw: WRITABLE_LAYER_SIZE,
-        size_root_fs: WRITABLE_LAYER_SIZE + crate::swarm::daemon::images::unpacked(&container.behaviour),
+        size_root_fs: WRITABLE_LAYER_SIZE + crate::swarm::daemon::images::unpacked_size(&container.behaviour),
         mounts: container
             .mounts
             .iter()

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 /// What the daemon did with a request.
 pub(in crate::swarm) enum Handling<'r> {
-    Answered(Answer),
+    Completed(Answer),
     /// Unless the request failed, its response is an output of this step or a later one.
     Started(Result<(), ApiError>),
     Swarm(SwarmRequest<'r>),
@@ -41,9 +41,9 @@ pub(in crate::swarm) enum SwarmRequest<'r> {
 impl Daemon<'_> {
     /// Serves a request, or classifies it without any effect if it involves the swarm node.
     pub fn handle<'r>(&mut self, request_id: RequestId, request: &'r Request) -> Handling<'r> {
-        use Handling::{Answered, Started, Swarm};
+        use Handling::{Completed, Started, Swarm};
         match request {
-            Request::Version => Answered(Ok(Response::Version(Arc::new(Version {
+            Request::Version => Completed(Ok(Response::Version(Arc::new(Version {
                 version: "29.7.2".into(),
                 api_version: "1.55".into(),
                 min_api_version: "1.40".into(),
@@ -53,15 +53,15 @@ impl Daemon<'_> {
                 Started(Ok(()))
             }
 
-            Request::ContainerList { all, limit, filters } => Answered(self.container_list(*all, *limit, filters)),
-            Request::ContainerInspect(id) => Answered(self.container_inspect(id)),
-            Request::ContainerLogs { id, options } => Answered(self.container_logs(id, options)),
-            Request::ContainerTop { id, options } => Answered(self.container_top(id, options)),
-            Request::ContainerPause(id) => Answered(self.container_pause(id)),
-            Request::ContainerUnpause(id) => Answered(self.container_unpause(id)),
-            Request::ContainerRename { id, name } => Answered(self.container_rename(id, name)),
-            Request::ContainerKill { id, signal } => Answered(self.container_kill(id, signal.as_deref())),
-            Request::ContainerPrune(filters) => Answered(self.container_prune(filters)),
+            Request::ContainerList { all, limit, filters } => Completed(self.container_list(*all, *limit, filters)),
+            Request::ContainerInspect(id) => Completed(self.container_inspect(id)),
+            Request::ContainerLogs { id, options } => Completed(self.container_logs(id, options)),
+            Request::ContainerTop { id, options } => Completed(self.container_top(id, options)),
+            Request::ContainerPause(id) => Completed(self.container_pause(id)),
+            Request::ContainerUnpause(id) => Completed(self.container_unpause(id)),
+            Request::ContainerRename { id, name } => Completed(self.container_rename(id, name)),
+            Request::ContainerKill { id, signal } => Completed(self.container_kill(id, signal.as_deref())),
+            Request::ContainerPrune(filters) => Completed(self.container_prune(filters)),
             Request::ContainerCreate(create) => Started(self.container_create(create, request_id)),
             Request::ContainerStart(id) => Started(self.container_start(id, request_id)),
             Request::ContainerStop { id, timeout, signal } | Request::ContainerRestart { id, timeout, signal } => {
@@ -77,26 +77,26 @@ impl Daemon<'_> {
             }
             Request::ContainerExec(exec) => Started(self.container_exec(exec, request_id)),
 
-            Request::ImageList => Answered(self.image_list()),
-            Request::ImageInspect(name) => Answered(self.image_inspect(name)),
-            Request::ImageRemove { name, force } => Answered(self.image_remove(name, *force)),
+            Request::ImageList => Completed(self.image_list()),
+            Request::ImageInspect(name) => Completed(self.image_inspect(name)),
+            Request::ImageRemove { name, force } => Completed(self.image_remove(name, *force)),
             Request::ImagePull(name) => {
                 let RequestId { client, number } = request_id;
-                self.engine_do(|engine, around, out| engine.pull_for(client, number, name, around, out));
+                self.run_engine(|engine, cx, out| engine.pull_for(client, number, name, cx, out));
                 Started(Ok(()))
             }
 
-            Request::VolumeCreate(options) => Answered(self.volume_create(options)),
-            Request::VolumeList(filters) => Answered(self.volume_list(filters)),
-            Request::VolumeInspect(name) => Answered(self.volume_inspect(name)),
-            Request::VolumeRemove { name, force } => Answered(self.volume_remove(name, *force)),
-            Request::VolumePrune(filters) => Answered(self.volume_prune(filters)),
+            Request::VolumeCreate(options) => Completed(self.volume_create(options)),
+            Request::VolumeList(filters) => Completed(self.volume_list(filters)),
+            Request::VolumeInspect(name) => Completed(self.volume_inspect(name)),
+            Request::VolumeRemove { name, force } => Completed(self.volume_remove(name, *force)),
+            Request::VolumePrune(filters) => Completed(self.volume_prune(filters)),
 
             Request::NetworkConnect { container, endpoint } => {
                 Started(self.network_connect(container, endpoint, request_id))
             }
             Request::NetworkDisconnect { network, container, .. } => {
-                Answered(self.network_disconnect(network, container))
+                Completed(self.network_disconnect(network, container))
             }
             Request::NetworkList(_)
             | Request::NetworkInspect { .. }

@@ -258,12 +258,12 @@ impl Engine {
                     }
                 }
             }
-            Action::Attach(attachments, guests) => {
-                for (at, task, operation) in self.provision.attach(attachments, guests, cx.now) {
+            Action::Attach(attachments, container_attachments) => {
+                for (at, task, operation) in self.provision.attach(attachments, container_attachments, cx.now) {
                     out.alarms.push((at, EngineTimer::Attached(task, operation)));
                 }
             }
-            Action::Provide { complete, files, gone } => self.provision.provide(complete, files, &gone),
+            Action::Provide { complete, files, gone: removed } => self.provision.provide(complete, files, &removed),
             Action::Start { task, operation } => self.start_task(&task, operation, cx, out),
             Action::Wait { task, operation } => self.wait(task, operation, out),
             Action::Stop { task, operation } => self.stop_task(&task, operation, cx, out),
@@ -400,12 +400,12 @@ impl Engine {
     }
 
     /// Reports a sandbox change, if the container is on a swarm network.
-    fn notify_networks(&self, id: ContainerId, step: SandboxEvent, out: &mut EngineOutbox) {
+    fn notify_networks(&self, id: ContainerId, event: SandboxEvent, out: &mut EngineOutbox) {
         let task = self.containers.get(&id).and_then(Container::task);
         if task.is_some_and(|task| task.networks.iter().any(|attachment| !attachment.network.is_node_local()))
             || self.provision.guest(id).next().is_some()
         {
-            out.sandboxes.push((id, step));
+            out.sandboxes.push((id, event));
         }
     }
 
@@ -542,9 +542,9 @@ impl Engine {
     /// Removes all task containers when the node leaves its swarm.
     pub fn remove_all(&mut self, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let task_containers = self.containers.values().filter(|container| container.task().is_some());
-        let all: Vec<_> = task_containers.map(|container| container.id).collect();
+        let ids: Vec<_> = task_containers.map(|container| container.id).collect();
         self.forget_agent();
-        for id in all {
+        for id in ids {
             self.remove(id, true, cx, out);
         }
         self.provision.leave_swarm();

@@ -41,7 +41,7 @@ pub struct EventLog {
     unread: VecDeque<(u64, Unread)>,
     last: u64,
     /// The time and the event number up to which health probes have been merged in.
-    probed: (Time, u64),
+    probe_cursor: (Time, u64),
     /// When the next health probe wakes the waiting clients.
     next_probe_wake: Option<Time>,
     /// Future events, earliest first. `timer_at` is the time of the one that a timer is set for.
@@ -62,14 +62,14 @@ impl EventLog {
     pub fn forget(&mut self) -> Vec<(ClientId, u64)> {
         self.entries.clear();
         self.unread.clear();
-        self.probed.1 = self.last;
+        self.probe_cursor.1 = self.last;
         self.next_probe_wake = None;
         self.scheduled.clear();
         std::mem::take(&mut self.waiting).into_iter().map(|(id, _)| id.into()).collect()
     }
 
-    fn push_local(&mut self, engine_event: EngineEvent) {
-        self.push(Unread::Local(Arc::new(engine_event)));
+    fn push_local(&mut self, event: EngineEvent) {
+        self.push(Unread::Local(Arc::new(event)));
     }
 
     fn push(&mut self, entry: Unread) {
@@ -82,35 +82,35 @@ impl EventLog {
 
     fn mark_read(&mut self) {
         self.entries.extend(self.unread.drain(..).filter_map(|(number, entry)| match entry {
-            Unread::Local(engine_event) => Some((number, engine_event)),
+            Unread::Local(event) => Some((number, event)),
             Unread::Store(change, at) => Some((number, Arc::new(of_change(&change, at)?))),
         }));
     }
 
     /// Moves the future events that are due into the log.
     fn flush_due(&mut self, now: Time) {
-        let due = self.scheduled.partition_point(|engine_event| engine_event.at <= now);
+        let due = self.scheduled.partition_point(|event| event.at <= now);
         if due == 0 {
             return;
         }
         let due: Vec<EngineEvent> = self.scheduled.drain(..due).collect();
-        due.into_iter().for_each(|engine_event| self.push_local(engine_event));
+        due.into_iter().for_each(|event| self.push_local(event));
     }
 
     /// Adds a present or future event.
-    fn add(&mut self, engine_event: EngineEvent, now: Time) {
-        if engine_event.at > now {
-            let index = self.scheduled.partition_point(|pending| pending.at <= engine_event.at);
-            return self.scheduled.insert(index, engine_event);
+    fn add(&mut self, event: EngineEvent, now: Time) {
+        if event.at > now {
+            let index = self.scheduled.partition_point(|pending| pending.at <= event.at);
+            return self.scheduled.insert(index, event);
         }
         // A container that has exited gets no further signals.
-        if let EventSubject::Container { action, id: ended, .. } = &engine_event.subject
+        if let EventSubject::Container { action, id: exited_id, .. } = &event.subject
             && action == "die"
         {
             self.scheduled
-                .retain(|pending| !matches!(&pending.subject, EventSubject::Container { id, .. } if id == ended));
+                .retain(|pending| !matches!(&pending.subject, EventSubject::Container { id, .. } if id == exited_id));
         }
-        self.push_local(engine_event);
+        self.push_local(event);
     }
 }
 
@@ -123,8 +123,8 @@ impl Daemon<'_> {
         let now = self.wall();
         let log = &mut self.events;
         log.flush_due(now);
-        for engine_event in new_events {
-            log.add(engine_event, now);
+        for event in new_events {
+            log.add(event, now);
         }
         self.notify_event_readers();
     }
@@ -191,8 +191,8 @@ impl Daemon<'_> {
             self.events.waiting.push((request_id, EventsRequest { after, ..request }));
             return;
         }
-        let answer = Events { events, last: self.events.last, over: finished };
-        self.reply(request_id, Ok(Response::Events(Arc::new(answer))));
+        let response = Events { events, last: self.events.last, over: finished };
+        self.reply(request_id, Ok(Response::Events(Arc::new(response))));
     }
 
     /// Sets a timer for `span` on the host's clock.

@@ -151,11 +151,11 @@ pub struct Health {
 
 impl Health {
     /// Creates the state of a container that starts at `now`.
-    pub fn new(check: HealthCheck, answers: ProbeBehaviour, now: Time) -> Self {
+    pub fn new(check: HealthCheck, behaviour: ProbeBehaviour, now: Time) -> Self {
         let mut health = Self {
             check,
             started: now,
-            answers,
+            answers: behaviour,
             status: HealthStatus::Starting,
             streak: 0,
             next: None,
@@ -198,12 +198,12 @@ impl Health {
     /// Makes the next probe run its command, and returns when it starts.
     pub(crate) fn expire(&mut self, now: Time) -> Option<Time> {
         self.expired = None;
-        let mut ahead = self.clone();
-        ahead.advance(now);
-        if let Some(running) = ahead.next.filter(|start| *start < now) {
-            ahead.advance(running.saturating_add(self.probe().0));
+        let mut projected = self.clone();
+        projected.advance(now);
+        if let Some(running) = projected.next.filter(|start| *start < now) {
+            projected.advance(running.saturating_add(self.probe().0));
         }
-        self.expired = ahead.next;
+        self.expired = projected.next;
         self.expired
     }
 
@@ -211,15 +211,15 @@ impl Health {
     /// state.
     pub(crate) fn report(&mut self, start: Time, duration: Duration, code: i32, output: &str) -> Option<Self> {
         self.advance(start);
-        let answers =
+        let behaviour =
             ProbeBehaviour { good_from: (code == 0).then_some(self.started), takes: duration, ..self.answers };
         let previous_end = self.log.back().map(|probe| probe.end).filter(|end| *end > self.probing_since.0);
-        let before = previous_end.filter(|_| answers != self.answers).map(|end| {
+        let before = previous_end.filter(|_| behaviour != self.answers).map(|end| {
             let before = self.clone();
             self.probing_since = (end, self.status);
             before
         });
-        (self.answers, self.next, self.expired) = (answers, Some(start), None);
+        (self.answers, self.next, self.expired) = (behaviour, Some(start), None);
         self.set_output(start, code, output);
         before
     }
@@ -305,11 +305,11 @@ impl Health {
                 return None;
             }
             let (succeeds, same_until) = self.answers.at(start);
-            let good = succeeds && !timed_out;
+            let passed = succeeds && !timed_out;
             let in_start_period = start - self.started < self.check.start_period;
-            let uncounted = !good && self.status == HealthStatus::Starting && in_start_period;
+            let uncounted = !passed && self.status == HealthStatus::Starting && in_start_period;
             // Number of consecutive probes with this result that leave the status unchanged; `None` if unbounded.
-            let steady: Option<u64> = match (self.status, good) {
+            let steady: Option<u64> = match (self.status, passed) {
                 (HealthStatus::Healthy, true) | (HealthStatus::Unhealthy, false) => None,
                 (HealthStatus::Starting, false) if uncounted => None,
                 (HealthStatus::Starting | HealthStatus::Healthy, false) => {
@@ -338,8 +338,8 @@ impl Health {
             }
             let count = count?;
             if count >= 2 {
-                let last = self.skip(start, duration, cycle, count, good, timed_out);
-                if good {
+                let last = self.skip(start, duration, cycle, count, passed, timed_out);
+                if passed {
                     self.streak = 0;
                 } else if !uncounted {
                     self.streak = self.streak.saturating_add(count);
@@ -348,8 +348,8 @@ impl Health {
                 continue;
             }
             let before = self.status;
-            self.record(ProbeResult { start, end, good, timed_out });
-            if good {
+            self.record(ProbeResult { start, end, good: passed, timed_out });
+            if passed {
                 self.streak = 0;
                 self.status = HealthStatus::Healthy;
             } else if !uncounted {
@@ -372,12 +372,12 @@ impl Health {
         duration: Duration,
         cycle: Duration,
         count: u64,
-        good: bool,
+        passed: bool,
         timed_out: bool,
     ) -> Time {
         let nth = |n: u64| start.saturating_add(cycle * i64::try_from(n).unwrap_or(i64::MAX / cycle.as_nanos().max(1)));
         for n in count.saturating_sub(self.log_capacity as u64)..count {
-            self.record(ProbeResult { start: nth(n), end: nth(n).saturating_add(duration), good, timed_out });
+            self.record(ProbeResult { start: nth(n), end: nth(n).saturating_add(duration), good: passed, timed_out });
         }
         nth(count - 1)
     }

@@ -13,7 +13,7 @@ use std::sync::Arc;
 const BYTES_PER_MILLISECOND: i64 = 12_500;
 
 /// The size of an image's unpacked file system.
-pub fn unpacked(behaviour: &ImageBehaviour) -> i64 {
+pub fn unpacked_size(behaviour: &ImageBehaviour) -> i64 {
     behaviour.pull.as_millis() * BYTES_PER_MILLISECOND * 2
 }
 
@@ -42,7 +42,7 @@ impl Daemon<'_> {
     pub(super) fn image_list(&self) -> Answer {
         let images = self.engine.image_names().into_iter().map(|name| {
             let image = self.engine.image(&name, self.cx.catalogue);
-            let content = unpacked(&image.behaviour) / 2;
+            let content = unpacked_size(&image.behaviour) / 2;
             ImageSummary {
                 reference: familiar(&name).to_owned(),
                 id: format!("sha256:{}", image.id()),
@@ -147,7 +147,7 @@ impl Daemon<'_> {
             },
             architecture: "amd64".into(),
             os: "linux".into(),
-            size: unpacked(&behaviour) / 2,
+            size: unpacked_size(&behaviour) / 2,
         })))
     }
 

@@ -170,22 +170,22 @@ mod tests {
         super::refused(spec, &spec.container_spec, host, &HostFileSystem::default())
     }
 
-    fn with(resources: ResourceRequirements) -> Option<String> {
+    fn resources_error(resources: ResourceRequirements) -> Option<String> {
         refused(&TaskSpec { resources: Some(resources), ..TaskSpec::default() }, &host())
     }
 
     fn limits(limits: Resources) -> Option<String> {
-        with(ResourceRequirements { limits: Some(limits), ..ResourceRequirements::default() })
+        resources_error(ResourceRequirements { limits: Some(limits), ..ResourceRequirements::default() })
     }
 
     #[test]
     fn out_of_range_values_are_rejected() {
         let swappiness = |value| ResourceRequirements { memory_swappiness: Some(value), ..Default::default() };
         assert_eq!(
-            with(swappiness(200)).as_deref(),
+            resources_error(swappiness(200)).as_deref(),
             Some("Invalid value: 200, valid memory swappiness range is 0-100")
         );
-        assert_eq!((with(swappiness(100)), with(swappiness(-1))), (None, None));
+        assert_eq!((resources_error(swappiness(100)), resources_error(swappiness(-1))), (None, None));
         let oom = |oom_score_adj| TaskSpec {
             container_spec: ContainerSpec { oom_score_adj, ..ContainerSpec::default() },
             ..TaskSpec::default()
@@ -205,17 +205,17 @@ mod tests {
 
     #[test]
     fn unknown_capabilities_and_credential_specs_are_rejected() {
-        let with = |container_spec| refused(&TaskSpec { container_spec, ..TaskSpec::default() }, &host());
+        let error_for = |container_spec| refused(&TaskSpec { container_spec, ..TaskSpec::default() }, &host());
         let names = |name: &str| vec![name.to_owned()];
-        let add = |name: &str| with(ContainerSpec { capability_add: names(name), ..ContainerSpec::default() });
+        let add = |name: &str| error_for(ContainerSpec { capability_add: names(name), ..ContainerSpec::default() });
         assert_eq!((add("CAP_NET_ADMIN"), add("ALL")), (None, None));
         assert_eq!(add("CAP_FOO").as_deref(), Some(r#"invalid CapAdd: unknown capability: "CAP_FOO""#));
-        let drop = with(ContainerSpec { capability_drop: names("CAP_FOO"), ..ContainerSpec::default() });
+        let drop = error_for(ContainerSpec { capability_drop: names("CAP_FOO"), ..ContainerSpec::default() });
         assert_eq!(drop.as_deref(), Some(r#"invalid CapDrop: unknown capability: "CAP_FOO""#));
-        let mut account = ContainerSpec::default();
-        account.privileges.get_or_insert_default().credential_spec =
+        let mut spec = ContainerSpec::default();
+        spec.privileges.get_or_insert_default().credential_spec =
             Some(CredentialSpec { file: "a.json".into(), ..CredentialSpec::default() });
-        assert_eq!(with(account).as_deref(), Some(r#"invalid --security-opt 2: "credentialspec=file://a.json""#));
+        assert_eq!(error_for(spec).as_deref(), Some(r#"invalid --security-opt 2: "credentialspec=file://a.json""#));
     }
 
     #[test]

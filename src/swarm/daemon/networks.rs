@@ -56,7 +56,7 @@ fn not_found(name: &str) -> ApiError {
 
 impl Daemon<'_> {
     /// Combines the leader's response with this host's networks.
-    pub fn network_answer(&mut self, request: &Request, leader: Answer) -> Answer {
+    pub fn network_response(&mut self, request: &Request, leader: Answer) -> Answer {
         match request {
             Request::NetworkList(filters) => self.network_list(filters, leader),
             Request::NetworkInspect { id, scope, verbose } => {
@@ -296,7 +296,7 @@ impl Daemon<'_> {
     }
 
     /// Removes a local network. Returns `None` if `name` matches none.
-    pub fn remove_own_network(&mut self, name: &str) -> Option<Answer> {
+    pub fn remove_local_network(&mut self, name: &str) -> Option<Answer> {
         let local = self.local_networks();
         let exact = local.iter().find(|network| network.id == name || network.name == name);
         let network = exact.or_else(|| {

@@ -24,13 +24,14 @@ impl Daemon<'_> {
             return Err(ApiError::new(409, format!("plugin {name} already exists")));
         }
         let (_, duration) = self.base_image(reference).map_err(|reason| ApiError::new(404, reason))?;
-        let logs = reference.split(['/', '-', '_', ':']).any(|word| matches!(word, "log" | "logging" | "loki"));
-        self.outputs.push(Output::Assume(if logs {
+        let is_log_driver =
+            reference.split(['/', '-', '_', ':']).any(|word| matches!(word, "log" | "logging" | "loki"));
+        self.outputs.push(Output::Assume(if is_log_driver {
             t!(images_log_plugin, name)
         } else {
             t!(images_volume_plugin, name)
         }));
-        let kind = if logs { PluginKind::Log } else { PluginKind::Volume };
+        let kind = if is_log_driver { PluginKind::Log } else { PluginKind::Volume };
         self.engine.plugins.push(InstalledPlugin { plugin: Plugin { kind, name: name.into() }, enabled: false });
         Ok(duration)
     }

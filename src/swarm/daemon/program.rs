@@ -297,12 +297,12 @@ pub fn entrypoint_and_cmd(image: &ImageBehaviour, reference: &str) -> (Vec<Strin
 
 /// Joins a command line as Docker displays it: arguments that contain a space are quoted, without escaping.
 fn join_command_line(words: &[String]) -> String {
-    let mut join_command_line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
+    let mut line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
     for (index, word) in words.iter().enumerate() {
         let quote = if index > 0 && word.contains(' ') { "'" } else { "" };
-        join_command_line.extend([if index > 0 { " " } else { "" }, quote, word, quote]);
+        line.extend([if index > 0 { " " } else { "" }, quote, word, quote]);
     }
-    join_command_line
+    line
 }
 
 /// The command line of a health check's `test`.
@@ -328,8 +328,8 @@ pub(super) fn predict_test(
 
 /// How long a health check takes and whether it succeeds, or `None` if that depends on the container.
 pub fn test(words: &[String]) -> Option<(Duration, bool)> {
-    let (ending, _) = predict_test(words, Environment::new("/", []), &|_| ProgramLookup::Present)?;
-    Some((ending.after, ending.code == 0))
+    let (exit, _) = predict_test(words, Environment::new("/", []), &|_| ProgramLookup::Present)?;
+    Some((exit.after, exit.code == 0))
 }
 
 /// Parses a finite argument of `sleep`: `5`, `0.2`, `5s`, `2m`, `1d`.
@@ -347,7 +347,7 @@ mod tests {
     }
 
     fn ends(words: &[&str]) -> Option<(i64, i32)> {
-        run(words).ends.map(|ending| (ending.after.as_millis(), ending.code))
+        run(words).ends.map(|exit| (exit.after.as_millis(), exit.code))
     }
 
     /// The commands used in the recordings.
@@ -373,8 +373,8 @@ mod tests {
 
     #[test]
     fn unknown_commands_behave_like_the_image() {
-        let own = run(&["redis-server", "--appendonly", "yes"]);
-        assert_eq!((own.own, own.missing.as_deref(), own.ends), (true, None, None));
+        let program = run(&["redis-server", "--appendonly", "yes"]);
+        assert_eq!((program.own, program.missing.as_deref(), program.ends), (true, None, None));
         assert_eq!(&*run(&["-g", "daemon off;"]).command, "/entrypoint.sh -g 'daemon off;'");
         assert_eq!(run(&["sh", "-c", "curl x | grep y"]).ends, None);
     }
@@ -403,7 +403,7 @@ mod tests {
 
     #[test]
     fn shell_only_health_checks_are_predicted() {
-        let shell = |join_command_line: &str| test(&["CMD-SHELL".into(), join_command_line.into()]);
+        let shell = |command: &str| test(&["CMD-SHELL".into(), command.into()]);
         assert_eq!((shell("false"), shell("exit 0")), (Some((Duration::ZERO, false)), Some((Duration::ZERO, true))));
         assert_eq!(shell("sleep 3; exit 0"), Some((Duration::from_secs(3), true)));
         assert_eq!(shell("curl -f http://localhost/ || exit 1"), None);

@@ -30,15 +30,15 @@ pub(crate) struct Publisher<'a> {
 
 impl Publisher<'_> {
     /// Handles a container lifecycle event. `Ended` is expected [`SANDBOX_TEARDOWN_DELAY`] after the exit.
-    pub(crate) fn container(&mut self, container: ContainerId, step: SandboxEvent) {
+    pub(crate) fn container(&mut self, container: ContainerId, event: SandboxEvent) {
         let endpoint = Endpoint { host: self.host, container };
         let found = self.engine.containers.get(&container);
-        match step {
+        match event {
             // It may have been disabled since it first became healthy.
             SandboxEvent::Serves if self.view.is_served(endpoint) => {}
             SandboxEvent::Joined | SandboxEvent::Serves => {
                 if let Some(container) = found {
-                    self.started(container, step);
+                    self.on_started(container, event);
                 }
             }
             SandboxEvent::Stops => {
@@ -61,7 +61,7 @@ impl Publisher<'_> {
     }
 
     /// Joins the networks that the engine has set up, and leaves those that it has removed.
-    pub(crate) fn follow_networks(&mut self) {
+    pub(crate) fn sync_networks(&mut self) {
         let provision = &self.engine.provision;
         let wanted = || provision.instances().map(|instance| instance.network.key);
         let joined = || self.view.networks().map(|network_view| network_view.network.key);
@@ -85,16 +85,16 @@ impl Publisher<'_> {
         }
     }
 
-    fn started(&mut self, container: &Container, step: SandboxEvent) {
-        let Some(task) = container.task() else { return self.standalone_started(container) };
+    fn on_started(&mut self, container: &Container, event: SandboxEvent) {
+        let Some(task) = container.task() else { return self.on_standalone_started(container) };
         let endpoint = Endpoint { host: self.host, container: container.id };
-        if step == SandboxEvent::Joined && self.view.is_served(endpoint) {
+        if event == SandboxEvent::Joined && self.view.is_served(endpoint) {
             // Left over from a run that has just ended.
             self.delete(endpoint, &|key| key.table == Table::Endpoint);
         }
         for attachment in task.networks.iter().filter(|attachment| !attachment.network.is_node_local()) {
             let key = |table| RecordKey { network: attachment.network.key, table, endpoint };
-            if let (SandboxEvent::Joined, Some(address)) = (step, attachment.address) {
+            if let (SandboxEvent::Joined, Some(address)) = (event, attachment.address) {
                 self.put(key(Table::Peer), Record::Peer(address));
             } else if let Some(endpoint_record) = EndpointRecord::of(task, attachment, names(container)) {
                 self.put(key(Table::Endpoint), Record::Served(Arc::new(endpoint_record)));
@@ -103,7 +103,7 @@ impl Publisher<'_> {
     }
 
     /// A standalone container is discoverable at once, whatever its health.
-    fn standalone_started(&mut self, container: &Container) {
+    fn on_standalone_started(&mut self, container: &Container) {
         let endpoint = Endpoint { host: self.host, container: container.id };
         for attachment in self.engine.provision.guest(container.id) {
             let Some(address) = attachment.address else { continue };

@@ -69,8 +69,13 @@ impl Dispatcher {
                     if containers.iter().any(is_duplicate) {
                         continue;
                     }
-                    let place = Attachment { network, address: None };
-                    containers.push(ContainerAttachment { id: task_id(container), container, place, wanted });
+                    let attachment = Attachment { network, address: None };
+                    containers.push(ContainerAttachment {
+                        id: task_id(container),
+                        container,
+                        place: attachment,
+                        wanted,
+                    });
                 }
                 AttachmentRequest::Detach { container, network } => {
                     let is_detached = |entry: &ContainerAttachment| {

@@ -37,12 +37,13 @@ impl Dispatcher {
                 None => removed.push(key),
             }
         }
-        let mut gone = std::mem::take(&mut session.released_files);
+        let mut removed_files = std::mem::take(&mut session.released_files);
         // A file released by one task may be needed by a new one.
-        gone.retain(|key| !files.iter().any(|file| file.key == *key));
+        removed_files.retain(|key| !files.iter().any(|file| file.key == *key));
         session.sequence += 1;
         let (route, id, sequence) = (session.route, session.id, session.sequence);
-        let message = ToAgent::Assignments { session: id, sequence, complete: false, tasks, removed, files, gone };
+        let message =
+            ToAgent::Assignments { session: id, sequence, complete: false, tasks, removed, files, gone: removed_files };
         self.outgoing.push((route, message));
     }
 
@@ -80,13 +81,13 @@ impl Dispatcher {
 
     /// Sends the node's certificate status, if it has a session.
     pub(super) fn send_certificate_update(&mut self, node: &Node) {
-        let news = self.certificate_update(node);
+        let update = self.certificate_update(node);
         if self.registering.contains(&node.key) || self.registered.contains(&node.key) {
             // The registration response will include it.
             return;
         }
         if let Some(session) = self.sessions.get(&node.key).filter(|session| session.id != 0) {
-            self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, news }));
+            self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, news: update }));
         }
     }
 

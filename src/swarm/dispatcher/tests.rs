@@ -88,9 +88,9 @@ impl Bench {
             if self.out.alarms[next].0 > end {
                 break;
             }
-            let (at, alarm) = self.out.alarms.remove(next);
+            let (at, timer) = self.out.alarms.remove(next);
             self.now = self.now.max(at);
-            self.dispatcher.alarm(alarm, &self.state, self.now, &mut self.out);
+            self.dispatcher.alarm(timer, &self.state, self.now, &mut self.out);
         }
         self.now = end;
         messages
@@ -171,8 +171,8 @@ fn test_heartbeat_timeout() {
     assert_eq!(bench.node_state(NODE).0, NodeState::Ready);
     bench.wait(Duration::from_millis(3_300));
     assert_eq!(bench.node_state(NODE), (NodeState::Down, "heartbeat failure"));
-    let answer = bench.send(NODE, &ToDispatcher::Heartbeat { node: NODE, session });
-    assert_eq!(refused(&answer), Some(DispatcherError::NotRegistered));
+    let response = bench.send(NODE, &ToDispatcher::Heartbeat { node: NODE, session });
+    assert_eq!(refused(&response), Some(DispatcherError::NotRegistered));
     bench.session(NODE);
     assert_eq!(bench.node_state(NODE).0, NodeState::Ready, "it registers anew");
 }
@@ -184,7 +184,7 @@ fn test_task_update() {
     let mut other_task = task(TaskState::Running);
     (other_task.key, other_task.id, other_task.node) = (TaskKey(1), Id(101), Some(NodeKey(1)));
     bench.state.apply(&Change::Task(Arc::new(other_task)));
-    let (own, other) = (bench.session(NODE), bench.session(NodeKey(1)));
+    let (session, other) = (bench.session(NODE), bench.session(NodeKey(1)));
     assert_eq!(refused(&bench.report(NodeKey(1), other, TaskState::Failed)), Some(DispatcherError::OtherNodesTask));
     assert_eq!(bench.stored(), TaskState::Running);
     // One update for another node's task invalidates the whole message.
@@ -212,9 +212,9 @@ fn test_task_update() {
     assert_eq!(refused(&bench.send(NodeKey(1), &message)), None);
     bench.wait(Duration::from_millis(150));
     assert_eq!(state(&bench, TaskKey(1)), TaskState::Failed);
-    assert_eq!(refused(&bench.report(NODE, own, TaskState::Starting)), None);
+    assert_eq!(refused(&bench.report(NODE, session, TaskState::Starting)), None);
     assert_eq!(bench.stored(), TaskState::Running, "states only go forward");
-    bench.report(NODE, own, TaskState::Failed);
+    bench.report(NODE, session, TaskState::Failed);
     assert_eq!(bench.stored(), TaskState::Failed);
     let applied = bench.state.tasks.get(TASK).expect("it is there").status.applied_at;
     assert!(applied > Time::ZERO, "with the leader's time");

@@ -115,8 +115,8 @@ impl Holder {
             Holder::Service(key) => state.services.get(key).is_some_and(|service| contains(&service.endpoint.vips)),
             Holder::Node(key) => state.nodes.get(key).is_some_and(|node| contains(&node.attachments)),
             Holder::Container(key, container) => state.nodes.get(key).is_some_and(|node| {
-                let own = node.guests.iter().filter(|attached| attached.container == container);
-                own.into_iter().any(|attached| contains(std::slice::from_ref(&attached.place)))
+                let of_container = node.guests.iter().filter(|attached| attached.container == container);
+                of_container.into_iter().any(|attached| contains(std::slice::from_ref(&attached.place)))
             }),
         }
     }

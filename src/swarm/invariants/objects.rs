@@ -92,9 +92,9 @@ fn check_placement(task: &Task, node: &Node, state: &State) -> Option<InvariantV
             other.key != task.key && (TaskState::Assigned..=TaskState::Running).contains(&other.status.state)
         })
     };
-    let own_ports: Vec<_> = host_ports(&task.ports).collect();
-    let clashes = || others().any(|other| host_ports(&other.ports).any(|port| own_ports.contains(&port)));
-    if !own_ports.is_empty() && clashes() && !has_uneven_ports(task, state) {
+    let task_ports: Vec<_> = host_ports(&task.ports).collect();
+    let clashes = || others().any(|other| host_ports(&other.ports).any(|port| task_ports.contains(&port)));
+    if !task_ports.is_empty() && clashes() && !has_uneven_ports(task, state) {
         return fail("no two tasks hold one host port of a node");
     }
     let siblings =
@@ -171,10 +171,10 @@ fn check_ports(old: &Service, new: &Service, state: &State) -> Option<InvariantV
         let ports = service.endpoint.ports.as_deref().unwrap_or_default();
         ports.iter().filter(|port| port.ingress).map(|port| (port.protocol, port.published)).collect()
     };
-    let own_ports = ingress(new);
+    let service_ports = ingress(new);
     let other = state.services.values().filter(|other| other.key != new.key);
     let clash =
-        other.filter(|other| ingress(other).iter().any(|port| own_ports.contains(port))).map(|other| other.name());
+        other.filter(|other| ingress(other).iter().any(|port| service_ports.contains(port))).map(|other| other.name());
     let clash = clash.last()?;
     violated("a published port belongs to one service", format!("{} and {clash}", new.name()))
 }
@@ -222,7 +222,7 @@ fn check_host_ports(node: &Node, state: &State) -> Option<InvariantViolation> {
 /// Invariants 8, 15 and 16.
 fn check_slots(service: &Service, state: &State) -> Option<InvariantViolation> {
     let mut live: BTreeSet<(u32, Option<NodeKey>)> = BTreeSet::new();
-    let (mut complete, mut seen) = (BTreeSet::new(), 0u32);
+    let (mut complete, mut started) = (BTreeSet::new(), 0u32);
     let iteration = service.job_status.map(|status| status.iteration);
     let changing = is_changing(service, state);
     for task in state.tasks_of_service(service.key).filter(|task| task.job_iteration == iteration) {
@@ -235,8 +235,8 @@ fn check_slots(service: &Service, state: &State) -> Option<InvariantViolation> {
             if done && !complete.insert(task.slot) {
                 return violated("a slot of a job completes once", task_label(task));
             }
-            seen += u32::from(done || task.desired <= TaskState::Complete);
-            if seen > total {
+            started += u32::from(done || task.desired <= TaskState::Complete);
+            if started > total {
                 return violated("a job begins no more tasks than it needs", task_label(task));
             }
         }

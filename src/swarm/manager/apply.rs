@@ -83,13 +83,13 @@ impl Manager {
         }
         if let EntryKind::Normal(proposal) = &entry.kind {
             let (events, state) = (Arc::new(events), self.state.clone());
-            let asked_by = self.leader.as_ref().and_then(|leader| leader.proposal_cause(proposal.id));
+            let cause = self.leader.as_ref().and_then(|leader| leader.proposal_cause(proposal.id));
             cx.audit(Audit::Changes {
                 proposal: proposal.clone(),
                 events: events.clone(),
                 state,
                 leads: is_leader,
-                asked_by,
+                cause,
             });
             if is_leader && !events.is_empty() {
                 self.leader_committed(proposal.id, &events, cx);

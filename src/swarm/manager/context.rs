@@ -64,13 +64,13 @@ pub(crate) struct Storage<'a> {
 pub(crate) enum Output {
     Send(Arc<Packet>),
     /// Set a timer for the leader of a term, on the host's monotonic clock.
-    Alarm(Term, LeaderTimer, Time),
+    SetTimer(Term, LeaderTimer, Time),
     /// Flush the pending Raft write, and report when that is done.
     Flush,
     /// The disk has accepted a write.
     Flushed,
     /// The response to a call from the local daemon.
-    Answer(u64, Arc<Answer>),
+    Response(u64, Arc<Answer>),
     /// Part of a log stream of the local daemon.
     Log(u64, Arc<Result<LogPart, Failure>>),
     /// A proposal was applied to this earlier store.
@@ -120,7 +120,7 @@ pub(crate) enum Audit {
         events: Arc<Vec<Event>>,
         state: Arc<State>,
         leads: bool,
-        asked_by: Option<EventId>,
+        cause: Option<EventId>,
     },
     /// Log entries were written from this index on.
     Written(Index),
@@ -163,7 +163,7 @@ impl Context<'_> {
     }
 
     pub(super) fn strategy(&self) -> Strategy {
-        Strategy::within(self.policy, self.strategy)
+        Strategy::resolve(self.policy, self.strategy)
     }
 
     #[inline]

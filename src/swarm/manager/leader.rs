@@ -280,8 +280,8 @@ impl Manager {
         if !cx.loops.turns.is_empty() {
             cx.loops.turns.drain(..).for_each(|writer| leader.request_turn(writer));
         }
-        for &(at, alarm) in &cx.loops.alarms {
-            cx.outputs.push_back(Output::Alarm(leader.term, alarm, at));
+        for &(at, timer) in &cx.loops.alarms {
+            cx.outputs.push_back(Output::SetTimer(leader.term, timer, at));
         }
         cx.loops.alarms.clear();
         if !leader.dispatcher.outgoing.is_empty() {
@@ -294,19 +294,19 @@ impl Manager {
     }
 
     /// Handles a control loop's timer.
-    pub(crate) fn leader_alarm(&mut self, term: Term, alarm: LeaderTimer, at: Time, cx: &mut Context<'_>) {
+    pub(crate) fn on_leader_timer(&mut self, term: Term, timer: LeaderTimer, at: Time, cx: &mut Context<'_>) {
         if cx.monotonic() < at {
             // The host's clock was slowed after the timer was set.
-            return cx.emit(Output::Alarm(term, alarm, at));
+            return cx.emit(Output::SetTimer(term, timer, at));
         }
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = self.leader.as_mut().filter(|leader| leader.term == term) else { return };
-        match alarm {
+        match timer {
             LeaderTimer::MemberCheck(number) => return self.on_member_check_timeout(number, cx),
             LeaderTimer::LogStream(node, session) => return self.leader_log_timeout(node, session, cx),
             LeaderTimer::Roles => {
                 if let Some(roles) = leader.roles_mut() {
-                    roles.alarm();
+                    roles.on_timer();
                     self.leader_roles(cx);
                     self.leader_grant(cx);
                 }
@@ -314,7 +314,7 @@ impl Manager {
             }
             _ => {}
         }
-        match (alarm, &mut leader.loops) {
+        match (timer, &mut leader.loops) {
             (
                 LeaderTimer::DispatcherFlush
                 | LeaderTimer::Heartbeat(_)
@@ -322,9 +322,9 @@ impl Manager {
                 | LeaderTimer::Orphan(_),
                 _,
             ) => {
-                leader.dispatcher.alarm(alarm, state, now, cx.loops);
+                leader.dispatcher.alarm(timer, state, now, cx.loops);
                 // The session close is sent to a node that may be unreachable.
-                if let LeaderTimer::Heartbeat(node) = alarm
+                if let LeaderTimer::Heartbeat(node) = timer
                     && !leader.dispatcher.hears_from(node)
                 {
                     leader.broker.doubt(node, now);
@@ -333,11 +333,11 @@ impl Manager {
             (LeaderTimer::RootRotation, _) => leader.ca.alarm(state, now, cx.loops),
             (LeaderTimer::Scheduler, Some(loops)) => {
                 loops.scheduler.alarm(state, now, cx.loops);
-                loops.rebalancer.alarm(now, cx.loops);
+                loops.rebalancer.on_timer(now, cx.loops);
             }
             (LeaderTimer::Reaper, Some(loops)) => loops.reaper.alarm(state, now, cx.loops),
             (LeaderTimer::RestartDelay(_) | LeaderTimer::RestartGiveUp(_) | LeaderTimer::Update(..), Some(loops)) => {
-                loops.orchestrators.alarm(alarm, now, cx.loops);
+                loops.orchestrators.alarm(timer, now, cx.loops);
             }
             (LeaderTimer::Roles | LeaderTimer::MemberCheck(_) | LeaderTimer::LogStream(..), _) | (_, None) => {}
         }
@@ -506,8 +506,8 @@ impl Manager {
             (Writer::Authority, _) => leader.ca.written(),
             (Writer::Api(number) | Writer::Join(number), _) => {
                 if let Some(call) = leader.calls.remove(&number) {
-                    let answer = call.response.map_or_else(|| Err(lost_leadership()), |answer| (*answer).clone());
-                    self.leader_reply(call.reply, answer, call.grant, cx);
+                    let response = call.response.map_or_else(|| Err(lost_leadership()), |response| (*response).clone());
+                    self.leader_reply(call.reply, response, call.grant, cx);
                 }
                 return;
             }

@@ -139,13 +139,13 @@ impl Manager {
 
     /// Handles a failed send to a peer: refused, reset or timed out.
     pub(crate) fn peer_failed(&mut self, host: HostId, refused: bool, cx: &mut Context<'_>) {
-        let (own, now) = (cx.host, cx.now);
+        let (local_host, now) = (cx.host, cx.now);
         let mut members = Vec::new();
         let mut changed = false;
         for (member, peer) in self.peers.on_mut(host) {
             changed |= peer.lost();
             if refused {
-                peer.refused(now, cx.seed.key("raft.dial", &(own.0, cx.boot, host.0)));
+                peer.refused(now, cx.seed.key("raft.dial", &(local_host.0, cx.boot, host.0)));
             }
             members.push(member);
         }

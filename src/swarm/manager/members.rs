@@ -102,7 +102,7 @@ impl Manager {
         leader.members.checking.insert(check, (requester, node));
         let term = leader.term;
         cx.send(host, Body::HealthCheck { number: check });
-        cx.emit(Output::Alarm(term, LeaderTimer::MemberCheck(check), cx.monotonic() + HEALTH_CHECK_TIMEOUT));
+        cx.emit(Output::SetTimer(term, LeaderTimer::MemberCheck(check), cx.monotonic() + HEALTH_CHECK_TIMEOUT));
     }
 
     /// Handles a prospective member's successful health check.

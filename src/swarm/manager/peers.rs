@@ -30,8 +30,8 @@ pub struct Peer {
 
 impl Peer {
     /// Creates an inactive peer whose last contact is the given tick.
-    pub fn new(host: HostId, heard: u64) -> Self {
-        Self { host, active: false, failed_dials: 0, last_heard: heard, dial_at: Time::MIN }
+    pub fn new(host: HostId, tick: u64) -> Self {
+        Self { host, active: false, failed_dials: 0, last_heard: tick, dial_at: Time::MIN }
     }
 
     /// Whether a message can be sent: a connection exists, or the dial backoff has elapsed.

@@ -8,8 +8,8 @@ use crate::swarm::rpc::Body;
 
 impl Manager {
     /// The leader's host, if it is another one and reachable.
-    pub(super) fn remote_leader(&self, own: HostId) -> Option<HostId> {
-        self.leader_host(own).filter(|leader| *leader != own && self.is_active(*leader))
+    pub(super) fn remote_leader(&self, local_host: HostId) -> Option<HostId> {
+        self.leader_host(local_host).filter(|leader| *leader != local_host && self.is_active(*leader))
     }
 
     /// Handles an agent's message, or relays it to the leader.

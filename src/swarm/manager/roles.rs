@@ -90,7 +90,7 @@ impl RoleManager {
     }
 
     /// Handles the retry timer.
-    pub fn alarm(&mut self) {
+    pub fn on_timer(&mut self) {
         self.armed = false;
     }
 
@@ -106,7 +106,7 @@ impl RoleManager {
     ) -> Vec<RaftAction> {
         let deleted = std::mem::take(&mut self.deleted);
         self.orphaned_members.extend(deleted.iter().filter_map(|node| Some(state.member_of_node(*node)?.raft)));
-        self.orphaned_members.retain(|member| state.members.iter().any(|listed| listed.raft == *member));
+        self.orphaned_members.retain(|member| state.members.iter().any(|entry| entry.raft == *member));
         self.arm(now, out);
         let mut steps: Vec<_> = self.orphaned_members.iter().map(|member| RaftAction::Remove(*member)).collect();
         for &key in &self.pending {
@@ -140,7 +140,7 @@ impl Manager {
     pub(super) fn leader_roles(&mut self, cx: &mut Context<'_>) {
         let view = self.members_view();
         let now = cx.monotonic();
-        let Some(self_node) = self.state.members.iter().find(|listed| listed.raft == self.member) else { return };
+        let Some(self_node) = self.state.members.iter().find(|entry| entry.raft == self.member) else { return };
         let (self_node, member, state) = (self_node.node, self.member, self.state.clone());
         let Some(roles) = self.leader.as_mut().and_then(|leader| leader.roles_mut()) else { return };
         if roles.transfer_deadline.is_some_and(|until| now < until) {
@@ -238,7 +238,7 @@ mod tests {
         }
 
         /// Applies a store change. Returns whether a pass is due.
-        fn change(&mut self, change: &Change) -> bool {
+        fn apply(&mut self, change: &Change) -> bool {
             let event = self.state.apply(change);
             self.roles.watch(&event, self.now, &mut Outbox::default())
         }
@@ -246,11 +246,11 @@ mod tests {
         fn set_desired_role(&mut self, role: Role) -> bool {
             let mut node = (**self.state.nodes.get(DEMOTED).expect("it is there")).clone();
             node.spec.role = role;
-            self.change(&Change::Node(Arc::new(node)))
+            self.apply(&Change::Node(Arc::new(node)))
         }
 
         fn pass(&mut self) -> PassResult {
-            let members = self.state.members.iter().map(|listed| (listed.node, listed.raft, true)).collect();
+            let members = self.state.members.iter().map(|entry| (entry.node, entry.raft, true)).collect();
             let mut out = Outbox::default();
             let steps = self.roles.pass(&self.state, NodeKey(0), &MembersView { members }, self.now, &mut out);
             (steps, out.turns.contains(&Writer::Roles))
@@ -258,14 +258,14 @@ mod tests {
 
         /// Simulates Raft removing a member.
         fn remove_member(&mut self, node: NodeKey) {
-            Arc::make_mut(&mut self.state.members).retain(|listed| listed.node != node);
+            Arc::make_mut(&mut self.state.members).retain(|entry| entry.node != node);
         }
 
         fn write(&mut self) {
             let mut tx = Transaction::new(&self.state, self.now);
             self.roles.write(&mut tx);
             for (change, _) in tx.into_changes() {
-                self.change(&change);
+                self.apply(&change);
             }
         }
 
@@ -307,7 +307,7 @@ mod tests {
     #[test]
     fn test_role_manager_removes_deleted_nodes() {
         let mut bench = Bench::start(cluster());
-        assert!(bench.change(&Change::RemoveNode(DEMOTED)), "a pass is due at once");
+        assert!(bench.apply(&Change::RemoveNode(DEMOTED)), "a pass is due at once");
         let evicted = (vec![RaftAction::Remove(member(DEMOTED))], false);
         assert_eq!(bench.pass(), evicted);
         assert_eq!(bench.pass(), evicted, "again, until Raft has done it");

@@ -34,9 +34,9 @@ impl NetworkView {
                 None if matches_service(name) && !record.disabled => found.push(record.address),
                 _ => {}
             }
-            let candidate =
+            let is_match =
                 record.names.iter().any(|candidate| same_name(candidate, name)) || tasks.is_some_and(matches_service);
-            if candidate && !record.disabled {
+            if is_match && !record.disabled {
                 found.push(record.address);
             }
         }

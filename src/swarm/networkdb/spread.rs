@@ -282,7 +282,7 @@ impl Spread {
     fn bulk_sync(&mut self, host: HostId, networks: &BTreeSet<NetworkKey>, step: &mut Step) {
         for peer in self.hosts.clone() {
             if peer != host && self.node(peer).has_records_on(networks) {
-                self.follow(Observer::Node(host), peer).bulk = true;
+                self.progress_mut(Observer::Node(host), peer).bulk = true;
                 self.schedule(peer, Observer::Node(host), BULK_SYNC, BULK_SYNC, step);
             }
         }
@@ -298,10 +298,10 @@ impl Spread {
             node.compacted += 1;
         }
         let skips_unreachable = !node.left && self.is_large();
-        let listens = |host: &HostId| *host != owner && self.node(*host).networks.contains(&key.network);
-        let nodes: Vec<_> = self.direct.iter().copied().filter(listens).map(Observer::Node).collect();
+        let is_subscriber = |host: &HostId| *host != owner && self.node(*host).networks.contains(&key.network);
+        let nodes: Vec<_> = self.direct.iter().copied().filter(is_subscriber).map(Observer::Node).collect();
         for observer in nodes.into_iter().chain((0..self.groups.len()).map(Observer::Group)) {
-            let progress = self.follow(observer, owner);
+            let progress = self.progress_mut(observer, owner);
             if skips_unreachable && (progress.failed || progress.suspected.is_some()) {
                 progress.missed = true;
             } else if let Observer::Node(_) = observer {
@@ -317,7 +317,7 @@ impl Spread {
     /// Schedules a delivery after `min_delay` plus up to `jitter`, unless one is pending.
     fn schedule(&mut self, from: HostId, observer: Observer, min_delay: Duration, jitter: Duration, step: &mut Step) {
         let to = self.representative(observer);
-        let progress = self.follow(observer, from);
+        let progress = self.progress_mut(observer, from);
         if progress.due.is_none() {
             let key = step.seed.key("gossip.news", &(from, to, step.now.nanos()));
             let at = step.now + min_delay + Duration::from_nanos(key.below(0, jitter.as_nanos().unsigned_abs()) as i64);
@@ -337,14 +337,14 @@ impl Spread {
     fn deliver(&mut self, from: HostId, observer: Observer, links: &dyn Connectivity, step: &mut Step) -> bool {
         let Some(progress) = self.progress(observer, from) else { return true };
         let (source, to) = (self.node(from), self.representative(observer));
-        let arrives = if source.left { links.is_up(to) } else { self.hears(to, from, links) };
+        let arrives = if source.left { links.is_up(to) } else { self.can_reach(to, from, links) };
         if !arrives {
-            *self.follow(observer, from) = Progress { due: None, missed: true, ..progress };
+            *self.progress_mut(observer, from) = Progress { due: None, missed: true, ..progress };
             return false;
         }
         let (changes, version, left) = (source.changes_since(from, progress), source.version(), source.left);
         self.unexamined |= left;
-        *self.follow(observer, from) = Progress { version, ..Progress::default() };
+        *self.progress_mut(observer, from) = Progress { version, ..Progress::default() };
         self.emit(observer, changes, step);
         true
     }
@@ -394,7 +394,7 @@ impl Spread {
     }
 
     /// An observer's progress for a peer, created on first use.
-    fn follow(&mut self, observer: Observer, peer: HostId) -> &mut Progress {
+    fn progress_mut(&mut self, observer: Observer, peer: HostId) -> &mut Progress {
         let peers = match observer {
             Observer::Node(host) => &mut Arc::make_mut(&mut self.nodes[host.index()]).peers,
             Observer::Group(group) => Arc::make_mut(&mut self.groups[group].peers),

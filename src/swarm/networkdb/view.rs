@@ -100,7 +100,9 @@ impl View {
     pub fn put(&mut self, key: RecordKey, record: &Record) -> bool {
         let Some(view) = self.networks.get_mut(&key.network) else { return false };
         // A container that is already stopping never becomes a backend.
-        if matches!(record, Record::Served(served) if served.disabled) && view.tables.get(key.endpoint).is_none() {
+        if matches!(record, Record::Served(endpoint_record) if endpoint_record.disabled)
+            && view.tables.get(key.endpoint).is_none()
+        {
             return false;
         }
         view.balancers.take();
@@ -222,12 +224,15 @@ impl NetworkView {
     /// Describes the inconsistency between the balancers and a container's record, if there is one.
     pub fn broken(&self, endpoint: Endpoint) -> Option<String> {
         let record = self.tables.get(endpoint);
-        let wanted = record.filter(|record| record.service.is_some()).map(|record| u8::from(!record.disabled));
+        let expected = record.filter(|record| record.service.is_some()).map(|record| u8::from(!record.disabled));
         let all = self.balancers().iter().flat_map(|balancer| balancer.backends());
         let mut weights = all.filter(|backend| backend.endpoint == endpoint).map(|backend| backend.weight);
         let (found, more) = (weights.next(), weights.next());
-        (found != wanted || more.is_some()).then(|| {
-            format!("{endpoint:?} on {}: weight {found:?} and {more:?}, by its record {wanted:?}", self.network.name())
+        (found != expected || more.is_some()).then(|| {
+            format!(
+                "{endpoint:?} on {}: weight {found:?} and {more:?}, by its record {expected:?}",
+                self.network.name()
+            )
         })
     }
 

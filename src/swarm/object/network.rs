@@ -138,7 +138,8 @@ impl Network {
         fn subnets(network: &Network) -> impl Iterator<Item = Subnet> {
             network.allocated.iter().flat_map(|state| &state.pools).map(|pool| pool.subnet)
         }
-        self.id != other.id && subnets(self).any(|mine| subnets(other).any(|theirs| mine.overlaps(theirs)))
+        self.id != other.id
+            && subnets(self).any(|subnet| subnets(other).any(|other_subnet| subnet.overlaps(other_subnet)))
     }
 
     /// The subnet that contains `address`.

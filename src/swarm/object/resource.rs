@@ -73,11 +73,11 @@ impl Generic {
 
     /// Converts resources to the Engine API type.
     pub fn shown(all: &[Generic]) -> Vec<api::GenericResource> {
-        let show = |generic: &Generic| match generic {
+        let convert = |generic: &Generic| match generic {
             Generic::Discrete { kind, amount } => api::GenericResource::discrete(kind, *amount),
             Generic::Named { kind, name } => api::GenericResource::named(kind, name),
         };
-        all.iter().map(show).collect()
+        all.iter().map(convert).collect()
     }
 
     /// The user-defined kind.

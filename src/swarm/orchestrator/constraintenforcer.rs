@@ -38,7 +38,7 @@ impl Enforcer {
     }
 
     /// Checks a node's tasks in ID order, as SwarmKit does. IDs are random, so the order is too.
-    pub fn go_by_id(&mut self) {
+    pub fn use_id_order(&mut self) {
         self.by_id = true;
     }
 

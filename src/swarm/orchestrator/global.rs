@@ -228,7 +228,7 @@ impl Global {
         }
         let mut steps = Vec::new();
         let mut slots = Vec::new();
-        let stop = |why| move |task: &Arc<Task>| Step::SetDesired(task.key, TaskState::Shutdown, why);
+        let stop = |reason| move |task: &Arc<Task>| Step::SetDesired(task.key, TaskState::Shutdown, reason);
         for node in self.nodes.values() {
             let tasks = by_node.remove(&Some(node.key)).unwrap_or_default();
             if !node_matches(&service.spec.task.constraints, node) {

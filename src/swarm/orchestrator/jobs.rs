@@ -126,8 +126,8 @@ fn iteration(service: &Service) -> Option<u64> {
     service.job_status.map(|status| status.iteration)
 }
 
-fn create(slot: SlotId, why: ChangeReason) -> Step {
-    Step::Create { slot, desired: TaskState::Complete, why }
+fn create(slot: SlotId, reason: ChangeReason) -> Step {
+    Step::Create { slot, desired: TaskState::Complete, why: reason }
 }
 
 /// Plans the missing tasks of a replicated job, bounded by `max_concurrent` and by the remaining completions.

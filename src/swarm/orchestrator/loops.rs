@@ -41,14 +41,14 @@ impl Orchestrators {
     /// Enables SwarmKit's random orders: updates shuffle dirty slots using `seed`, and the enforcer checks tasks in ID
     /// order.
     pub fn shuffle_slots(&mut self, seed: Seed) {
-        self.enforcer.go_by_id();
+        self.enforcer.use_id_order();
         self.replicated.replacement.shuffle_slots(seed);
         self.global.replacement.shuffle_slots(seed);
     }
 
     /// Like [`Self::shuffle_slots`], but also reshuffles the remaining slots of running updates.
     #[cfg(any(test, feature = "mutants"))]
-    pub fn redraw_slots(&mut self, seed: Seed) {
+    pub fn reshuffle_slots(&mut self, seed: Seed) {
         self.shuffle_slots(seed);
         self.replicated.replacement.updaters.reshuffle(seed);
         self.global.replacement.updaters.reshuffle(seed);
@@ -88,8 +88,8 @@ impl Orchestrators {
     /// What the task's delayed start is waiting for, if it has one.
     pub fn waits(&self, task: TaskKey) -> Option<DelayedStartStatus> {
         let replacements = [&self.replicated.replacement, &self.global.replacement];
-        let waits = replacements.iter().find_map(|replacement| replacement.supervisor.waits(task));
-        waits.or_else(|| self.jobs.supervisor.waits(task))
+        let status = replacements.iter().find_map(|replacement| replacement.supervisor.delay_status(task));
+        status.or_else(|| self.jobs.supervisor.delay_status(task))
     }
 
     /// Whether no work is queued and no delayed start or update is in progress.
@@ -106,10 +106,10 @@ impl Orchestrators {
     }
 
     /// Handles a timer. Each loop ignores timers for tasks and services that it does not manage.
-    pub fn alarm(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
-        self.replicated.replacement.on_timer(alarm, now, out);
-        self.jobs.supervisor.on_timer(alarm, now, out);
-        self.global.replacement.on_timer(alarm, now, out);
+    pub fn alarm(&mut self, timer: LeaderTimer, now: Time, out: &mut Outbox) {
+        self.replicated.replacement.on_timer(timer, now, out);
+        self.jobs.supervisor.on_timer(timer, now, out);
+        self.global.replacement.on_timer(timer, now, out);
     }
 
     /// Lets `writer` add its changes to `tx`.

@@ -47,21 +47,21 @@ impl Plan {
             && let Some((service, step)) = self.steps.pop_front()
         {
             match step {
-                Step::Create { slot: place, desired, why } => {
+                Step::Create { slot, desired, why: reason } => {
                     if tx.state().services.get(service.key).is_some() {
-                        task::create(&service, place, desired, why, tx, ids);
+                        task::create(&service, slot, desired, reason, tx, ids);
                     }
                 }
-                Step::Delete(key, why) => {
+                Step::Delete(key, reason) => {
                     if tx.state().tasks.get(key).is_some() {
-                        tx.remove_task(key, why);
+                        tx.remove_task(key, reason);
                     }
                 }
-                Step::SetDesired(key, desired, why) => {
+                Step::SetDesired(key, desired, reason) => {
                     let stored: Option<&Arc<Task>> = tx.state().tasks.get(key);
                     if let Some(task) = stored.filter(|task| task.desired < desired) {
                         let task = task.with_desired(desired);
-                        tx.put_task(task, why);
+                        tx.put_task(task, reason);
                     }
                 }
                 Step::Restart(key) => {

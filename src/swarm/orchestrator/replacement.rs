@@ -63,9 +63,9 @@ impl Replacement {
         }
     }
 
-    pub(super) fn on_timer(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
-        self.supervisor.on_timer(alarm, now, out);
-        self.updaters.on_timer(alarm, now, out);
+    pub(super) fn on_timer(&mut self, timer: LeaderTimer, now: Time, out: &mut Outbox) {
+        self.supervisor.on_timer(timer, now, out);
+        self.updaters.on_timer(timer, now, out);
     }
 
     /// Lets `writer` add its changes to `tx`.

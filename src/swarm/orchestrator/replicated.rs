@@ -179,8 +179,8 @@ impl Replicated {
             for slot in slot::free_numbers(&slots.updatable, desired_count - occupied) {
                 // Reusing the slot number keeps the slot's task history.
                 slots.dead.remove(&slot);
-                let place = SlotId::numbered(slot);
-                steps.push(Step::Create { slot: place, desired: TaskState::Running, why: ChangeReason::FillSlot });
+                let slot_id = SlotId::numbered(slot);
+                steps.push(Step::Create { slot: slot_id, desired: TaskState::Running, why: ChangeReason::FillSlot });
             }
             retained = self.replacement.updaters.in_order(&service, slots.updatable.into_values().collect());
         } else {

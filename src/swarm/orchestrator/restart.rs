@@ -231,7 +231,7 @@ impl Supervisor {
     }
 
     /// What the task's delayed start is waiting for.
-    pub(super) fn waits(&self, key: TaskKey) -> Option<DelayedStartStatus> {
+    pub(super) fn delay_status(&self, key: TaskKey) -> Option<DelayedStartStatus> {
         let delay = self.delays.get(&key)?;
         let old = delay.wait.filter(|wait| !wait.stopped).map(|wait| (wait.old, wait.deadline));
         Some(DelayedStartStatus { until: delay.until, old, replaced: delay.restart_after })
@@ -286,8 +286,8 @@ impl Supervisor {
     }
 
     /// Handles the expiry of a restart delay or of `OLD_TASK_TIMEOUT`.
-    pub(super) fn on_timer(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
-        if let LeaderTimer::RestartDelay(key) | LeaderTimer::RestartGiveUp(key) = alarm {
+    pub(super) fn on_timer(&mut self, timer: LeaderTimer, now: Time, out: &mut Outbox) {
+        if let LeaderTimer::RestartDelay(key) | LeaderTimer::RestartGiveUp(key) = timer {
             self.check_due(key, now, out);
         }
     }

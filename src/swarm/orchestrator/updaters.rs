@@ -114,8 +114,8 @@ impl Updaters {
     }
 
     /// Forwards a timer to its updater, unless that has been replaced.
-    pub(super) fn on_timer(&mut self, alarm: LeaderTimer, now: Time, out: &mut Outbox) {
-        if let LeaderTimer::Update(service, run) = alarm {
+    pub(super) fn on_timer(&mut self, timer: LeaderTimer, now: Time, out: &mut Outbox) {
+        if let LeaderTimer::Update(service, run) = timer {
             self.drive(service, now, out, |updater, cx| {
                 if updater.run_id == run {
                     updater.on_timer(cx);

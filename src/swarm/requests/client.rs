@@ -80,7 +80,7 @@ pub(crate) struct Client<'a> {
 pub(crate) struct Replay {
     /// The index of the next journal entry.
     position: usize,
-    new: Vec<JournalEntry>,
+    new_entries: Vec<JournalEntry>,
     pending: Option<PendingOperation>,
 }
 
@@ -91,7 +91,7 @@ impl<'a> Client<'a> {
 
     /// Ends the run. Returns the new journal entries, and what the program waits for unless it has finished.
     pub fn finish(&self) -> (Vec<JournalEntry>, Option<PendingOperation>) {
-        let Replay { new, pending, .. } = self.replay.take();
+        let Replay { new_entries: new, pending, .. } = self.replay.take();
         (new, pending)
     }
 
@@ -117,7 +117,7 @@ impl<'a> Client<'a> {
         let due = self.started + self.clock.get();
         let result = if due > self.network.now() { Err(PendingOperation::Moment(due)) } else { query() };
         let entry = result.map_err(|pending| replay.pending = Some(pending)).ok()?;
-        replay.new.push(entry.clone());
+        replay.new_entries.push(entry.clone());
         Some(entry)
     }
 

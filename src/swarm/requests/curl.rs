@@ -67,7 +67,7 @@ const HELP_HINT: &str = "curl: try 'curl --help' or 'curl --manual' for more inf
 /// The parsed command line.
 #[derive(Default)]
 struct Options<'a> {
-    given: Vec<(&'static str, &'a str)>,
+    parsed: Vec<(&'static str, &'a str)>,
     urls: Vec<&'a str>,
 }
 
@@ -78,11 +78,11 @@ impl<'a> Options<'a> {
         while let Some(word) = words.next() {
             if let Some(long) = word.strip_prefix("--") {
                 if let Some((_, name)) = FLAG_OPTIONS.iter().find(|(_, name)| *name == long) {
-                    options.given.push((name, ""));
+                    options.parsed.push((name, ""));
                 } else if let Some((_, name)) = VALUE_OPTIONS.iter().find(|(_, name)| *name == long) {
                     options.value(name, word, words.next())?;
                 } else {
-                    return Err(unknown(word));
+                    return Err(unknown_option_error(word));
                 }
                 continue;
             }
@@ -92,7 +92,7 @@ impl<'a> Options<'a> {
             };
             for (at, letter) in short.char_indices() {
                 if let Some((_, name)) = FLAG_OPTIONS.iter().find(|(short, _)| *short == letter && letter != ' ') {
-                    options.given.push((name, ""));
+                    options.parsed.push((name, ""));
                 } else if let Some((_, name)) =
                     VALUE_OPTIONS.iter().find(|(short, _)| *short == letter && letter != ' ')
                 {
@@ -101,7 +101,11 @@ impl<'a> Options<'a> {
                     break;
                 } else {
                     let known = UNMODELLED_OPTIONS.split(' ').any(|known| known == format!("-{letter}"));
-                    return Err(if known { unknown(&format!("-{letter}")) } else { unknown(word) });
+                    return Err(if known {
+                        unknown_option_error(&format!("-{letter}"))
+                    } else {
+                        unknown_option_error(word)
+                    });
                 }
             }
         }
@@ -116,23 +120,23 @@ impl<'a> Options<'a> {
         }
         match name {
             "url" => self.urls.push(value),
-            _ => self.given.push((name, value)),
+            _ => self.parsed.push((name, value)),
         }
         Ok(())
     }
 
     fn has(&self, name: &str) -> bool {
-        self.given.iter().any(|(given, _)| *given == name)
+        self.parsed.iter().any(|(given, _)| *given == name)
     }
 
     /// The values of an option, in order.
     fn all(&self, name: &'static str) -> impl Iterator<Item = &'a str> + '_ {
-        self.given.iter().filter(move |(given, _)| *given == name).map(|(_, value)| *value)
+        self.parsed.iter().filter(move |(given, _)| *given == name).map(|(_, value)| *value)
     }
 }
 
-fn unknown(word: &str) -> String {
-    match UNMODELLED_OPTIONS.split(' ').any(|known| known == word) {
+fn unknown_option_error(word: &str) -> String {
+    match UNMODELLED_OPTIONS.split(' ').any(|option| option == word) {
         true => format!("swarmlab: {word} of curl is not modelled yet; run curl without this option\n"),
         false => format!("curl: option {word}: is unknown\n{HELP_HINT}"),
     }
@@ -141,7 +145,7 @@ fn unknown(word: &str) -> String {
 fn parse_seconds(text: &str) -> Option<Duration> {
     Duration::parse(&format!("{text}s"))
         .ok()
-        .filter(|parse_seconds| (Duration::ZERO..=Duration::from_hours(24 * 365)).contains(parse_seconds))
+        .filter(|duration| (Duration::ZERO..=Duration::from_hours(24 * 365)).contains(duration))
 }
 
 /// The result of one transfer.
@@ -183,7 +187,7 @@ pub(crate) fn curl(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     let started = client.clock.get();
     let mut output = CommandOutput::default();
     let mut files = options.all("output");
-    let mut open = None;
+    let mut connection = None;
     for url in &options.urls {
         let file = files.next();
         let mut retries = options.all("retry").last().and_then(|count| count.parse::<u32>().ok()).unwrap_or(0);
@@ -191,7 +195,7 @@ pub(crate) fn curl(client: &Client<'_>, args: &[&str]) -> CommandOutput {
         let mut backoff = Duration::from_secs(1);
         let result = loop {
             client.clock.set(started + output.took);
-            let result = transfer(client, &options, url, file, &mut open, &mut output);
+            let result = transfer(client, &options, url, file, &mut connection, &mut output);
             if result.status != 0 && (!options.has("silent") || options.has("show-error")) {
                 output.err += &format!("curl: ({}) {}\n", result.status, result.error);
             }
@@ -218,7 +222,7 @@ fn transfer(
     options: &Options<'_>,
     url: &str,
     file: Option<&str>,
-    open: &mut KeptConnection,
+    connection: &mut KeptConnection,
     out: &mut CommandOutput,
 ) -> Transfer {
     let Url { host, port, path } = Url::parse(url);
@@ -235,9 +239,9 @@ fn transfer(
         let (number, address) = rest.split_once(':')?;
         (name == host && number.parse() == Ok(port)).then(|| address.split(',').next()?.parse::<Ipv4Addr>().ok())?
     });
-    let kept = open.take().filter(|(name, number, ..)| *name == host && *number == port);
+    let reused = connection.take().filter(|(name, number, ..)| *name == host && *number == port);
     let address = match resolved {
-        _ if kept.is_some() => kept.as_ref().map_or(Ipv4Addr::UNSPECIFIED, |kept| kept.2),
+        _ if reused.is_some() => reused.as_ref().map_or(Ipv4Addr::UNSPECIFIED, |reused| reused.2),
         Some(address) => address,
         None if options.has("ipv6") && host == "localhost" => LOOPBACK_V6,
         None => match client.resolve(&host) {
@@ -247,16 +251,16 @@ fn transfer(
     };
     let address_text = if address == LOOPBACK_V6 { "::1".to_owned() } else { address.to_string() };
     result.address = Some((address, port));
-    let span =
-        |name| options.all(name).last().and_then(parse_seconds).filter(|parse_seconds| *parse_seconds > Duration::ZERO);
-    let timeouts = RequestTimeouts { connect: span("connect-timeout"), whole: span("max-time") };
+    let timeout = |name| options.all(name).last().and_then(parse_seconds).filter(|duration| *duration > Duration::ZERO);
+    let timeouts = RequestTimeouts { connect: timeout("connect-timeout"), whole: timeout("max-time") };
     let method = if options.has("head") { "HEAD" } else { "GET" };
     let agent = if options.has("no-keepalive") { "curl/8.14.1 --no-keepalive" } else { "curl/8.14.1" };
     let request = HttpRequest { method, path: path.clone(), agent };
-    let (outcome, took, number) = client.request((address, port), timeouts, kept.as_ref().map(|kept| kept.3), request);
+    let (outcome, took, number) =
+        client.request((address, port), timeouts, reused.as_ref().map(|reused| reused.3), request);
     result.elapsed = took;
     let verbose = options.has("verbose");
-    if verbose && kept.is_some() {
+    if verbose && reused.is_some() {
         out.err += &format!("* Re-using existing http: connection with host {host}\n");
     } else if verbose {
         if host != address_text {
@@ -276,24 +280,29 @@ fn transfer(
             () => "GET",
         });
         let host_header = if port == 80 { host.clone() } else { format!("{host}:{port}") };
-        if kept.is_none() {
+        if reused.is_none() {
             out.err += &format!("* Connected to {host} ({address_text}) port {port}\n");
         }
         out.err += &format!(
             "> {method} {path} HTTP/1.1\r\n> Host: {host_header}\r\n> User-Agent: curl/8.14.1\r\n> Accept: */*\r\n> \r\n"
         );
     }
-    let after = took.as_millis();
-    let not_connected = |reason: &str| format!("Failed to connect to {host} port {port} after {after} ms: {reason}");
+    let elapsed_ms = took.as_millis();
+    let not_connected =
+        |reason: &str| format!("Failed to connect to {host} port {port} after {elapsed_ms} ms: {reason}");
     let response = match outcome {
         Outcome::Answered(response) => response,
         Outcome::TimedOut if timeouts.connect.is_some_and(|connect| timeouts.whole.is_none_or(|all| connect < all)) => {
             return fail(result, 28, not_connected("Timeout was reached"));
         }
-        Outcome::TimedOut => return fail(result, 28, format!("Connection timed out after {after} milliseconds")),
+        Outcome::TimedOut => return fail(result, 28, format!("Connection timed out after {elapsed_ms} milliseconds")),
         Outcome::GaveUp => return fail(result, 28, not_connected("Could not connect to server")),
         Outcome::NoAnswer => {
-            return fail(result, 28, format!("Operation timed out after {after} milliseconds with 0 bytes received"));
+            return fail(
+                result,
+                28,
+                format!("Operation timed out after {elapsed_ms} milliseconds with 0 bytes received"),
+            );
         }
         Outcome::Reset => return fail(result, 56, "Recv failure: Connection reset by peer".into()),
         Outcome::Empty => return fail(result, 52, "Empty reply from server".into()),
@@ -308,7 +317,7 @@ fn transfer(
         out.err += &format!("* Connection #0 to host {host} left intact\n");
     }
     result.response = Some(response);
-    *open = Some((host, port, address, number));
+    *connection = Some((host, port, address, number));
     if status >= 400 && options.has("fail") {
         return fail(result, 22, format!("The requested URL returned error: {status}"));
     }

@@ -59,8 +59,8 @@ pub struct Load {
     /// Chooses the address instead of `parameters.to` if there are several targets.
     pub(crate) balancer: Option<Balancer>,
     pub(crate) stats: RequestStats,
-    by: BTreeMap<Endpoint, u64>,
-    gaps: Vec<Outage>,
+    served_by: BTreeMap<Endpoint, u64>,
+    outages: Vec<Outage>,
     /// The ID of the last failed request.
     pub(crate) last_failed: Option<u64>,
     /// Recent successful requests, for the servers' access logs: time, serving endpoint and source address as the
@@ -85,8 +85,8 @@ impl Load {
             terminal,
             balancer: (targets.len() > 1).then(|| Balancer::new(targets, now)),
             stats: RequestStats::default(),
-            by: BTreeMap::new(),
-            gaps: Vec::new(),
+            served_by: BTreeMap::new(),
+            outages: Vec::new(),
             last_failed: None,
             access_log: Vec::new(),
         }
@@ -112,19 +112,19 @@ impl Load {
         self.last_failed
     }
 
-    /// The latency in microseconds at the quantile `share` / 1000.
-    pub fn within(&self, share: u64) -> u64 {
-        self.stats.latency(share).map_or(0, |latency| latency.as_nanos().unsigned_abs() / 1_000)
+    /// The latency in microseconds at the quantile `permille` / 1000.
+    pub fn within(&self, permille: u64) -> u64 {
+        self.stats.latency(permille).map_or(0, |latency| latency.as_nanos().unsigned_abs() / 1_000)
     }
 
     /// The number of successful requests per endpoint.
     pub fn by(&self) -> impl Iterator<Item = (Endpoint, u64)> {
-        self.by.iter().map(|(endpoint, count)| (*endpoint, *count))
+        self.served_by.iter().map(|(endpoint, count)| (*endpoint, *count))
     }
 
     /// The periods in which requests failed.
     pub fn gaps(&self) -> &[Outage] {
-        &self.gaps
+        &self.outages
     }
 
     /// When the external load balancer removed or restored a target.
@@ -139,21 +139,21 @@ impl Load {
 
     pub(crate) fn record_success(&mut self, endpoint: Endpoint, latency: Duration, traffic: &mut Traffic) {
         self.record(RequestResult::Served(latency), traffic);
-        *self.by.entry(endpoint).or_default() += 1;
+        *self.served_by.entry(endpoint).or_default() += 1;
     }
 
     pub(crate) fn record_failure(&mut self, sent_at: Time, kind: &'static str, traffic: &mut Traffic) {
         self.record(RequestResult::Failed { sent: sent_at, next: sent_at + self.parameters.every }, traffic);
         // Requests can finish out of order.
-        let near = |gap: &&mut Outage| sent_at >= gap.first - OUTAGE_GAP && sent_at <= gap.last + OUTAGE_GAP;
-        let gap = match self.gaps.iter_mut().rev().find(near) {
-            Some(gap) => gap,
+        let near = |outage: &&mut Outage| sent_at >= outage.first - OUTAGE_GAP && sent_at <= outage.last + OUTAGE_GAP;
+        let outage = match self.outages.iter_mut().rev().find(near) {
+            Some(outage) => outage,
             None => {
-                self.gaps.push(Outage { first: sent_at, last: sent_at, kinds: BTreeMap::new() });
-                self.gaps.last_mut().expect("pushed just now")
+                self.outages.push(Outage { first: sent_at, last: sent_at, kinds: BTreeMap::new() });
+                self.outages.last_mut().expect("pushed just now")
             }
         };
-        (gap.first, gap.last) = (gap.first.min(sent_at), gap.last.max(sent_at));
-        *gap.kinds.entry(kind).or_default() += 1;
+        (outage.first, outage.last) = (outage.first.min(sent_at), outage.last.max(sent_at));
+        *outage.kinds.entry(kind).or_default() += 1;
     }
 }

@@ -6,7 +6,7 @@ use crate::engine::Duration;
 /// Parsed arguments.
 #[derive(Default)]
 pub(crate) struct Options<'a> {
-    given: Vec<(char, &'a str)>,
+    parsed: Vec<(char, &'a str)>,
     pub operands: Vec<&'a str>,
 }
 
@@ -23,18 +23,18 @@ impl<'a> Options<'a> {
                 options.operands.extend(words.by_ref());
             } else if let Some(name) = word.strip_prefix("--") {
                 let (name, value) = name.split_once('=').map_or((name, None), |(name, value)| (name, Some(value)));
-                let known = long.iter().find(|(known, _)| *known == name);
-                let letter = known.ok_or_else(|| CommandOutput::unsupported(program, word))?.1;
+                let option = long.iter().find(|(option, _)| *option == name);
+                let letter = option.ok_or_else(|| CommandOutput::unsupported(program, word))?.1;
                 let value = if takes_value(letter) == Some(true) { value.or_else(|| words.next()) } else { Some("") };
-                options.given.push((letter, value.ok_or_else(|| missing(letter))?));
+                options.parsed.push((letter, value.ok_or_else(|| missing(letter))?));
             } else if word.len() > 1 && word.starts_with('-') {
                 for (at, letter) in word.char_indices().skip(1) {
                     match takes_value(letter).filter(|_| letter.is_ascii_alphanumeric()) {
                         None => return Err(CommandOutput::unsupported(program, &format!("-{letter}"))),
-                        Some(false) => options.given.push((letter, "")),
+                        Some(false) => options.parsed.push((letter, "")),
                         Some(true) => {
                             let value = Some(&word[at + 1..]).filter(|rest| !rest.is_empty()).or_else(|| words.next());
-                            options.given.push((letter, value.ok_or_else(|| missing(letter))?));
+                            options.parsed.push((letter, value.ok_or_else(|| missing(letter))?));
                             break;
                         }
                     }
@@ -51,7 +51,7 @@ impl<'a> Options<'a> {
     }
 
     pub fn values(&self, letter: char) -> impl Iterator<Item = &'a str> {
-        self.given.iter().filter(move |(given, _)| *given == letter).map(|(_, value)| *value)
+        self.parsed.iter().filter(move |(given, _)| *given == letter).map(|(_, value)| *value)
     }
 
     pub fn value(&self, letter: char) -> Option<&'a str> {

@@ -30,7 +30,7 @@ pub(crate) struct Ping {
     sent: u32,
     received: u32,
     /// Minimum, sum and maximum of the round-trip times, in microseconds.
-    times: (u64, u64, u64),
+    round_trips: (u64, u64, u64),
 }
 
 impl Ping {
@@ -59,7 +59,19 @@ impl Ping {
         };
         let (name, external, quiet) = ((*name).to_owned(), client.network.is_external(address), options.has('q'));
         let times = (u64::MAX, 0, 0);
-        Ok(Self { name, address, external, count, bytes, interval, timeout, quiet, sent: 0, received: 0, times })
+        Ok(Self {
+            name,
+            address,
+            external,
+            count,
+            bytes,
+            interval,
+            timeout,
+            quiet,
+            sent: 0,
+            received: 0,
+            round_trips: times,
+        })
     }
 
     /// Sends the next packet or finishes. Returns the output, with the delay until the next step, and whether `ping`
@@ -87,7 +99,8 @@ impl Ping {
             let overhead = if sequence == 0 { 200 } else { 30 } + client.random("ping").below(sequence, 60);
             let micros = round_trip.as_nanos().unsigned_abs() / 1_000 + overhead;
             self.received += 1;
-            self.times = (self.times.0.min(micros), self.times.1 + micros, self.times.2.max(micros));
+            self.round_trips =
+                (self.round_trips.0.min(micros), self.round_trips.1 + micros, self.round_trips.2.max(micros));
             last_wait = Duration::from_micros(micros as i64);
             if !self.quiet {
                 let (size, ttl) = (self.bytes + 8, if self.external { 54 } else { 64 });
@@ -106,7 +119,7 @@ impl Ping {
         let mut out = format!(
             "\n--- {name} ping statistics ---\n{sent} packets transmitted, {received} packets received, {lost}% packet loss\n"
         );
-        let (min, sum, max) = self.times;
+        let (min, sum, max) = self.round_trips;
         if let Some(mean) = sum.checked_div(received) {
             out += &format!("round-trip min/avg/max = {}/{}/{} ms\n", millis(min), millis(mean), millis(max));
         }
@@ -125,10 +138,10 @@ pub(crate) fn ping(client: &Client<'_>, args: &[&str]) -> Result<CommandOutput, 
     let (mut out, mut took) = (String::new(), Duration::ZERO);
     loop {
         client.clock.set(took);
-        let (step, ended) = ping.step(client);
+        let (step, finished) = ping.step(client);
         out += &step.out;
         took += step.took;
-        if ended {
+        if finished {
             return Ok(CommandOutput { out, took, ..step });
         }
     }

@@ -129,9 +129,9 @@ fn getent(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     match args {
         ["hosts" | "ahosts" | "ahostsv4", name] => match client.resolve(name) {
             Answer::Addresses(addresses) => {
-                let shown = if args[0] == "hosts" { &addresses[..1] } else { &addresses[..] };
+                let listed = if args[0] == "hosts" { &addresses[..1] } else { &addresses[..] };
                 CommandOutput::success(
-                    shown.iter().map(|address| format!("{address:<15} {name}\n")).collect::<String>(),
+                    listed.iter().map(|address| format!("{address:<15} {name}\n")).collect::<String>(),
                 )
             }
             _ => CommandOutput { status: 2, ..CommandOutput::default() },

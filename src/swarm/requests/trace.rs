@@ -80,8 +80,8 @@ impl RequestTable {
         let Some(number) = number else {
             return self.traces.iter().rev().find(|trace| !trace.for_another).cloned();
         };
-        let ended = self.traces.iter().find(|trace| trace.number == number).cloned();
-        ended.or_else(|| Some(Arc::new(self.open.get(&number)?.trace(number, now, None))))
+        let finished = self.traces.iter().find(|trace| trace.number == number).cloned();
+        finished.or_else(|| Some(Arc::new(self.open.get(&number)?.trace(number, now, None))))
     }
 
     /// The path of each packet of a request, in the order of [`RequestTrace::tries`].

@@ -64,7 +64,7 @@ impl Scheduler {
     }
 
     /// The [`NodeVerdict::detail`] of each rejected node, as localisable text.
-    pub(crate) fn obstacles(
+    pub(crate) fn rejection_details(
         &self,
         placed: &[(TaskKey, NodeKey)],
         state: &State,
@@ -169,8 +169,8 @@ impl Scheduler {
                         .to_string()
                     }),
                     held_by: rejected_by.map_or_else(Vec::new, |filter| {
-                        let with_holders = holders(filter, info, task, state, placed);
-                        let mut services: Vec<_> = with_holders.iter().map(|task| task.service_name.clone()).collect();
+                        let holding_tasks = holders(filter, info, task, state, placed);
+                        let mut services: Vec<_> = holding_tasks.iter().map(|task| task.service_name.clone()).collect();
                         services.dedup();
                         services
                     }),
@@ -211,8 +211,8 @@ fn detail(filter: Filter, info: &NodeInfo, task: &Task, of_service: u32) -> Text
             })
         }
         Filter::HostPort => {
-            let with_holders = host_ports(&task.ports).find(|&port| info.holds(port));
-            with_holders
+            let conflict = host_ports(&task.ports).find(|&port| info.holds(port));
+            conflict
                 .map_or_else(Text::default, |(protocol, port)| t!(why_filter_port, port, protocol = protocol.as_str()))
         }
         Filter::MaxReplicas => t!(why_filter_max_replicas, count = of_service, limit = task.spec.max_replicas),
@@ -240,29 +240,22 @@ fn is_too_small(info: &NodeInfo, spec: &TaskSpec) -> bool {
 /// Describes the resources that the node lacks for the task's reservations.
 fn describe_shortage(info: &NodeInfo, spec: &TaskSpec) -> Text {
     let (capacity, free, wanted) = (&info.node.description, info.free(), &spec.reserved);
-    let mut describe_shortage = Vec::new();
+    let mut shortages = Vec::new();
     if free.nano_cpus < wanted.nano_cpus {
         let [wanted, free, capacity] = [wanted.nano_cpus, free.nano_cpus, capacity.nano_cpus].map(format_cpus);
-        describe_shortage.push(t!(why_lacks_cpu, wanted, free, total = capacity));
+        shortages.push(t!(why_lacks_cpu, wanted, free, total = capacity));
     }
     if free.memory_bytes < wanted.memory_bytes {
         let [wanted, free, capacity] =
             [wanted.memory_bytes, free.memory_bytes, capacity.memory_bytes].map(|bytes| bytes >> 20);
-        describe_shortage.push(t!(why_lacks_memory, wanted, free, total = capacity));
+        shortages.push(t!(why_lacks_memory, wanted, free, total = capacity));
     }
     let free = info.free_generic();
     for request in spec.generic.iter().filter(|request| request.claim(&free).is_none()) {
         let (free, capacity) = (amount(&free, &request.kind), amount(&capacity.generic, &request.kind));
-        describe_shortage.push(t!(
-            why_lacks_generic,
-            wanted = request.amount,
-            kind = request.kind,
-            free,
-            total = capacity
-        ));
+        shortages.push(t!(why_lacks_generic, wanted = request.amount, kind = request.kind, free, total = capacity));
     }
-    let resources =
-        describe_shortage.into_iter().reduce(|first, second| t!(why_lacks_both, first, second)).unwrap_or_default();
+    let resources = shortages.into_iter().reduce(|first, second| t!(why_lacks_both, first, second)).unwrap_or_default();
     t!(why_filter_resources, resources)
 }
 

@@ -101,14 +101,14 @@ impl Leaf {
         self.used = true;
     }
 
-    /// Sorts the nodes, best first. If the leaf was used before, `passes` first re-ranks each node, or drops it by
+    /// Sorts the nodes, best first. If the leaf was used before, `rerank` first re-ranks each node, or drops it by
     /// returning `None`.
-    pub(super) fn order(&mut self, mut passes: impl FnMut(NodeKey) -> Option<Rank>) {
+    pub(super) fn order(&mut self, mut rerank: impl FnMut(NodeKey) -> Option<Rank>) {
         if std::mem::replace(&mut self.used, true) {
             let mut at = 0;
             while let Some(candidate) = self.nodes.get_mut(at) {
                 candidate.full = false;
-                match passes(candidate.node) {
+                match rerank(candidate.node) {
                     Some(rank) => {
                         candidate.rank = rank;
                         at += 1;

@@ -65,14 +65,14 @@ pub(super) enum Selection {
 
 impl Strategy {
     /// Returns `exact` if it maps to `policy`, and otherwise `policy` itself.
-    pub(crate) fn within(policy: Policy, exact: Option<&Self>) -> Self {
+    pub(crate) fn resolve(policy: Policy, exact: Option<&Self>) -> Self {
         exact.filter(|strategy| strategy.released_policy() == policy).map_or(Self::Docker(policy), Self::clone)
     }
 
     /// The built-in policies, the default first.
     pub(crate) fn built_in() -> impl Iterator<Item = Self> {
-        let later = [Self::LeastAllocated, Self::MostAllocated, Self::Balanced, Self::PowerOfTwo, Self::ZoneAware];
-        Policy::ALL.into_iter().map(Self::Docker).chain(later)
+        let additional = [Self::LeastAllocated, Self::MostAllocated, Self::Balanced, Self::PowerOfTwo, Self::ZoneAware];
+        Policy::ALL.into_iter().map(Self::Docker).chain(additional)
     }
 
     pub(crate) fn named(name: &str) -> Option<Self> {

@@ -87,12 +87,12 @@ mod tests {
     use super::*;
     use crate::engine::Seed;
 
-    /// How often each order occurs in `walks` iterations over the map.
-    fn orders(slots: &MapSlots, walks: u64) -> Vec<(Vec<u32>, usize)> {
+    /// How often each order occurs in `iterations` iterations over the map.
+    fn orders(slots: &MapSlots, iterations: u64) -> Vec<(Vec<u32>, usize)> {
         let natural = Arc::new(Vec::new());
-        let mut ties = Ties::Shuffled(Seed(5).stream("ties", &walks));
+        let mut ties = Ties::Shuffled(Seed(5).stream("ties", &iterations));
         let mut seen: Vec<(Vec<u32>, usize)> = Vec::new();
-        for _ in 0..walks {
+        for _ in 0..iterations {
             let order: Vec<u32> = ties.nodes(&natural, slots).iter().map(|node| node.0).collect();
             match seen.iter_mut().find(|(existing, _)| *existing == order) {
                 Some((_, times)) => *times += 1,

@@ -48,9 +48,9 @@ impl World {
     /// The hosts that may have changed since the last call with this cursor, or all hosts on the first call.
     pub(crate) fn changed_hosts(&self, cursor: &mut Option<u64>) -> Vec<HostId> {
         let Activity { recent, revision, .. } = &self.env.activity;
-        let reach = RECENT.min(self.hosts.len()) as u64;
+        let window = RECENT.min(self.hosts.len()) as u64;
         match cursor.replace(*revision) {
-            Some(seen) if seen <= *revision && revision - seen < reach => {
+            Some(seen) if seen <= *revision && revision - seen < window => {
                 let mut hosts: Vec<_> = (seen..*revision).map(|at| recent[(at % RECENT as u64) as usize]).collect();
                 hosts.sort_unstable();
                 hosts.dedup();

@@ -109,8 +109,8 @@ impl Host {
             }
             self.engine_do(env, |engine, cx, out| engine.act(action, cx, out));
         }
-        for order in logs.drain(..) {
-            self.engine_do(env, |engine, cx, out| engine.log_order(&order, cx, out));
+        for request in logs.drain(..) {
+            self.engine_do(env, |engine, cx, out| engine.log_order(&request, cx, out));
         }
         if let Some(role) = desired_role.take() {
             self.role_wanted(role, env);

@@ -147,8 +147,8 @@ impl Env {
     }
 
     /// Reports a violation found by the leader's checks, if any.
-    pub fn check_found(&mut self, found: Option<(&'static str, String)>) {
-        if let Some((invariant, detail)) = found {
+    pub fn check_found(&mut self, violation: Option<(&'static str, String)>) {
+        if let Some((invariant, detail)) = violation {
             self.violate(invariant, detail);
         }
     }

@@ -95,8 +95,8 @@ impl Host {
     }
 
     fn network_remove(&mut self, request_id: RequestId, name: &str, env: &mut Env) {
-        if let Some(answer) = self.with_daemon(env, |daemon| daemon.remove_own_network(name)) {
-            return env.reply(request_id, answer);
+        if let Some(response) = self.with_daemon(env, |daemon| daemon.remove_local_network(name)) {
+            return env.reply(request_id, response);
         }
         // A network that exists on this host is found by name even if the leader has removed it.
         let id = self.with_daemon(env, |daemon| daemon.swarm_network_id(name));
@@ -118,12 +118,12 @@ impl Host {
 
     /// Replies to a network request by combining the leader's response with this host's networks.
     fn network_reply(&mut self, request_id: RequestId, request: &Request, leader: Answer, env: &mut Env) {
-        let answer = self.with_daemon(env, |daemon| daemon.network_answer(request, leader));
-        if matches!(&answer, Err(Failure::Api(error)) if error.message.starts_with("plugin ")) {
-            let call = self.open_call(request_id, CallKind::PluginSearch(answer), env);
+        let response = self.with_daemon(env, |daemon| daemon.network_response(request, leader));
+        if matches!(&response, Err(Failure::Api(error)) if error.message.starts_with("plugin ")) {
+            let call = self.open_call(request_id, CallKind::PluginSearch(response), env);
             return self.schedule_call_timer(call, PLUGIN_SEARCH_TIMEOUT, CallTimer::Finish, env);
         }
-        env.reply(request_id, answer);
+        env.reply(request_id, response);
     }
 
     /// A service cannot use a local network, except for those that every host has.

@@ -44,7 +44,7 @@ impl Host {
 
     fn daemon_output(&mut self, output: Output, env: &mut Env) {
         match output {
-            Output::Reply(to, answer) => env.reply(to, answer),
+            Output::Reply(to, response) => env.reply(to, response),
             Output::Engine(out) => self.engine_outputs(out, env),
             Output::Remove(id) => self.engine_do(env, |engine, cx, out| engine.remove(id, false, cx, out)),
             Output::Attach(request_id, call) => self.attach(request_id, call, env),
@@ -86,7 +86,7 @@ impl Host {
     pub(super) fn dispatch(&mut self, request_id: RequestId, request: &Arc<Request>, has_lock: bool, env: &mut Env) {
         env.changes.containers += 1;
         match self.with_daemon(env, |daemon| daemon.handle(request_id, request)) {
-            Handling::Answered(answer) => env.reply(request_id, answer),
+            Handling::Completed(response) => env.reply(request_id, response),
             Handling::Started(Ok(())) => {}
             Handling::Started(Err(error)) => env.reply(request_id, Err(error.into())),
             Handling::Swarm(kind) => self.swarm_request(request_id, kind, request, has_lock, env),

@@ -49,7 +49,7 @@ pub struct PacketWalk<'a> {
     /// Set if a link's MTU is too small for full-size packets.
     pub narrow: Option<MtuBottleneck>,
     /// The largest packet that the destination may send, in bytes.
-    largest: u16,
+    max_packet_size: u16,
     /// The host-to-host legs of the path, in order.
     pub legs: [Option<(HostId, HostId)>; 2],
     /// The hops, if an explanation was requested.
@@ -87,7 +87,7 @@ pub(crate) fn route<'a>(
         fresh: false,
         from_container: false,
         narrow: None,
-        largest: DEFAULT_MTU,
+        max_packet_size: DEFAULT_MTU,
         legs: [None; 2],
         hops: None,
         steps: explain.then(Vec::new),
@@ -98,14 +98,14 @@ pub(crate) fn route<'a>(
         RequestSource::Container(endpoint) => walk.leave_container(endpoint, to.0, to.1),
     };
     if let Some((a, b)) = walk.legs[0].filter(|(a, b)| a != b) {
-        walk.check_link_mtu(a, b, walk.largest, 0);
+        walk.check_link_mtu(a, b, walk.max_packet_size, 0);
     }
     (outcome, walk)
 }
 
 impl<'a> PacketWalk<'a> {
     /// Records a hop, if an explanation was requested.
-    fn note(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
+    fn record_hop(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
         if self.steps.is_some() {
             let (location, description) = hop(self);
             self.steps.get_or_insert_default().push(Step::new(location, description));
@@ -120,21 +120,22 @@ impl<'a> PacketWalk<'a> {
     }
 
     /// Records a hop that crosses a link between two nodes.
-    fn note_link_hop(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
-        self.note(hop);
+    fn record_link_hop(&mut self, hop: impl FnOnce(&Self) -> (Text, Text)) {
+        self.record_hop(hop);
         if let Some(hop) = self.steps.as_mut().and_then(|hops| hops.last_mut()) {
             hop.crosses_link = true;
         }
     }
 
-    /// Checks whether packets of `largest` bytes plus `added` bytes of encapsulation fit the link's MTU, and keeps the
+    /// Checks whether packets of `largest` bytes plus `overhead` bytes of encapsulation fit the link's MTU, and keeps the
     /// tightest bottleneck.
-    fn check_link_mtu(&mut self, a: HostId, b: HostId, largest: u16, added: u16) {
+    fn check_link_mtu(&mut self, a: HostId, b: HostId, largest: u16, overhead: u16) {
         let net = &self.env.net;
         let link_mtu = net.link(b, a).mtu().min(net.link(a, b).mtu());
-        let fits = link_mtu.saturating_sub(added);
-        if largest > fits && self.narrow.is_none_or(|narrow| fits < narrow.fits) {
-            self.narrow = Some(MtuBottleneck { fits, largest, added, carries: link_mtu, ends: (a, b) });
+        let max_payload = link_mtu.saturating_sub(overhead);
+        if largest > max_payload && self.narrow.is_none_or(|bottleneck| max_payload < bottleneck.fits) {
+            self.narrow =
+                Some(MtuBottleneck { fits: max_payload, largest, added: overhead, carries: link_mtu, ends: (a, b) });
         }
     }
 
@@ -156,7 +157,7 @@ impl<'a> PacketWalk<'a> {
         let host = self.host(from.host);
         let Some(container) = self.container(from) else { return PacketOutcome::Unreachable };
         if !container.runs() {
-            self.note(|_| (container_name(container), t!(why_hop_not_running)));
+            self.record_hop(|_| (container_name(container), t!(why_hop_not_running)));
             return PacketOutcome::Unreachable;
         }
         if on_host_network(container) {
@@ -165,7 +166,7 @@ impl<'a> PacketWalk<'a> {
         self.from_container = true;
         let interfaces = host.engine.interfaces(container);
         if to.is_loopback() || interfaces.iter().any(|interface| interface.address == to) {
-            self.note(|_| (container_name(container), t!(why_hop_own_address, address = to)));
+            self.record_hop(|_| (container_name(container), t!(why_hop_own_address, address = to)));
             return self.deliver_to_container(from, port, to);
         }
         let target_host = self.env.net.host_at(to);
@@ -173,7 +174,7 @@ impl<'a> PacketWalk<'a> {
             if target_host.is_some() {
                 // Swarm does not check its subnets against the hosts' network.
                 let network = &interface.network;
-                self.note(|_| {
+                self.record_hop(|_| {
                     let description = t!(why_hop_subnet_overlap, network, address = to);
                     (container_name(container), description)
                 });
@@ -186,16 +187,18 @@ impl<'a> PacketWalk<'a> {
             }
         }
         if interfaces.iter().all(|interface| interface.gateway.is_none()) {
-            self.note(|_| (container_name(container), t!(why_hop_no_gateway, address = to)));
+            self.record_hop(|_| (container_name(container), t!(why_hop_no_gateway, address = to)));
             return PacketOutcome::Unreachable;
         }
         match target_host {
             Some(_) => {
-                self.note(|_| (container_name(container), t!(why_hop_default_route, address = to, node = host.name)));
+                self.record_hop(|_| {
+                    (container_name(container), t!(why_hop_default_route, address = to, node = host.name))
+                });
                 self.arrive_at_host(Some(from.host), to, port)
             }
             None => self.other_bridge(host, interfaces[0].address, to, port).unwrap_or_else(|| {
-                self.note(|_| (host.name.to_text(), t!(why_hop_no_external_host, address = to)));
+                self.record_hop(|_| (host.name.to_text(), t!(why_hop_no_external_host, address = to)));
                 PacketOutcome::Silence
             }),
         }
@@ -214,14 +217,14 @@ impl<'a> PacketWalk<'a> {
         if let Some(balancer) = view.balancer_at(to) {
             let name = &view.balancers()[balancer].name;
             if !self.env.settings.ipvs {
-                self.note(|walk| {
+                self.record_hop(|walk| {
                     let description = t!(why_hop_no_ipvs, address = to, service = name);
                     (t!(why_located, name = network, node = walk.host(node).name), description)
                 });
                 return PacketOutcome::Silence;
             }
             if port == 0 {
-                self.note(|walk| {
+                self.record_hop(|walk| {
                     let location = t!(why_hop_balancer, network, node = walk.host(node).name);
                     (location, t!(why_hop_vip_ping, address = to, service = name))
                 });
@@ -232,7 +235,7 @@ impl<'a> PacketWalk<'a> {
         }
         let gateway = view.network.allocated.as_ref().is_some_and(|a| a.pools.iter().any(|pool| pool.gateway == to));
         if view.balancer == Some(to) || gateway {
-            self.note(|walk| {
+            self.record_hop(|walk| {
                 (t!(why_located, name = network, node = walk.host(node).name), t!(why_hop_infrastructure, address = to))
             });
             return if port == 0 { PacketOutcome::Echo } else { PacketOutcome::Refused };
@@ -241,7 +244,7 @@ impl<'a> PacketWalk<'a> {
             Some(endpoint) => self.deliver(node, view, endpoint, port, from),
             None => {
                 let name = &self.host(node).name;
-                self.note(|_| {
+                self.record_hop(|_| {
                     (t!(why_located, name = network, node = name), t!(why_hop_unknown_peer, node = name, address = to))
                 });
                 PacketOutcome::NoRoute
@@ -250,14 +253,14 @@ impl<'a> PacketWalk<'a> {
     }
 
     /// Returns the connection's existing backend, or lets the load balancer choose one.
-    fn select_backend(&mut self, node: HostId, view: &'a NetworkView, number: usize) -> Option<Endpoint> {
-        let balancer = &view.balancers()[number];
+    fn select_backend(&mut self, node: HostId, view: &'a NetworkView, index: usize) -> Option<Endpoint> {
+        let balancer = &view.balancers()[index];
         let location = || t!(why_hop_balancer, network = view.network.name(), node = self.hosts[node.index()].name);
         let existing = self.entry.filter(|entry| entry.host == node && balancer.has(entry.backend));
         if let Some(entry) = existing {
             let description = t!(why_hop_existing_connection, task = self.endpoint_name(entry.backend));
             let location = location();
-            self.note(|_| (location, description));
+            self.record_hop(|_| (location, description));
             return Some(entry.backend);
         }
         let backends = balancer.backends();
@@ -267,18 +270,18 @@ impl<'a> PacketWalk<'a> {
                 1 => t!(why_hop_backend_stopping, service = balancer.name),
                 count => t!(why_hop_backends_stopping, count, service = balancer.name),
             };
-            self.note(|_| (location, description));
+            self.record_hop(|_| (location, description));
             let task = backends.iter().find_map(|backend| self.container(backend.endpoint)?.task());
             self.set_drop_cause(task.map(|task| DropCause::Stops(task.id)));
             return None;
         };
         let backend = backends[at].endpoint;
-        self.entry = Some(IpvsEntry { host: node, network: view.network.key, backend, indices: (number, at) });
+        self.entry = Some(IpvsEntry { host: node, network: view.network.key, backend, indices: (index, at) });
         self.fresh = true;
         if self.steps.is_some() {
             let (location, task_name) = (location(), self.endpoint_name(backend));
             let ready = backends.iter().filter(|backend| backend.weight > 0).count();
-            self.note(|_| {
+            self.record_hop(|_| {
                 (location, t!(why_hop_round_robin, service = balancer.name, task = task_name, count = ready))
             });
         }
@@ -294,14 +297,14 @@ impl<'a> PacketWalk<'a> {
         port: u16,
         source: Ipv4Addr,
     ) -> PacketOutcome {
-        self.largest = view.network.mtu();
+        self.max_packet_size = view.network.mtu();
         if to.host == node {
             return self.deliver_to_container(to, port, source);
         }
         let (local, remote) = (self.host(node), self.host(to.host));
         self.legs[1] = Some((node, to.host));
         let encrypted = view.network.is_encrypted();
-        let carrier =
+        let tunnel_port =
             if encrypted { ESP_PROTOCOL } else { self.env.net.interface(node).tunnel_port.unwrap_or(DATA_PORT) };
         let location = || t!(why_hop_overlay, network = view.network.name(), from = local.name, to = remote.name);
         let net = &self.env.net;
@@ -309,38 +312,38 @@ impl<'a> PacketWalk<'a> {
         for end in [remote].into_iter().chain(needs_reply.then_some(local)) {
             if let Some(address) = net.interface(end.id).unreachable_tunnel() {
                 let reason = t!(why_address_unreachable, node = end.name, address);
-                self.note_link_hop(|_| (location(), t!(why_hop_dropped, reason)));
+                self.record_link_hop(|_| (location(), t!(why_hop_dropped, reason)));
                 return PacketOutcome::Silence;
             }
         }
-        if !net.passable(node, to.host, carrier) || (needs_reply && !net.passable(to.host, node, carrier)) {
-            self.note_link_hop(|walk| {
-                let lost = match walk.blocked_reason(node, to.host, carrier) {
+        if !net.passable(node, to.host, tunnel_port) || (needs_reply && !net.passable(to.host, node, tunnel_port)) {
+            self.record_link_hop(|walk| {
+                let lost = match walk.blocked_reason(node, to.host, tunnel_port) {
                     Some(_) if net.host(to.host) == HostState::Off => {
                         t!(why_hop_stale_node, to = remote.name, from = local.name)
                     }
                     Some(reason) => t!(why_hop_dropped, reason),
                     None => {
-                        let reason = walk.blocked_reason(to.host, node, carrier).unwrap_or_default();
+                        let reason = walk.blocked_reason(to.host, node, tunnel_port).unwrap_or_default();
                         t!(why_hop_reply_blocked, node = remote.name, reason)
                     }
                 };
                 (location(), lost)
             });
-            let remote = !net.passable(node, to.host, carrier);
-            let (from, to) = if remote { (node, to.host) } else { (to.host, node) };
-            self.set_drop_cause(Some(DropCause::Lost(from, to, carrier)));
+            let outbound_blocked = !net.passable(node, to.host, tunnel_port);
+            let (from, to) = if outbound_blocked { (node, to.host) } else { (to.host, node) };
+            self.set_drop_cause(Some(DropCause::Lost(from, to, tunnel_port)));
             return PacketOutcome::Silence;
         }
         if encrypted && !local.understands(remote) {
             let old = if local.keys() < remote.keys() { local } else { remote };
             let lost = t!(why_hop_stale_keys, node = old.name);
-            self.note_link_hop(|_| (location(), lost));
+            self.record_link_hop(|_| (location(), lost));
             return PacketOutcome::Silence;
         }
         // Containers use the overlay's MTU regardless of the underlying link's.
         self.check_link_mtu(node, to.host, view.network.mtu(), view.network.on_the_wire(0));
-        self.note_link_hop(|_| (location(), t!(why_hop_forwarded)));
+        self.record_link_hop(|_| (location(), t!(why_hop_forwarded)));
         match self.deliver_to_container(to, port, source) {
             // A remote node sends no ICMP error for a missing endpoint.
             PacketOutcome::NoRoute => PacketOutcome::Silence,
@@ -352,13 +355,13 @@ impl<'a> PacketWalk<'a> {
     fn deliver_to_container(&mut self, at: Endpoint, port: u16, source: Ipv4Addr) -> PacketOutcome {
         let location = |walk: &Self| t!(why_located, name = walk.endpoint_name(at), node = walk.host(at.host).name);
         let Some(container) = self.container(at) else {
-            self.note(|walk| (location(walk), t!(why_hop_stale_removed)));
+            self.record_hop(|walk| (location(walk), t!(why_hop_stale_removed)));
             return PacketOutcome::NoRoute;
         };
         if !container.runs() {
             // The sandbox exists as long as its node still has the endpoint's records.
             let sandbox_exists = !self.host(at.host).network.records_of(at).is_empty();
-            self.note(|walk| (location(walk), t!(why_hop_stale_exited)));
+            self.record_hop(|walk| (location(walk), t!(why_hop_stale_exited)));
             self.set_drop_cause(container.task().map(|task| DropCause::Ended(task.id)));
             return if sandbox_exists { PacketOutcome::Refused } else { PacketOutcome::NoRoute };
         }
@@ -366,15 +369,15 @@ impl<'a> PacketWalk<'a> {
             return PacketOutcome::Taken { by: at, port, seen: source };
         }
         if !self.listens(container, port) {
-            self.note(|walk| (location(walk), t!(why_hop_not_listening, port)));
+            self.record_hop(|walk| (location(walk), t!(why_hop_not_listening, port)));
             return PacketOutcome::Refused;
         }
         if container.paused.is_some() {
-            self.note(|walk| (location(walk), t!(why_hop_paused)));
+            self.record_hop(|walk| (location(walk), t!(why_hop_paused)));
             self.set_drop_cause(Some(DropCause::Still(container.paused_by)));
             return PacketOutcome::Held;
         }
-        self.note(|walk| (location(walk), t!(why_hop_accepted, port, source, snat = walk.entry.is_some())));
+        self.record_hop(|walk| (location(walk), t!(why_hop_accepted, port, source, snat = walk.entry.is_some())));
         PacketOutcome::Taken { by: at, port, seen: source }
     }
 
@@ -388,14 +391,14 @@ impl<'a> PacketWalk<'a> {
                 return self.host_to_bridge(from, to, port);
             }
             _ => {
-                let near = to.octets()[..3] == self.hosts[0].interface.octets()[..3];
-                self.note(|_| (t!(why_hop_host_network), t!(why_hop_no_host, address = to)));
-                return if near { PacketOutcome::NoRoute } else { PacketOutcome::Silence };
+                let same_subnet = to.octets()[..3] == self.hosts[0].interface.octets()[..3];
+                self.record_hop(|_| (t!(why_hop_host_network), t!(why_hop_no_host, address = to)));
+                return if same_subnet { PacketOutcome::NoRoute } else { PacketOutcome::Silence };
             }
         };
         let target = self.host(host);
         if net.host(host) == HostState::Off {
-            self.note(|_| (target.name.to_text(), t!(why_hop_host_off)));
+            self.record_hop(|_| (target.name.to_text(), t!(why_hop_host_off)));
             self.set_drop_cause(Some(DropCause::Off(host)));
             return PacketOutcome::NoRoute;
         }
@@ -403,7 +406,7 @@ impl<'a> PacketWalk<'a> {
             && from != Some(host)
         {
             let node = &self.host(offline).name;
-            self.note(|_| (node.to_text(), t!(why_interface_offline, node)));
+            self.record_hop(|_| (node.to_text(), t!(why_interface_offline, node)));
             return if offline == host { PacketOutcome::NoRoute } else { PacketOutcome::Unreachable };
         }
         self.legs[0] = Some((from.unwrap_or(host), host));
@@ -415,10 +418,10 @@ impl<'a> PacketWalk<'a> {
             None => !net.blocked().any(|rule| rule == (host, port)),
         };
         if !is_open {
-            self.note(|walk| {
-                let there_or_back =
+            self.record_hop(|walk| {
+                let either_direction =
                     |from| walk.blocked_reason(from, host, port).or_else(|| walk.blocked_reason(host, from, EPHEMERAL));
-                let reason = from.and_then(there_or_back).unwrap_or_else(|| t!(why_firewall_blocks, port));
+                let reason = from.and_then(either_direction).unwrap_or_else(|| t!(why_firewall_blocks, port));
                 (target.name.to_text(), t!(why_hop_port_dropped, port, reason))
             });
             self.set_drop_cause(Some(match from {
@@ -446,19 +449,20 @@ impl<'a> PacketWalk<'a> {
         let target = self.host(host);
         let view = target.network.ingress().filter(|_| self.env.settings.ipvs);
         // The ingress rule takes precedence over local port mappings.
-        let Some((view, (balancer, bound))) = view.and_then(|k| Some((k, k.published(port, self.protocol)?))) else {
+        let Some((view, (balancer, port_config))) = view.and_then(|k| Some((k, k.published(port, self.protocol)?)))
+        else {
             return self.port_teardown(host, port).unwrap_or_else(|| self.host_port(host, client, to, port));
         };
         let service = &view.balancers()[balancer].name;
         if to == LOOPBACK_V6 {
-            self.note(|_| {
+            self.record_hop(|_| {
                 let description = t!(why_hop_ipv6, port, service);
                 (target.name.to_text(), description)
             });
             return PacketOutcome::Held;
         }
-        self.note(|_| (target.name.to_text(), t!(why_hop_published, port, service)));
-        self.through_mesh(host, view, (balancer, bound), client)
+        self.record_hop(|_| (target.name.to_text(), t!(why_hop_published, port, service)));
+        self.through_mesh(host, view, (balancer, port_config), client)
     }
 
     /// Forwards a packet through the routing mesh from the node where it entered.
@@ -466,11 +470,11 @@ impl<'a> PacketWalk<'a> {
         &mut self,
         host: HostId,
         view: &'a NetworkView,
-        (balancer, bound): (usize, &PortConfig),
+        (balancer, port_config): (usize, &PortConfig),
         client: Ipv4Addr,
     ) -> PacketOutcome {
         let Some(backend) = self.select_backend(host, view, balancer) else { return PacketOutcome::Refused };
-        self.deliver(host, view, backend, bound.target, view.balancer.unwrap_or(client))
+        self.deliver(host, view, backend, port_config.target, view.balancer.unwrap_or(client))
     }
 
     /// Handles a published port whose last task has just gone. Its rules are removed in steps: packets are first
@@ -485,7 +489,7 @@ impl<'a> PacketWalk<'a> {
             () if since < step * 2 => (PacketOutcome::Reset, t!(why_closing_resets)),
             () => return None,
         };
-        self.note(|_| (target.name.to_text(), t!(why_hop_port_closing, port, effect = description)));
+        self.record_hop(|_| (target.name.to_text(), t!(why_hop_port_closing, port, effect = description)));
         Some(outcome)
     }
 }
@@ -496,7 +500,7 @@ fn on_host_network(container: &Container) -> bool {
         Owner::Task(task) => task
             .networks
             .iter()
-            .any(|location| location.network.is_node_local() && &**location.network.name() == "host"),
+            .any(|attachment| attachment.network.is_node_local() && &**attachment.network.name() == "host"),
         Owner::User(standalone) => standalone.endpoints.iter().any(|endpoint| endpoint.network == "host"),
     }
 }

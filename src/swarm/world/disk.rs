@@ -68,24 +68,24 @@ impl Host {
 
     /// Stops the swarm node after a fatal error of its manager, and schedules its restart. Containers keep running.
     pub(super) fn on_swarm_failure(&mut self, error: Arc<str>, env: &mut Env) {
-        let swarm_failure = SwarmFailure::after(self.broken.as_ref(), error);
+        let node_failure = SwarmFailure::after(self.broken.as_ref(), error);
         // If the first start fails, no state is kept and `swarm init` returns the error.
         let is_first_start = self.initialises();
         let text =
             "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
         let api_error =
-            if is_first_start { ApiError::new(500, &*swarm_failure.error) } else { ApiError::new(503, text) };
+            if is_first_start { ApiError::new(500, &*node_failure.error) } else { ApiError::new(503, text) };
         self.stop_swarm_node(&api_error, env);
         for peer in env.net.process_died(self.id) {
             env.reset_by(self.id, peer);
         }
-        env.record(TraceEvent::SwarmStopped { host: self.id, error: swarm_failure.error.clone() });
+        env.record(TraceEvent::SwarmStopped { host: self.id, error: node_failure.error.clone() });
         env.changes.all();
         if is_first_start {
             return self.forget_swarm(env);
         }
-        env.kernel.schedule_in(self.clock.timer(swarm_failure.restart_delay()), Event::SwarmUp(self.id, self.boot));
-        self.broken = Some(swarm_failure);
+        env.kernel.schedule_in(self.clock.timer(node_failure.restart_delay()), Event::SwarmUp(self.id, self.boot));
+        self.broken = Some(node_failure);
         // A daemon that is starting stops waiting for its swarm node.
         self.serve(env);
     }

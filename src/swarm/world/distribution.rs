@@ -53,9 +53,9 @@ impl World {
         }
         let mut progress = Progress::default();
         let result = self.run_operation(operation, client, host, &mut progress);
-        let answer = result.map(|()| Response::Executed(Arc::new(progress.output))).map_err(Into::into);
+        let response = result.map(|()| Response::Executed(Arc::new(progress.output))).map_err(Into::into);
         let after = self.env.settings.api_latency + progress.duration;
-        self.env.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(answer) });
+        self.env.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
         true
     }
 
@@ -131,19 +131,20 @@ impl World {
         if let Some(entry) = path.entry.filter(|_| path.fresh) {
             entry.take(self.host_mut(entry.host).0);
         }
-        let by = match outcome {
-            PacketOutcome::Taken { by, .. } => by,
+        let endpoint = match outcome {
+            PacketOutcome::Taken { by: endpoint, .. } => endpoint,
             PacketOutcome::Refused | PacketOutcome::Reset => return failed("connect: connection refused"),
             PacketOutcome::NoRoute => return failed("connect: no route to host"),
             _ => return failed("i/o timeout"),
         };
-        let engine = &self.host(by.host).engine;
-        let storage = engine.containers.get(&by.container).and_then(|container| Storage::of(container, &engine.paths));
+        let engine = &self.host(endpoint.host).engine;
+        let storage =
+            engine.containers.get(&endpoint.container).and_then(|container| Storage::of(container, &engine.paths));
         let storage = storage.ok_or("unexpected status: 404 Not Found")?;
         if !address.0.is_loopback() {
             self.env.assume(t!(images_insecure_registry, registry = domain));
         }
-        Ok(Some((by, storage)))
+        Ok(Some((endpoint, storage)))
     }
 
     /// Starts to treat an image's registry as part of the cluster once a registry container exists or the image is built.
@@ -215,7 +216,7 @@ impl World {
         let log = &mut progress.output.stdout;
         *log += &format!("The push refers to repository [{}]\n", repository(&name));
         let engine = &self.host(id).engine;
-        if !engine.images.get(&name).is_some_and(|names| names.tagged) {
+        if !engine.images.get(&name).is_some_and(|stored| stored.tagged) {
             return Err(format!("tag does not exist: {}", familiar(&name)));
         }
         let image = engine.image(&name, &self.env.catalogue);

@@ -29,24 +29,24 @@ impl Host {
         for event in out.happened.drain(..) {
             env.record(match event {
                 ContainerEvent::Started(name, ports) => TraceEvent::ContainerStarted { host: self.id, name, ports },
-                ContainerEvent::Ended { name, code, oom, asked } => {
-                    TraceEvent::ContainerEnded { host: self.id, name, code, oom, asked }
+                ContainerEvent::Ended { name, code, oom, asked: requested } => {
+                    TraceEvent::ContainerEnded { host: self.id, name, code, oom, asked: requested }
                 }
                 ContainerEvent::Health(name, healthy) => TraceEvent::ContainerHealth { host: self.id, name, healthy },
             });
         }
-        for (client, number, answer) in out.answers.drain(..) {
-            env.answer(client, number, answer.map_err(Into::into));
+        for (client, number, response) in out.answers.drain(..) {
+            env.answer(client, number, response.map_err(Into::into));
         }
         for (subscription, lines, done) in std::mem::take(&mut out.published) {
             self.publish_logs(subscription, lines, done, env);
         }
         self.follow_networks(env);
         for (container, step) in out.sandboxes.drain(..) {
-            self.sandbox(container, step, env);
+            self.on_sandbox_event(container, step, env);
         }
-        let event = std::mem::take(&mut out.events);
-        self.events_happened(event, env);
+        let events = std::mem::take(&mut out.events);
+        self.events_happened(events, env);
         for (task, operation, outcome) in out.outcomes.drain(..) {
             self.agent_do(env, |agent, now, out| agent.outcome(task, operation, outcome, now, out));
         }

@@ -191,7 +191,7 @@ impl Hash for Event {
             }
             Event::SendFailed { host, boot, peer } => (host, boot, peer).hash(state),
             Event::Request { client, number, host, body } => (client, number, host, body).hash(state),
-            Event::Answer { client, number, answer } => (client, number, answer.is_ok()).hash(state),
+            Event::Answer { client, number, answer: response } => (client, number, response.is_ok()).hash(state),
             Event::ClientTimer { client, number } => (client, number).hash(state),
             Event::SwarmUp(host, boot) => (host, boot).hash(state),
             Event::Flap(a, b, number) => (a, b, number).hash(state),
@@ -210,7 +210,7 @@ impl Hash for Packet {
                 (message.reject_hint, message.entries.len()).hash(state);
             }
             Body::ToDispatcher { route, message } => match message {
-                ToDispatcher::Register { node, shown, .. } => (route, 0u8, node, shown).hash(state),
+                ToDispatcher::Register { node, shown: certificate, .. } => (route, 0u8, node, certificate).hash(state),
                 ToDispatcher::Heartbeat { node, session } => (route, 1u8, node, session).hash(state),
                 ToDispatcher::Reports { node, session, reports, .. } => {
                     (route, 2u8, node, session).hash(state);
@@ -218,7 +218,9 @@ impl Hash for Packet {
                         (task, report.state, report.timestamp, report.exit_code).hash(state);
                     }
                 }
-                ToDispatcher::Guest { node, session, order } => (route, 4u8, node, session, order).hash(state),
+                ToDispatcher::Guest { node, session, order: request } => {
+                    (route, 4u8, node, session, request).hash(state)
+                }
                 ToDispatcher::Logs { node, session, subscription, lines, done } => {
                     (route, 3u8, node, session, subscription, lines.len(), done).hash(state);
                 }
@@ -239,27 +241,27 @@ impl Hash for Packet {
                 ToAgent::NotAttached { session, container, error, .. } => {
                     (route, 11u8, session, container, error.status).hash(state);
                 }
-                ToAgent::Attachments { session, attachments, guests } => {
+                ToAgent::Attachments { session, attachments, guests: containers } => {
                     (route, 9u8, session).hash(state);
-                    for attachment in attachments.iter().chain(guests.iter().map(|guest| &guest.place)) {
+                    for attachment in attachments.iter().chain(containers.iter().map(|attached| &attached.place)) {
                         (attachment.network.key, attachment.address).hash(state);
                     }
                 }
-                ToAgent::Logs { session, order } => (route, 10u8, session, order).hash(state),
-                ToAgent::Refused { session, refusal } => (route, 4u8, session, refusal).hash(state),
-                ToAgent::Certificate { session, news } => (route, 8u8, session, news).hash(state),
+                ToAgent::Logs { session, order: request } => (route, 10u8, session, request).hash(state),
+                ToAgent::Refused { session, refusal: error } => (route, 4u8, session, error).hash(state),
+                ToAgent::Certificate { session, news: update } => (route, 8u8, session, update).hash(state),
                 ToAgent::Closed { session } => (route, 5u8, session).hash(state),
                 ToAgent::DesiredRole { session, role } => (route, 6u8, session, role).hash(state),
                 ToAgent::Managers { session, managers } => (route, 7u8, session, managers).hash(state),
             },
             Body::Call { call, .. } => call.hash(state),
-            Body::CallDone { call, answer } => (call, answer.is_ok()).hash(state),
+            Body::CallDone { call, answer: response } => (call, response.is_ok()).hash(state),
             Body::Logs { stream, request } => (stream, request).hash(state),
             Body::LogsPart { stream, part } => {
                 (stream, part.as_ref().as_ref().map_or(0, |part| part.lines.len())).hash(state);
             }
             Body::Join { call, host, via, .. } => (call, host, via).hash(state),
-            Body::Renew { number, host, shown, via } => (number, host, shown, via).hash(state),
+            Body::Renew { number, host, shown: certificate, via } => (number, host, certificate, via).hash(state),
             Body::RenewDone { number, host, result } => (number, host, result.is_ok()).hash(state),
             Body::MemberJoin { number, host, via, .. } => (number, host, via).hash(state),
             Body::MemberJoined { number, host, result, via } => (number, host, result.is_ok(), via).hash(state),

@@ -456,12 +456,12 @@ impl World {
 
     fn power_off(&mut self, host: HostId) {
         let now = self.now();
-        let (state, _) = self.host_mut(host);
-        state.set_paused(false);
-        state.raft_unflushed_lost();
-        state.daemon_gone(DaemonState::Off);
-        state.containers_lost(now);
-        state.network = Default::default();
+        let (target, _) = self.host_mut(host);
+        target.set_paused(false);
+        target.raft_unflushed_lost();
+        target.daemon_gone(DaemonState::Off);
+        target.containers_lost(now);
+        target.network = Default::default();
         self.env.boots[host.index()] += 1;
         self.env.net.host_vanished(host);
         self.env.net.set_host(host, HostState::Off);
@@ -497,12 +497,12 @@ impl World {
 
     /// Fails the daemon's pending client requests with a closed connection.
     fn fail_requests(&mut self, host: HostId) {
-        let (state, env) = self.host_mut(host);
-        let mut engine_clients = state.engine.take_clients();
-        engine_clients.extend(state.events.forget());
-        for (client, number) in state.take_clients().into_iter().chain(engine_clients) {
-            let answer = Err(crate::swarm::api::Failure::NoAnswer(crate::swarm::api::NoAnswer::Died));
-            env.answer(client, number, answer);
+        let (failed_host, env) = self.host_mut(host);
+        let mut engine_clients = failed_host.engine.take_clients();
+        engine_clients.extend(failed_host.events.forget());
+        for (client, number) in failed_host.take_clients().into_iter().chain(engine_clients) {
+            let response = Err(crate::swarm::api::Failure::NoAnswer(crate::swarm::api::NoAnswer::Died));
+            env.answer(client, number, response);
         }
     }
 
@@ -510,20 +510,20 @@ impl World {
         self.env.net.set_host(host, HostState::Up);
         let has_leftover_networks = self.host(host).network.networks().next().is_some();
         let boot = {
-            let (state, _) = self.host_mut(host);
-            state.boot += 1;
-            state.daemon = DaemonState::Starting;
-            state.boot
+            let (booting, _) = self.host_mut(host);
+            booting.boot += 1;
+            booting.daemon = DaemonState::Starting;
+            booting.boot
         };
         self.env.boots[host.index()] = boot;
         let name = self.host(host).name.clone();
         let half = (DAEMON_START_TIME.as_nanos() / 2) as u64;
         let jitter = self.env.seed.key("daemon.start", &(&*name, boot)).below(0, half);
-        let leftovers = self.host(host).engine.stop_leftovers();
-        let duration = DAEMON_START_TIME + Duration::from_nanos(jitter as i64) + leftovers;
+        let cleanup_time = self.host(host).engine.stop_leftovers();
+        let duration = DAEMON_START_TIME + Duration::from_nanos(jitter as i64) + cleanup_time;
         if has_leftover_networks {
             // Clean up the leftover networks once the previous daemon's containers have stopped.
-            self.env.kernel.schedule_in(leftovers, Event::Network(host, boot, NetworkTimer::CleanUp));
+            self.env.kernel.schedule_in(cleanup_time, Event::Network(host, boot, NetworkTimer::CleanUp));
         }
         self.env.kernel.schedule_in(duration, Event::DaemonUp(host, boot));
     }

@@ -142,19 +142,19 @@ impl Host {
         (self.keys() - other.keys()).abs() <= 1
     }
 
-    pub(super) fn sandbox(&mut self, container: ContainerId, step: SandboxEvent, env: &mut Env) {
-        if step == SandboxEvent::Ended {
+    pub(super) fn on_sandbox_event(&mut self, container: ContainerId, event: SandboxEvent, env: &mut Env) {
+        if event == SandboxEvent::Ended {
             env.kernel.schedule_in(
                 SANDBOX_TEARDOWN_DELAY,
                 Event::Network(self.id, self.boot, NetworkTimer::Leave(container)),
             );
             self.standalone_exited(container, env);
         } else {
-            self.publish(env, &|publisher| publisher.container(container, step));
+            self.publish(env, &|publisher| publisher.container(container, event));
         }
     }
 
-    pub(super) fn network_alarm(&mut self, timer: NetworkTimer, env: &mut Env) {
+    pub(super) fn on_network_timer(&mut self, timer: NetworkTimer, env: &mut Env) {
         match timer {
             NetworkTimer::Leave(container) => {
                 self.publish(env, &|publisher| publisher.container(container, SandboxEvent::Ended))
@@ -168,7 +168,7 @@ impl Host {
 
     pub(super) fn follow_networks(&mut self, env: &mut Env) {
         if self.daemon == DaemonState::Running {
-            self.publish(env, &|publisher| publisher.follow_networks());
+            self.publish(env, &|publisher| publisher.sync_networks());
         }
     }
 

@@ -108,7 +108,13 @@ pub enum DaemonState {
 
 impl Host {
     /// Creates a running host that is not in a swarm.
-    pub fn new(id: HostId, name: Arc<str>, addr: Ipv4Addr, description: Arc<NodeDescription>, disk: Duration) -> Self {
+    pub fn new(
+        id: HostId,
+        name: Arc<str>,
+        addr: Ipv4Addr,
+        description: Arc<NodeDescription>,
+        disk_latency: Duration,
+    ) -> Self {
         Self {
             id,
             name,
@@ -124,7 +130,7 @@ impl Host {
             restore_pending: false,
             clock: Clock::default(),
             broken: None,
-            disk: Disk { latency: disk, ..Disk::default() },
+            disk: Disk { latency: disk_latency, ..Disk::default() },
             engine: Engine::default(),
             manager: None,
             agent: None,
@@ -211,11 +217,11 @@ impl Host {
             }
             // Sandboxes and API calls belong to the daemon, so their timers outlive a restart of the swarm node.
             Event::Network(_, _, timer @ NetworkTimer::Leave(_)) if self.daemon == DaemonState::Running => {
-                self.network_alarm(timer, env);
+                self.on_network_timer(timer, env);
             }
             Event::Call(_, _, call, timer) if self.daemon == DaemonState::Running => self.call_alarm(call, timer, env),
             Event::Network(_, boot, NetworkTimer::CleanUp) if self.boot == boot => {
-                self.network_alarm(NetworkTimer::CleanUp, env);
+                self.on_network_timer(NetworkTimer::CleanUp, env);
             }
             Event::Role(_, boot, timer) if self.is_current_boot(boot) => self.role_alarm(timer, env),
             Event::DaemonUp(_, boot) if self.boot == boot && self.daemon == DaemonState::Starting => {
@@ -274,13 +280,15 @@ impl Host {
         match packet.body {
             Body::Raft(_) | Body::ToDispatcher { .. } | Body::ToAgent { .. } => self.deliver(&packet, env),
             Body::Call { call, request } => self.leader_call(request, ReplyTarget::Follower { host: from, call }, env),
-            Body::CallDone { call, answer } => self.call_done(call, Arc::unwrap_or_clone(answer), env),
+            Body::CallDone { call, answer: response } => self.call_done(call, Arc::unwrap_or_clone(response), env),
             Body::Logs { stream, request } => {
                 self.leader_logs(Subscriber { host: from, stream }, request.as_deref(), env)
             }
             Body::LogsPart { stream, part } => self.log_part(stream, Arc::unwrap_or_clone(part), env),
             Body::Join { call, host, request, via } => self.join_asked(call, host, request, via, from, env),
-            Body::Renew { number, host, shown, via } => self.renew_asked(number, host, shown, via, from, env),
+            Body::Renew { number, host, shown: certificate, via } => {
+                self.renew_asked(number, host, certificate, via, from, env)
+            }
             Body::RenewDone { number, host, result } => {
                 if host == self.id {
                     self.renew_done(number, &result, env);

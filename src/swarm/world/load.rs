@@ -6,7 +6,7 @@
 //! Source: docs/architecture.md §4 (`load`).
 
 use super::event::{ClientId, Event};
-use super::requests::{arrives, plain_page, processing_time};
+use super::requests::{default_response_body, processing_time, response_fits_mtu};
 use super::{ClientEvent, RequestOrigin, World};
 use crate::engine::{Duration, Time};
 use crate::swarm::daemon::engine::access_log::{AccessLogEntry, HttpRequest, MAX_ACCESS_LOG_ENTRIES};
@@ -22,8 +22,8 @@ pub use crate::swarm::requests::load::{Load, LoadParameters, Outage, RequestStat
 
 impl World {
     /// Starts a load and returns its number. `client` is woken when the last request has finished.
-    pub fn load(&mut self, clients: LoadParameters, client: ClientId) -> u32 {
-        self.start_load(clients, &[], None, client)
+    pub fn load(&mut self, parameters: LoadParameters, client: ClientId) -> u32 {
+        self.start_load(parameters, &[], None, client)
     }
 
     /// Totals over the requests of every load so far.
@@ -34,12 +34,12 @@ impl World {
     /// Like [`Self::load`]. With several `targets`, the requests go through an external load balancer.
     pub(crate) fn start_load(
         &mut self,
-        clients: LoadParameters,
+        parameters: LoadParameters,
         targets: &[Ipv4Addr],
         terminal: Option<usize>,
         client: ClientId,
     ) -> u32 {
-        let load = Load::new(clients, targets, terminal, client, self.now());
+        let load = Load::new(parameters, targets, terminal, client, self.now());
         let number = client.0;
         self.env.asking.loads.insert(number, load);
         self.env.kernel.schedule_in(Duration::ZERO, Event::Client(number));
@@ -57,10 +57,10 @@ impl World {
             let connection = Connection::new(from, (address, port), now, Some(CHECK_INTERVAL));
             let rng = self.env.seed.key("health check", &(number, address.to_bits(), now.nanos()));
             let sent = self.send(&connection, rng, 0, false);
-            match sent.fate {
-                _ if sent.travel > CHECK_INTERVAL => Probe::Unanswered,
+            match sent.outcome {
+                _ if sent.handshake_rtt > CHECK_INTERVAL => Probe::NoResponse,
                 PacketOutcome::Taken { .. } | PacketOutcome::Held => Probe::Accepted,
-                PacketOutcome::Silence | PacketOutcome::NoRoute => Probe::Unanswered,
+                PacketOutcome::Silence | PacketOutcome::NoRoute => Probe::NoResponse,
                 PacketOutcome::Refused | PacketOutcome::Reset | PacketOutcome::Echo | PacketOutcome::Unreachable => {
                     Probe::Rejected
                 }
@@ -76,8 +76,8 @@ impl World {
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
         let request_due = load.span().1 <= now;
         load.sent += u64::from(request_due);
-        let (came, LoadParameters { from, mut to, count, patience, .. }) = (load.sent, load.parameters);
-        if came < count {
+        let (sent_count, LoadParameters { from, mut to, count, patience: timeout, .. }) = (load.sent, load.parameters);
+        if sent_count < count {
             let next_check = load.balancer.as_ref().map_or(Time::MAX, |balancer| balancer.next_check);
             self.env.kernel.schedule(load.span().1.min(next_check), Event::Client(number));
         }
@@ -87,24 +87,24 @@ impl World {
         if let Some(balancer) = &mut load.balancer {
             to.0 = balancer.pick();
         }
-        let connection = Connection::new(from, to, now, Some(patience));
-        let rng = self.env.seed.key("load", &(number, came));
+        let connection = Connection::new(from, to, now, Some(timeout));
+        let rng = self.env.seed.key("load", &(number, sent_count));
         // The last request is always traced, so that `why` has one to explain.
-        let last = came == count;
+        let last = sent_count == count;
         let sent = self.send(&connection, rng, 0, last);
-        if let PacketOutcome::Taken { by, seen, .. } = sent.fate
+        if let PacketOutcome::Taken { by: backend, seen: source_address, .. } = sent.outcome
             && !last
         {
-            let container = self.hosts[by.host.index()].engine.containers.get(&by.container);
+            let container = self.hosts[backend.host.index()].engine.containers.get(&backend.container);
             if let Some(container) = container.filter(|container| {
-                container.behaviour.asks().next().is_none() && arrives(&container.behaviour, sent.narrow)
+                container.behaviour.asks().next().is_none() && response_fits_mtu(&container.behaviour, sent.bottleneck)
             }) {
-                let latency = sent.travel + sent.data + processing_time(&container.behaviour, rng);
-                if latency <= patience {
+                let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
+                if latency <= timeout {
                     if let Some(load) = self.env.asking.loads.get_mut(&number) {
-                        load.record_success(by, latency, &mut self.env.asking.traffic);
-                        if count - came < MAX_ACCESS_LOG_ENTRIES as u64 {
-                            load.access_log.push((now + latency, by, seen));
+                        load.record_success(backend, latency, &mut self.env.asking.traffic);
+                        if count - sent_count < MAX_ACCESS_LOG_ENTRIES as u64 {
+                            load.access_log.push((now + latency, backend, source_address));
                         }
                     }
                     return self.finish_load_if_done(number);
@@ -125,8 +125,8 @@ impl World {
     ) {
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
         match &outcome {
-            Outcome::Answered(page) if page.status < 500 => {
-                load.record_success(page.by, latency, &mut self.env.asking.traffic)
+            Outcome::Answered(response) if response.status < 500 => {
+                load.record_success(response.by, latency, &mut self.env.asking.traffic)
             }
             failed => {
                 load.record_failure(started, failed.word(), &mut self.env.asking.traffic);
@@ -146,7 +146,7 @@ impl World {
         let http_request = Arc::<HttpRequest>::default();
         for (at, endpoint, from) in std::mem::take(&mut load.access_log) {
             let container = self.hosts[endpoint.host.index()].engine.containers.get(&endpoint.container);
-            let bytes = container.map_or(0, |container| plain_page(container).len());
+            let bytes = container.map_or(0, |container| default_response_body(container).len());
             self.log_access(endpoint, AccessLogEntry { at, from, asked: http_request.clone(), status: 200, bytes });
         }
     }

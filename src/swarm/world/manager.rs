@@ -73,12 +73,12 @@ impl Host {
                     }
                     env.send_packet(packet);
                 }
-                Output::Alarm(term, timer, at) => {
+                Output::SetTimer(term, timer, at) => {
                     env.kernel.schedule(self.clock.real(at, env.kernel.now()), Event::Leader(self.id, term, timer, at));
                 }
                 Output::Flush => _ = env.kernel.schedule_in(self.disk.latency, Event::DiskDone(self.id, self.boot)),
                 Output::Flushed => self.broken = None,
-                Output::Answer(call, answer) => self.call_done(call, Arc::unwrap_or_clone(answer), env),
+                Output::Response(call, response) => self.call_done(call, Arc::unwrap_or_clone(response), env),
                 Output::Log(stream, part) => self.log_part(stream, Arc::unwrap_or_clone(part), env),
                 Output::Applied(before, proposal) => {
                     self.log_store_changes(events::store_changes(&before, &proposal.kind), env)
@@ -202,7 +202,7 @@ impl Host {
 
     /// Handles a timer of the leader's control loops.
     pub fn leader_alarm(&mut self, term: Term, timer: LeaderTimer, at: Time, env: &mut Env) {
-        self.with_manager(env, |manager, cx| manager.leader_alarm(term, timer, at, cx));
+        self.with_manager(env, |manager, cx| manager.on_leader_timer(term, timer, at, cx));
     }
 
     /// Handles an agent's message on the leader.
@@ -216,7 +216,7 @@ impl Host {
         let read = leader.and_then(|leader| leader.read(&request, &env.settings, &|host| env.swarm_addr(host)));
         let cause = env.kernel.origin().landmark;
         self.with_manager(env, |manager, cx| match read {
-            Some(answer) => manager.leader_reply(reply, answer, None, cx),
+            Some(response) => manager.leader_reply(reply, response, None, cx),
             None => manager.leader_call(request, reply, cause, cx),
         });
     }
@@ -278,7 +278,7 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
     match evidence {
         Audit::Violation(invariant, detail) => env.violate(invariant, detail),
         Audit::Entry { lineage, index, term, proposal } => env.check_applied(host, lineage, index, term, proposal),
-        Audit::Changes { proposal, events, state, leads, asked_by: cause } => {
+        Audit::Changes { proposal, events, state, leads, cause } => {
             let ProposalKind::Changes(changes) = &proposal.kind;
             if leads {
                 env.check_size(changes);
@@ -321,9 +321,9 @@ impl super::World {
         self.env.seed = seed;
         self.each_host(|host, env| {
             if let Some(agent) = &mut host.agent {
-                agent.redraw(seed.stream("agent", &(&host.name, host.boot)));
+                agent.reseed(seed.stream("agent", &(&host.name, host.boot)));
             }
-            host.with_manager(env, Manager::redraw);
+            host.with_manager(env, Manager::reseed);
         });
     }
 }

@@ -41,12 +41,12 @@ const HEADER_BYTES: i64 = 200;
 const MAX_CALL_DEPTH: u32 = 8;
 
 /// Whether an image's response fits the path's MTU. One that does not is dropped silently.
-pub(super) fn arrives(image: &ImageBehaviour, bottleneck: Option<MtuBottleneck>) -> bool {
+pub(super) fn response_fits_mtu(image: &ImageBehaviour, bottleneck: Option<MtuBottleneck>) -> bool {
     bottleneck.is_none_or(|bottleneck| image.page + HEADER_BYTES <= i64::from(bottleneck.fits))
 }
 
 /// The response of a server that has no dependencies.
-pub(super) fn plain_page(container: &Container) -> String {
+pub(super) fn default_response_body(container: &Container) -> String {
     HttpPage::of(&default_page_text(container))
 }
 
@@ -98,9 +98,9 @@ impl World {
         self.after_first_packet(number, connection, sent, self.env.kernel.now());
     }
 
-    /// Records a failed DNS lookup as a request, so that `why` can explain it. Returns its number. `for_another` marks
+    /// Records a failed DNS lookup as a request, so that `why` can explain it. Returns its number. `is_subrequest` marks
     /// a subrequest.
-    pub fn nameless(&mut self, from: RequestSource, name: &str, for_another: bool) -> u64 {
+    pub fn nameless(&mut self, from: RequestSource, name: &str, is_subrequest: bool) -> u64 {
         let (resolver, reason) = dns::lookup_failure(&self.hosts, &self.env, from, name);
         let step = Step::new(resolver, reason);
         let (now, number) = (self.now(), self.env.asking.next_id());
@@ -112,7 +112,7 @@ impl World {
             tries: vec![(now, vec![step.in_english()])],
             parts: Vec::new(),
             entry: None,
-            for_another,
+            for_another: is_subrequest,
             outcome: Some(Outcome::NoName),
             took: Duration::ZERO,
         };
@@ -121,8 +121,8 @@ impl World {
     }
 
     /// Records the failed lookups among a program's journal entries.
-    pub fn names_failed<'a>(&mut self, from: RequestSource, entry: impl IntoIterator<Item = &'a JournalEntry>) {
-        for entry in entry {
+    pub fn names_failed<'a>(&mut self, from: RequestSource, entries: impl IntoIterator<Item = &'a JournalEntry>) {
+        for entry in entries {
             if let JournalEntry::Name(name, Answer::NoSuchName | Answer::Failed) = entry {
                 self.nameless(from, name, false);
             }
@@ -143,7 +143,7 @@ impl World {
         match std::mem::replace(&mut open.stage, Stage::Opening) {
             Stage::Opening => self.send_first(number),
             Stage::InTransit { endpoint: server, source, return_latency: return_time } => {
-                if !self.answer_raw(number, server, source, return_time) {
+                if !self.handle_raw_connection(number, server, source, return_time) {
                     self.request_arrived(number, server, source, return_time);
                 }
             }
@@ -164,10 +164,10 @@ impl World {
         self.env.kernel.schedule(until, Event::Asking(number));
     }
 
-    /// Sends attempt number `tries` of a connection's first packet, and commits the load balancer's choice.
-    pub(super) fn send(&mut self, connection: &Connection, rng: Key, tries: u64, explain: bool) -> SentPacket {
+    /// Sends attempt number `attempt` of a connection's first packet, and commits the load balancer's choice.
+    pub(super) fn send(&mut self, connection: &Connection, rng: Key, attempt: u64, explain: bool) -> SentPacket {
         let Connection { from, to, entry, .. } = *connection;
-        let sent = send_first_packet(&self.hosts, &self.env, (from, to), entry, (rng, tries), explain);
+        let sent = send_first_packet(&self.hosts, &self.env, (from, to), entry, (rng, attempt), explain);
         if let Some(entry) = sent.entry.filter(|_| sent.fresh) {
             entry.take(self.host_mut(entry.host).0);
             self.check_backend_choice(&entry);
@@ -187,16 +187,16 @@ impl World {
 
     /// Continues a request according to the outcome of its first packet.
     fn after_first_packet(&mut self, number: u64, mut connection: Connection, sent: SentPacket, now: Time) {
-        let SentPacket { fate: outcome_of_packet, entry, narrow: bottleneck, travel, data, hops, .. } = sent;
+        let SentPacket { outcome: packet_outcome, entry, bottleneck, handshake_rtt, request_rtt, hops, .. } = sent;
         (connection.entry, connection.narrow) = (entry, bottleneck);
         // Nothing is retransmitted while an ARP query is pending.
-        if !connection.only_waits(outcome_of_packet) {
+        if !connection.only_waits(packet_outcome) {
             connection.record_attempt(now, hops);
         }
-        if outcome_of_packet == PacketOutcome::NoRoute && !connection.has_asked() {
+        if packet_outcome == PacketOutcome::NoRoute && !connection.has_asked() {
             connection.joins_question(self.env.asking.arp_lookup_start(connection.from, connection.to.0, now));
         }
-        let next = connection.looked(outcome_of_packet, now);
+        let next = connection.looked(packet_outcome, now);
         let limit = connection.connect_by;
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         open.connection = connection;
@@ -206,15 +206,15 @@ impl World {
             }
             ConnectStep::Taken { by: server, seen: source } => match limit {
                 // The client times out during the handshake.
-                Some(limit) if limit <= now + travel => {
+                Some(limit) if limit <= now + handshake_rtt => {
                     open.stage = Stage::Done(Outcome::TimedOut);
                     self.env.kernel.schedule(limit, Event::Asking(number));
                 }
                 _ => {
-                    let return_time = data / 2;
+                    let return_time = request_rtt / 2;
                     self.wait_in_stage(
                         number,
-                        now + travel + (data - return_time),
+                        now + handshake_rtt + (request_rtt - return_time),
                         Stage::InTransit { endpoint: server, source, return_latency: return_time },
                     );
                 }
@@ -222,7 +222,7 @@ impl World {
             ConnectStep::Over(at, outcome) => {
                 // A refusal takes a round trip, like a handshake.
                 let needs_round_trip = matches!(outcome, Outcome::Refused | Outcome::Reset);
-                let at = if needs_round_trip { now + travel } else { at };
+                let at = if needs_round_trip { now + handshake_rtt } else { at };
                 open.stage = Stage::Done(outcome);
                 self.env.kernel.schedule(at, Event::Asking(number));
             }
@@ -337,10 +337,12 @@ impl World {
         };
         let behaviour = container.behaviour.clone();
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
-        if let Some(bottleneck) = open.connection.narrow.filter(|_| !arrives(&behaviour, open.connection.narrow)) {
+        if let Some(bottleneck) =
+            open.connection.narrow.filter(|_| !response_fits_mtu(&behaviour, open.connection.narrow))
+        {
             let server_name = container.task().map_or_else(|| container.name.to_string(), |task| task.name());
-            let MtuBottleneck { largest, added, carries, ends: (a, b), .. } = bottleneck;
-            let overhead_note = if added == 0 { Text::default() } else { t!(why_mtu_overhead, bytes = added) };
+            let MtuBottleneck { largest, added: overhead, carries: link_mtu, ends: (a, b), .. } = bottleneck;
+            let overhead_note = if overhead == 0 { Text::default() } else { t!(why_mtu_overhead, bytes = overhead) };
             let description = t!(
                 why_hop_mtu_exceeded,
                 bytes = behaviour.page + HEADER_BYTES,
@@ -348,7 +350,7 @@ impl World {
                 overhead = overhead_note,
                 from = self.env.names[a.index()],
                 to = self.env.names[b.index()],
-                mtu = carries
+                mtu = link_mtu
             );
             open.connection.record_step(Step::new(t!(why_hop_response, task = server_name), description));
             // The server retransmits until its kernel gives up.
@@ -357,9 +359,9 @@ impl World {
         let mut text = default_page_text(container);
         let processing = processing_time(&behaviour, self.request_rng(&self.env.asking.open[&number].connection));
         let mut status = 200;
-        for (at, (url, subrequest)) in behaviour.asks().zip(results).enumerate() {
+        for (at, (url, result)) in behaviour.asks().zip(results).enumerate() {
             let (name, _) = host_and_port(url);
-            match subrequest {
+            match result {
                 Outcome::Answered(page) if page.status < 500 => text += &format!("; {name}: {}", page.text),
                 failed => {
                     if at < behaviour.calls.len() && !behaviour.breaks {
@@ -394,11 +396,11 @@ impl World {
     }
 
     /// Adds a request to the server's access log, if it keeps one.
-    pub(super) fn log_access(&mut self, server: Endpoint, visit: AccessLogEntry) {
+    pub(super) fn log_access(&mut self, server: Endpoint, entry: AccessLogEntry) {
         let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         if container.is_some_and(has_access_log) {
             let (host, env) = self.host_mut(server.host);
-            host.engine_do(env, |engine, _, out| engine.visited(server.container, visit, out));
+            host.engine_do(env, |engine, _, out| engine.visited(server.container, entry, out));
         }
     }
 

@@ -38,8 +38,8 @@ impl World {
         match event {
             Event::Packet(_) | Event::Tick(..) | Event::Agent(..) => self.handle(event),
             Event::Resend { stream, attempt } => self.env.retransmit(stream, attempt),
-            Event::Answer { client, number, answer } => {
-                self.env.told.push(ClientEvent::Answer { client, number, answer });
+            Event::Answer { client, number, answer: response } => {
+                self.env.told.push(ClientEvent::Answer { client, number, answer: response });
             }
             Event::ClientTimer { client, number } => self.env.told.push(ClientEvent::Timer { client, number }),
             Event::Flap(a, b, number) => {
@@ -91,7 +91,7 @@ impl World {
         let (host, env) = (&self.hosts[id.index()], &mut self.env);
         let after = host.manager.as_ref().map(Manager::outlook);
         env.changes.raft += 1;
-        if [before, after].into_iter().flatten().any(|outlook| outlook.leads) {
+        if [before, after].into_iter().flatten().any(|summary| summary.leads) {
             env.changes.belief += 1;
         }
         if let Some(manager) = &host.manager {

@@ -39,7 +39,7 @@ impl Scheduling {
 impl Env {
     /// The current scheduling policy.
     pub(crate) fn strategy(&self) -> Strategy {
-        Strategy::within(self.policy, self.scheduling.strategy.as_ref())
+        Strategy::resolve(self.policy, self.scheduling.strategy.as_ref())
     }
 
     /// Records the policy of a scheduler turn that begins now, for [`Scheduling::decided_by`].

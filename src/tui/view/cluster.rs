@@ -35,7 +35,7 @@ struct Cell {
     name: Text,
     /// The letter of its state.
     letter: &'static str,
-    ink: StyleRole,
+    style: StyleRole,
     image: Text,
     /// The actual state, where it differs from the reported one.
     actual: Option<&'static str>,
@@ -56,17 +56,17 @@ impl Cell {
     /// Draws the state letter: in the service's colour if the task is healthy, otherwise in the state's colour.
     fn draw_letter(&self, cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, x: u16, line: Rect) -> u16 {
         let letter = if self.actual.is_some() { canvas.theme.glyphs.differs } else { self.letter };
-        let style = if self.ink == StyleRole::Good {
+        let style = if self.style == StyleRole::Good {
             service_style(cx, canvas, &self.service)
         } else {
-            canvas.theme.style(self.ink)
+            canvas.theme.style(self.style)
         };
         canvas.styled(x, line.y, line.right(), letter, style)
     }
 
     /// Draws the state letter and the name, and returns the next column.
     fn draw_name(&self, cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, x: u16, line: Rect, gap: &str) -> u16 {
-        let x = canvas.text(x, line.y, line.right(), &format!("{}{gap}", self.letter), self.ink);
+        let x = canvas.text(x, line.y, line.right(), &format!("{}{gap}", self.letter), self.style);
         canvas.styled(x, line.y, line.right(), &self.name, service_style(cx, canvas, &self.service))
     }
 }
@@ -104,21 +104,21 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let events_width = if area.width >= WIDE { area.width / 3 } else { 0 };
     let area = Rect { width: area.width - events_width, ..area };
     let services = cx.picture.services.as_ref().map_or(0, |services| services.len());
-    let wanted = u16::try_from(services.max(1)).unwrap_or(u16::MAX).saturating_add(3);
-    let height = wanted.min(area.height / 3).max(4).min(area.height);
-    let room = area.height - height;
+    let table_height = u16::try_from(services.max(1)).unwrap_or(u16::MAX).saturating_add(3);
+    let height = table_height.min(area.height / 3).max(4).min(area.height);
+    let available = area.height - height;
     let count = u16::try_from(cx.picture.hosts.len()).unwrap_or(u16::MAX).max(1);
     let lines = count.div_ceil((area.width / MIN_BOX_WIDTH).max(1));
-    let boxes_fit = room / lines >= MIN_BOX_HEIGHT;
+    let boxes_fit = available / lines >= MIN_BOX_HEIGHT;
     // Boxes shrink to their content if the event list can use the rows. The compact layout leaves spare rows to the
     // services.
     let (hosts, height) = match boxes_fit {
-        true if events_width == 0 => (box_height(cx).saturating_mul(lines).min(room), height),
-        true => (room, height),
+        true if events_width == 0 => (box_height(cx).saturating_mul(lines).min(available), height),
+        true => (available, height),
         false => {
             // Use one row per host if that leaves room for the table header and one service.
-            let hosts = if count <= area.height.saturating_sub(2) { count } else { room };
-            (hosts, wanted.max(4).min(area.height - hosts))
+            let hosts = if count <= area.height.saturating_sub(2) { count } else { available };
+            (hosts, table_height.max(4).min(area.height - hosts))
         }
     };
     let spare = area.height - hosts - height;
@@ -190,42 +190,42 @@ fn node_of<'a>(cx: &'a ViewContext<'_>, host: &Host) -> Option<&'a Node> {
 /// Draws the box of a host. A manager has a double border.
 fn draw_host_box(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, number: usize) {
     let (host, labels, glyphs) = (&cx.picture.hosts[number], cx.words, canvas.theme.glyphs);
-    let (fault_label, role, leads) = (host_fault(cx, host), role(cx, host), cx.picture.raft.leader == host.name);
+    let (fault_label, role, is_leader) = (host_fault(cx, host), role(cx, host), cx.picture.raft.leader == host.name);
     let is_manager = role == Some(Role::Manager);
     let role = role.map(|_| format!(" {}", labels.render(&if is_manager { t!(ui_manager) } else { t!(ui_worker) })));
-    let star = if leads { format!(" {} {}", glyphs.leader, labels.leads) } else { String::new() };
+    let star = if is_leader { format!(" {} {}", glyphs.leader, labels.leads) } else { String::new() };
     let suffix = fitting([role.unwrap_or_default() + &star, star], area.width.saturating_sub(columns(&host.name) + 4));
-    let ink = match fault_label {
+    let style = match fault_label {
         Some(_) => StyleRole::Bad,
-        None if leads => StyleRole::Leader,
+        None if is_leader => StyleRole::Leader,
         None => StyleRole::Line,
     };
-    let inside = canvas.frame(area, &[(&host.name, StyleRole::Strong), (&suffix, StyleRole::Plain)], ink, is_manager);
+    let inside = canvas.frame(area, &[(&host.name, StyleRole::Strong), (&suffix, StyleRole::Plain)], style, is_manager);
     canvas.region(area, Rect { y: area.y, height: 1, ..inside }, Subject::Node(host.name.clone()));
     let inside = Rect { x: inside.x + 1, width: inside.width.saturating_sub(1), ..inside };
     status_line(cx, canvas, inside, host);
 
     let cells = cells(cx, number, fault_label.is_some());
-    let room = usize::from(inside.height.saturating_sub(1));
-    let shown = if cells.len() > room { room.saturating_sub(1) } else { cells.len() };
-    for (number, cell) in (1..).zip(&cells[..shown]) {
+    let task_rows = usize::from(inside.height.saturating_sub(1));
+    let visible = if cells.len() > task_rows { task_rows.saturating_sub(1) } else { cells.len() };
+    for (number, cell) in (1..).zip(&cells[..visible]) {
         let line = row(inside, number);
         let x = cell.draw_name(cx, canvas, line.x, line, " ");
         let image = without_digest(&cell.image);
-        let (variants, ink) = match (cell.actual, cell.update_tag(cx)) {
+        let (variants, style) = match (cell.actual, cell.update_tag(cx)) {
             (Some(actual), _) => (vec![format!(" {} {actual}", glyphs.differs)], StyleRole::Differs),
             _ if cell.service.is_empty() => {
                 let unmanaged = labels.render(&t!(ui_unmanaged));
                 (vec![format!(" {image} ({unmanaged})"), format!(" ({unmanaged})")], StyleRole::Quiet)
             }
-            (_, Some((tag, ink))) => (vec![format!(" {image}"), tag], ink),
+            (_, Some((tag, style))) => (vec![format!(" {image}"), tag], style),
             (_, None) => (vec![format!(" {image}"), tag(image), String::new()], StyleRole::Quiet),
         };
-        canvas.text(x, line.y, line.right(), &fitting(variants, line.right().saturating_sub(x)), ink);
+        canvas.text(x, line.y, line.right(), &fitting(variants, line.right().saturating_sub(x)), style);
         canvas.subject(line, cell.subject.clone());
     }
-    if shown < cells.len() && room > 0 {
-        compact::task_line(cx, canvas, row(inside, inside.height - 1), &cells[shown..]);
+    if visible < cells.len() && task_rows > 0 {
+        compact::task_line(cx, canvas, row(inside, inside.height - 1), &cells[visible..]);
     }
 }
 
@@ -233,12 +233,12 @@ fn draw_host_box(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, numb
 fn status_line(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Host) {
     let (labels, glyphs, fault_label) = (cx.words, canvas.theme.glyphs, host_fault(cx, host));
     let fault = fault_label.map_or_else(String::new, |fault_label| format!("{} {fault_label}  ", glyphs.down));
-    let (variants, ink) = match node_of(cx, host) {
+    let (variants, style) = match node_of(cx, host) {
         Some(node) => {
             let (status, differs) = (capitalised(&node.status), glyphs.differs);
             if (&*node.status == "ready") == fault_label.is_none() {
-                let ink = if &*node.availability == "active" { StyleRole::Quiet } else { StyleRole::Waiting };
-                (vec![format!("{status}, {}", capitalised(&node.availability)), status], ink)
+                let style = if &*node.availability == "active" { StyleRole::Quiet } else { StyleRole::Waiting };
+                (vec![format!("{status}, {}", capitalised(&node.availability)), status], style)
             } else {
                 (
                     vec![format!("{differs} {} {status}", labels.believed), format!("{differs} {status}")],
@@ -253,7 +253,7 @@ fn status_line(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, host: 
         None => (vec![labels.no_node.to_owned()], StyleRole::Quiet),
     };
     let status = fitting(variants, area.width.saturating_sub(columns(&fault)));
-    canvas.row(area, 0, &[(&fault, StyleRole::Bad), (&status, ink)]);
+    canvas.row(area, 0, &[(&fault, StyleRole::Bad), (&status, style)]);
 }
 
 /// The letter and style of a task's state.
@@ -275,7 +275,7 @@ fn letter(state: &str) -> (&'static str, StyleRole) {
 }
 
 /// The tasks reported on a host, plus containers that no reported task accounts for.
-fn cells(cx: &ViewContext<'_>, number: usize, host_fault: bool) -> Vec<Cell> {
+fn cells(cx: &ViewContext<'_>, number: usize, has_fault: bool) -> Vec<Cell> {
     let (snapshot, host) = (cx.picture, &cx.picture.hosts[number]);
     let first = snapshot.containers.partition_point(|container| container.node < host.name);
     let containers: Vec<_> =
@@ -284,21 +284,21 @@ fn cells(cx: &ViewContext<'_>, number: usize, host_fault: bool) -> Vec<Cell> {
     let mut cells = Vec::new();
     let tasks = snapshot.tasks.as_deref().map_or(&[][..], Vec::as_slice);
     for task in snapshot.placed[number].iter().map(|task| &tasks[*task]) {
-        let of_task = |at: &usize| {
+        let matches_task = |at: &usize| {
             let container = containers[*at];
             container.service == task.service && (container.task == task.name || task.slot == 0) && container.running
         };
-        let runs = (0..containers.len()).filter(|at| !matched[*at]).find(of_task);
+        let running_index = (0..containers.len()).filter(|at| !matched[*at]).find(matches_task);
         let reported_running = &*task.state == "running";
-        let wanted = matches!(&*task.desired, "running" | "ready" | "accepted");
-        if !wanted && (runs.is_none() || !reported_running) {
+        let is_desired = matches!(&*task.desired, "running" | "ready" | "accepted");
+        if !is_desired && (running_index.is_none() || !reported_running) {
             continue;
         }
-        if let Some(at) = runs.filter(|_| reported_running) {
+        if let Some(at) = running_index.filter(|_| reported_running) {
             matched[at] = true;
         }
-        let (letter, ink) = letter(&task.state);
-        let actual = match (wanted, runs) {
+        let (letter, style) = letter(&task.state);
+        let actual = match (is_desired, running_index) {
             (false, _) => Some(cx.words.truly_runs),
             (true, None) if reported_running => Some(cx.words.not_truly),
             _ => None,
@@ -307,7 +307,7 @@ fn cells(cx: &ViewContext<'_>, number: usize, host_fault: bool) -> Vec<Cell> {
             subject: Subject::Task(task.id.clone(), task.name.clone()),
             name: display_name(&task.name, &task.service, host),
             letter,
-            ink: if actual.is_some() { StyleRole::Differs } else { ink },
+            style: if actual.is_some() { StyleRole::Differs } else { style },
             service: task.service.clone(),
             image: task.image.clone(),
             actual,
@@ -317,12 +317,12 @@ fn cells(cx: &ViewContext<'_>, number: usize, host_fault: bool) -> Vec<Cell> {
     // there is no leader.
     for (container, _) in containers.iter().zip(matched).filter(|(container, matched)| container.running && !matched) {
         let stray = snapshot.tasks.is_some() && !container.service.is_empty();
-        if host_fault || !stray {
+        if has_fault || !stray {
             cells.push(Cell {
                 subject: Subject::Task(container.id.clone(), container.task.clone()),
                 name: display_name(&container.task, &container.service, host),
                 letter: "R",
-                ink: if stray { StyleRole::Differs } else { StyleRole::Good },
+                style: if stray { StyleRole::Differs } else { StyleRole::Good },
                 service: container.service.clone(),
                 image: container.image.clone(),
                 actual: stray.then_some(cx.words.truly_runs),
@@ -374,7 +374,7 @@ fn draw_services(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         u16::try_from(widest + 2).unwrap_or(u16::MAX)
     };
     let widths: [u16; 7] = std::array::from_fn(width);
-    let line = |canvas: &mut Canvas<'_>, area: Rect, cells: &[&str; 7], inks: &dyn Fn(usize) -> StyleRole| {
+    let line = |canvas: &mut Canvas<'_>, area: Rect, cells: &[&str; 7], style_of: &dyn Fn(usize) -> StyleRole| {
         let mut x = area.x;
         // On a narrow screen, drop the mode to keep the replica counts.
         for (column, cell) in cells.iter().enumerate().filter(|(column, _)| area.width >= NARROW || *column != 1) {
@@ -385,7 +385,7 @@ fn draw_services(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
             // The tag is the part of an image name that an update changes.
             let clipped_image = column == 4 && cell.contains(':') && columns(cell) > area.right().saturating_sub(x);
             let cell = if clipped_image { &tag(cell) } else { *cell };
-            canvas.text(x, area.y, area.right(), cell, inks(column));
+            canvas.text(x, area.y, area.right(), cell, style_of(column));
             x = x.saturating_add(widths[column]);
         }
     };

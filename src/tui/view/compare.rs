@@ -45,7 +45,7 @@ pub fn draw(cx: &ViewContext<'_>, other: &ComparedBranch, view: usize, canvas: &
             &[(" B ", StyleRole::Past), (" ", StyleRole::Plain), (&other.name, StyleRole::Strong)],
         ) + 1;
         let (quorum, end) = (QuorumIndicator(other_cx.world.quorum()), right.right() - 1);
-        canvas.text_right(end, right.y, x, &quorum.label(labels, end.saturating_sub(x)), quorum.ink());
+        canvas.text_right(end, right.y, x, &quorum.label(labels, end.saturating_sub(x)), quorum.style_role());
         (VIEWS[view].draw)(cx, canvas, below(left, 1));
         canvas.only_shows(|canvas| (VIEWS[view].draw)(&other_cx, canvas, below(right, 1)));
     }
@@ -112,33 +112,33 @@ fn draw_differences(
     other: &ComparedBranch,
     canvas: &mut Canvas<'_>,
     area: Rect,
-    differ: &[[String; 3]],
+    differences: &[[String; 3]],
     same: usize,
 ) {
     let labels = cx.words;
     let title = labels.render(&t!(ui_differences, time = cx.picture.at.to_string(), branch = other.name));
     let inside = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], false));
-    let heads = ["", labels.side_a, labels.side_b];
+    let headers = ["", labels.side_a, labels.side_b];
     let max_width = usize::from(inside.width.saturating_sub(12) / 2).max(8);
     let more = canvas.theme.glyphs.more;
     let truncate = |text: &str| match text.chars().count() > max_width {
         true => text.chars().take(max_width - 1).collect::<String>() + more,
         false => text.to_owned(),
     };
-    if differ.is_empty() {
+    if differences.is_empty() {
         canvas.row(inside, 0, &[(&labels.render(&t!(ui_no_differences, count = same)), StyleRole::Quiet)]);
         return;
     }
     let rows: Vec<Vec<String>> =
-        differ.iter().map(|[name, a, b]| vec![name.clone(), truncate(a), truncate(b)]).collect();
-    let columns = Columns::of(&heads, rows.iter().map(Vec::as_slice));
-    columns.draw_headers(canvas, row(inside, 0), &heads);
+        differences.iter().map(|[name, a, b]| vec![name.clone(), truncate(a), truncate(b)]).collect();
+    let columns = Columns::of(&headers, rows.iter().map(Vec::as_slice));
+    columns.draw_headers(canvas, row(inside, 0), &headers);
     for (number, cells) in (1..inside.height.saturating_sub(1)).zip(&rows) {
-        let ink = |column| if column == 0 { StyleRole::Strong } else { StyleRole::Plain };
+        let style = |column| if column == 0 { StyleRole::Strong } else { StyleRole::Plain };
         columns.draw(
             canvas,
             row(inside, number),
-            cells.iter().enumerate().map(|(column, cell)| (&**cell, ink(column))),
+            cells.iter().enumerate().map(|(column, cell)| (&**cell, style(column))),
         );
     }
     let number = u16::try_from(rows.len() + 1).unwrap_or(u16::MAX).min(inside.height.saturating_sub(1));

@@ -115,7 +115,7 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
         .iter()
         .take(usize::from(inside.height) * 3)
         .map(|trace| {
-            let by = match &trace.outcome {
+            let responder = match &trace.outcome {
                 Some(Outcome::Answered(response)) => reach::answered_by(world, response.by).0,
                 Some(other) => other.word().to_owned(),
                 None => labels.still_waits.to_owned(),
@@ -124,7 +124,7 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
             vec![
                 format!("{glyph} #{}", trace.number),
                 target(cx, trace),
-                by,
+                responder,
                 round(trace.took),
                 labels.render(&reach::place_text(world, trace.from)),
                 trace.begun.to_string(),
@@ -133,13 +133,13 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
         .collect();
     let columns = Columns::of(&[""; 6], rows.iter().map(Vec::as_slice)).fit_to(inside.width);
     let subjects: Vec<Subject> = traces.iter().take(rows.len()).map(|trace| Subject::Request(trace.number)).collect();
-    canvas.list(inside, &subjects, |canvas, place, number| {
-        let ink = if succeeded(traces[number]) { StyleRole::Good } else { StyleRole::Bad };
+    canvas.list(inside, &subjects, |canvas, rect, number| {
+        let style = if succeeded(traces[number]) { StyleRole::Good } else { StyleRole::Bad };
         let cells = rows[number].iter().enumerate();
         columns.draw(
             canvas,
-            place,
-            cells.map(|(column, cell)| (&**cell, if column == 0 { ink } else { StyleRole::Plain })),
+            rect,
+            cells.map(|(column, cell)| (&**cell, if column == 0 { style } else { StyleRole::Plain })),
         );
     });
 }
@@ -156,19 +156,19 @@ fn draw_path(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trace: O
     let title = format!("#{} {from} {} {to}  ", trace.number, canvas.theme.glyphs.arrows[0]);
     let outcome = trace.outcome.as_ref().map_or_else(|| t!(ui_request_pending), reach::outcome_text);
     let end = format!("{}, {}", labels.render(&outcome), round(trace.took));
-    let ink = if succeeded(trace) { StyleRole::Good } else { StyleRole::Bad };
-    let inside = indented(canvas.pane(area, &[(&title, StyleRole::Strong), (&end, ink)], false));
+    let style = if succeeded(trace) { StyleRole::Good } else { StyleRole::Bad };
+    let inside = indented(canvas.pane(area, &[(&title, StyleRole::Strong), (&end, style)], false));
     if area.width < NARROW {
         // Show only the hop names, so that the last one still fits.
-        let places: Vec<String> = last_path(cx, trace).into_iter().map(|(place, _)| place).collect();
-        let places = places.join(&format!(" {} ", canvas.theme.glyphs.arrows[0]));
-        for (row, line) in (0..inside.height).zip(wrap_line(&places, usize::from(inside.width))) {
+        let locations: Vec<String> = last_path(cx, trace).into_iter().map(|(location, _)| location).collect();
+        let locations = locations.join(&format!(" {} ", canvas.theme.glyphs.arrows[0]));
+        for (row, line) in (0..inside.height).zip(wrap_line(&locations, usize::from(inside.width))) {
             canvas.row(inside, row, &[(&line, StyleRole::Plain)]);
         }
         return;
     }
-    for (row, (place, action)) in (0..inside.height).zip(path_rows(cx, trace, inside.width)) {
-        let end = canvas.row(Rect { width: inside.width, ..inside }, row, &[(&place, StyleRole::Strong)]);
+    for (row, (location, action)) in (0..inside.height).zip(path_rows(cx, trace, inside.width)) {
+        let end = canvas.row(Rect { width: inside.width, ..inside }, row, &[(&location, StyleRole::Strong)]);
         canvas.text(end, inside.y + row, inside.right(), &action, StyleRole::Plain);
     }
     let rows = u16::try_from(path_rows(cx, trace, inside.width).len()).unwrap_or(u16::MAX);
@@ -187,19 +187,19 @@ fn last_path(cx: &ViewContext<'_>, trace: &RequestTrace) -> Vec<(String, String)
 fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(String, String)> {
     let hops = last_path(cx, trace);
     let width = usize::from(width);
-    let longest = hops.iter().map(|(place, _)| place.chars().count()).max().unwrap_or(0).min(width * 2 / 5);
+    let longest = hops.iter().map(|(location, _)| location.chars().count()).max().unwrap_or(0).min(width * 2 / 5);
     let mut lines = Vec::new();
-    for (number, (place, action)) in (1..).zip(hops) {
-        let mut places = wrap_line(&format!("{number} {place}"), longest + 2).into_iter();
+    for (number, (location, action)) in (1..).zip(hops) {
+        let mut locations = wrap_line(&format!("{number} {location}"), longest + 2).into_iter();
         let mut actions = wrap_line(&action, width.saturating_sub(longest + 4).max(10)).into_iter();
         // Pad the shorter column.
         loop {
-            let (place, action) = (places.next(), actions.next());
-            if place.is_none() && action.is_none() {
+            let (location, action) = (locations.next(), actions.next());
+            if location.is_none() && action.is_none() {
                 break;
             }
-            let (place, action) = (place.unwrap_or_default(), action.unwrap_or_default());
-            lines.push((format!("{place:0$}", longest + 4), action));
+            let (location, action) = (location.unwrap_or_default(), action.unwrap_or_default());
+            lines.push((format!("{location:0$}", longest + 4), action));
         }
     }
     lines
@@ -209,20 +209,20 @@ fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(Str
 fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, traces: &[&Arc<RequestTrace>]) {
     let (labels, world) = (cx.words, cx.world);
     let inside = indented(canvas.pane(area, &[(labels.answered, StyleRole::Plain)], false));
-    let mut by: BTreeMap<_, u64> = BTreeMap::new();
+    let mut by_backend: BTreeMap<_, u64> = BTreeMap::new();
     let last = traces.first().map_or(Time::ZERO, |trace| trace.begun);
     // Use the latest load test if it is more recent than the individual requests.
     if let Some(load) = world.env.asking.loads().last().filter(|load| load.span().1 >= last) {
-        load.by().for_each(|(endpoint, count)| *by.entry(endpoint).or_default() += count);
+        load.by().for_each(|(endpoint, count)| *by_backend.entry(endpoint).or_default() += count);
     } else {
         for trace in traces {
             if let Some(Outcome::Answered(response)) = &trace.outcome {
-                *by.entry(response.by).or_default() += 1;
+                *by_backend.entry(response.by).or_default() += 1;
             }
         }
     }
-    let max = by.values().copied().max().unwrap_or(1).max(1);
-    let mut counts: Vec<(String, Arc<str>, u64)> = by
+    let max = by_backend.values().copied().max().unwrap_or(1).max(1);
+    let mut counts: Vec<(String, Arc<str>, u64)> = by_backend
         .into_iter()
         .map(|(endpoint, count)| {
             let (name, host) = reach::answered_by(world, endpoint);
@@ -244,9 +244,9 @@ fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, tra
         .collect();
     let columns = Columns::of(&[""; 3], rows.iter().map(Vec::as_slice));
     for (row, cells) in (0..inside.height).zip(&rows) {
-        let place = Rect { y: inside.y + row, height: 1, ..inside };
-        let ink = |column| if column == 2 { StyleRole::Good } else { StyleRole::Plain };
-        columns.draw(canvas, place, cells.iter().enumerate().map(|(column, cell)| (&**cell, ink(column))));
+        let rect = Rect { y: inside.y + row, height: 1, ..inside };
+        let style = |column| if column == 2 { StyleRole::Good } else { StyleRole::Plain };
+        columns.draw(canvas, rect, cells.iter().enumerate().map(|(column, cell)| (&**cell, style(column))));
     }
 }
 
@@ -254,12 +254,12 @@ fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, tra
 const MAX_CLIENTS: usize = 4;
 
 /// The container in which names are resolved: the selected task, or else one that resolves any of them.
-fn dns_client<'a>(cx: &'a ViewContext<'_>, draw_dns: &[String]) -> Option<&'a Container> {
+fn dns_client<'a>(cx: &'a ViewContext<'_>, queries: &[String]) -> Option<&'a Container> {
     let mut running =
         cx.picture.containers.iter().filter(|container| container.running && !container.service.is_empty());
     let chosen = cx.task.and_then(|name| running.clone().find(|container| *container.task == *name));
     let resolves_any = |container: &&Container| {
-        let found = reach::resolve_on(cx.world, &container.node, &container.task, draw_dns).unwrap_or_default();
+        let found = reach::resolve_on(cx.world, &container.node, &container.task, queries).unwrap_or_default();
         found.iter().any(|found| is_address(found))
     };
     let mut services = BTreeSet::new();
@@ -291,9 +291,9 @@ fn draw_dns(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         queries.into_iter().zip(&found).map(|(name, found)| vec![name, found.to_string()]).collect();
     let columns = Columns::of(&[""; 2], rows.iter().map(Vec::as_slice));
     for (row, cells) in (0..inside.height).zip(&rows) {
-        let place = Rect { y: inside.y + row, height: 1, ..inside };
-        let ink = if is_address(&cells[1]) { StyleRole::Plain } else { StyleRole::Bad };
-        columns.draw(canvas, place, [(&*cells[0], StyleRole::Strong), (&*cells[1], ink)]);
+        let rect = Rect { y: inside.y + row, height: 1, ..inside };
+        let style = if is_address(&cells[1]) { StyleRole::Plain } else { StyleRole::Bad };
+        columns.draw(canvas, rect, [(&*cells[0], StyleRole::Strong), (&*cells[1], style)]);
     }
 }
 
@@ -336,8 +336,8 @@ fn draw_links(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         return;
     }
     let subjects: Vec<Subject> = rows.iter().map(|(subject, ..)| subject.clone()).collect();
-    canvas.list(inside, &subjects, |canvas, place, number| {
-        let (_, text, ink) = &rows[number];
-        canvas.row(place, 0, &[(text, *ink)]);
+    canvas.list(inside, &subjects, |canvas, rect, number| {
+        let (_, text, style) = &rows[number];
+        canvas.row(rect, 0, &[(text, *style)]);
     });
 }

@@ -73,7 +73,7 @@ impl<'a> MemberRow<'a> {
         (self.role()? != Role::Leader).then(|| raft.randomized_timeout().saturating_sub(raft.election_elapsed()))
     }
 
-    fn ink(&self) -> StyleRole {
+    fn style(&self) -> StyleRole {
         match self.role() {
             None => StyleRole::Bad,
             Some(Role::Leader) => StyleRole::Leader,
@@ -131,12 +131,12 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let mut rest = below(area, top);
     let broken = diagram.broken_links(canvas.theme.glyphs.arrows[0]);
     let broken = (!broken.is_empty()).then(|| (t!(ui_links_down, links = broken.join(", ")), StyleRole::Bad));
-    for (text, ink) in broken.into_iter().chain([(summary(cx, &members), StyleRole::Strong)]) {
+    for (text, style) in broken.into_iter().chain([(summary(cx, &members), StyleRole::Strong)]) {
         let mut lines = wrap_line(&cx.words.render(&text), usize::from(area.width.saturating_sub(2)));
         // The last row takes all remaining text, so that it ends in an ellipsis.
         let tail = lines.split_off(lines.len().min(usize::from(rest.height)).saturating_sub(1)).join(" ");
         for line in lines.iter().chain([&tail]) {
-            canvas.row(indented(rest), 0, &[(line, ink)]);
+            canvas.row(indented(rest), 0, &[(line, style)]);
             rest = below(rest, 1);
         }
     }
@@ -144,25 +144,20 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
 }
 
 /// Fills the space below the diagram with the log, the messages in flight and the events, as far as they fit.
-fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, member_rows: &[MemberRow<'_>]) {
-    let log_rows = log::rows(member_rows);
+fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, members: &[MemberRow<'_>]) {
+    let log_rows = log::rows(members);
     let wide = area.width >= WIDE && area.height >= log_rows + 2;
     if area.height >= log_rows {
         let height = if area.height < log_rows + 2 + SMALL_PANE { area.height } else { log_rows + 2 };
         let width = if wide { area.width * 3 / 5 } else { area.width };
-        log::draw(cx, canvas, Rect { width, height, ..area }, member_rows);
+        log::draw(cx, canvas, Rect { width, height, ..area }, members);
         if wide {
-            flight::draw(
-                cx,
-                canvas,
-                Rect { x: area.x + width, width: area.width - width, height, ..area },
-                member_rows,
-            );
+            flight::draw(cx, canvas, Rect { x: area.x + width, width: area.width - width, height, ..area }, members);
         }
         area = below(area, height);
     }
     if !wide && area.height >= 2 * SMALL_PANE {
-        flight::draw(cx, canvas, Rect { height: SMALL_PANE, ..area }, member_rows);
+        flight::draw(cx, canvas, Rect { height: SMALL_PANE, ..area }, members);
         area = below(area, SMALL_PANE);
     }
     if area.height >= SMALL_PANE {
@@ -171,25 +166,23 @@ fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, mem
 }
 
 /// The name of a member.
-fn member_name(member_rows: &[MemberRow<'_>], id: MemberId) -> String {
-    let member = member_rows.iter().find(|member| id != NONE && member.id() == id);
+fn member_name(members: &[MemberRow<'_>], id: MemberId) -> String {
+    let member = members.iter().find(|member| id != NONE && member.id() == id);
     member.map_or_else(|| "-".to_owned(), |member| member.name.to_string())
 }
 
 /// Explains how the leader was elected, or why there is none.
-fn summary(cx: &ViewContext<'_>, member_rows: &[MemberRow<'_>]) -> Text {
+fn summary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
     let (world, quorum) = (cx.world, cx.world.quorum());
     let needed = quorum.needed();
     let reaches_majority = |member: &MemberRow<'_>| {
-        member_rows.iter().filter(|peer| peer.up && world.raft_connected(member.host.id, peer.host.id)).count()
-            >= needed
+        members.iter().filter(|peer| peer.up && world.raft_connected(member.host.id, peer.host.id)).count() >= needed
     };
     // A newly elected leader is not in the snapshot until it has committed its first entry.
-    let leaders = member_rows
-        .iter()
-        .filter(|member| member.role() == Some(Role::Leader) || member.is_named(&cx.picture.raft.leader));
+    let leaders =
+        members.iter().filter(|member| member.role() == Some(Role::Leader) || member.is_named(&cx.picture.raft.leader));
     let Some(member) = leaders.max_by_key(|member| member.term()) else {
-        let electable = member_rows.iter().filter(|member| reaches_majority(member));
+        let electable = members.iter().filter(|member| reaches_majority(member));
         if let Some(member) = electable.clone().find(|member| member.role() == Some(Role::Candidate)) {
             return t!(
                 ui_election_running,
@@ -211,12 +204,12 @@ fn summary(cx: &ViewContext<'_>, member_rows: &[MemberRow<'_>]) -> Text {
     match won {
         _ if !member.up => t!(ui_leader_paused, leader),
         _ if !reaches_majority(member) => t!(ui_leader_isolated, leader),
-        _ if member_rows.len() == 1 => t!(ui_leader_alone, leader, term),
+        _ if members.len() == 1 => t!(ui_leader_alone, leader, term),
         None => t!(ui_leader_stable, leader, term),
         Some(election) => {
             let (time, started) = (election.at.to_string(), election.asked.unwrap_or(election.at).to_string());
             let voters: Vec<_> =
-                member_rows.iter().filter(|voter| voter.voted_for(member)).map(|voter| &voter.name).collect();
+                members.iter().filter(|voter| voter.voted_for(member)).map(|voter| &voter.name).collect();
             // Voters may have stopped, and managers may have joined, since the election.
             match voters.len() >= needed {
                 true => t!(ui_leader_elected, leader, term, time, started, voters = Text::list(&voters), needed),
@@ -227,23 +220,23 @@ fn summary(cx: &ViewContext<'_>, member_rows: &[MemberRow<'_>]) -> Text {
 }
 
 /// Draws the managers as a table. Used when the diagram does not fit.
-fn draw_table(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, member_rows: &[MemberRow<'_>]) {
+fn draw_table(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, members: &[MemberRow<'_>]) {
     let (labels, glyphs) = (cx.words, canvas.theme.glyphs);
     let cells = |member: &MemberRow<'_>| {
         let (symbol, role) = member.role_label(labels, glyphs);
         let mut cells = vec![member.name.to_string(), format!("{symbol:1} {role}")];
         if let Some(Manager { raft, .. }) = member.manager() {
-            cells.extend([raft.term().to_string(), member_name(member_rows, raft.vote())]);
+            cells.extend([raft.term().to_string(), member_name(members, raft.vote())]);
             cells.extend([raft.commit().to_string(), raft.applied().to_string()]);
             cells.extend(member.seconds_to_election().map(|seconds| labels.render(&t!(ui_seconds, seconds))));
         }
         cells
     };
-    let rows: Vec<Vec<String>> = member_rows.iter().map(cells).collect();
+    let rows: Vec<Vec<String>> = members.iter().map(cells).collect();
     let columns = Columns::of(&labels.member_columns, rows.iter().map(Vec::as_slice)).fit_to(area.width);
     columns.draw_headers(canvas, row(area, 0), &labels.member_columns);
-    let subjects: Vec<Subject> = member_rows.iter().map(|member| Subject::Member(member.name.clone())).collect();
+    let subjects: Vec<Subject> = members.iter().map(|member| Subject::Member(member.name.clone())).collect();
     canvas.list(below(area, 1), &subjects, |canvas, rect, number| {
-        columns.draw(canvas, rect, rows[number].iter().map(|cell| (cell.as_str(), member_rows[number].ink())));
+        columns.draw(canvas, rect, rows[number].iter().map(|cell| (cell.as_str(), members[number].style())));
     });
 }

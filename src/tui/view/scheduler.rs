@@ -45,7 +45,7 @@ pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, state: &Scheduling, canvas
     let (left, right) = split(top, top.width / 2);
     draw_nodes(cx, Side { label: "A ", ..original }, canvas, left);
     match variant.broken() {
-        Some(problem) => drop(canvas.row(right, 1, &[(&problem, StyleRole::Bad)])),
+        Some(error) => drop(canvas.row(right, 1, &[(&error, StyleRole::Bad)])),
         None => canvas.only_shows(|canvas| draw_nodes(cx, rerun, canvas, right)),
     }
     let (left, right) = split(bottom, (bottom.width / 2).min(bottom.width.saturating_sub(50).max(16)));
@@ -80,34 +80,34 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
         return;
     };
     let is_shown = |name: &str| cx.filter.is_none() || cx.picture.hosts.iter().any(|host| *host.name == *name);
-    let draw_nodes: Vec<_> = leader.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
-    let subjects: Vec<_> = draw_nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
+    let nodes: Vec<_> = leader.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
+    let subjects: Vec<_> = nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
 
     let wide = inside.width >= WIDE;
-    let longest = draw_nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0);
+    let longest = nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0);
     let bar = (inside.width / 10).clamp(4, 20) + u16::from(!wide && inside.width > 34) * 2;
     let gauge = bar + if wide { 6 } else { 1 };
     let cpu = inside.x + 2 + longest.min(inside.width / 4).max(4);
     let count = cpu + 2 * gauge;
     let starts = [inside.x + 1, cpu, cpu + gauge, count, count + 6, inside.right() + 1];
-    let cell = |canvas: &mut Canvas<'_>, y: u16, column: usize, text: &str, ink: StyleRole| {
-        canvas.text(starts[column], y, (starts[column + 1] - 1).min(inside.right()), text, ink);
+    let cell = |canvas: &mut Canvas<'_>, y: u16, column: usize, text: &str, style: StyleRole| {
+        canvas.text(starts[column], y, (starts[column + 1] - 1).min(inside.right()), text, style);
     };
     let result = if wide { t!(scheduler_column_result) } else { t!(policy_column_score) };
-    let heads = [t!(why_column_node), "CPU".into(), t!(scheduler_column_memory), t!(scheduler_column_tasks), result];
-    for (column, head) in heads.iter().enumerate().filter(|_| inside.height > 0) {
-        cell(canvas, inside.y, column, &labels.render(head), StyleRole::Strong);
+    let headers = [t!(why_column_node), "CPU".into(), t!(scheduler_column_memory), t!(scheduler_column_tasks), result];
+    for (column, header) in headers.iter().enumerate().filter(|_| inside.height > 0) {
+        cell(canvas, inside.y, column, &labels.render(header), StyleRole::Strong);
     }
 
     let selected = subjects.iter().position(|subject| Some(subject) == cx.selected);
-    let chosen = side.scores.and_then(|scores| draw_nodes.iter().position(|node| Some(node.key) == scores.selected));
+    let chosen = side.scores.and_then(|scores| nodes.iter().position(|node| Some(node.key) == scores.selected));
     let list = below(inside, 1);
     canvas.long_list(
         list,
-        (draw_nodes.len(), selected.or(chosen), None),
+        (nodes.len(), selected.or(chosen), None),
         |index| subjects[index].clone(),
         |canvas, line, index| {
-            let node = draw_nodes[index];
+            let node = nodes[index];
             cell(
                 canvas,
                 line.y,
@@ -115,7 +115,7 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
                 env.name(node.host),
                 if node.is_ready() { StyleRole::Strong } else { StyleRole::Bad },
             );
-            let (percentages, draw_tasks) = usage(&leader.state, node);
+            let (percentages, task_count) = usage(&leader.state, node);
             if let Some(status) = status(cx, side.world, node) {
                 canvas.text(cpu, line.y, count - 1, &format!("{} {status}", canvas.theme.glyphs.down), StyleRole::Bad);
             } else {
@@ -125,24 +125,24 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
                     let [full, empty] = canvas.theme.glyphs.bar;
                     let number = if wide { format!("{percent:>4}%") } else { String::new() };
                     let (full, empty) = (full.repeat(filled), empty.repeat(usize::from(bar) - filled));
-                    let ink = if percent >= 90 { StyleRole::Waiting } else { StyleRole::Good };
+                    let style = if percent >= 90 { StyleRole::Waiting } else { StyleRole::Good };
                     let rect = Rect { x: starts[column], width: gauge, ..line };
-                    canvas.row(rect, 0, &[(&full, ink), (&empty, StyleRole::Ghost), (&number, StyleRole::Plain)]);
+                    canvas.row(rect, 0, &[(&full, style), (&empty, StyleRole::Ghost), (&number, StyleRole::Plain)]);
                 }
             }
-            cell(canvas, line.y, 3, &format!("{draw_tasks:>3}"), StyleRole::Plain);
-            if let Some((text, ink)) = side.scores.and_then(|scores| verdict(scores, node.key, wide)) {
-                let (mark, ink) = match side.scores {
+            cell(canvas, line.y, 3, &format!("{task_count:>3}"), StyleRole::Plain);
+            if let Some((text, style)) = side.scores.and_then(|scores| verdict(scores, node.key, wide)) {
+                let (mark, style) = match side.scores {
                     _ if chosen == Some(index) => (canvas.theme.glyphs.current, StyleRole::Focus),
-                    Some(scores) if scores.obstacles.contains_key(&node.key) => (canvas.theme.glyphs.down, ink),
-                    _ => ("", ink),
+                    Some(scores) if scores.obstacles.contains_key(&node.key) => (canvas.theme.glyphs.down, style),
+                    _ => ("", style),
                 };
-                canvas.text(starts[4] - 2, line.y, inside.right(), mark, ink);
-                cell(canvas, line.y, 4, &labels.render(&text), ink);
+                canvas.text(starts[4] - 2, line.y, inside.right(), mark, style);
+                cell(canvas, line.y, 4, &labels.render(&text), style);
             }
         },
     );
-    let x = hidden_rows(cx, canvas, list, draw_nodes.len());
+    let x = hidden_rows(cx, canvas, list, nodes.len());
     if let (Some(task), Some(scores)) = (side.task, side.scores) {
         let caption = match scores.decided {
             Some(time) => t!(scheduler_scored_at, task, policy = scores.policy, time),
@@ -160,16 +160,16 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
 
 /// The reserved percentages of CPU and memory, and the number of tasks that are meant to run on the node.
 fn usage(state: &State, node: &Node) -> ([usize; 2], usize) {
-    let (mut cpu, mut memory, mut draw_tasks) = (0, 0, 0);
+    let (mut cpu, mut memory, mut task_count) = (0, 0, 0);
     for task in state.tasks_of_node(node.key) {
         if (TaskState::Assigned..=TaskState::Running).contains(&task.status.state) {
             cpu += i128::from(task.spec.reserved.nano_cpus);
             memory += i128::from(task.spec.reserved.memory_bytes);
-            draw_tasks += usize::from(task.desired <= TaskState::Complete);
+            task_count += usize::from(task.desired <= TaskState::Complete);
         }
     }
     let percent = |used: i128, capacity: i64| (used * 100 / i128::from(capacity.max(1))).clamp(0, 999) as usize;
-    ([percent(cpu, node.description.nano_cpus), percent(memory, node.description.memory_bytes)], draw_tasks)
+    ([percent(cpu, node.description.nano_cpus), percent(memory, node.description.memory_bytes)], task_count)
 }
 
 /// The status label that replaces the bars of a node that cannot run tasks.
@@ -211,19 +211,18 @@ fn hidden_rows(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, list: Rect, rows: 
 pub(in crate::tui) fn live_tasks(snapshot: &ClusterSnapshot) -> Vec<&Task> {
     let is_live =
         |task: &&Task| matches!(&*task.desired, "ready" | "running" | "complete") && &*task.state != "complete";
-    let mut draw_tasks: Vec<_> =
-        snapshot.tasks.iter().flat_map(|draw_tasks| draw_tasks.iter()).filter(is_live).collect();
-    draw_tasks.sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
-    draw_tasks
+    let mut tasks: Vec<_> = snapshot.tasks.iter().flat_map(|tasks| tasks.iter()).filter(is_live).collect();
+    tasks.sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
+    tasks
 }
 
 fn draw_tasks(cx: &ViewContext<'_>, scored: Option<&str>, canvas: &mut Canvas<'_>, area: Rect) {
-    let draw_tasks = live_tasks(cx.picture);
-    let pending = draw_tasks.iter().take_while(|task| &*task.state == "pending").count();
-    let title = cx.words.render(&t!(scheduler_tasks_title, count = draw_tasks.len(), pending));
+    let tasks = live_tasks(cx.picture);
+    let pending = tasks.iter().take_while(|task| &*task.state == "pending").count();
+    let title = cx.words.render(&t!(scheduler_tasks_title, count = tasks.len(), pending));
     // The list is indented relative to the node list, so that Left and Right move between the two.
     let list = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], cx.focused));
-    if draw_tasks.is_empty() && cx.picture.tasks.is_some() {
+    if tasks.is_empty() && cx.picture.tasks.is_some() {
         canvas.row(list, 0, &[(&cx.words.render(&t!(scheduler_no_tasks)), StyleRole::Quiet)]);
     }
     let cells = |task: &&Task| {
@@ -234,29 +233,29 @@ fn draw_tasks(cx: &ViewContext<'_>, scored: Option<&str>, canvas: &mut Canvas<'_
             format!("{} {}", task.node, task.error).trim().to_owned(),
         ]
     };
-    let rows: Vec<_> = draw_tasks.iter().map(cells).collect();
+    let rows: Vec<_> = tasks.iter().map(cells).collect();
     let layout = Columns::of(&[""; 3], rows.iter().map(|row| &row[..]));
-    let current = draw_tasks.iter().position(|task| Some(&*task.name) == scored);
-    let subject = |index: usize| Subject::Task(draw_tasks[index].id.clone(), draw_tasks[index].name.clone());
-    canvas.long_list(list, (draw_tasks.len(), None, current), subject, |canvas, line, index| {
+    let current = tasks.iter().position(|task| Some(&*task.name) == scored);
+    let subject = |index: usize| Subject::Task(tasks[index].id.clone(), tasks[index].name.clone());
+    canvas.long_list(list, (tasks.len(), None, current), subject, |canvas, line, index| {
         if current == Some(index) {
             canvas.text(line.x - 1, line.y, line.x, canvas.theme.glyphs.current, StyleRole::Focus);
         }
-        let ink = if index < pending { StyleRole::Waiting } else { StyleRole::Plain };
-        layout.draw(canvas, line, rows[index].iter().map(|cell| (&**cell, ink)));
+        let style = if index < pending { StyleRole::Waiting } else { StyleRole::Plain };
+        layout.draw(canvas, line, rows[index].iter().map(|cell| (&**cell, style)));
     });
-    hidden_rows(cx, canvas, list, draw_tasks.len());
+    hidden_rows(cx, canvas, list, tasks.len());
 }
 
 fn draw_metrics(cx: &ViewContext<'_>, state: &Metered, canvas: &mut Canvas<'_>, area: Rect) {
     let labels = cx.words;
     let inside =
         indented(canvas.pane(area, &[(&labels.render(&t!(scheduler_metrics_title)), StyleRole::Plain)], cx.focused));
-    let draw = |canvas: &mut Canvas<'_>, line: Rect, [label, a, b]: [&str; 3], ink: StyleRole| {
+    let draw = |canvas: &mut Canvas<'_>, line: Rect, [label, a, b]: [&str; 3], style: StyleRole| {
         let end = line.right().saturating_sub(1);
         let middle = end.saturating_sub(VALUE_WIDTH);
-        let start = canvas.text_right(middle, line.y, line.x, a, ink);
-        canvas.text_right(end, line.y, middle + 1, b, ink);
+        let start = canvas.text_right(middle, line.y, line.x, a, style);
+        canvas.text_right(end, line.y, middle + 1, b, style);
         canvas.text(line.x, line.y, start.saturating_sub(1), label, StyleRole::Plain);
     };
     draw(canvas, Rect { y: area.y, ..row(inside, 0) }, ["", " A ", " B "], StyleRole::Strong);

@@ -31,13 +31,13 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         draw_causes(cx, canvas, Rect { x: rest.x + width, width: rest.width - width, ..rest });
     } else {
         // Reserve one or two rows for the selected event's cause.
-        let room = match rest.height {
+        let cause_rows = match rest.height {
             0..7 => 0,
             7..10 => 3,
             _ => 4,
         };
-        draw_events(cx, canvas, Rect { height: rest.height - room, ..rest });
-        draw_causes(cx, canvas, below(rest, rest.height - room));
+        draw_events(cx, canvas, Rect { height: rest.height - cause_rows, ..rest });
+        draw_causes(cx, canvas, below(rest, rest.height - cause_rows));
     }
 }
 
@@ -79,36 +79,36 @@ pub(super) fn draw_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: R
         return;
     }
     let now = history.until(cx.timeline.now());
-    let here = now.checked_sub(1).or(Some(0));
+    let current = now.checked_sub(1).or(Some(0));
     let subject = |index: usize| Subject::Event(history.shown(index).map_or(EventId::ROOT, |entry| entry.event));
     // Size the time column for the latest timestamp.
     let last = history.shown(count - 1).map_or(0, |last| last.at.to_string().len());
     let time_width = u16::try_from(last).unwrap_or(u16::MAX).max(7);
-    canvas.long_list(inside, (count, selected(cx), here), subject, |canvas, row, index| {
+    canvas.long_list(inside, (count, selected(cx), current), subject, |canvas, row, index| {
         let Some(HistoryEntry { event, at, kind, .. }) = history.shown(index).copied() else { return };
-        let (glyph, marker_ink) = mark(canvas, kind);
+        let (glyph, marker_style) = mark(canvas, kind);
         let (text, _) = sentence(world, event, labels).unwrap_or_else(|| (labels.forgotten.to_owned(), None));
         // Events after the viewed time are dimmed.
         let future = index >= now;
-        let moment = at.to_string();
-        let cursor = Some(index) == here && cx.timeline.is_past();
-        let (cursor, cursor_ink) =
+        let timestamp = at.to_string();
+        let cursor = Some(index) == current && cx.timeline.is_past();
+        let (cursor, cursor_style) =
             if cursor { (canvas.theme.glyphs.current, StyleRole::Past) } else { (" ", StyleRole::Plain) };
         canvas.text_right(
             row.x + time_width,
             row.y,
             row.x,
-            &moment,
+            &timestamp,
             if future { StyleRole::Ghost } else { StyleRole::Quiet },
         );
-        let x = canvas.text(row.x + time_width, row.y, row.right(), cursor, cursor_ink);
-        let x = canvas.text(x, row.y, row.right(), glyph, if future { StyleRole::Ghost } else { marker_ink });
-        let ink = match kind {
+        let x = canvas.text(row.x + time_width, row.y, row.right(), cursor, cursor_style);
+        let x = canvas.text(x, row.y, row.right(), glyph, if future { StyleRole::Ghost } else { marker_style });
+        let style = match kind {
             _ if future => StyleRole::Ghost,
             Kind::Fault | Kind::Typed => StyleRole::Strong,
             _ => StyleRole::Plain,
         };
-        canvas.text(x + 1, row.y, row.right(), &text, ink);
+        canvas.text(x + 1, row.y, row.right(), &text, style);
     });
 }
 
@@ -148,15 +148,15 @@ fn draw_causes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         }
         for effect in effects {
             let text = describe(effect.event).map_or_else(String::new, |(text, _)| text);
-            let later = effect.at - entry.at;
-            lines.push((format!("+{} {text}", super::super::detail::round(later)), StyleRole::Plain));
+            let delay = effect.at - entry.at;
+            lines.push((format!("+{} {text}", super::super::detail::round(delay)), StyleRole::Plain));
         }
     }
     let mut number = 0;
-    for (line, ink) in lines {
+    for (line, style) in lines {
         for piece in super::super::popup::wrap_line(&line, usize::from(inside.width)) {
             if number < inside.height {
-                canvas.row(row(inside, number), 0, &[(&piece, ink)]);
+                canvas.row(row(inside, number), 0, &[(&piece, style)]);
                 number += 1;
             }
         }

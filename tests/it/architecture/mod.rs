@@ -240,7 +240,7 @@ fn raft_depends_only_on_std_and_thiserror() {
 
 #[test]
 fn only_io_modules_use_the_operating_system() {
-    let words = [
+    let forbidden = [
         "std::fs",
         "std::env::",
         "std::net::Tcp",
@@ -250,8 +250,8 @@ fn only_io_modules_use_the_operating_system() {
         "stdout()",
         "stderr()",
     ];
-    let words = words.into_iter().chain(["println!", "print!(", "std::thread", "Instant::now", "SystemTime"]);
-    let words: Vec<&str> = words.collect();
+    let forbidden = forbidden.into_iter().chain(["println!", "print!(", "std::thread", "Instant::now", "SystemTime"]);
+    let forbidden: Vec<&str> = forbidden.collect();
     let mut violations = Vec::new();
     for source in sources().iter().filter(|source| !source.is_test()) {
         if IO_FILES
@@ -262,7 +262,7 @@ fn only_io_modules_use_the_operating_system() {
         }
         for (number, line) in source.code() {
             // `eprintln!` contains `println!`, and must not be used either.
-            for word in words.iter().filter(|word| line.contains(*word)) {
+            for word in forbidden.iter().filter(|word| line.contains(*word)) {
                 violations.push(format!("src/{}:{number}: {word}", source.path));
             }
         }
@@ -272,15 +272,16 @@ fn only_io_modules_use_the_operating_system() {
 
 #[test]
 fn the_model_uses_no_hash_order_clock_or_os_randomness() {
-    let words = ["HashMap", "HashSet", "RandomState", "DefaultHasher", "Instant", "SystemTime", "thread_rng", "OsRng"];
+    let forbidden =
+        ["HashMap", "HashSet", "RandomState", "DefaultHasher", "Instant", "SystemTime", "thread_rng", "OsRng"];
     let mut violations = Vec::new();
     for source in sources().iter().filter(|source| !source.is_test()) {
         if !matches!(source.module(), "engine" | "raft" | "net" | "swarm") {
             continue;
         }
         for (number, line) in source.code() {
-            let named = line.split(|c: char| !c.is_alphanumeric() && c != '_');
-            for word in named.filter(|word| words.contains(word)) {
+            let identifiers = line.split(|c: char| !c.is_alphanumeric() && c != '_');
+            for word in identifiers.filter(|word| forbidden.contains(word)) {
                 violations.push(format!("src/{}:{number}: {word}", source.path));
             }
         }
@@ -293,8 +294,8 @@ fn every_file_is_declared_as_a_module() {
     let sources = sources();
     let by_path: BTreeMap<&str, &Source> = sources.iter().map(|source| (source.path.as_str(), source)).collect();
     let mut reached = BTreeSet::new();
-    let mut waiting = vec!["lib.rs".to_owned(), "main.rs".to_owned()];
-    while let Some(path) = waiting.pop() {
+    let mut pending = vec!["lib.rs".to_owned(), "main.rs".to_owned()];
+    while let Some(path) = pending.pop() {
         let Some(source) = by_path.get(path.as_str()) else { continue };
         if !reached.insert(path.clone()) {
             continue;
@@ -305,13 +306,13 @@ fn every_file_is_declared_as_a_module() {
         };
         for line in source.text.lines().map(str::trim) {
             if let Some(file) = line.strip_prefix("#[path = \"").and_then(|rest| rest.strip_suffix("\"]")) {
-                waiting.push(format!("{}{file}", path.trim_end_matches(|c| c != '/')));
+                pending.push(format!("{}{file}", path.trim_end_matches(|c| c != '/')));
             }
             let line = line.strip_prefix("pub ").or_else(|| line.strip_prefix("pub(crate) ")).unwrap_or(line);
             let line = line.strip_prefix("pub(super) ").unwrap_or(line);
             if let Some(module) = line.strip_prefix("mod ").and_then(|rest| rest.strip_suffix(';')) {
-                waiting.push(format!("{folder}{module}.rs"));
-                waiting.push(format!("{folder}{module}/mod.rs"));
+                pending.push(format!("{folder}{module}.rs"));
+                pending.push(format!("{folder}{module}/mod.rs"));
             }
         }
     }
@@ -345,8 +346,8 @@ fn every_quirk_has_a_test_that_names_it() {
     collect(&root().join("tests"), root(), &mut all);
     let named: BTreeSet<usize> =
         all.iter().flat_map(|source| source.text.lines().flat_map(quirks_named).collect::<Vec<_>>()).collect();
-    let without = (1..=24).filter(|quirk| !named.contains(quirk)).map(|quirk| format!("quirk {quirk}"));
-    assert_no_violations("each fact of control-plane.md §14 has a test that names it", without.collect());
+    let untested = (1..=24).filter(|quirk| !named.contains(quirk)).map(|quirk| format!("quirk {quirk}"));
+    assert_no_violations("each fact of control-plane.md §14 has a test that names it", untested.collect());
 }
 
 #[test]

@@ -18,19 +18,19 @@ fn modules_used(source: &Source) -> Vec<String> {
 #[test]
 fn modules_of_swarm_depend_downward() {
     let order: Vec<&str> = ORDER.split_whitespace().collect();
-    let mut faults = Vec::new();
+    let mut violations = Vec::new();
     for source in sources().iter().filter(|source| source.path.starts_with("swarm/") && !source.is_test()) {
         let module = source.path.split(['/', '.']).nth(1);
-        let Some(level) = order.iter().position(|known| Some(*known) == module) else {
-            faults.push(format!("src/{}: add its module to ORDER", source.path));
+        let Some(level) = order.iter().position(|name| Some(*name) == module) else {
+            violations.push(format!("src/{}: add its module to ORDER", source.path));
             continue;
         };
         let used = modules_used(source);
         for &higher in order[level + 1..].iter().filter(|higher| used.iter().any(|used| used == *higher)) {
-            faults.push(format!("src/{}: uses {higher}", source.path));
+            violations.push(format!("src/{}: uses {higher}", source.path));
         }
     }
-    assert_no_violations("modules of swarm depend downward", faults);
+    assert_no_violations("modules of swarm depend downward", violations);
 }
 
 #[test]

@@ -71,7 +71,7 @@ fn a_template_cannot_exhaust_memory() {
 fn a_zero_version_index_is_omitted() {
     let mut lab = Lab::new(1, 0);
     lab.run("docker service create -d --name job --mode replicated-job alpine true").unwrap();
-    let shown =
+    let output =
         lab.run("docker service inspect -f '{{json .JobStatus.JobIteration}} {{.JobStatus.JobIteration.Index}}' job");
-    assert_eq!(shown.unwrap(), "{} 0\n");
+    assert_eq!(output.unwrap(), "{} 0\n");
 }

@@ -51,9 +51,9 @@ fn merged_shards_equal_the_whole_sweep_in_every_format() {
     for shard in [1, 2] {
         sandbox.run(&format!("{sweep} --shard {shard}/2 --json {shard}.json"), "");
     }
-    let whole = reports(sweep, "whole");
-    assert_eq!(reports("merge 2.json 1.json", "merged"), whole);
-    let [json, junit, html] = whole.1;
+    let unsharded = reports(sweep, "whole");
+    assert_eq!(reports("merge 2.json 1.json", "merged"), unsharded);
+    let [json, junit, html] = unsharded.1;
     assert!(
         junit.contains(r#"name="&lt;b&gt;100%, soon" classname="election" file="tests/a.toml" line="7"><failure"#),
         "{junit}"
@@ -131,8 +131,8 @@ fn a_killed_sweep_resumes_to_the_same_json() {
         sandbox.write("resumed.json.partial", &kept[..kept.len() - 9]);
         let result = sandbox.run(&format!("{sweep} {options}"), "");
         assert_eq!(result.stderr.contains("after 3 of 6 seeds"), resumes, "{}", result.stderr);
-        let whole = sandbox.run(&format!("sweep tests/a.toml --json - --seeds {options}"), "");
-        assert_eq!((sandbox.read("resumed.json"), journal()), (whole.stdout, String::new()));
+        let unsharded = sandbox.run(&format!("sweep tests/a.toml --json - --seeds {options}"), "");
+        assert_eq!((sandbox.read("resumed.json"), journal()), (unsharded.stdout, String::new()));
     }
     sandbox.write("resumed.json.partial", "notes");
     sandbox.run(&format!("{sweep} 1"), "");

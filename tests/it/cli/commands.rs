@@ -42,7 +42,7 @@ fn a_passing_scenario_exits_with_0_and_prints_its_fingerprint() {
 
 #[test]
 fn every_outcome_has_its_status() {
-    let held = file("held.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'raft.quorum'\n"));
+    let passing = file("held.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'raft.quorum'\n"));
     let failing = file(
         "failing.toml",
         scenario(
@@ -51,23 +51,23 @@ fn every_outcome_has_its_status() {
     );
     let unknown =
         file("unknown.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'services[\"wbe\"].running == 2'\n"));
-    let printed = file("printed.toml", scenario("[[output]]\nstep = 1\ncontains = [\"converged\"]\n"));
-    for (status, path) in [(0, &held), (1, &failing), (3, &unknown), (1, &printed)] {
+    let output_mismatch = file("printed.toml", scenario("[[output]]\nstep = 1\ncontains = [\"converged\"]\n"));
+    for (status, path) in [(0, &passing), (1, &failing), (3, &unknown), (1, &output_mismatch)] {
         let run = run_program(&["run", path]);
         assert_eq!((run.status, run.stderr.as_str()), (Some(status), ""), "{path}\n{}", run.stdout);
         assert!(run.stdout.lines().last().is_some_and(|line| line.starts_with("fingerprint ")), "{}", run.stdout);
     }
     // With several files, the worst outcome decides. Failed is worse than unknown.
-    assert_eq!(run_program(&["run", &held, &unknown]).status, Some(3));
-    assert_eq!(run_program(&["run", &unknown, &failing, &held]).status, Some(1));
-    let wrong = file("wrong.toml", "format = 2\n");
-    let mixed = run_program(&["run", &failing, &wrong]);
+    assert_eq!(run_program(&["run", &passing, &unknown]).status, Some(3));
+    assert_eq!(run_program(&["run", &unknown, &failing, &passing]).status, Some(1));
+    let invalid = file("wrong.toml", "format = 2\n");
+    let mixed = run_program(&["run", &failing, &invalid]);
     assert_eq!(mixed.status, Some(2));
     assert_eq!(mixed.stdout, "", "nothing runs when a file cannot be used");
 
     let mut text = run_program(&["run", &failing]).stdout;
     text += &run_program(&["run", &unknown]).stdout;
-    text += &run_program(&["run", &printed]).stdout;
+    text += &run_program(&["run", &output_mismatch]).stdout;
     let text = text.replace(failing.trim_end_matches("failing.toml"), "");
     snapshot_settings().bind(|| insta::assert_snapshot!("run_failing", text));
 }
@@ -162,7 +162,7 @@ fn invalid_scenarios() -> Vec<(&'static str, String, Vec<&'static str>)> {
 /// A misspelt command or flag is rejected before the run starts.
 #[test]
 fn a_misspelt_command_is_refused() {
-    for (line, wrong) in [
+    for (line, typo) in [
         ("dokcer ps", "dokcer"),
         ("docker servcie ls", "servcie"),
         ("docker service create --replica 3 nginx", "--replica"),
@@ -170,7 +170,7 @@ fn a_misspelt_command_is_refused() {
         let path = file("misspelt.toml", scenario(&format!("[[step]]\nat = \"2s\"\nrun = '''{line}'''\n")));
         let run = run_program(&["run", &path]);
         assert_eq!(run.status, Some(2), "{line}\n{}", run.stdout);
-        assert!(run.stderr.contains("misspelt.toml:12:") && run.stderr.contains(wrong), "{}", run.stderr);
+        assert!(run.stderr.contains("misspelt.toml:12:") && run.stderr.contains(typo), "{}", run.stderr);
     }
 }
 
@@ -239,8 +239,8 @@ fn check_reads_folders() {
         "{}",
         all.stdout
     );
-    let wrong = file("check-wrong.toml", "format = 1\n");
-    let mixed = run_program(&["check", "scenarios/kill-node.toml", &wrong, "scenarios/lose-quorum.toml"]);
+    let invalid = file("check-wrong.toml", "format = 1\n");
+    let mixed = run_program(&["check", "scenarios/kill-node.toml", &invalid, "scenarios/lose-quorum.toml"]);
     assert_eq!(mixed.status, Some(2));
     assert_eq!(mixed.stdout.lines().count(), 2, "valid files are still reported: {}", mixed.stdout);
     assert_eq!(run_program(&["check", "no/such/folder"]).status, Some(2));
@@ -296,9 +296,9 @@ fn why_explains_a_scenario_or_recording() {
         (vec!["why", "no/such/file", "web.2"], "read failed"),
         (vec!["why", "README.md", "web.2"], "or a recording"),
     ] {
-        let refused = run_program(&arguments);
-        assert_eq!(refused.status, Some(2), "{arguments:?}");
-        assert!(refused.stderr.contains(expected), "{arguments:?}: {}", refused.stderr);
+        let result = run_program(&arguments);
+        assert_eq!(result.status, Some(2), "{arguments:?}");
+        assert!(result.stderr.contains(expected), "{arguments:?}: {}", result.stderr);
     }
 }
 
@@ -344,8 +344,8 @@ fn shell_reads_a_pipe_a_script_and_echoes() {
     let echoed = run_program(&["shell", "--managers", "1", "--workers", "1", "--echo", &script]);
     assert!(echoed.stdout.starts_with("$ docker node ls -q | wc -l\n2\n"), "{}", echoed.stdout);
 
-    let invalid_scenarios = file("bad.lab", "docker node ls -q | wc -l\ndocker ps | |\n");
-    assert_eq!(run_program(&["shell", &invalid_scenarios]).status, Some(2));
+    let invalid_script = file("bad.lab", "docker node ls -q | wc -l\ndocker ps | |\n");
+    assert_eq!(run_program(&["shell", &invalid_script]).status, Some(2));
 }
 
 /// Runs `swarmlab shell` with `text` on stdin.
@@ -405,20 +405,29 @@ fn a_fork_continues_from_the_seek_position() {
 fn hosts_form_a_swarm_with_init_and_join() {
     let lines = "docker node ls; docker swarm init; docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'; \
                  docker swarm join-token worker";
-    let one = run_program(&["shell", "--hosts", "1", "-c", lines]);
-    assert_eq!(one.status, Some(0), "{}", one.stderr);
-    let join = one.stdout.lines().find(|line| line.contains("docker swarm join --token SWMTKN-1-")).expect(&one.stdout);
+    let one_host = run_program(&["shell", "--hosts", "1", "-c", lines]);
+    assert_eq!(one_host.status, Some(0), "{}", one_host.stderr);
+    let join = one_host
+        .stdout
+        .lines()
+        .find(|line| line.contains("docker swarm join --token SWMTKN-1-"))
+        .expect(&one_host.stdout);
     let parts: Vec<&str> = join.split_whitespace().collect();
     assert_eq!(parts[5].split(':').nth(1), Some("2377"), "{join}");
     // The token depends only on the seed, so a second run can use it to join another host.
     let lines = "docker swarm init; on h2; $(on h1)".replace("; $(on h1)", &format!("; {}; docker node ls; on h1; wait 1s; docker node ls --format '{{{{.Hostname}}}} {{{{.Status}}}} {{{{.ManagerStatus}}}}'", join.trim()));
-    let two = run_program(&["shell", "--hosts", "2", "-c", &lines]);
-    assert_eq!(two.status, Some(0), "{}{}", two.stdout, two.stderr);
-    assert!(two.stdout.contains("This node joined a swarm as a worker.\n"), "{}", two.stdout);
-    assert!(two.stdout.ends_with("h1 Ready Leader\nh2 Ready \n"), "{}", two.stdout);
-    assert!(two.stderr.contains("This node is not a swarm manager. Worker nodes can't be used"), "{}", two.stderr);
-    snapshot_settings()
-        .bind(|| insta::assert_snapshot!("from_machines_to_a_swarm", format!("{}---\n{}", one.stdout, two.stdout)));
+    let two_hosts = run_program(&["shell", "--hosts", "2", "-c", &lines]);
+    assert_eq!(two_hosts.status, Some(0), "{}{}", two_hosts.stdout, two_hosts.stderr);
+    assert!(two_hosts.stdout.contains("This node joined a swarm as a worker.\n"), "{}", two_hosts.stdout);
+    assert!(two_hosts.stdout.ends_with("h1 Ready Leader\nh2 Ready \n"), "{}", two_hosts.stdout);
+    assert!(
+        two_hosts.stderr.contains("This node is not a swarm manager. Worker nodes can't be used"),
+        "{}",
+        two_hosts.stderr
+    );
+    snapshot_settings().bind(|| {
+        insta::assert_snapshot!("from_machines_to_a_swarm", format!("{}---\n{}", one_host.stdout, two_hosts.stdout))
+    });
 }
 
 #[test]
@@ -472,7 +481,7 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
     let list = run_program(&["docs"]);
     assert_eq!(list.status, Some(0));
     assert!(list.stdout.contains("Docker 29.7.2"), "{}", list.stdout);
-    let words: [(&str, &[&str]); 8] = [
+    let expected: [(&str, &[&str]); 8] = [
         ("docker", &["| `docker service create` |", "`docker stats`"]),
         ("lab", &["| `partition ", "clock HOST"]),
         ("scenario", &["[[expect]]"]),
@@ -482,13 +491,18 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
         ("keys", &["`Space`"]),
         ("limits", &["| Hosts | 5000 |"]),
     ];
-    for (page, words) in words {
+    for (page, expected) in expected {
         assert!(list.stdout.contains(&format!("swarmlab docs {} ", page.replace("chance", "randomness"))), "{page}");
         let printed = run_program(&["docs", page]).stdout;
-        assert!(words.iter().all(|word| printed.contains(word)), "{page}: {printed}");
+        assert!(expected.iter().all(|word| printed.contains(word)), "{page}: {printed}");
     }
-    let wrong = run_program(&["docs", "key"]);
-    assert_eq!((wrong.status, wrong.stderr.contains("did you mean `keys`?")), (Some(2), true), "{}", wrong.stderr);
+    let misspelt = run_program(&["docs", "key"]);
+    assert_eq!(
+        (misspelt.status, misspelt.stderr.contains("did you mean `keys`?")),
+        (Some(2), true),
+        "{}",
+        misspelt.stderr
+    );
 
     let file = std::env::temp_dir().join(format!("swarmlab-every-key-{}.toml", std::process::id()));
     std::fs::write(&file, run_program(&["docs", "scenario"]).stdout).unwrap();

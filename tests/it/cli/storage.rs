@@ -120,8 +120,8 @@ fn control_characters_from_a_file_do_not_reach_the_terminal() {
     let sandbox = Sandbox::empty("controls");
     sandbox.ok("shell --record r.rec", "docker service create -q --name w --label 'a=\x1b]0;TITLE\x07' nginx\n");
     let inspect = "docker service inspect w -f '{{.Spec.Labels.a}}'\n";
-    for shown in [sandbox.ok("why r.rec w.1", ""), sandbox.ok("play r.rec --plain", inspect)] {
-        assert!(shown.contains("TITLE") && !shown.contains(['\x1b', '\x07']), "{shown:?}");
+    for output in [sandbox.ok("why r.rec w.1", ""), sandbox.ok("play r.rec --plain", inspect)] {
+        assert!(output.contains("TITLE") && !output.contains(['\x1b', '\x07']), "{output:?}");
     }
 }
 

@@ -120,10 +120,10 @@ fn compare_tells_score_files_with_the_same_name_apart() {
 fn a_failed_check_explains_itself_also_after_a_merge() {
     let sandbox = cases("explains");
     let sweep = "sweep rollback.toml --seeds 1..2 --shrink --out out";
-    let whole = sandbox.run(&format!("{sweep} --report whole.html"), "");
+    let unsharded = sandbox.run(&format!("{sweep} --report whole.html"), "");
     let why = sandbox.ok("why rollback.toml web --seed 1", "");
     let html = sandbox.read("whole.html");
-    for text in [&whole.stdout, &sandbox.run("run rollback.toml --seed 1", "").stdout] {
+    for text in [&unsharded.stdout, &sandbox.run("run rollback.toml --seed 1", "").stdout] {
         assert!(why.lines().take(3).all(|line| text.contains(line)), "{why}\n{text}");
         assert!(!text.contains("why leader"), "only the false part of the condition is explained");
     }
@@ -132,7 +132,7 @@ fn a_failed_check_explains_itself_also_after_a_merge() {
     for shard in 1..=2 {
         sandbox.run(&format!("{sweep} --shard {shard}/2 --json {shard}.json"), "");
     }
-    assert_eq!(sandbox.run("merge 2.json 1.json --report merged.html", "").stdout, whole.stdout);
+    assert_eq!(sandbox.run("merge 2.json 1.json --report merged.html", "").stdout, unsharded.stdout);
     assert!(html.contains("Shrunk from rollback, seed 1"));
     assert_eq!(sandbox.read("merged.html"), html);
 }
@@ -147,10 +147,10 @@ fn earlier_failures_are_set_aside() {
     let exists = |file: &str| sandbox.0.join(file).exists();
     assert_eq!([1, 2, 3].map(|seed| exists(&format!("out/rollback-seed-{seed}.json"))), [false, true, false]);
     sandbox.ok("sweep rollback.toml --seeds 1..2 --out out", "");
-    let mut left: Vec<_> =
+    let mut remaining: Vec<_> =
         std::fs::read_dir(sandbox.0.join("out")).unwrap().map(|entry| entry.unwrap().file_name()).collect();
-    left.sort();
-    assert_eq!(left, ["earlier", "notes.txt"]);
+    remaining.sort();
+    assert_eq!(remaining, ["earlier", "notes.txt"]);
     assert!(exists("out/earlier/rollback.min.toml") && exists("out/earlier/rollback-seed-2.trace.jsonl"));
 }
 
@@ -168,9 +168,9 @@ fn report_folders_are_created_or_refused_before_the_work() {
 #[test]
 fn junit_names_are_unique() {
     let sandbox = cases("junit-names");
-    let again =
+    let duplicates =
         "[[expect]]\nname = 'released'\nalways = 'raft.quorum'\n[[expect]]\nname = 'released (2)'\nalways = 'true'\n";
-    sandbox.write("twice.toml", &format!("{ROLLBACK}{again}"));
+    sandbox.write("twice.toml", &format!("{ROLLBACK}{duplicates}"));
     sandbox.run("run twice.toml rollback.toml --junit j.xml", "");
     let xml = sandbox.read("j.xml");
     let pattern = crate::support::compiled(r#"<testcase name="[^"]*" classname="[^"]*""#);

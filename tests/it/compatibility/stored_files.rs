@@ -154,8 +154,8 @@ fn progress_and_configuration_are_kept_and_a_begun_lesson_resumes() {
         || swarmlab::lesson::progress::Progress::parse(&sandbox.read("data/swarmlab/lessons/progress.toml")).unwrap();
     let before = progress();
     sandbox.edit("data/swarmlab/lessons/drain.rec", "--name web --replicas 6", "--replicas 6 --name web");
-    let shown = sandbox.ok("learn 7 --plain", "a\n2\n");
-    assert!(shown.contains("Step 2 of"), "{shown}");
+    let output = sandbox.ok("learn 7 --plain", "a\n2\n");
+    assert!(output.contains("Step 2 of"), "{output}");
     let after = progress();
     assert_eq!((after.lessons["drain"].steps, after.lessons["drain"].model.as_str()), (1, MODEL));
     assert_eq!(after.lessons["init-join"], before.lessons["init-join"]);

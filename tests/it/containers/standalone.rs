@@ -220,20 +220,20 @@ fn restart_policies_apply_after_exits_and_reboots() {
     lab.run("solo", "docker run -d --name once nginx");
     lab.run("solo", "docker run -d --name stopped --restart unless-stopped nginx");
     lab.run("solo", "docker stop stopped");
-    let swarm_with_services = "docker ps --format '{{.Names}}'";
-    assert_eq!(lab.run("solo", swarm_with_services).stdout, "once\nalways\n");
+    let list_names = "docker ps --format '{{.Names}}'";
+    assert_eq!(lab.run("solo", list_names).stdout, "once\nalways\n");
     // A restarted daemon stops the old containers, then starts those whose policy requires it.
     lab.control("kill solo daemon");
     lab.control("boot solo daemon");
     lab.pass(Duration::from_secs(30));
-    assert_eq!(lab.run("solo", swarm_with_services).stdout, "always\n");
+    assert_eq!(lab.run("solo", list_names).stdout, "always\n");
     lab.control("kill solo");
     lab.control("boot solo");
     lab.pass(Duration::from_secs(60));
-    assert_eq!(lab.run("solo", swarm_with_services).stdout, "always\n");
+    assert_eq!(lab.run("solo", list_names).stdout, "always\n");
     lab.run("solo", "docker stop always");
     lab.pass(Duration::from_secs(90));
-    assert_eq!(lab.run("solo", swarm_with_services).stdout, "");
+    assert_eq!(lab.run("solo", list_names).stdout, "");
 }
 
 #[test]
@@ -315,8 +315,8 @@ fn service_names_resolve_inside_containers() {
 #[test]
 fn network_tools_report_success_and_failure() {
     let mut lab = swarm_with_services();
-    let page = lab.run("solo", &format!("{EXEC_IN_TASK} wget -qO- http://iotd"));
-    assert!(stdout_of_success(&page).starts_with("<html><body>nginx from "), "{}", page.stdout);
+    let response = lab.run("solo", &format!("{EXEC_IN_TASK} wget -qO- http://iotd"));
+    assert!(stdout_of_success(&response).starts_with("<html><body>nginx from "), "{}", response.stdout);
     let verbose = lab.run("solo", &format!("{EXEC_IN_TASK} wget -O- iotd"));
     assert!(verbose.stderr.starts_with("Connecting to iotd (10.0."), "{}", verbose.stderr);
     assert!(
@@ -395,12 +395,12 @@ fn exec_sees_secrets_configs_and_the_environment() {
     lab.run("solo", "docker service create -q --name sec --constraint node.hostname==solo --secret db-pass --config source=app-config,target=/etc/app.json -e A=1 alpine sleep 1d");
     let result = lab.run("solo", "docker exec $(docker ps -q) sh -c \"ls -l /run/secrets; cat /run/secrets/db-pass; echo; cat /etc/app.json; ls -l /etc/app.json; grep secrets /proc/mounts\"");
     // Recording docker-29/07, except for the time and the group's name.
-    let shown = regex::Regex::new(r"[A-Z][a-z]{2} [ \d]\d \d\d:\d\d")
+    let masked = regex::Regex::new(r"[A-Z][a-z]{2} [ \d]\d \d\d:\d\d")
         .expect("a pattern")
         .replace_all(stdout_of_success(&result), "WHEN")
         .into_owned();
     assert_eq!(
-        shown,
+        masked,
         "total 4\n-r--r--r--    1 root     root             6 WHEN db-pass\ns3cret\n{\"k\":1}\n-r--r--r--    1 root     root             8 WHEN /etc/app.json\ntmpfs /run/secrets/db-pass tmpfs ro,relatime 0 0\n"
     );
     let exec =
@@ -452,9 +452,9 @@ fn a_user_defined_bridge_assigns_addresses_and_resolves_names() {
     lab.run("solo", "docker run -d --name front1 --network net1 --network-alias front nginx:alpine");
     lab.run("solo", "docker run -d --name back1 nginx:alpine");
     assert_eq!(stdout_of_success(&lab.run("solo", "docker network connect --alias back net1 back1")), "");
-    let own = "docker network inspect -f '{{range .Containers}}{{.Name}} {{.IPv4Address}} {{end}}' net1";
-    let shown = lab.run("solo", own).stdout;
-    assert!(shown.contains("front1 172.18.0.2/16 ") && shown.contains("back1 172.18.0.3/16 "), "{shown}");
+    let inspect = "docker network inspect -f '{{range .Containers}}{{.Name}} {{.IPv4Address}} {{end}}' net1";
+    let endpoints = lab.run("solo", inspect).stdout;
+    assert!(endpoints.contains("front1 172.18.0.2/16 ") && endpoints.contains("back1 172.18.0.3/16 "), "{endpoints}");
     assert!(lab.run("solo", "docker exec front1 nslookup back").stdout.contains("Address: 172.18.0.3\n"));
     assert!(lab.run("solo", "docker exec back1 nslookup front").stdout.contains("Address: 172.18.0.2\n"));
     assert!(stdout_of_success(&lab.run("solo", "docker exec front1 wget -qO- back1")).starts_with("<html>"));
@@ -485,8 +485,8 @@ fn a_user_defined_bridge_assigns_addresses_and_resolves_names() {
 }
 
 fn digest(lab: &mut TestCluster) -> String {
-    let shown = lab.run("solo", "docker image inspect -f '{{.Id}}' diamol/base").stdout;
-    shown.trim().trim_start_matches("sha256:").to_owned()
+    let id = lab.run("solo", "docker image inspect -f '{{.Id}}' diamol/base").stdout;
+    id.trim().trim_start_matches("sha256:").to_owned()
 }
 
 /// Recordings docker-29/05 and 14.
@@ -514,11 +514,11 @@ fn run_causes_the_recorded_events() {
     lab.run("solo", "docker run --rm --name xx diamol/base:latest echo hello");
     lab.pass(Duration::from_secs(2));
     let result = lab.run("solo", "docker events --since 10s --until 0s");
-    let ids = regex::Regex::new(r"[0-9a-f]{64}")
+    let masked = regex::Regex::new(r"[0-9a-f]{64}")
         .expect("a pattern")
         .replace_all(stdout_of_success(&result), "ID")
         .into_owned();
-    let lines: Vec<&str> = ids.lines().map(|line| &line[31..]).collect();
+    let lines: Vec<&str> = masked.lines().map(|line| &line[31..]).collect();
     let attributes = "(image=diamol/base:latest, name=xx)";
     let bridge = "ID (container=ID, name=bridge, type=bridge)";
     assert_eq!(
@@ -533,7 +533,7 @@ fn run_causes_the_recorded_events() {
             format!("container destroy ID {attributes}"),
         ]
     );
-    assert_eq!(&ids[10..11], "T");
+    assert_eq!(&masked[10..11], "T");
     let filtered = "docker events --since 30s --until 0s --filter event=die --filter type=container --format '{{.Type}} {{.Action}} {{.Actor.Attributes.exitCode}}'";
     assert_eq!(stdout_of_success(&lab.run("solo", filtered)), "container die 0\n");
     // Without `--until`, the command streams until Ctrl-C.

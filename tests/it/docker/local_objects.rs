@@ -39,9 +39,9 @@ fn service_volumes_are_created_on_the_node() {
     );
     let container = ok(&mut lab, "docker ps -q --filter volume=data");
     assert_eq!(container.len(), 13, "{container}");
-    let mounts_shown =
+    let inspected =
         ok(&mut lab, "docker inspect $(docker ps -q) -f '{{range .Mounts}}{{.Type}} {{.Destination}} {{end}}'");
-    assert_eq!(mounts_shown, "volume /d volume /t \n");
+    assert_eq!(inspected, "volume /d volume /t \n");
     let text = first_error_line(&mut lab, "docker volume rm data");
     assert!(text.starts_with("Error response from daemon: remove data: volume is in use - ["), "{text}");
     ok(&mut lab, "docker service rm web");

@@ -53,8 +53,8 @@ fn generic_resources_are_listed_reserved_and_passed_to_containers() {
         let mut rows: Vec<String> = ok(&mut lab, &running).lines().map(str::to_owned).collect();
         rows.sort();
         let expected_error = " \"no suitable node (insufficient resources on 3 nodes)\"";
-        let shown: String = rows[0].clone();
-        assert!(expected_error.starts_with(shown.trim_end_matches(['…', '"'])), "{shown}");
+        let pending_row: String = rows[0].clone();
+        assert!(expected_error.starts_with(pending_row.trim_end_matches(['…', '"'])), "{pending_row}");
         assert_eq!(rows[1..], [format!("{node} "), format!("{node} ")]);
     }
     let error = ok(&mut lab, "docker service ps ai --no-trunc --format '{{.Error}}' | grep suitable");
@@ -124,7 +124,7 @@ fn container_settings_of_a_service_reach_its_containers() {
          --ulimit nofile=5:6 --cap-add kill --with-registry-auth nginx:1.25",
     );
     lab.pass(Duration::from_secs(20));
-    let host = ok(&mut lab, "docker inspect --format '{{json .HostConfig}}' $(docker ps -q)");
+    let host_config = ok(&mut lab, "docker inspect --format '{{json .HostConfig}}' $(docker ps -q)");
     for part in [
         r#""LogConfig":{"Type":"json-file","Config":{}}"#,
         r#""CapAdd":["CAP_KILL"],"CapDrop":null,"CgroupnsMode":"private","Dns":["1.1.1.1"],"DnsOptions":null"#,
@@ -133,7 +133,7 @@ fn container_settings_of_a_service_reach_its_containers() {
         r#""ShmSize":67108864,"Sysctls":{"a":"1"},"Runtime":"runc""#,
         r#""Ulimits":[{"Name":"nofile","Hard":6,"Soft":5}]"#,
     ] {
-        assert!(host.contains(part), "{part} is not in {host}");
+        assert!(host_config.contains(part), "{part} is not in {host_config}");
     }
     assert_eq!(ok(&mut lab, "docker inspect --format '{{.Config.Tty}}' $(docker ps -q)"), "true\n");
     // Only the node's engine validates capabilities.

@@ -117,9 +117,9 @@ fn tasks_and_networks_outlive_stack_rm_briefly() {
     lab.ok("m1", &format!("cat > shop.yml <<'EOF'\n{file}EOF"));
     lab.run("m1", "docker stack deploy -d=false -c shop.yml shop");
     // Update settings that the file omits are shown with the engine's defaults.
-    let shown = lab.ok("m1", "docker service inspect --pretty shop_web");
+    let output = lab.ok("m1", "docker service inspect --pretty shop_web");
     let settings = "UpdateConfig:\n Parallelism:\t1\n Delay:\t\t2s\n On failure:\trollback\n Monitoring Period: 5s\n Max failure ratio: 0\n Update order:      stop-first\n";
-    assert!(shown.contains(settings), "{shown}");
+    assert!(output.contains(settings), "{output}");
     let id = lab.ok("m1", "docker service inspect --format '{{.ID}}' shop_web");
     lab.ok("m1", "docker stack rm shop");
     assert_eq!(lab.ok("m1", "docker stack ps --format '{{.Name}}' shop"), format!("{}.1\n", id.trim()));

@@ -189,9 +189,9 @@ fn watch_repeats_until_ctrl_c() {
     let until = session.world().now() + Duration::from_secs(5);
     session.run(until, |_| true);
     assert!(!session.is_idle(terminal) && session.terminal(terminal).follows());
-    let shown: String = session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
-    assert!((4..=6).contains(&shown.matches("Every 1.0s: docker node ls ").count()), "{shown}");
-    assert!(shown.contains(" m1: Mon Jan  5 09:00:0") && shown.contains("HOSTNAME"), "{shown}");
+    let output: String = session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+    assert!((4..=6).contains(&output.matches("Every 1.0s: docker node ls ").count()), "{output}");
+    assert!(output.contains(" m1: Mon Jan  5 09:00:0") && output.contains("HOSTNAME"), "{output}");
     session.interrupt(terminal);
     assert!(session.is_idle(terminal));
 }
@@ -292,7 +292,7 @@ fn images_have_a_legend_on_a_terminal() {
     lab.session.type_lines(terminal, "docker images").expect("the line parses");
     let until = lab.session.world().now() + Duration::from_secs(5);
     lab.session.run_terminal(terminal, until);
-    let shown: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
-    let first = shown.lines().next().unwrap_or_default();
-    assert!(first.ends_with("  i Info →   U  In Use ") && first.chars().count() == 80, "{shown}");
+    let output: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+    let first = output.lines().next().unwrap_or_default();
+    assert!(first.ends_with("  i Info →   U  In Use ") && first.chars().count() == 80, "{output}");
 }

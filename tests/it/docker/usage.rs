@@ -125,14 +125,14 @@ fn inspect_shows_only_the_fields_that_were_sent() {
         lab.run("m1", &format!("echo 'version: \"3.8\"\n{file}' > s.yml; docker stack deploy -c s.yml s; wait 5s"));
     assert_eq!(result.status, 0, "{}", result.stderr);
     let format = "{{json .Spec.TaskTemplate.Resources}} {{json .Spec.TaskTemplate.ContainerSpec.Init}}";
-    for (service, shown) in [
+    for (service, expected) in [
         ("web", r#"{"Limits":{},"Reservations":{}} false"#),
         ("s_a", "{} null"),
         ("s_b", r#"{"Limits":{"MemoryBytes":67108864}} true"#),
     ] {
         assert_eq!(
             lab.run("m1", &format!("docker service inspect -f '{format}' {service}")).stdout,
-            format!("{shown}\n")
+            format!("{expected}\n")
         );
     }
     assert!(!lab.run("m1", "docker service inspect --pretty s_a").stdout.contains("Init:"));
@@ -154,8 +154,8 @@ fn enum_values_are_case_insensitive_and_validated() {
         let result = lab.run("m1", line);
         assert_eq!((result.stdout.as_str(), result.stderr.as_str()), (out, ""), "{line}");
     }
-    let refused = lab.run("m1", "docker service ps -f desired-state=soon web").stderr;
-    assert_eq!(refused, "Error response from daemon: Invalid desired-state filter: 'soon'\n");
+    let error = lab.run("m1", "docker service ps -f desired-state=soon web").stderr;
+    assert_eq!(error, "Error response from daemon: Invalid desired-state filter: 'soon'\n");
 }
 
 #[test]

@@ -38,8 +38,8 @@ fn the_course_uses_its_glossary_and_links_to_docker() {
     }
     for entry in &course.lessons {
         assert!(page("teaching.md").contains(&entry.words[&Language::En].title), "{}", entry.id);
-        for words in entry.words.values() {
-            assert!(words.recap.iter().any(|line| line.contains("https://docs.docker.com/")), "{}", entry.id);
+        for text in entry.words.values() {
+            assert!(text.recap.iter().any(|line| line.contains("https://docs.docker.com/")), "{}", entry.id);
         }
     }
 }
@@ -81,16 +81,16 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
     // The first tick wraps the text to the pane.
     lab.pass(Duration::from_millis(100));
     lab.enter("hint");
-    let shown = screen(&mut lab);
+    let rendered = screen(&mut lab);
     for text in ["Hint 1 of 2", "List the tasks", "hint goal task solution again"] {
-        assert!(shown.contains(text), "{shown}");
+        assert!(rendered.contains(text), "{rendered}");
     }
     lab.enter("help");
     assert!(screen(&mut lab).contains("`hint` gives a hint"));
     lab.enter("docker service ps web");
     lab.pass(Duration::from_secs(3));
-    let shown = screen(&mut lab);
-    assert!(shown.contains("DESIRED STATE") && shown.contains("Done."), "{shown}");
+    let rendered = screen(&mut lab);
+    assert!(rendered.contains("DESIRED STATE") && rendered.contains("Done."), "{rendered}");
 }
 
 #[test]

@@ -66,8 +66,8 @@ fn attempts_are_grouped_by_student_and_copies_are_refused() {
     let sandbox = Sandbox::with_fixtures("grade-attempts");
     sandbox.copy_in(&sandbox.0.join("custom/lessons"), "lessons");
     let learn = "learn own-scale --student s1 --record c/s1.rec --lang en";
-    let left = sandbox.ok(learn, "\na\n2\n");
-    assert!(left.replace('\n', " ").contains("--student s1 --record c/s1.rec --lang en"), "{left}");
+    let output = sandbox.ok(learn, "\na\n2\n");
+    assert!(output.replace('\n', " ").contains("--student s1 --record c/s1.rec --lang en"), "{output}");
     sandbox.ok(learn, "solution\ndocker service scale web=3\n\n");
     sandbox.ok(learn, "\na\n2\ndocker service scale wbe=3\ndocker service scale web=3\n\n");
     sandbox.write("c/s2.rec", &sandbox.read("c/s1.rec"));

@@ -61,16 +61,16 @@ fn open_lesson(course: &Course, language: Language, seed: Option<u64>) -> (Timel
 }
 
 /// Enters a line in plain mode and returns the lesson's response.
-fn enter(timeline: &mut Timeline, open_lesson: &mut LessonPresenter, line: &str) -> String {
-    if let InputResult::Told(output) = open_lesson.hear(timeline, line) {
+fn enter(timeline: &mut Timeline, presenter: &mut LessonPresenter, line: &str) -> String {
+    if let InputResult::Told(output) = presenter.hear(timeline, line) {
         return output;
     }
-    let learner = open_lesson.guide.learner;
-    let _ = open_lesson.guide.enter(timeline, learner, line);
+    let learner = presenter.guide.learner;
+    let _ = presenter.guide.enter(timeline, learner, line);
     let until = timeline.now() + Duration::from_minutes(30);
-    open_lesson.guide.run_terminal(timeline, learner, until);
+    presenter.guide.run_terminal(timeline, learner, until);
     timeline.take_output(learner);
-    open_lesson.after(timeline)
+    presenter.after(timeline)
 }
 
 /// Input that completes the first steps of the node failure lesson.
@@ -261,12 +261,12 @@ fn the_lesson_pane_in_the_terminal_ui() {
         let mut lab = Lab::new(timeline, config, Vec::new());
         lab.resize(size.0, size.1);
         lab.teach(LessonPresenter::new(guide, entry.words[&language].clone(), language, 6));
-        let mut shown = String::new();
+        let mut screens = String::new();
         let mut draw = |lab: &mut Lab| {
             let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: size.0, height: size.1 });
             lab.show(&mut buffer);
-            shown += &export::text(&buffer);
-            shown += "\n";
+            screens += &export::text(&buffer);
+            screens += "\n";
         };
         lab.pass(Duration::from_millis(100));
         // The introduction may need a second page.
@@ -282,7 +282,7 @@ fn the_lesson_pane_in_the_terminal_ui() {
         lab.enter("");
         draw(&mut lab);
         let name = format!("lesson_screen_{}_{}x{}", language.code(), size.0, size.1);
-        snapshot_settings().bind(|| insta::assert_snapshot!(name, shown));
+        snapshot_settings().bind(|| insta::assert_snapshot!(name, screens));
     }
 }
 
@@ -314,8 +314,8 @@ fn a_lesson_resumes_where_it_was_left() {
     assert!(second.starts_with("\nStep 2 of 8") && second.contains("8/6") && second.contains("Done."), "{second}");
     let list = run_with_input(&home, &["learn", "--lang", "en"], "");
     assert!(list.contains("Node failure") && list.contains("in progress"), "{list}");
-    let kept = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("the file exists");
-    assert_eq!(Progress::parse(&kept).expect("valid input").lessons["node-failure"].steps, 2);
+    let saved = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("the file exists");
+    assert_eq!(Progress::parse(&saved).expect("valid input").lessons["node-failure"].steps, 2);
 }
 
 #[test]
@@ -336,15 +336,15 @@ fn lesson_errors_have_a_position_and_a_reason() {
 
 #[test]
 fn a_draft_can_be_played() {
-    let mut lab = Session::new(&WorldConfig::swarm(3, 1, 2));
-    let terminal = lab.open(HostId(0), None);
+    let mut session = Session::new(&WorldConfig::swarm(3, 1, 2));
+    let terminal = session.open(HostId(0), None);
     for line in
         ["docker service create --detach --name web nginx", "docker service ls", "kill w1", "wait 40s; docker node ls"]
     {
-        lab.type_lines(terminal, line).expect("the line parses");
-        lab.run_terminal(terminal, Time::ZERO + Duration::from_minutes(9));
+        session.type_lines(terminal, line).expect("the line parses");
+        session.run_terminal(terminal, Time::ZERO + Duration::from_minutes(9));
     }
-    let recorded = draft::from_recording(&lab.recording(), "drain").expect("something was done");
+    let recorded = draft::from_recording(&session.recording(), "drain").expect("something was done");
     for text in [draft::skeleton("drain"), recorded] {
         let mut sources = sources();
         sources.retain(|path, _| !path.starts_with("07-drain/"));
@@ -366,21 +366,21 @@ fn a_draft_can_be_played() {
 fn recordings_are_resumed_and_never_overwritten() {
     let home = scratch_folder("class");
     let recording_path = |student: &str| home.join(format!("class/{student}.rec")).display().to_string();
-    let learn = |student: &str, more: &[&str], lines: &str| {
+    let learn = |student: &str, extra_args: &[&str], lines: &str| {
         let record = recording_path(student);
         let args = ["learn", "6", "--lang", "en", "--student", student, "--record", &record];
-        run_with_input(&home, &[&args, more].concat(), lines)
+        run_with_input(&home, &[&args, extra_args].concat(), lines)
     };
     learn("ann", &[], "\ndocker service ps web\n\n");
     learn("bob", &[], "\n");
     let ann = learn("ann", &[], "");
     assert!(ann.contains("Step 2 of 8"), "{ann}");
-    let kept = std::fs::read_to_string(recording_path("ann")).expect("the item exists");
+    let saved = std::fs::read_to_string(recording_path("ann")).expect("the item exists");
     let restarted = learn("ann", &["--anew"], "\n");
     assert!(
         restarted.contains("ann.rec. This attempt is recorded in") && restarted.contains("Step 1 of 8"),
         "{restarted}"
     );
-    assert_eq!(std::fs::read_to_string(recording_path("ann")).expect("the item exists"), kept);
+    assert_eq!(std::fs::read_to_string(recording_path("ann")).expect("the item exists"), saved);
     assert!(Path::new(&recording_path("ann-2")).exists());
 }

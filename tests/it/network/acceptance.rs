@@ -101,7 +101,7 @@ fn allocations_survive_a_leader_change() {
     lab.ok("m1", "docker network create -d overlay a; docker network create -d overlay b");
     lab.ok("m1", "docker service create -d --name web --replicas 3 --network a nginx");
     lab.pass(seconds(15));
-    let lookups = [subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")];
+    let before = [subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")];
     lab.control("stop m1 daemon");
     lab.wait_until("raft.leader == 'm2' || raft.leader == 'm3'", 30);
     lab.pass(seconds(20));
@@ -110,7 +110,7 @@ fn allocations_survive_a_leader_change() {
     lab.ok("m2", "docker service scale -d web=9");
     lab.ok("m2", "docker network create -d overlay c");
     lab.wait_until("services['web'].running == 9", 60);
-    assert_eq!([subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")], lookups);
+    assert_eq!([subnet(&mut lab, "m2", "a"), subnet(&mut lab, "m2", "b"), vips(&mut lab, "web").join(" ")], before);
     assert_eq!(subnet(&mut lab, "m2", "c"), "10.0.3.0/24 10.0.3.1");
     assert_eq!(lab.session.world().violation(), None);
 }
@@ -405,10 +405,10 @@ fn a_node_cut_off_from_gossip_is_dropped_but_keeps_its_stale_view() {
     lab.control("block w1 7946");
     lab.pass(seconds(8));
     let backend_count = |lab: &mut TestCluster, entry: &str| {
-        let mut all = request_outcomes(lab, &format!("http://{entry}:8080/"), 8);
-        all.sort();
-        all.dedup();
-        all.len()
+        let mut backends = request_outcomes(lab, &format!("http://{entry}:8080/"), 8);
+        backends.sort();
+        backends.dedup();
+        backends.len()
     };
     assert_eq!(backend_count(&mut lab, "m1"), 3);
     assert!(!request_outcomes(&mut lab, "http://m1:8080/", 6).iter().any(|task| task.ends_with("on w1")));
@@ -432,16 +432,16 @@ fn a_node_cut_off_from_the_managers_keeps_serving() {
     let took = lab.session.world().now() - start;
     assert!((seconds(10)..=seconds(16)).contains(&took), "{took}");
     lab.pass(seconds(20));
-    let mut answers = request_outcomes(&mut lab, "http://m1:8080/", 3);
-    answers.sort();
+    let mut responses = request_outcomes(&mut lab, "http://m1:8080/", 3);
+    responses.sort();
     // Three containers respond: the two desired tasks, and the old one on the node that is Down.
     assert!(
-        answers[0].ends_with("on w1") ^ answers[1].ends_with("on w1") ^ answers[2].ends_with("on w1"),
-        "{answers:?}"
+        responses[0].ends_with("on w1") ^ responses[1].ends_with("on w1") ^ responses[2].ends_with("on w1"),
+        "{responses:?}"
     );
-    let mut distinct = answers.clone();
+    let mut distinct = responses.clone();
     distinct.dedup();
-    assert_eq!(distinct.len(), 3, "{answers:?}");
+    assert_eq!(distinct.len(), 3, "{responses:?}");
     lab.control("unblock w1");
     lab.pass(seconds(30));
     lab.wait_until("nodes['w1'].status == 'ready'", 1);
@@ -489,11 +489,11 @@ fn a_service_scaled_to_zero_refuses_connections_and_leaves_dns() {
 fn dns_falls_back_to_the_next_server() {
     let mut lab = TestCluster::swarm(22, 1, 0);
     lab.ok("m1", "docker network create -d overlay --attachable app");
-    let mut ask = |servers: &str| {
+    let mut lookup = |servers: &str| {
         lab.run("m1", &format!("docker run --rm --network app {servers} alpine nslookup nobody")).stdout
     };
-    assert!(ask("--dns 10.90.0.11 --dns 9.9.9.9").contains("can't find nobody: NXDOMAIN"));
-    assert!(ask("--dns 10.90.0.11").contains("can't find nobody: SERVFAIL"));
+    assert!(lookup("--dns 10.90.0.11 --dns 9.9.9.9").contains("can't find nobody: NXDOMAIN"));
+    assert!(lookup("--dns 10.90.0.11").contains("can't find nobody: SERVFAIL"));
 }
 
 #[test]

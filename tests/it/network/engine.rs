@@ -73,9 +73,9 @@ fn inspect_shows_what_is_on_a_bridge() {
     assert_prints(&mut lab, "m1", "docker network inspect none", &["\"Status\": {\n            \"IPAM\": {}"]);
     // Every command reports the same MAC address for an endpoint.
     lab.run("m1", "docker run -d --name c1 alpine sleep 1d");
-    let shown = lab.ok("m1", "docker network inspect bridge --format '{{range .Containers}}{{.MacAddress}}{{end}}'");
-    assert_prints(&mut lab, "m1", "docker exec c1 ip addr", &[shown.trim()]);
-    assert_prints(&mut lab, "m1", "docker inspect c1", &[shown.trim()]);
+    let mac = lab.ok("m1", "docker network inspect bridge --format '{{range .Containers}}{{.MacAddress}}{{end}}'");
+    assert_prints(&mut lab, "m1", "docker exec c1 ip addr", &[mac.trim()]);
+    assert_prints(&mut lab, "m1", "docker inspect c1", &[mac.trim()]);
 }
 
 #[test]
@@ -181,8 +181,8 @@ fn network_connect_reports_why_it_failed() {
         ("app cc", "cc is already attached to network app"),
         ("bridge bb", "endpoint with name bb already exists in network bridge"),
     ] {
-        let told = output_of(&mut lab, "m1", &format!("docker network connect {line}"));
-        assert_eq!(told, format!("Error response from daemon: {reason}\n"));
+        let output = output_of(&mut lab, "m1", &format!("docker network connect {line}"));
+        assert_eq!(output, format!("Error response from daemon: {reason}\n"));
     }
 }
 
@@ -192,8 +192,8 @@ fn an_interface_keeps_its_number() {
     lab.ok("m1", "docker network create -d overlay --attachable app; docker network create br1");
     lab.run("m1", "docker run -d --name s1 alpine sleep 1d");
     let interfaces = |lab: &mut TestCluster| {
-        let shown = lab.ok("m1", "docker exec s1 ip -o addr");
-        let interfaces = shown.lines().skip(1).filter_map(|line| {
+        let output = lab.ok("m1", "docker exec s1 ip -o addr");
+        let interfaces = output.lines().skip(1).filter_map(|line| {
             let words: Vec<&str> = line.split_whitespace().collect();
             Some(format!("{} {}", words.get(1)?, words.get(3)?))
         });
@@ -289,7 +289,7 @@ fn nslookup_honours_the_query_type_and_server() {
     );
     lab.run("m1", "docker run -d --name c1 --network app alpine sleep 1d");
     lab.pass(seconds(15));
-    let mut lookup = |what: &str| output_of(&mut lab, "m1", &format!("docker exec c1 nslookup {what}"));
+    let mut lookup = |args: &str| output_of(&mut lab, "m1", &format!("docker exec c1 nslookup {args}"));
     let header = "Server:\t\t127.0.0.11\nAddress:\t127.0.0.11:53\n\n";
     assert_eq!(lookup("-type=a db"), format!("{header}Non-authoritative answer:\nName:\tdb\nAddress: 10.0.1.2\n\n"));
     // A known name without a record of this type gets an empty answer.
@@ -332,15 +332,15 @@ fn the_kill_event_follows_the_drain_delay() {
     lab.control("docker service scale -d web=0");
     lab.pass(seconds(6));
     let terminal = lab.terminal("m1");
-    let output_of: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
-    let lines: Vec<(i64, &str)> = output_of
+    let output: String = lab.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+    let lines: Vec<(i64, &str)> = output
         .lines()
         .filter_map(|line| line.split_once(' '))
         .map(|(at, action)| (at.parse().expect("nanoseconds"), action))
         .collect();
-    assert_eq!(lines.iter().map(|(_, action)| *action).collect::<Vec<_>>(), ["kill", "die"], "{output_of}");
+    assert_eq!(lines.iter().map(|(_, action)| *action).collect::<Vec<_>>(), ["kill", "die"], "{output}");
     let after = Duration::from_nanos(lines[0].0 - scaled_at.nanos());
-    assert!(after >= seconds(2) && lines[1].0 - lines[0].0 < 500_000_000, "{after}: {output_of}");
+    assert!(after >= seconds(2) && lines[1].0 - lines[0].0 < 500_000_000, "{after}: {output}");
 }
 
 #[test]
@@ -352,8 +352,8 @@ fn a_killed_daemon_interrupts_the_mesh_only_when_it_restarts() {
     let without_daemon = lab.control("load http://w2:8080/ rate=50/s for=20s").stdout;
     assert!(without_daemon.contains("1000 requests, 1000 succeeded"), "the kernel keeps forwarding: {without_daemon}");
     lab.control("boot w2 daemon");
-    let output_of = lab.control("load http://w2:8080/ rate=50/s for=5s").stdout;
-    assert!(output_of.contains(" refused"), "{output_of}");
+    let output = lab.control("load http://w2:8080/ rate=50/s for=5s").stdout;
+    assert!(output.contains(" refused"), "{output}");
     assert!(lab.control("load http://w2:8080/ rate=50/s for=5s").stdout.contains("250 requests, 250 succeeded"));
 }
 
@@ -373,8 +373,8 @@ fn a_manually_restarted_task_container_gets_no_traffic() {
     );
     let found = lab.ok("m1", "docker exec c1 nslookup -type=a tasks.web");
     assert_eq!(found.matches("Address: 10.0.1.").count(), 2, "{found}");
-    let answered = lab.control("load http://m1:8080/ rate=10/s for=4s").stdout;
-    assert_eq!(answered.matches(" on m1: ").count(), 2, "{answered}");
+    let report = lab.control("load http://m1:8080/ rate=10/s for=4s").stdout;
+    assert_eq!(report.matches(" on m1: ").count(), 2, "{report}");
 }
 
 /// Connections from one client share an ARP request, and fail together when it times out.
@@ -384,12 +384,12 @@ fn clients_of_a_dead_host_get_no_route_to_host() {
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx:alpine");
     lab.pass(seconds(15));
     lab.control("kill w1; wait 10s");
-    let output_of = lab.control("load http://w1:8080/ rate=3/s for=12s").stdout;
+    let output = lab.control("load http://w1:8080/ rate=3/s for=12s").stdout;
     let count = |kind: &str| {
-        let before = output_of.split(&format!(" {kind}")).next().filter(|before| before.len() < output_of.len());
+        let before = output.split(&format!(" {kind}")).next().filter(|before| before.len() < output.len());
         before.and_then(|before| before.rsplit(' ').next()?.parse::<u32>().ok()).unwrap_or(0)
     };
-    assert!(count("no route") > count("timeout") && count("timeout") > 0, "{output_of}");
+    assert!(count("no route") > count("timeout") && count("timeout") > 0, "{output}");
 }
 
 #[test]

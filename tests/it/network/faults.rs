@@ -40,8 +40,8 @@ fn probes(world: &World) -> [(RequestSource, (Ipv4Addr, u16)); 4] {
         let found = containers.find(|c| c.runs() && c.task().is_some_and(|task| &*task.service_name == "cli"));
         RequestSource::Container(Endpoint::new(at(name).id, found.expect("a client runs there").id))
     };
-    let balancers = at("w2").network.networks().filter(|known| !known.network.spec.ingress);
-    let vip = balancers.flat_map(|known| known.balancers()).find(|balancer| &*balancer.name == "svc");
+    let overlays = at("w2").network.networks().filter(|view| !view.network.spec.ingress);
+    let vip = overlays.flat_map(|view| view.balancers()).find(|balancer| &*balancer.name == "svc");
     let vip = vip.and_then(|balancer| balancer.vip).expect("the service has an address");
     [
         (RequestSource::Outside, (at("m1").addr, 8040)),
@@ -75,8 +75,8 @@ fn run_until(world: &mut World, until: Time) {
 
 fn start_probe(world: &mut World, number: usize, every: i64, count: u64) {
     let (from, to) = probes(world)[number];
-    let start_probe = LoadParameters { from, to, every: millis(every), count, patience: millis(2_400) };
-    world.load(start_probe, ClientId(1_000 + u32::try_from(number).expect("four probes")));
+    let parameters = LoadParameters { from, to, every: millis(every), count, patience: millis(2_400) };
+    world.load(parameters, ClientId(1_000 + u32::try_from(number).expect("four probes")));
 }
 
 fn loads(world: &World) -> Vec<Load> {
@@ -118,10 +118,10 @@ struct Observations {
 
 /// The number of other hosts on which a node knows endpoints of the network `app`.
 fn known_peers(world: &World, name: &str) -> usize {
-    let containers = world.host(host(world, name));
-    let Some(known) = containers.network.networks().find(|known| &**known.network.name() == "app") else { return 0 };
+    let node = world.host(host(world, name));
+    let Some(view) = node.network.networks().find(|view| &**view.network.name() == "app") else { return 0 };
     let mut hosts: Vec<HostId> =
-        known.served().map(|(end, _)| end.host).filter(|host| *host != containers.id).collect();
+        view.served().map(|(endpoint, _)| endpoint.host).filter(|host| *host != node.id).collect();
     hosts.dedup();
     hosts.len()
 }
@@ -129,7 +129,7 @@ fn known_peers(world: &World, name: &str) -> usize {
 fn has_backend_on(world: &World, name: &str, other: &str) -> bool {
     let other = host(world, other);
     let mut networks = world.host(host(world, name)).network.networks();
-    networks.any(|known| known.served().any(|(end, _)| end.host == other))
+    networks.any(|view| view.served().any(|(endpoint, _)| endpoint.host == other))
 }
 
 /// Applies `faults` for 60 s, then `repairs`, and observes the recovery for 30 s.
@@ -142,7 +142,7 @@ fn observe_fault(mut world: World, faults: Vec<Fault>, repairs: Vec<Fault>) -> O
     for fault in faults {
         world.fault(fault, "the fault").expect("the fault applies");
     }
-    let (known, mut seen) = (known_peers(&world, "w3"), Observations::default());
+    let (initial_peers, mut seen) = (known_peers(&world, "w3"), Observations::default());
     let record_first = |when: &mut FirstSeen, now: Duration, holds: bool| {
         if holds && when.is_none() {
             *when = Some(now);
@@ -156,7 +156,7 @@ fn observe_fault(mut world: World, faults: Vec<Fault>, repairs: Vec<Fault>) -> O
             seen.lookup = resolve(&world, &client, "svc").map_or_else(|_| "-".into(), |name| name.to_string());
         }
         record_first(&mut seen.dropped_by_m1, now, !has_backend_on(&world, "m1", "w3"));
-        record_first(&mut seen.drops_peer, now, known_peers(&world, "w3") < known);
+        record_first(&mut seen.drops_peer, now, known_peers(&world, "w3") < initial_peers);
         let leader = world.hosts().iter().find_map(|host| host.manager.as_ref().filter(|manager| manager.leads()));
         let Some(state) = leader.map(|manager| &manager.state) else { continue };
         let w3 = state.nodes.values().find(|node| node.host == host(&world, "w3")).expect("the node is in the store");
@@ -194,30 +194,34 @@ type Row<'a> = (&'static str, &'a World, (Vec<Fault>, Vec<Fault>));
 /// Snapshots every observation of every fault, and checks detection times against the measured ranges.
 #[test]
 fn the_failure_matrix() {
-    let (one, three) = (prepare_world(1, true), prepare_world(3, true));
-    let [m1, w1, w2, w3] = ["m1", "w1", "w2", "w3"].map(|name| host(&one, name));
+    let (one_manager, three_managers) = (prepare_world(1, true), prepare_world(3, true));
+    let [m1, w1, w2, w3] = ["m1", "w1", "w2", "w3"].map(|name| host(&one_manager, name));
     let block = |port| (vec![Fault::Block { host: w3, port }], vec![Fault::Unblock(Some(w3))]);
-    let host_id = |name: &str| host(&three, name);
+    let host_id = |name: &str| host(&three_managers, name);
     let rows: Vec<Row<'_>> = vec![
-        ("nothing", &one, (vec![], vec![])),
-        ("w3 without power", &one, (vec![Fault::PowerCut(w3)], vec![Fault::Boot(w3)])),
-        ("its daemon stopped", &one, (vec![Fault::StopDaemon(w3)], vec![Fault::Boot(w3)])),
-        ("its daemon killed", &one, (vec![Fault::KillDaemon(w3)], vec![Fault::Boot(w3)])),
-        ("its daemon paused", &one, (vec![Fault::Pause(w3)], vec![Fault::Resume(w3)])),
-        ("4789 blocked", &one, block(4789)),
-        ("7946 blocked", &one, block(7946)),
-        ("2377 blocked", &one, (vec![Fault::BlockOut { host: w3, port: 2377 }], vec![Fault::Unblock(Some(w3))])),
-        ("w3 alone", &one, (vec![Fault::Partition(vec![vec![m1, w1, w2], vec![w3]])], vec![Fault::Heal])),
-        ("two and two", &one, (vec![Fault::Partition(vec![vec![m1, w1], vec![w2, w3]])], vec![Fault::Heal])),
+        ("nothing", &one_manager, (vec![], vec![])),
+        ("w3 without power", &one_manager, (vec![Fault::PowerCut(w3)], vec![Fault::Boot(w3)])),
+        ("its daemon stopped", &one_manager, (vec![Fault::StopDaemon(w3)], vec![Fault::Boot(w3)])),
+        ("its daemon killed", &one_manager, (vec![Fault::KillDaemon(w3)], vec![Fault::Boot(w3)])),
+        ("its daemon paused", &one_manager, (vec![Fault::Pause(w3)], vec![Fault::Resume(w3)])),
+        ("4789 blocked", &one_manager, block(4789)),
+        ("7946 blocked", &one_manager, block(7946)),
+        (
+            "2377 blocked",
+            &one_manager,
+            (vec![Fault::BlockOut { host: w3, port: 2377 }], vec![Fault::Unblock(Some(w3))]),
+        ),
+        ("w3 alone", &one_manager, (vec![Fault::Partition(vec![vec![m1, w1, w2], vec![w3]])], vec![Fault::Heal])),
+        ("two and two", &one_manager, (vec![Fault::Partition(vec![vec![m1, w1], vec![w2, w3]])], vec![Fault::Heal])),
         (
             "quorum lost",
-            &three,
+            &three_managers,
             (
                 vec![Fault::KillDaemon(host_id("m2")), Fault::KillDaemon(host_id("m3"))],
                 vec![Fault::Boot(host_id("m2"))],
             ),
         ),
-        ("leader killed", &three, (vec![Fault::KillDaemon(host_id("m1"))], vec![Fault::Boot(host_id("m1"))])),
+        ("leader killed", &three_managers, (vec![Fault::KillDaemon(host_id("m1"))], vec![Fault::Boot(host_id("m1"))])),
     ];
     let mut table = String::new();
     let mut all = Vec::new();
@@ -241,8 +245,8 @@ fn the_failure_matrix() {
     }
     snapshot_settings().bind(|| insta::assert_snapshot!("network_failure_matrix", table));
     let row_named = |name: &str| &all.iter().find(|(row, _)| *row == name).expect("the row exists").1;
-    let between = |when: FirstSeen, least: i64, most: i64| {
-        assert!(when.is_some_and(|when| (millis(least)..=millis(most)).contains(&when)), "{when:?} in {least}..{most}");
+    let between = |when: FirstSeen, min: i64, max: i64| {
+        assert!(when.is_some_and(|when| (millis(min)..=millis(max)).contains(&when)), "{when:?} in {min}..{max}");
     };
     // Gossip detects a silent node after about 6 s, and the managers after 10 to 16 s.
     for row in ["w3 without power", "its daemon killed", "its daemon paused", "w3 alone"] {
@@ -379,12 +383,12 @@ fn gossip_delays(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
     let mut world = lab.session.world().clone();
     let names = ["m1", "w2", "w3", "w4", "w5"];
     let backends = |world: &World, name: &str| {
-        let known = world.host(host(world, name)).network.ingress();
-        known.map_or(0, |known| known.served().count())
+        let view = world.host(host(world, name)).network.ingress();
+        view.map_or(0, |view| view.served().count())
     };
-    let until = |world: &mut World, wanted: &dyn Fn(&World) -> bool| {
+    let until = |world: &mut World, condition: &dyn Fn(&World) -> bool| {
         let start = world.now();
-        while !wanted(world) {
+        while !condition(world) {
             let next = world.now() + millis(20);
             run_until(world, next);
             assert!(
@@ -410,26 +414,26 @@ fn gossip_delays(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
 /// The default gossip model uses measured delays. The packet-level protocol must produce similar ones.
 #[test]
 fn all_gossip_models_have_similar_delays() {
-    let mut summarise = Vec::new();
+    let mut summary = Vec::new();
     for fidelity in [None, Some(Fidelity::Packets), Some(Fidelity::Quick)] {
         let all: Vec<[i64; 2]> = (0..20).map(|seed| gossip_delays(seed, fidelity)).collect();
-        let quantiles = |what: usize| {
-            let mut times: Vec<i64> = all.iter().map(|times| times[what]).collect();
+        let quantiles = |index: usize| {
+            let mut times: Vec<i64> = all.iter().map(|times| times[index]).collect();
             times.sort_unstable();
             [times[0], times[10], times[19]]
         };
-        summarise.push((fidelity, quantiles(0), quantiles(1)));
+        summary.push((fidelity, quantiles(0), quantiles(1)));
     }
-    let (_, spread, detection) = summarise[0];
-    for (_, protocol_spread, protocol_detection) in &summarise[1..] {
-        let near = |a: i64, b: i64, most: i64| (a - b).abs() <= most;
+    let (_, spread, detection) = summary[0];
+    for (_, protocol_spread, protocol_detection) in &summary[1..] {
+        let near = |a: i64, b: i64, tolerance: i64| (a - b).abs() <= tolerance;
         assert!(
             near(protocol_spread[1], spread[1], 150) && near(protocol_detection[1], detection[1], 1_000),
-            "{summarise:?}"
+            "{summary:?}"
         );
         assert!(
             near(protocol_detection[0], detection[0], 1_500) && near(protocol_detection[2], detection[2], 2_000),
-            "{summarise:?}"
+            "{summary:?}"
         );
     }
 }

@@ -37,8 +37,8 @@ impl Swarm {
     }
 
     /// The number of endpoints that each of these nodes knows.
-    fn known<const N: usize>(&self, names: [&str; N]) -> [usize; N] {
-        names.map(|name| app(self.host(name)).map_or(0, |known| known.served().count()))
+    fn endpoint_counts<const N: usize>(&self, names: [&str; N]) -> [usize; N] {
+        names.map(|name| app(self.host(name)).map_or(0, |view| view.served().count()))
     }
 
     /// Every node on the network knows exactly the running containers.
@@ -50,22 +50,22 @@ impl Swarm {
             running.extend(containers.map(|container| Endpoint::new(host.id, container.id)));
         }
         for host in hosts {
-            let Some(known) = app(host) else { continue };
-            let endpoints: Vec<_> = known.served().map(|(endpoint, _)| endpoint).collect();
+            let Some(view) = app(host) else { continue };
+            let endpoints: Vec<_> = view.served().map(|(endpoint, _)| endpoint).collect();
             assert!(endpoints == running, "{} knows {} of {}: {context}", host.name, endpoints.len(), running.len());
-            assert!(known.served().all(|(endpoint, served)| known.peer(served.address) == Some(endpoint)), "{context}");
+            assert!(view.served().all(|(endpoint, record)| view.peer(record.address) == Some(endpoint)), "{context}");
         }
     }
 
     /// The number of separate backend lists in memory.
     fn copies(&self) -> usize {
         let views = self.0.session().world().hosts().iter().filter_map(|host| app(host));
-        views.map(|known| known.balancers()[0].backends().as_ptr()).collect::<BTreeSet<_>>().len()
+        views.map(|view| view.balancers()[0].backends().as_ptr()).collect::<BTreeSet<_>>().len()
     }
 }
 
 fn app(host: &Host) -> Option<&NetworkView> {
-    host.network.networks().find(|known| &**known.network.name() == "app")
+    host.network.networks().find(|view| &**view.network.name() == "app")
 }
 
 fn workers(numbers: impl Iterator<Item = usize>) -> String {
@@ -77,11 +77,11 @@ fn each_side_of_a_partition_keeps_a_stale_view_until_it_detects_the_failure() {
     for (size, copies) in [(SMALL, SMALL + 1), (LARGE, 1)] {
         let (mut swarm, all) = (Swarm::new(size, 1), size + 1);
         swarm.run(&format!("partition {} | m1 {}; wait 5s", workers(1..=5), workers(6..=size)));
-        assert_eq!(swarm.known(["w1", "w5", "m1", "w9"]), [all; 4]);
+        assert_eq!(swarm.endpoint_counts(["w1", "w5", "m1", "w9"]), [all; 4]);
         swarm.run("wait 2s");
-        assert_eq!(swarm.known(["w1", "w5", "m1", "w9"]), [5, 5, all - 5, all - 5]);
+        assert_eq!(swarm.endpoint_counts(["w1", "w5", "m1", "w9"]), [5, 5, all - 5, all - 5]);
         swarm.run("heal; wait 900ms");
-        assert_eq!(swarm.known(["w1", "m1"]), [5, all - 5]);
+        assert_eq!(swarm.endpoint_counts(["w1", "m1"]), [5, all - 5]);
         swarm.run("wait 4s");
         swarm.assert_converged("healed");
         assert_eq!(swarm.copies(), copies);
@@ -93,9 +93,9 @@ fn a_node_with_a_blocked_port_misses_changes_and_forgets_its_peers_slowly() {
     for size in [SMALL, LARGE] {
         let (mut swarm, all) = (Swarm::new(size, 1), size + 1);
         swarm.run("block w1 7946; docker node update --availability drain w9; wait 25s");
-        assert_eq!(swarm.known(["w1", "w2"]), [all, all - 2]);
+        assert_eq!(swarm.endpoint_counts(["w1", "w2"]), [all, all - 2]);
         swarm.run("wait 25s");
-        assert_eq!(swarm.known(["w1"]), [all - 1]);
+        assert_eq!(swarm.endpoint_counts(["w1"]), [all - 1]);
         swarm.run("unblock w1; wait 5s");
         swarm.assert_converged("unblocked");
     }
@@ -106,7 +106,7 @@ fn a_paused_node_catches_up() {
     for size in [SMALL, LARGE] {
         let mut swarm = Swarm::new(size, 1);
         swarm.run("kill w8; pause w1; docker node update --availability drain w9; wait 8s");
-        assert_eq!(swarm.known(["w1"]), [size + 1]);
+        assert_eq!(swarm.endpoint_counts(["w1"]), [size + 1]);
         swarm.run("resume w1; wait 8s");
         swarm.assert_converged("resumed");
     }
@@ -123,9 +123,9 @@ fn nodes_that_share_tables_keep_their_own_round_robin_position() {
             balancer.next().expect("it has backends")
         })
     };
-    let [one, two] = next(&swarm);
+    let [w1_next, w2_next] = next(&swarm);
     swarm.run("curl -s http://w1/; docker service create -d --name other -p 81:80 nginx; wait 5s");
-    assert_eq!(next(&swarm), [(one + 1) % (LARGE + 1), two]);
+    assert_eq!(next(&swarm), [(w1_next + 1) % (LARGE + 1), w2_next]);
 }
 
 #[test]

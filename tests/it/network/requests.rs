@@ -221,8 +221,8 @@ fn host_mode_assigns_an_ephemeral_port_by_default() {
 #[test]
 fn an_unknown_image_listens_on_its_target_port() {
     let mut lab = TestCluster::swarm(1, 1, 1);
-    let known = [(8090, 8080, "dockersamples/visualizer"), (5000, 5000, "registry:2")];
-    for (port, target, image) in known.into_iter().chain([(8091, 3000, "me/app")]) {
+    let known_images = [(8090, 8080, "dockersamples/visualizer"), (5000, 5000, "registry:2")];
+    for (port, target, image) in known_images.into_iter().chain([(8091, 3000, "me/app")]) {
         lab.ok("m1", &format!("docker service create -d -p {port}:{target} {image}"));
     }
     lab.ok("m1", "docker service create -d -p 8092:81 nginx");

@@ -58,10 +58,10 @@ fn the_three_services_of_the_introductory_lab() {
 fn killing_a_node_fails_requests_but_draining_does_not() {
     let mut lab = TestCluster::swarm(1, 1, 3);
     lab.run("m1", "docker network create -d overlay iotd-net");
-    for (name, replicas, more) in [("iotd", 3, ""), ("accesslog", 2, ""), ("image-gallery", 2, "--publish 8010:80")] {
+    for (name, replicas, flags) in [("iotd", 3, ""), ("accesslog", 2, ""), ("image-gallery", 2, "--publish 8010:80")] {
         let image = if name == "iotd" { "image-of-the-day" } else { name }.replace("accesslog", "access-log");
-        let order = format!("--replicas {replicas} --network iotd-net {more} --name {name} diamol/ch09-{image}");
-        lab.run("m1", &format!("docker service create -d {order}"));
+        let args = format!("--replicas {replicas} --network iotd-net {flags} --name {name} diamol/ch09-{image}");
+        lab.run("m1", &format!("docker service create -d {args}"));
     }
     lab.pass(seconds(30));
     let load = "load http://m1:8010/ rate=5/s for=30s";
@@ -87,7 +87,7 @@ fn killing_a_node_fails_requests_but_draining_does_not() {
 /// its local task first, and so selects it last.
 #[test]
 fn each_entry_node_has_its_own_round_robin() {
-    let (mut last, mut local_tasks) = (0, 0);
+    let (mut selected_last, mut local_tasks) = (0, 0);
     for seed in 0..5 {
         let mut lab = TestCluster::swarm(seed, 1, 3);
         lab.control("image nginx start=1ms");
@@ -102,11 +102,11 @@ fn each_entry_node_has_its_own_round_robin() {
             assert!((3..12).all(|turn| order[turn] == order[turn - 3]), "{order:?}");
             if let Some(local) = order[..3].iter().position(|task| task.ends_with(&format!("on {host}"))) {
                 local_tasks += 1;
-                last += u32::from(local == 2);
+                selected_last += u32::from(local == 2);
             }
         }
     }
-    assert!(local_tasks == 15 && last >= 12, "{last} of {local_tasks} were selected last");
+    assert!(local_tasks == 15 && selected_last >= 12, "{selected_last} of {local_tasks} were selected last");
 }
 
 /// Connections to a VIP are also balanced round robin, by the client's node.
@@ -153,7 +153,7 @@ fn containers_resolve_and_balance_through_their_own_node() {
 #[test]
 fn service_changes_fail_requests_only_when_no_task_runs() {
     let mut output = String::new();
-    for (replicas, order) in [
+    for (replicas, command) in [
         (3, "docker node update --availability drain w1"),
         (3, "docker service update --detach --image httpd web"),
         (3, "docker service update --detach --image httpd --update-order start-first web"),
@@ -166,10 +166,10 @@ fn service_changes_fail_requests_only_when_no_task_runs() {
         lab.pass(seconds(20));
         lab.begin("w2", "load http://m1:8010/ rate=5/s for=40s");
         lab.pass(seconds(2));
-        lab.run("m1", order);
+        lab.run("m1", command);
         let result = lab.wait_for_exit("w2", Duration::from_minutes(5)).expect("the load finishes");
         let kept = |line: &&str| !line.starts_with("Latency:") && !line.starts_with("Backends:");
-        let _ = writeln!(output, "{replicas} of {replicas} run, {order}:");
+        let _ = writeln!(output, "{replicas} of {replicas} run, {command}:");
         result.stdout.lines().filter(kept).for_each(|line| output += &format!("  {line}\n"));
     }
     snapshot_settings().bind(|| insta::assert_snapshot!("network_orders", output));

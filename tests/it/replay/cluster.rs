@@ -50,14 +50,14 @@ pub struct ReplayCluster {
 
 impl ReplayCluster {
     /// Builds the cluster in its state at the start of the recording.
-    pub fn new(topic: &RecordedSession, seed: u64) -> Self {
+    pub fn new(recording: &RecordedSession, seed: u64) -> Self {
         let host = |&(name, last, role): &(&str, u8, Option<Role>)| HostSpec {
             address: Some([10, 90, 0, last].into()),
             nano_cpus: 2_000_000_000,
             memory_bytes: MEMORY,
             ..HostSpec::new(name, role)
         };
-        let mut config = WorldConfig::of(seed, topic.hosts.iter().map(host).collect());
+        let mut config = WorldConfig::of(seed, recording.hosts.iter().map(host).collect());
         config.catalogue = images();
         // The recorded kernels lacked IPVS, so the routing mesh bound no ports.
         config.settings.ipvs = false;
@@ -67,10 +67,10 @@ impl ReplayCluster {
         cluster.session.keep_trace(false);
         // This folder existed on the recorded hosts.
         cluster.session.put_file("/var/lib/lab/log", b"");
-        let first = topic.hosts[0].0;
+        let first = recording.hosts[0].0;
         cluster.control("registry down");
-        if !topic.setup.is_empty() {
-            cluster.run(first, None, topic.setup, 600_000);
+        if !recording.setup.is_empty() {
+            cluster.run(first, None, recording.setup, 600_000);
         }
         cluster
     }
@@ -80,9 +80,9 @@ impl ReplayCluster {
         (self.session.world().now() - Time::ZERO).as_millis()
     }
 
-    pub fn advance_to(&mut self, moment: i64) {
-        if moment > self.now() {
-            self.session.run(Time::ZERO + Duration::from_millis(moment), |_| true);
+    pub fn advance_to(&mut self, millis: i64) {
+        if millis > self.now() {
+            self.session.run(Time::ZERO + Duration::from_millis(millis), |_| true);
         }
     }
 
@@ -138,7 +138,7 @@ impl ReplayCluster {
 
     fn type_line(&mut self, terminal: TerminalId, line: &str, limit: i64) -> Result<RunningCommand, CapturedOutput> {
         let is_tty =
-            self.terminals.iter().any(|((_, columns), of)| *of == terminal && columns.is_some_and(|all| all > 1));
+            self.terminals.iter().any(|((_, columns), id)| *id == terminal && columns.is_some_and(|width| width > 1));
         match self.session.type_lines(terminal, line) {
             Ok(()) => Ok(RunningCommand { terminal, is_tty, deadline: self.now() + limit }),
             Err(error) => {

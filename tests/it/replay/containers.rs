@@ -71,9 +71,9 @@ fn mask(text: &str) -> String {
         (r"\b[0-9a-f]{12}\b", "ID"),
         (r"\b(\d+|Less than a|About a|less than a|about a) (second|minute)s?\b", "AGE"),
     ];
-    patterns
-        .iter()
-        .fold(text.to_owned(), |text, (pattern, word)| compiled(pattern).replace_all(&text, *word).into_owned())
+    patterns.iter().fold(text.to_owned(), |text, (pattern, placeholder)| {
+        compiled(pattern).replace_all(&text, *placeholder).into_owned()
+    })
 }
 
 /// Normalises output for comparison. Table rows lose their IDs, ages, slots and nodes, and are sorted. In other text,
@@ -127,8 +127,8 @@ fn seconds(lab: &TestCluster) -> f64 {
     (lab.session.world().now() - Time::ZERO).as_millis() as f64 / 1000.0
 }
 
-fn advance_to(lab: &mut TestCluster, moment: f64) {
-    let remaining = moment - seconds(lab);
+fn advance_to(lab: &mut TestCluster, target: f64) {
+    let remaining = target - seconds(lab);
     if remaining > 0.0 {
         lab.pass(Duration::from_millis((remaining * 1000.0) as i64));
     }
@@ -190,9 +190,9 @@ impl Replay {
             for row in rows.iter().filter(|row| row.command == **command) {
                 advance_to(&mut lab, self.origin + row.at - TOLERANCE);
                 while seconds(&lab) <= self.origin + row.at + TOLERANCE {
-                    let moment = seconds(&lab) - self.origin;
+                    let time = seconds(&lab) - self.origin;
                     let (out, err) = output_lines(&lab.run("solo", command));
-                    seen.push((moment, normalise(command, &out, &err)));
+                    seen.push((time, normalise(command, &out, &err)));
                     lab.pass(Duration::from_millis(5));
                 }
             }

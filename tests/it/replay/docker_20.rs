@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 /// A 20.10.24 recording and its 29.7.2 counterpart.
 pub struct RecordingPair {
     /// The older recording.
-    pub topic: RecordedSession,
+    pub session: RecordedSession,
     /// The text of the newer recording.
     pub newer: &'static str,
 }
@@ -55,7 +55,7 @@ macro_rules! older {
     };
 }
 
-pub const TOPICS: &[RecordingPair] = &[
+pub const RECORDING_PAIRS: &[RecordingPair] = &[
     older!("01-lab", &[("solo", 31, None)], 20, ""),
     older!("02-multinode", FIVE_STANDALONE, 20, ""),
     // The recording continues the previous one, in which a worker was partitioned and rejoined.
@@ -84,7 +84,7 @@ pub const TOPICS: &[RecordingPair] = &[
     ),
     older!("12-container-actions", &[("solo", 31, MANAGER), ("spare", 32, WORKER)], 20, ""),
     RecordingPair {
-        topic: RecordedSession {
+        session: RecordedSession {
             name: "docker-29/09-timing",
             recording: include_str!("../../recordings/docker-29/09-timing.jsonl"),
             hosts: FIVE_IN_SWARM,
@@ -118,13 +118,13 @@ fn summary_row(tally: &Tally, upgraded: &Upgraded) -> String {
 #[test]
 #[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
 fn upgraded_recordings_match_the_replay() {
-    let topics = || crate::support::sample(TOPICS, 6);
+    let pairs = || crate::support::sample(RECORDING_PAIRS, 6);
     let results: Vec<(Tally, Upgraded)> = std::thread::scope(|scope| {
         let play = |older: &'static RecordingPair| {
-            let upgraded = upgrade(older.topic.name, older.topic.recording, older.newer);
-            (replay(&older.topic, &upgraded.items), upgraded)
+            let upgraded = upgrade(older.session.name, older.session.recording, older.newer);
+            (replay(&older.session, &upgraded.items), upgraded)
         };
-        let threads: Vec<_> = topics().map(|older| scope.spawn(move || play(older))).collect();
+        let threads: Vec<_> = pairs().map(|older| scope.spawn(move || play(older))).collect();
         threads.into_iter().map(|thread| thread.join().expect("a recording is played to its end")).collect()
     });
     let mut text =
@@ -152,7 +152,7 @@ fn upgraded_recordings_match_the_replay() {
     );
     let numbers: Vec<String> = numbers.iter().map(|((_, number), count)| format!("{number}: {count}")).collect();
     let _ = writeln!(text, "changed, and here as in 29.7.2, by the number of the difference: {}", numbers.join(", "));
-    let names: Vec<&str> = topics().map(|older| older.topic.name).collect();
+    let names: Vec<&str> = pairs().map(|older| older.session.name).collect();
     let mut known = KnownDifferences::load(&names);
     for (tally, upgraded) in &results {
         text += &known.list(tally);

@@ -180,10 +180,10 @@ const SETUPS: &[Setup] = &[
 
 /// Reads the exceptions. Each line has part of a message, at least two spaces, and the reason.
 fn reasons() -> Vec<(String, String)> {
-    let known = std::fs::read_to_string(root().join("tests/recordings/not-reproduced.txt")).expect("the file exists");
-    let lines = known.lines().filter(|line| !line.starts_with('#'));
-    let both = lines.filter_map(|line| line.split_once("  "));
-    both.map(|(part, reason)| (part.to_owned(), reason.trim().to_owned())).collect()
+    let text = std::fs::read_to_string(root().join("tests/recordings/not-reproduced.txt")).expect("the file exists");
+    let lines = text.lines().filter(|line| !line.starts_with('#'));
+    let entries = lines.filter_map(|line| line.split_once("  "));
+    entries.map(|(part, reason)| (part.to_owned(), reason.trim().to_owned())).collect()
 }
 
 /// Commands that make tasks fail. Each runs in its own cluster.
@@ -287,7 +287,7 @@ fn prepare(setup: &Setup) -> Prepared {
 
 /// Parses an error list into pairs of example command and message.
 fn parse_error_list(list: &str) -> Vec<(String, String)> {
-    let mut all: Vec<(String, String)> = Vec::new();
+    let mut errors: Vec<(String, String)> = Vec::new();
     let mut open = false;
     for line in list.lines() {
         if let Some(head) = line.strip_prefix("- ") {
@@ -297,13 +297,13 @@ fn parse_error_list(list: &str) -> Vec<(String, String)> {
                 .and_then(|rest| rest.rsplit_once("` ("))
                 .filter(|(_, seen)| seen.contains("; n="));
             open = command.is_some();
-            all.extend(command.map(|(command, _)| (command.to_owned(), String::new())));
-        } else if let (true, Some((_, text)), Some(line)) = (open, all.last_mut(), line.strip_prefix("      ")) {
+            errors.extend(command.map(|(command, _)| (command.to_owned(), String::new())));
+        } else if let (true, Some((_, text)), Some(line)) = (open, errors.last_mut(), line.strip_prefix("      ")) {
             *text += line;
             text.push('\n');
         }
     }
-    all
+    errors
 }
 
 /// Normalises a message for comparison.
@@ -360,22 +360,23 @@ fn every_recorded_error_is_reproduced_or_excused() {
         parse_error_list(NEWER).into_iter().map(|(command, text)| (command, normalise(&text))).collect();
     // Keep only the older messages that the newer list lacks, even after rewording.
     let older = parse_error_list(OLDER).into_iter().filter_map(|(command, text)| {
-        let now = normalise(&upgrade_error(&command, &text));
-        let known = newer.iter().any(|(_, text)| text.starts_with(now.as_str()) || text.ends_with(now.as_str()));
-        (!known).then_some((command, now))
+        let upgraded = normalise(&upgrade_error(&command, &text));
+        let known =
+            newer.iter().any(|(_, text)| text.starts_with(upgraded.as_str()) || text.ends_with(upgraded.as_str()));
+        (!known).then_some((command, upgraded))
     });
     let all: Vec<(String, String)> = newer.iter().cloned().chain(older).collect();
     let results: Vec<Result<String, String>> = std::thread::scope(|scope| {
-        let half = |of: &[(String, String)]| -> Vec<_> {
-            of.iter().map(|(command, text)| reproduce(&prepared, command, text)).collect()
+        let half = |errors: &[(String, String)]| -> Vec<_> {
+            errors.iter().map(|(command, text)| reproduce(&prepared, command, text)).collect()
         };
-        let (one, two) = all.split_at(all.len() / 2);
-        let first = scope.spawn(move || half(one));
-        let second = half(two);
+        let (front, back) = all.split_at(all.len() / 2);
+        let first = scope.spawn(move || half(front));
+        let second = half(back);
         first.join().expect("no panic").into_iter().chain(second).collect()
     });
     let reasons = reasons();
-    let mut by: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut by_setup: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     let mut reproduced = 0;
     for ((command, text), result) in all.iter().zip(&results) {
         let first = text.lines().next().unwrap_or_default();
@@ -383,19 +384,19 @@ fn every_recorded_error_is_reproduced_or_excused() {
         match (result, known) {
             (Ok(setup), _) => {
                 reproduced += 1;
-                by.entry(setup).or_default().push(format!("{command}\n    {first}"));
+                by_setup.entry(setup).or_default().push(format!("{command}\n    {first}"));
             }
             (Err(_), Some(reason)) => {
-                by.entry("NOT REPRODUCED").or_default().push(format!("{command}\n    {first}\n    {reason}"))
+                by_setup.entry("NOT REPRODUCED").or_default().push(format!("{command}\n    {first}\n    {reason}"))
             }
-            (Err(message), None) => by
+            (Err(message), None) => by_setup
                 .entry("WITHOUT A REASON")
                 .or_default()
                 .push(format!("{command}\n--- listed\n{text}\n--- here\n{message}")),
         }
     }
     let mut text = format!("{reproduced} of {} messages are reproduced by their example commands\n", all.len());
-    for (setup, texts) in by {
+    for (setup, texts) in by_setup {
         let _ = write!(text, "\n# {setup}\n\n{}\n", texts.join("\n"));
     }
     let mut settings = insta::Settings::clone_current();
@@ -427,17 +428,17 @@ fn every_recorded_task_error_is_reproduced_or_excused() {
         let threads: Vec<_> = FAILING_TASKS.iter().map(spawn).collect();
         threads.into_iter().map(|thread| thread.join().expect("its tasks fail")).collect()
     });
-    let (_, parse_error_list) = NEWER.split_once("\n# Error texts of tasks").expect("the section exists");
+    let (_, section) = NEWER.split_once("\n# Error texts of tasks").expect("the section exists");
     let reasons = reasons();
     let mut text = String::new();
-    for line in parse_error_list.lines().filter_map(|line| line.strip_prefix("- ")) {
+    for line in section.lines().filter_map(|line| line.strip_prefix("- ")) {
         let (_, error) = line.split_once('`').expect("a text");
         let error = error.trim_end_matches('`');
         let message = format!("\"{}\"", normalise(error));
         let matches_truncated = |seen: &String| error.ends_with('…') && seen.starts_with(message.trim_end_matches('"'));
-        let by = seen.iter().position(|seen| seen.iter().any(|seen| *seen == message || matches_truncated(seen)));
-        let known = reasons.iter().find(|known| error.contains(&known.0)).map(|known| known.1.as_str());
-        let command = by.map(|by| FAILING_TASKS[by].1).or(known).unwrap_or("WITHOUT A REASON");
+        let index = seen.iter().position(|seen| seen.iter().any(|seen| *seen == message || matches_truncated(seen)));
+        let excuse = reasons.iter().find(|excuse| error.contains(&excuse.0)).map(|excuse| excuse.1.as_str());
+        let command = index.map(|index| FAILING_TASKS[index].1).or(excuse).unwrap_or("WITHOUT A REASON");
         let _ = writeln!(text, "{error}\n    {command}");
     }
     let mut settings = insta::Settings::clone_current();

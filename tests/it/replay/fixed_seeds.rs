@@ -4,10 +4,10 @@
 
 use super::player::Player;
 use super::tally::{Tally, Verdict};
-use super::{TOPICS, recording};
+use super::{RECORDINGS, recording};
 use crate::support::{compiled, root};
 
-/// Fixed in advance, and different from every seed in `TOPICS` and `draws.txt`.
+/// Fixed in advance, and different from every seed in `RECORDINGS` and `draws.txt`.
 const SEEDS: [u64; 3] = [1001, 1002, 1003];
 
 /// The shares of exact, loose, late and different outputs, in tenths of a percent.
@@ -44,16 +44,16 @@ fn the_published_shares_add_up() {
 fn conformance_with_unsearched_seeds() {
     println!("| Recording | Outputs | Exact | Loose | Late | Different |\n| --- | --- | --- | --- | --- | --- |");
     let mut results = Vec::new();
-    for topic in TOPICS {
-        let items = recording::read(topic.recording);
+    for session in RECORDINGS {
+        let items = recording::read(session.recording);
         let tallies = SEEDS.map(|seed| {
-            let mut player = Player::new(topic, seed, &items);
+            let mut player = Player::new(session, seed, &items);
             while !player.is_done() {
                 player.step();
             }
             player.tally
         });
-        print_row(topic.name, tallies.iter());
+        print_row(session.name, tallies.iter());
         results.push(tallies);
     }
     for (index, seed) in SEEDS.iter().enumerate() {

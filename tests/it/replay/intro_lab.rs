@@ -80,20 +80,20 @@ impl Workstation {
         config.catalogue = images();
         let mut session = Session::new(&config);
         let host = session.world().host_named("solo").expect("the host exists");
-        let (pipe, screen) = (session.open(host, None), session.open(host, Some(130)));
-        let mut workstation = Self { session, pipe, tty: screen };
+        let (pipe, tty) = (session.open(host, None), session.open(host, Some(130)));
+        let mut workstation = Self { session, pipe, tty };
         workstation.run("registry down", false);
         workstation
     }
 
-    fn run(&mut self, line: &str, screen: bool) -> (i32, String, String) {
-        let terminal = if screen { self.tty } else { self.pipe };
+    fn run(&mut self, line: &str, is_tty: bool) -> (i32, String, String) {
+        let terminal = if is_tty { self.tty } else { self.pipe };
         self.session.type_lines(terminal, line).unwrap_or_else(|error| panic!("{}", error.render(line)));
         let until = self.session.world().now() + Duration::from_minutes(10);
         assert_eq!(self.session.run_terminal(terminal, until), Stop::Idle, "{line}");
         let (mut out, mut err) = (String::new(), String::new());
         for chunk in self.session.take_output(terminal) {
-            *(if chunk.stderr && !screen { &mut err } else { &mut out }) += &chunk.text;
+            *(if chunk.stderr && !is_tty { &mut err } else { &mut out }) += &chunk.text;
         }
         (self.session.terminal(terminal).status, out, err)
     }
@@ -132,14 +132,14 @@ fn the_introductory_lab_runs_line_by_line() {
             table += &format!("not recorded    {line}\n");
             continue;
         };
-        let moment = start + Duration::from_millis(recorded.at);
-        if moment > workstation.session.world().now() {
-            workstation.session.run(moment.max(Time::ZERO), |_| true);
+        let due = start + Duration::from_millis(recorded.at);
+        if due > workstation.session.world().now() {
+            workstation.session.run(due.max(Time::ZERO), |_| true);
         }
-        let screen = recorded.columns.is_some();
-        let (status, mut out, err) = workstation.run(line, screen);
+        let is_tty = recorded.columns.is_some();
+        let (status, mut out, err) = workstation.run(line, is_tty);
         let mut expected = recorded.stdout.clone();
-        if screen {
+        if is_tty {
             (out, expected) = (render(&out), render(&expected));
         }
         let verdict =

@@ -35,7 +35,7 @@ const WORKER: Option<Role> = Some(Role::Worker);
 const FIVE_HOSTS: [(&str, u8); 5] =
     [("manager1", 11), ("manager2", 12), ("manager3", 13), ("worker1", 21), ("worker2", 22)];
 
-const TOPICS: &[RecordedSession] = &[
+const RECORDINGS: &[RecordedSession] = &[
     RecordedSession {
         name: "docker-29/01-lab",
         recording: include_str!("../../recordings/docker-29/01-lab.jsonl"),
@@ -118,14 +118,15 @@ const TOPICS: &[RecordedSession] = &[
 #[test]
 #[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
 fn replayed_output_matches_the_recordings() {
-    let topics = || crate::support::sample(TOPICS, 4);
+    let sessions = || crate::support::sample(RECORDINGS, 4);
     let tallies: Vec<_> = std::thread::scope(|scope| {
-        let threads: Vec<_> =
-            topics().map(|topic| scope.spawn(|| reseeding::replay(topic, &recording::read(topic.recording)))).collect();
+        let threads: Vec<_> = sessions()
+            .map(|session| scope.spawn(|| reseeding::replay(session, &recording::read(session.recording))))
+            .collect();
         threads.into_iter().map(|thread| thread.join().expect("a recording is played to its end")).collect()
     });
     let mut text = format!("{}\n", tally::HEADING);
-    let names: Vec<&str> = topics().map(|topic| topic.name).collect();
+    let names: Vec<&str> = sessions().map(|session| session.name).collect();
     let mut known_differences = KnownDifferences::load(&names);
     let mut lists = String::new();
     let (mut compared, mut equal) = (0, 0);

@@ -48,10 +48,10 @@ fn items(recording: &str) -> Vec<Item<'_>> {
 }
 
 /// The placeholder for a word that looks like an ID.
-fn placeholder(placeholder: &str) -> Option<&'static str> {
-    let digits = placeholder.bytes().filter(u8::is_ascii_digit).count();
-    let lowercase = placeholder.bytes().all(|b| b.is_ascii_digit() || b.is_ascii_lowercase());
-    match placeholder.len() {
+fn placeholder(word: &str) -> Option<&'static str> {
+    let digits = word.bytes().filter(u8::is_ascii_digit).count();
+    let lowercase = word.bytes().all(|b| b.is_ascii_digit() || b.is_ascii_lowercase());
+    match word.len() {
         64 if lowercase => Some("<hex>"),
         25 if lowercase => Some("<id>"),
         12 if lowercase && digits > 0 => Some("<id>"),
@@ -112,9 +112,9 @@ fn normalise(lines: &[&str]) -> (Vec<String>, Option<Value>) {
     let json: Value = serde_json::from_str(&lines[..=end].join("\n")).expect("JSON");
     // The order of the top-level keys is compared too.
     let keys = lines[..end].iter().filter(|line| line.starts_with("        \""));
-    let mut all: Vec<String> = keys.map(|line| line.split(':').next().unwrap_or_default().to_owned()).collect();
-    all.extend(masked_lines(&lines[end + 1..]));
-    (all, Some(mask_json(&json)))
+    let mut normalised: Vec<String> = keys.map(|line| line.split(':').next().unwrap_or_default().to_owned()).collect();
+    normalised.extend(masked_lines(&lines[end + 1..]));
+    (normalised, Some(mask_json(&json)))
 }
 
 fn masked_lines(lines: &[&str]) -> Vec<String> {

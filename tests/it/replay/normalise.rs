@@ -72,16 +72,16 @@ pub fn ids(text: &str) -> Vec<&str> {
 
 /// Replaces random and time-dependent values with placeholders.
 pub fn mask(text: &str) -> String {
-    let mut mask = text.replace('\r', "");
-    for (pattern, word) in PATTERNS.iter() {
-        mask = pattern.replace_all(&mask, *word).into_owned();
+    let mut masked = text.replace('\r', "");
+    for (pattern, placeholder) in PATTERNS.iter() {
+        masked = pattern.replace_all(&masked, *placeholder).into_owned();
     }
     let mask_name = |found: &regex::Captures| {
         if NOT_GENERATED.contains(&&found[0]) { found[0].to_owned() } else { "<name>".to_owned() }
     };
-    mask = GENERATED_NAME.replace_all(&mask, mask_name).into_owned();
+    masked = GENERATED_NAME.replace_all(&masked, mask_name).into_owned();
     let short = |found: &regex::Captures| if is_id(&found[0]) { "<id>".to_owned() } else { found[0].to_owned() };
-    ID.replace_all(&mask, short).trim_end().to_owned()
+    ID.replace_all(&masked, short).trim_end().to_owned()
 }
 
 /// An output reduced for loose comparison: its normalised lines and the ages in them.
@@ -175,15 +175,15 @@ pub fn loose_output(text: &str) -> LooseOutput {
         return LooseOutput { lines: progress(&lines), ages: Vec::new() };
     }
     let mut rest = &lines[..];
-    let mut loose_output = LooseOutput::default();
+    let mut output = LooseOutput::default();
     if HEADERS.iter().any(|header| text.starts_with(header)) {
         let end = lines.iter().position(|line| line.is_empty()).unwrap_or(lines.len());
-        loose_output = table(&lines[..end]);
+        output = table(&lines[..end]);
         rest = &lines[end..];
     }
     let rest: Vec<&str> = rest.iter().copied().filter(|line| !describes_host(line)).collect();
-    loose_output.ages.extend(rest.iter().map(|line| ages(line)).filter(|ages| !ages.is_empty()));
-    loose_output.ages.sort();
+    output.ages.extend(rest.iter().map(|line| ages(line)).filter(|ages| !ages.is_empty()));
+    output.ages.sort();
     let mut normalised: Vec<String> = mask(&rest.join("\n")).lines().map(mask_placement).collect();
     // Lists of tasks, containers and runtimes are unordered.
     if normalised.iter().all(|line| line.contains(".<slot>")) {
@@ -194,8 +194,8 @@ pub fn loose_output(text: &str) -> LooseOutput {
         words.sort_unstable();
         *line = words.join(" ");
     }
-    loose_output.lines.extend(normalised);
-    loose_output
+    output.lines.extend(normalised);
+    output
 }
 
 /// The first titles of tables that are compared by column.
@@ -298,7 +298,7 @@ fn progress(lines: &[&str]) -> Vec<String> {
     // Intermediate counts may or may not have been observed.
     let is_intermediate = |line: &String| {
         let counts = line.strip_prefix("overall progress: ").and_then(|rest| rest.split_once(" out of "));
-        counts.is_some_and(|(done, all)| done != "0" && !all.starts_with(&format!("{done} ")))
+        counts.is_some_and(|(done, total)| done != "0" && !total.starts_with(&format!("{done} ")))
     };
     if normalised.iter().any(|line| line.ends_with(" converged")) {
         normalised.retain(|line| !is_intermediate(line));
@@ -382,7 +382,7 @@ impl IdMap {
     pub fn translate(&self, line: &str) -> String {
         let simulated = |found: &regex::Captures| {
             let word = &found[0];
-            let known = self.simulated.get(word).cloned();
+            let exact = self.simulated.get(word).cloned();
             let by_prefix = || {
                 let (_, simulated) =
                     self.simulated.range(word.to_owned()..).next().filter(|(id, _)| id.starts_with(word))?;
@@ -409,7 +409,7 @@ impl IdMap {
                     })
                 })
             };
-            known.or_else(by_prefix).or_else(mistyped).unwrap_or_else(|| word.to_owned())
+            exact.or_else(by_prefix).or_else(mistyped).unwrap_or_else(|| word.to_owned())
         };
         ID.replace_all(line, simulated).into_owned()
     }

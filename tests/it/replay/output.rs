@@ -19,15 +19,15 @@ fn cached_loose_output(text: &str) -> Arc<LooseOutput> {
     thread_local! {
         static CACHE: RefCell<BTreeMap<String, Arc<LooseOutput>>> = const { RefCell::new(BTreeMap::new()) };
     }
-    CACHE.with_borrow_mut(|cached_loose_output| {
-        if let Some(reduced) = cached_loose_output.get(text) {
+    CACHE.with_borrow_mut(|cache| {
+        if let Some(reduced) = cache.get(text) {
             return reduced.clone();
         }
-        if cached_loose_output.len() == CACHE_CAPACITY {
-            cached_loose_output.clear();
+        if cache.len() == CACHE_CAPACITY {
+            cache.clear();
         }
         let reduced = Arc::new(loose_output(text));
-        cached_loose_output.insert(text.to_owned(), reduced.clone());
+        cache.insert(text.to_owned(), reduced.clone());
         reduced
     })
 }
@@ -76,7 +76,7 @@ impl CapturedOutput {
             // These lines race with the interruption and may be lost.
             Arc::make_mut(&mut out)
                 .lines
-                .retain(|line| !INTERRUPT_MESSAGES.iter().any(|words| line.starts_with(words)));
+                .retain(|line| !INTERRUPT_MESSAGES.iter().any(|message| line.starts_with(message)));
         }
         Key { status: self.status, out, err: cached_loose_output(&self.stderr) }
     }

@@ -64,15 +64,15 @@ pub fn out_of_scope(row: &Row) -> Option<&'static str> {
 }
 
 /// Translates a recorded event into the lab command that injects or repairs the same fault.
-fn fault_command(text: &str, topic: &RecordedSession) -> Option<String> {
+fn fault_command(text: &str, session: &RecordedSession) -> Option<String> {
     let summary = text.split(';').next().unwrap_or_default();
-    let named: Vec<&str> = topic.hosts.iter().map(|host| host.0).filter(|name| summary.contains(name)).collect();
-    let each = |verb: &str, what: &str| {
-        let lines: Vec<String> = named.iter().map(|name| format!("{verb} {name}{what}")).collect();
+    let named: Vec<&str> = session.hosts.iter().map(|host| host.0).filter(|name| summary.contains(name)).collect();
+    let each = |verb: &str, suffix: &str| {
+        let lines: Vec<String> = named.iter().map(|name| format!("{verb} {name}{suffix}")).collect();
         Some(lines.join("; "))
     };
     let others = || {
-        let others: Vec<&str> = topic.hosts.iter().map(|host| host.0).filter(|name| !named.contains(name)).collect();
+        let others: Vec<&str> = session.hosts.iter().map(|host| host.0).filter(|name| !named.contains(name)).collect();
         Some(format!("partition {} | {}", named.join(" "), others.join(" ")))
     };
     match text {
@@ -105,7 +105,7 @@ enum Activity {
 /// The state of a replay.
 #[derive(Clone, Debug)]
 pub struct Player {
-    topic: &'static RecordedSession,
+    session: &'static RecordedSession,
     items: Arc<[Item]>,
     cluster: ReplayCluster,
     ids: IdMap,
@@ -122,8 +122,8 @@ pub struct Player {
 
 impl Player {
     /// Starts a replay with the given seed.
-    pub fn new(topic: &'static RecordedSession, seed: u64, items: &[Item]) -> Self {
-        let mut cluster = ReplayCluster::new(topic, seed);
+    pub fn new(session: &'static RecordedSession, seed: u64, items: &[Item]) -> Self {
+        let mut cluster = ReplayCluster::new(session, seed);
         let mut items = items.to_vec();
         for item in &mut items {
             // Some recordings call their only host `solo4`.
@@ -133,26 +133,26 @@ impl Player {
             };
             hosts.into_iter().filter(|host| *host == "solo4").for_each(|host| *host = "solo".into());
         }
-        let mut names = IdMap::default();
+        let mut ids = IdMap::default();
         // Map a join token that was obtained before the recording started.
-        let typed = items.iter().find_map(|item| match item {
+        let join_line = items.iter().find_map(|item| match item {
             Item::Row(row) if row.line.contains("swarm join --token SWMTKN-1-") => Some(row.line.clone()),
             _ => None,
         });
-        if let Some(line) = typed.filter(|_| topic.hosts[0].2.is_some()) {
-            let token = cluster.run(topic.hosts[0].0, None, "docker swarm join-token --quiet worker", 10_000);
-            names.learn(&line, &token.stdout);
+        if let Some(line) = join_line.filter(|_| session.hosts[0].2.is_some()) {
+            let token = cluster.run(session.hosts[0].0, None, "docker swarm join-token --quiet worker", 10_000);
+            ids.learn(&line, &token.stdout);
         }
         // Align the fraction of a second with the recording, so that ages round the same way.
-        let offset = (start_time(topic.recording) - cluster.now()).rem_euclid(1_000);
+        let offset = (start_time(session.recording) - cluster.now()).rem_euclid(1_000);
         cluster.advance_to(cluster.now() + offset);
         let origin = cluster.now();
-        let tally = Tally::new(topic.name);
+        let tally = Tally::new(session.name);
         Self {
-            topic,
+            session,
             items: items.into(),
             cluster,
-            ids: names,
+            ids,
             tally,
             position: 0,
             origin,
@@ -173,14 +173,15 @@ impl Player {
 
     /// The index of the current item, and the time spent polling it.
     pub fn progress(&self) -> (usize, i64) {
-        let watched = if let Activity::Polling(watch, ..) = &self.activity { watch.elapsed(&self.cluster) } else { 0 };
-        (self.position, watched)
+        let elapsed =
+            if let Activity::Polling(poller, ..) = &self.activity { poller.elapsed(&self.cluster) } else { 0 };
+        (self.position, elapsed)
     }
 
     /// The number of mismatches so far.
     pub fn mismatches(&mut self) -> usize {
         let missing =
-            if let Activity::Polling(watch, ..) = &mut self.activity { watch.missing(&self.cluster) } else { 0 };
+            if let Activity::Polling(poller, ..) = &mut self.activity { poller.missing(&self.cluster) } else { 0 };
         self.tally.count(Verdict::Different) + missing
     }
 
@@ -190,40 +191,40 @@ impl Player {
     }
 
     /// Advances by at most one step towards `target`, in milliseconds, and returns whether it was reached.
-    fn wait(&mut self, moment: i64) -> bool {
-        self.cluster.advance_to(moment.min(self.cluster.now() + STEP));
-        self.cluster.now() >= moment
+    fn wait(&mut self, target: i64) -> bool {
+        self.cluster.advance_to(target.min(self.cluster.now() + STEP));
+        self.cluster.now() >= target
     }
 
     /// Advances the replay by one step.
     pub fn step(&mut self) {
         let items = self.items.clone();
         match std::mem::replace(&mut self.activity, Activity::Idle) {
-            Activity::Running(typed, line, before) => match self.cluster.resume(&typed, STEP) {
+            Activity::Running(command, line, before) => match self.cluster.resume(&command, STEP) {
                 Some(output) => self.compare(output, &line, before),
-                None => self.activity = Activity::Running(typed, line, before),
+                None => self.activity = Activity::Running(command, line, before),
             },
-            Activity::Polling(mut watch, end, until) => {
-                if watch.poll(&mut self.cluster, &self.ids) {
-                    watch.record_verdicts(&mut self.ids, &mut self.tally);
+            Activity::Polling(mut poller, end, until) => {
+                if poller.poll(&mut self.cluster, &self.ids) {
+                    poller.record_verdicts(&mut self.ids, &mut self.tally);
                     self.origin = self.cluster.now() - until;
                     self.position = end;
                 } else {
-                    self.activity = Activity::Polling(watch, end, until);
+                    self.activity = Activity::Polling(poller, end, until);
                 }
             }
             Activity::Idle if !self.wait(self.not_before) => {}
             Activity::Idle => match &items[self.position] {
                 Item::Event { at, polled, .. } if !polled.is_empty() => {
                     // If polling began right after a command, begin as soon as that command ends.
-                    let at_once = |item: &Item| matches!(item, Item::Row(row) if row.at + row.took + 5 >= *at);
-                    if self.position.checked_sub(1).is_some_and(|before| at_once(&items[before]))
+                    let just_ended = |item: &Item| matches!(item, Item::Row(row) if row.at + row.took + 5 >= *at);
+                    if self.position.checked_sub(1).is_some_and(|before| just_ended(&items[before]))
                         || self.wait(self.origin + at)
                     {
                         self.start_polling(*at, polled);
                     }
                 }
-                Item::Event { at, text, start, .. } => match fault_command(text, self.topic) {
+                Item::Event { at, text, start, .. } => match fault_command(text, self.session) {
                     Some(line) => {
                         let start = if line.starts_with("boot") { start.unwrap_or(DEFAULT_STARTUP) } else { 0 };
                         if self.wait(self.origin + at - start) {
@@ -250,8 +251,8 @@ impl Player {
         let until = if let Some(Item::Event { at, .. }) = rest.get(end) { *at } else { from };
         let rows = rest[..end].iter().filter_map(|item| if let Item::Row(row) = item { Some(row) } else { None });
         let rows: Vec<&Row> = rows.collect();
-        let watch = Poller::new(polled, &rows, (from, until), self.cluster.now(), &mut self.tally);
-        self.activity = Activity::Polling(Box::new(watch), self.position + 1 + end, until);
+        let poller = Poller::new(polled, &rows, (from, until), self.cluster.now(), &mut self.tally);
+        self.activity = Activity::Polling(Box::new(poller), self.position + 1 + end, until);
     }
 
     /// Starts a recorded command.
@@ -266,7 +267,7 @@ impl Player {
         let line = self.ids.translate(&row.line);
         let before = is_query(&row.line).then(|| Box::new(self.cluster.clone()));
         match self.cluster.start(&row.host, row.columns, &line, timeout(row)) {
-            Ok(typed) => self.activity = Activity::Running(typed, line, before),
+            Ok(command) => self.activity = Activity::Running(command, line, before),
             Err(output) => self.compare(output, &line, before),
         }
     }

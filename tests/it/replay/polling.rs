@@ -69,7 +69,7 @@ impl Poller {
         polled: &[(String, String)],
         rows: &[&Row],
         (from, until): (i64, i64),
-        begun: i64,
+        simulated_start: i64,
         tally: &mut Tally,
     ) -> Self {
         for row in rows.iter().filter(|row| row.status.is_none()) {
@@ -88,7 +88,7 @@ impl Poller {
             let new = |index: &usize| *index == 0 || !recorded[*index].same_lines(&recorded[index - 1]);
             (0..recorded.len()).filter(new).map(|index| rows[index].at + rows[index].took)
         });
-        let until_seen = changes.max().is_some_and(|last| last >= until - LAST_POLL_WINDOW);
+        let ends_on_change = changes.max().is_some_and(|last| last >= until - LAST_POLL_WINDOW);
         Self {
             polled: polled.into(),
             simulated: vec![Vec::new(); polled.len()],
@@ -96,9 +96,9 @@ impl Poller {
             rows: Arc::new(rows),
             recorded: Arc::new(recorded),
             recorded_start: from,
-            simulated_start: begun,
+            simulated_start,
             length: until - from,
-            ends_on_change: until_seen,
+            ends_on_change,
             at_deadline: None,
             due: (0, 0),
         }
@@ -126,13 +126,13 @@ impl Poller {
         let elapsed = self.elapsed(cluster);
         // The final state may also occur earlier, so it counts only in the last 40 % of the period.
         if elapsed * 5 >= self.length * 3 {
-            for (arrived, (recorded, seen)) in
+            for (reached, (recorded, seen)) in
                 self.reached_final_state.iter_mut().zip(self.recorded.iter().zip(&self.simulated))
             {
-                *arrived |= recorded.last().is_none_or(|last| seen.last().is_some_and(|seen| seen.same_lines(last)));
+                *reached |= recorded.last().is_none_or(|last| seen.last().is_some_and(|seen| seen.same_lines(last)));
             }
         }
-        if self.reached_final_state.iter().all(|arrived| *arrived) && (self.ends_on_change || elapsed >= self.length) {
+        if self.reached_final_state.iter().all(|reached| *reached) && (self.ends_on_change || elapsed >= self.length) {
             return true;
         }
         if elapsed >= self.length && self.at_deadline.is_none() {
@@ -143,8 +143,8 @@ impl Poller {
             *cluster = *self.at_deadline.take().expect("the deadline has passed");
             return true;
         }
-        let (position, late) = (cluster.position(), cluster.now() + MAX_POLL_INTERVAL);
-        while cluster.position() == position && cluster.now() < late {
+        let (position, deadline) = (cluster.position(), cluster.now() + MAX_POLL_INTERVAL);
+        while cluster.position() == position && cluster.now() < deadline {
             cluster.advance_to(cluster.now() + TIME_STEP);
         }
         false
@@ -152,8 +152,8 @@ impl Poller {
 
     /// The number of recorded states that are overdue.
     pub fn missing(&mut self, cluster: &ReplayCluster) -> usize {
-        let by = self.recorded_start + self.elapsed(cluster) - GRACE;
-        let due: Vec<usize> = self.rows.iter().map(|rows| rows.partition_point(|row| row.at <= by)).collect();
+        let cutoff = self.recorded_start + self.elapsed(cluster) - GRACE;
+        let due: Vec<usize> = self.rows.iter().map(|rows| rows.partition_point(|row| row.at <= cutoff)).collect();
         let count = due.iter().sum();
         if count != self.due.0 {
             let missing = |(index, due): (usize, &usize)| {
@@ -168,9 +168,9 @@ impl Poller {
     /// Records a verdict for each recorded row.
     pub fn record_verdicts(&self, ids: &mut IdMap, tally: &mut Tally) {
         for ((rows, recorded), simulated) in self.rows.iter().zip(&*self.recorded).zip(&self.simulated) {
-            for (index, (row, common)) in rows.iter().zip(align(recorded, simulated)).enumerate() {
+            for (index, (row, matched)) in rows.iter().zip(align(recorded, simulated)).enumerate() {
                 let expected = &recorded[index].output;
-                match common {
+                match matched {
                     Some(simulated) => {
                         ids.learn(&row.stdout, &simulated.output.stdout);
                         tally.record(row, expected.match_kind(&simulated.output), "", "");

@@ -104,8 +104,8 @@ fn items() -> Vec<Item> {
     }
     for item in &mut items {
         if let Item::Command(command) = item {
-            let columns = command.text.iter().rposition(|line| !line.is_empty()).map_or(0, |last| last + 1);
-            command.text.truncate(columns);
+            let length = command.text.iter().rposition(|line| !line.is_empty()).map_or(0, |last| last + 1);
+            command.text.truncate(length);
         }
     }
     items
@@ -220,8 +220,8 @@ impl Replay {
         }
     }
 
-    fn record_mismatch(&mut self, command: &Command, how: &str) {
-        self.mismatches.push(format!("[{}] {}$ {}: {how}", command.at, command.host, command.line));
+    fn record_mismatch(&mut self, command: &Command, description: &str) {
+        self.mismatches.push(format!("[{}] {}$ {}: {description}", command.at, command.host, command.line));
     }
 
     fn compare(&mut self, command: &Command, result: &LineResult) {
@@ -243,9 +243,9 @@ impl Replay {
         let (mut expected, mut actual) = (command.text.clone(), self.format_output(command.line, result));
         if command.line.starts_with("docker events") {
             // The client's time filter rounds to a second, so the number of events varies.
-            let least = expected.len().min(actual.len());
-            expected.truncate(least);
-            actual.truncate(least);
+            let common_length = expected.len().min(actual.len());
+            expected.truncate(common_length);
+            actual.truncate(common_length);
         }
         if command.line == "docker node ls" {
             sort_duplicate_hostnames(&mut expected);
@@ -274,8 +274,8 @@ impl Replay {
         if line.starts_with("docker events") {
             let patterns = [(r"^\S+ ", ""), (r"\b[0-9a-f]{64}\b", "ID"), (r"name=[a-z]+_[a-z]+", "name=NAME")];
             let mask = |line: &str| {
-                patterns.iter().fold(line.to_owned(), |line, (pattern, word)| {
-                    compiled(pattern).replace_all(&line, *word).into_owned()
+                patterns.iter().fold(line.to_owned(), |line, (pattern, placeholder)| {
+                    compiled(pattern).replace_all(&line, *placeholder).into_owned()
                 })
             };
             return result.stdout.lines().map(mask).collect();
@@ -403,9 +403,13 @@ fn quorum_loss_and_recovery_match_the_recording() {
             continue;
         }
         let known = |text: &str| KNOWN_DIFFERENCES.iter().find(|(at, _)| text.starts_with(at));
-        let (old, new): (Vec<_>, Vec<_>) = replay.mismatches.iter().partition(|text| known(text).is_some());
-        assert!(new.is_empty(), "seed {seed}: {}", new.iter().map(|text| text.as_str()).collect::<Vec<_>>().join("\n"));
-        let stale = KNOWN_DIFFERENCES.iter().find(|(at, _)| !old.iter().any(|text| text.starts_with(at)));
+        let (expected, unexpected): (Vec<_>, Vec<_>) = replay.mismatches.iter().partition(|text| known(text).is_some());
+        assert!(
+            unexpected.is_empty(),
+            "seed {seed}: {}",
+            unexpected.iter().map(|text| text.as_str()).collect::<Vec<_>>().join("\n")
+        );
+        let stale = KNOWN_DIFFERENCES.iter().find(|(at, _)| !expected.iter().any(|text| text.starts_with(at)));
         assert_eq!(stale, None, "seed {seed}: remove this known difference");
         if ends["complete"] == crate::support::sample(0..3, 3).count() {
             break;

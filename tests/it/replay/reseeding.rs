@@ -9,7 +9,7 @@ use super::player::{Player, RecordedSession};
 use super::recording::{Item, read};
 use super::tally::Tally;
 use super::version_changes::upgrade;
-use super::{TOPICS, docker_20};
+use super::{RECORDINGS, docker_20};
 use crate::support::root;
 use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};
@@ -22,7 +22,7 @@ struct Reseed {
 }
 
 /// The time of the initial seed.
-const BEFORE: i64 = -1;
+const INITIAL_SEED_TIME: i64 = -1;
 /// How many initial seeds to try, and for how many milliseconds each.
 const INITIAL_SEEDS: u64 = 10;
 const TRIAL_MILLIS: i64 = 90_000;
@@ -40,7 +40,7 @@ fn stored_reseeds(name: &str) -> Vec<Reseed> {
     let reseed = |line: &str| {
         let (at, seed) = line.strip_prefix(name)?.strip_prefix(" [")?.split_once("] ")?;
         Some(Reseed {
-            at: if at == "before" { BEFORE } else { at.replace('.', "").parse().ok()? },
+            at: if at == "before" { INITIAL_SEED_TIME } else { at.replace('.', "").parse().ok()? },
             seed: seed.parse().ok()?,
         })
     };
@@ -48,10 +48,10 @@ fn stored_reseeds(name: &str) -> Vec<Reseed> {
 }
 
 /// The initial seed, which determines the state before the recording starts.
-fn initial_seed(topic: &RecordedSession) -> u64 {
-    let initial_seed =
-        stored_reseeds(topic.name).first().filter(|reseed| reseed.at == BEFORE).map(|reseed| reseed.seed);
-    initial_seed.unwrap_or(topic.seed)
+fn initial_seed(session: &RecordedSession) -> u64 {
+    let stored =
+        stored_reseeds(session.name).first().filter(|reseed| reseed.at == INITIAL_SEED_TIME).map(|reseed| reseed.seed);
+    stored.unwrap_or(session.seed)
 }
 
 /// A replay in progress, with its reseeds so far.
@@ -66,9 +66,9 @@ struct Attempt {
 }
 
 impl Attempt {
-    fn new(topic: &'static RecordedSession, seed: u64, items: &[Item]) -> Self {
-        let reseeds = vec![Reseed { at: BEFORE, seed }];
-        Self { player: Player::new(topic, seed, items), latest: i64::MIN, reseeds, checkpoints: Vec::new() }
+    fn new(session: &'static RecordedSession, seed: u64, items: &[Item]) -> Self {
+        let reseeds = vec![Reseed { at: INITIAL_SEED_TIME, seed }];
+        Self { player: Player::new(session, seed, items), latest: i64::MIN, reseeds, checkpoints: Vec::new() }
     }
 
     /// Applies any reseed that is due and advances one step. `keep` enables checkpoints.
@@ -76,11 +76,11 @@ impl Attempt {
         let clock = self.player.clock();
         if clock > self.latest {
             if keep && self.checkpoints.last().is_none_or(|last| last.player.clock() + CHECKPOINT_INTERVAL <= clock) {
-                self.checkpoints.retain(|checkpoints| checkpoints.latest + CHECKPOINT_MAX_AGE > clock);
-                let here = Self { checkpoints: Vec::new(), ..self.clone_without_checkpoints() };
-                self.checkpoints.push(Arc::new(here));
+                self.checkpoints.retain(|checkpoint| checkpoint.latest + CHECKPOINT_MAX_AGE > clock);
+                let snapshot = Self { checkpoints: Vec::new(), ..self.clone_without_checkpoints() };
+                self.checkpoints.push(Arc::new(snapshot));
             }
-            let last = self.reseeds.last().map_or(BEFORE, |reseed| reseed.at);
+            let last = self.reseeds.last().map_or(INITIAL_SEED_TIME, |reseed| reseed.at);
             self.latest = clock;
             if let Some(reseed) = stored.iter().rev().find(|reseed| reseed.at > last && reseed.at <= clock) {
                 self.reseed(*reseed);
@@ -110,9 +110,9 @@ impl Attempt {
 }
 
 /// Replays a recording with its stored reseeds.
-pub fn replay(topic: &'static RecordedSession, items: &[Item]) -> Tally {
-    let stored = stored_reseeds(topic.name);
-    let mut attempt = Attempt::new(topic, initial_seed(topic), items);
+pub fn replay(session: &'static RecordedSession, items: &[Item]) -> Tally {
+    let stored = stored_reseeds(session.name);
+    let mut attempt = Attempt::new(session, initial_seed(session), items);
     while !attempt.player.is_done() {
         attempt.step(&stored, false);
     }
@@ -120,11 +120,14 @@ pub fn replay(topic: &'static RecordedSession, items: &[Item]) -> Tally {
 }
 
 /// Replays a recording, backtracking and reseeding whenever it diverges.
-fn search(topic: &'static RecordedSession, items: &[Item]) -> (Tally, Vec<Reseed>) {
-    let stored = stored_reseeds(topic.name);
-    let seed =
-        if topic.setup.is_empty() || stored.len() > 1 { initial_seed(topic) } else { best_initial_seed(topic, items) };
-    let mut attempt = Attempt::new(topic, seed, items);
+fn search(session: &'static RecordedSession, items: &[Item]) -> (Tally, Vec<Reseed>) {
+    let stored = stored_reseeds(session.name);
+    let seed = if session.setup.is_empty() || stored.len() > 1 {
+        initial_seed(session)
+    } else {
+        best_initial_seed(session, items)
+    };
+    let mut attempt = Attempt::new(session, seed, items);
     let (mut accepted, mut steps) = (0, MAX_STEPS);
     while !attempt.player.is_done() {
         attempt.step(&stored, true);
@@ -134,14 +137,14 @@ fn search(topic: &'static RecordedSession, items: &[Item]) -> (Tally, Vec<Reseed
         }
         accepted = attempt.player.mismatches();
     }
-    println!("{}: {steps} steps were left", topic.name);
+    println!("{}: {steps} steps were left", session.name);
     attempt.finish()
 }
 
 /// Chooses the initial seed with the fewest early mismatches, for recordings that have setup commands.
-fn best_initial_seed(topic: &'static RecordedSession, items: &[Item]) -> u64 {
+fn best_initial_seed(session: &'static RecordedSession, items: &[Item]) -> u64 {
     let mismatches = |seed: &u64| {
-        let mut attempt = Attempt::new(topic, *seed, items);
+        let mut attempt = Attempt::new(session, *seed, items);
         while !attempt.player.is_done() && attempt.player.clock() < TRIAL_MILLIS {
             attempt.step(&[], false);
         }
@@ -200,12 +203,12 @@ fn backtrack(attempt: Attempt, accepted: usize, steps: &mut usize) -> Attempt {
 #[allow(clippy::disallowed_methods, reason = "RECORDING=docker/01 selects one recording")]
 fn search_for_reseeds() {
     let only = std::env::var("RECORDING").unwrap_or_default();
-    let newer = TOPICS.iter().map(|topic| (topic, read(topic.recording)));
-    let older = docker_20::TOPICS
+    let newer = RECORDINGS.iter().map(|session| (session, read(session.recording)));
+    let older = docker_20::RECORDING_PAIRS
         .iter()
-        .map(|older| (&older.topic, upgrade(older.topic.name, older.topic.recording, older.newer).items));
+        .map(|older| (&older.session, upgrade(older.session.name, older.session.recording, older.newer).items));
     let mut work: Vec<(&'static RecordedSession, Vec<Item>)> =
-        newer.chain(older).filter(|(topic, _)| topic.name.starts_with(&only)).collect();
+        newer.chain(older).filter(|(session, _)| session.name.starts_with(&only)).collect();
     work.reverse();
     let work = Mutex::new(work);
     let file = root().join("tests/recordings/draws.txt");
@@ -213,18 +216,18 @@ fn search_for_reseeds() {
         for _ in 0..2 {
             scope.spawn(|| {
                 loop {
-                    let Some((topic, items)) = work.lock().expect("the lock is not poisoned").pop() else { break };
-                    let (tally, reseeds) = search(topic, &items);
+                    let Some((session, items)) = work.lock().expect("the lock is not poisoned").pop() else { break };
+                    let (tally, reseeds) = search(session, &items);
                     println!("{}", tally.summary_row());
                     tally.write();
                     let _file_lock = work.lock().expect("the lock is not poisoned");
                     let text = std::fs::read_to_string(&file).expect("draws.txt exists");
-                    let prefix = format!("{} [", topic.name);
+                    let prefix = format!("{} [", session.name);
                     let mut text: Vec<&str> = text.lines().filter(|line| !line.starts_with(&prefix)).collect();
                     let mut new = String::new();
                     for Reseed { at, seed } in reseeds {
                         let _ = match at {
-                            BEFORE => writeln!(new, "{prefix}before] {seed}"),
+                            INITIAL_SEED_TIME => writeln!(new, "{prefix}before] {seed}"),
                             at => writeln!(new, "{prefix}{}.{:03}] {seed}", at / 1000, at % 1000),
                         };
                     }

@@ -63,9 +63,9 @@ impl Tally {
 
     /// Records a verdict. The outputs are needed only for a difference.
     pub fn record(&mut self, row: &Row, verdict: Verdict, expected: &str, actual: &str) {
-        let head = label(row);
+        let command_label = label(row);
         self.comparisons.push(Arc::new(Comparison {
-            label: head,
+            label: command_label,
             verdict,
             expected: expected.to_owned(),
             actual: actual.to_owned(),

@@ -41,13 +41,13 @@ struct Section<'a> {
 }
 
 fn read(text: &str) -> Vec<Section<'_>> {
-    let mut all: Vec<Section> = Vec::new();
+    let mut sections: Vec<Section> = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         if let Some(name) = line.strip_prefix("@ ") {
-            all.push(Section { name, lines: Vec::new(), examples: Vec::new() });
+            sections.push(Section { name, lines: Vec::new(), examples: Vec::new() });
             continue;
         }
-        let section = all.last_mut().expect("the file begins with a situation");
+        let section = sections.last_mut().expect("the file begins with a situation");
         if let Some((number, rest)) = line.split_once(" on ").filter(|(number, _)| number.starts_with("12.")) {
             let (host, status) = rest.split_once(", exit ").expect("host and status");
             let status = status.parse().expect("a status");
@@ -67,7 +67,7 @@ fn read(text: &str) -> Vec<Section<'_>> {
             _ => panic!("{}: what is {line:?}?", example.number),
         }
     }
-    all
+    sections
 }
 
 /// Three hosts of the book's cluster, and one outside the swarm.

@@ -223,7 +223,7 @@ pub fn upgrade(name: &str, older: &str, newer: &str) -> Upgraded {
             (number, Regex::new(line).expect("a pattern"), Regex::new(old_output).expect("a pattern"), replacement)
         })
         .collect();
-    let mut upgrade = Upgraded { items: Vec::new(), changed: BTreeMap::new(), skipped: Vec::new() };
+    let mut upgraded = Upgraded { items: Vec::new(), changed: BTreeMap::new(), skipped: Vec::new() };
     let mut occurrences: BTreeMap<String, usize> = BTreeMap::new();
     let mut killed_hosts = String::new();
     let mut latest: BTreeMap<String, Row> = BTreeMap::new();
@@ -236,25 +236,25 @@ pub fn upgrade(name: &str, older: &str, newer: &str) -> Upgraded {
             && polled.is_empty()
         {
             let events = reconstruct_events(*at, text, &mut killed_hosts).into_iter().flatten();
-            upgrade.items.extend(events.map(|(at, text, start)| Item::Event { at, text, start, polled: Vec::new() }));
+            upgraded.items.extend(events.map(|(at, text, start)| Item::Event { at, text, start, polled: Vec::new() }));
             continue;
         }
         if let Item::Row(row) = &mut entry {
-            for (_, word, replacement) in SUBSTITUTIONS.iter().filter(|named| named.0 == name) {
+            for (_, word, replacement) in SUBSTITUTIONS.iter().filter(|substitution| substitution.0 == name) {
                 row.line = row.line.replace(word, replacement);
             }
             let skip = SKIPPED.iter().find(|skip| skip.0 == name && compiled(skip.1).is_match(&row.line));
             if let Some((.., reason)) = skip {
-                upgrade.skipped.push((label(row), (*reason).to_owned()));
+                upgraded.skipped.push((label(row), (*reason).to_owned()));
                 continue;
             }
             for (_, lines) in LEFTOVERS.iter().filter(|leftover| leftover.0 == name) {
                 row.stdout = compiled(lines).replace_all(&row.stdout, "").into_owned();
             }
             let line = mask_ids(&row.line);
-            let times = occurrences.entry(line.clone()).or_default();
-            let before = *times;
-            *times += usize::from(!old_client);
+            let count = occurrences.entry(line.clone()).or_default();
+            let occurrence = *count;
+            *count += usize::from(!old_client);
             for (number, command, old_output, replacement) in &differences {
                 let output_matches = old_output.is_match(&row.stdout) || old_output.is_match(&row.stderr);
                 if *number == "client" && !old_client || !command.is_match(&row.line) || !output_matches {
@@ -264,23 +264,23 @@ pub fn upgrade(name: &str, older: &str, newer: &str) -> Upgraded {
                     Replacement::Text(text) => {
                         row.stdout = old_output.replace_all(&row.stdout, *text).into_owned();
                         row.stderr = old_output.replace_all(&row.stderr, *text).into_owned();
-                        upgrade.changed.entry(label(row)).or_insert(number);
+                        upgraded.changed.entry(label(row)).or_insert(number);
                     }
                     Replacement::Recorded => {
                         // Prefer the newer client's latest output in this recording, then the same command in the newer
                         // recording.
                         let same: Vec<&Row> = newer.iter().filter(|row| mask_ids(&row.line) == line).collect();
-                        let from_newer = || same.get(before.min(same.len().saturating_sub(1))).copied();
+                        let from_newer = || same.get(occurrence.min(same.len().saturating_sub(1))).copied();
                         let Some(replacement) = latest.get(&line).filter(|_| old_client).or_else(from_newer) else {
                             continue;
                         };
                         (row.status, row.stdout, row.stderr) =
                             (replacement.status, replacement.stdout.clone(), replacement.stderr.clone());
-                        upgrade.changed.insert(label(row), number);
+                        upgraded.changed.insert(label(row), number);
                         break;
                     }
                     Replacement::Skip => {
-                        upgrade.skipped.push((label(row), format!("something else happens now, difference {number}")));
+                        upgraded.skipped.push((label(row), format!("something else happens now, difference {number}")));
                         continue 'rows;
                     }
                 }
@@ -291,14 +291,14 @@ pub fn upgrade(name: &str, older: &str, newer: &str) -> Upgraded {
         {
             latest.insert(mask_ids(&row.line), row.clone());
         }
-        upgrade.items.push(entry);
+        upgraded.items.push(entry);
     }
     // Reconstructed events belong earlier in the timeline.
-    upgrade.items.sort_by_key(|item| match item {
+    upgraded.items.sort_by_key(|item| match item {
         Item::Row(row) => row.at,
         Item::Event { at, .. } => *at,
     });
-    upgrade
+    upgraded
 }
 
 /// Rewrites an error message of 20.10.24 to that of 29.7.2.

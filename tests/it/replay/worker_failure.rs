@@ -17,9 +17,9 @@ impl RecordedCluster {
     fn of_hosts(seed: u64, managers: &[&str], workers: &[&str]) -> Self {
         let hosts =
             |names: &[&str], role| names.iter().map(move |name| HostSpec::new(*name, Some(role))).collect::<Vec<_>>();
-        let mut all = hosts(managers, Role::Manager);
-        all.extend(hosts(workers, Role::Worker));
-        let mut config = WorldConfig::of(seed, all);
+        let mut specs = hosts(managers, Role::Manager);
+        specs.extend(hosts(workers, Role::Worker));
+        let mut config = WorldConfig::of(seed, specs);
         config.catalogue = built_in_images();
         let mut session = Session::new(&config);
         let first = session.world().host_named(managers[0]).expect("the first manager");
@@ -54,17 +54,17 @@ struct RecordedTable {
 }
 
 fn parse_tables(text: &str) -> Vec<RecordedTable> {
-    let mut all: Vec<RecordedTable> = Vec::new();
+    let mut tables: Vec<RecordedTable> = Vec::new();
     for line in text.lines().filter(|line| !line.starts_with('#') && !line.trim().is_empty()) {
         match line.strip_prefix("@ ").and_then(|rest| rest.split_once(' ')) {
             Some((at, command)) => {
                 let at = at.parse().expect("a moment in seconds");
-                all.push(RecordedTable { at, command: command.to_owned(), lines: Vec::new() });
+                tables.push(RecordedTable { at, command: command.to_owned(), lines: Vec::new() });
             }
-            None => all.last_mut().expect("a table follows its command").lines.push(line.to_owned()),
+            None => tables.last_mut().expect("a table follows its command").lines.push(line.to_owned()),
         }
     }
-    all
+    tables
 }
 
 /// Normalises a table: drops IDs and ages, labels nodes as dead or other, and sorts the rows.
@@ -74,9 +74,9 @@ fn normalise(lines: &[String]) -> Vec<String> {
     let mut normalised: Vec<String> = rows[1..]
         .iter()
         .map(|row| {
-            let mut words = Vec::new();
+            let mut fields = Vec::new();
             for (name, cell) in header.iter().zip(row) {
-                words.push(match name.as_str() {
+                fields.push(match name.as_str() {
                     "ID" => continue,
                     "NAME" if cell.starts_with("\\_") => "history".to_owned(),
                     "NAME" => "current".to_owned(),
@@ -86,7 +86,7 @@ fn normalise(lines: &[String]) -> Vec<String> {
                     _ => cell.clone(),
                 });
             }
-            words.join(" | ")
+            fields.join(" | ")
         })
         .collect();
     normalised.sort();

@@ -38,8 +38,8 @@ expect = [
 ]"#,
     );
     let run = plan.run(&Options::default());
-    let (held, rest) = run.judgements.split_at(4);
-    assert!(held.iter().all(|judgement| *judgement == ExpectationOutcome::Held), "{:#?}", run_failures(&plan, &run));
+    let (passed, rest) = run.judgements.split_at(4);
+    assert!(passed.iter().all(|outcome| *outcome == ExpectationOutcome::Held), "{:#?}", run_failures(&plan, &run));
     let [ExpectationOutcome::Unknown { .. }, ExpectationOutcome::Unknown { .. }, ExpectationOutcome::Failed { at, .. }] =
         rest
     else {

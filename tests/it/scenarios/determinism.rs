@@ -206,9 +206,9 @@ fn parallel_runs_are_identical() {
 #[test]
 fn runs_in_separate_processes_are_identical() {
     for (path, scenario) in scenarios() {
-        let here = fingerprint_of(&scenario, &Options::default());
+        let in_process = fingerprint_of(&scenario, &Options::default());
         let child = run_program(&["run", &path]);
-        assert_eq!(child.stdout.lines().last(), Some(format!("fingerprint {here}").as_str()), "{path}");
+        assert_eq!(child.stdout.lines().last(), Some(format!("fingerprint {in_process}").as_str()), "{path}");
         let again = run_program(&["run", &path]);
         assert_eq!(again.stdout, child.stdout, "{path}");
     }
@@ -349,12 +349,12 @@ proptest! {
     #[test]
     fn random_scenarios_are_deterministic(text in chaos(), at in 0.0f64..1.0) {
         let scenario = parse_scenario(&text);
-        let one = run(&scenario, &Options::default());
-        prop_assert_eq!(&one.broken, &None);
-        let reference = fingerprint(one.session.world());
+        let first = run(&scenario, &Options::default());
+        prop_assert_eq!(&first.broken, &None);
+        let reference = fingerprint(first.session.world());
         let heap = Options { queue: QueueKind::Heap, trace: false, ..Options::default() };
         let mut stepper = Stepper::new(&scenario.into(), &heap);
-        let middle = (one.session.world().env.kernel.handled() as f64 * at) as u64;
+        let middle = (first.session.world().env.kernel.handled() as f64 * at) as u64;
         while stepper.number() < middle && stepper.step() {}
         let copy = stepper.clone();
         prop_assert_eq!(stepper.finish(), reference.clone());

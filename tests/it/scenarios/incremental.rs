@@ -59,16 +59,16 @@ fn watched_conditions_agree_with_a_full_evaluation() {
         ("m2", "docker service rm web"),
     ];
     play(&lines, |view| {
-        for (watcher, held, failed) in &mut watchers {
+        for (watcher, was_true, was_false) in &mut watchers {
             let (verdict, true) = watcher.judge(&view) else { continue };
             let (verdict, condition) = (verdict.clone(), watcher.condition());
             assert_eq!(verdict, condition.judge(&view), "{} at {}", condition.source(), view.now());
-            *held |= verdict == Verdict::True;
-            *failed |= verdict == Verdict::False;
+            *was_true |= verdict == Verdict::True;
+            *was_false |= verdict == Verdict::False;
         }
     });
-    for (watcher, held, failed) in watchers {
-        assert!(held && failed, "never changed: {}", watcher.condition().source());
+    for (watcher, was_true, was_false) in watchers {
+        assert!(was_true && was_false, "never changed: {}", watcher.condition().source());
     }
 }
 

@@ -56,12 +56,12 @@ fn stdout_without_paths(result: &ProcessOutput) -> String {
 #[test]
 fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
     let path = file("tiny.toml", TINY);
-    let sweep = |more: &[&str]| run_program(&[&["sweep", &path, "--seeds", "1..40"], more].concat());
-    let one = sweep(&["--jobs", "1"]);
-    assert_eq!((one.status, one.stderr.as_str()), (Some(1), ""), "{}", one.stdout);
-    snapshot_settings().bind(|| insta::assert_snapshot!("sweep_tiny", stdout_without_paths(&one)));
-    let four = sweep(&["--jobs", "4"]);
-    assert_eq!((four.status, four.stdout), (one.status, one.stdout.clone()));
+    let sweep = |extra_args: &[&str]| run_program(&[&["sweep", &path, "--seeds", "1..40"], extra_args].concat());
+    let one_job = sweep(&["--jobs", "1"]);
+    assert_eq!((one_job.status, one_job.stderr.as_str()), (Some(1), ""), "{}", one_job.stdout);
+    snapshot_settings().bind(|| insta::assert_snapshot!("sweep_tiny", stdout_without_paths(&one_job)));
+    let four_jobs = sweep(&["--jobs", "4"]);
+    assert_eq!((four_jobs.status, four_jobs.stdout), (one_job.status, one_job.stdout.clone()));
     let json = sweep(&["--jobs", "1", "--json", "-"]);
     assert_eq!(json.stdout, sweep(&["--jobs", "3", "--json", "-"]).stdout);
     let report: serde_json::Value = serde_json::from_str(&json.stdout).expect("one JSON value");
@@ -69,7 +69,7 @@ fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
     assert_eq!(report["measures"][1]["values"].as_array().map(Vec::len), Some(40));
     // The printed replay command reproduces the failure.
     let line = format!("replay:  swarmlab run {path} --seed {first}");
-    assert!(one.stdout.contains(&line), "{}", one.stdout);
+    assert!(one_job.stdout.contains(&line), "{}", one_job.stdout);
     let again = run_program(&["run", &path, "--seed", &first.to_string()]);
     assert_eq!(again.status, Some(1));
     let name = report["first_failing"]["faults"][0]["name"].as_str().expect("a name");
@@ -110,16 +110,16 @@ fn failing_seeds_write_a_report_and_a_trace() {
 
 #[test]
 fn exit_statuses_and_bad_arguments() {
-    let held = file("held.toml", "format = 1\nname = \"held\"\nduration = \"20s\"\n[cluster]\nmanagers = 1\n");
+    let passing = file("held.toml", "format = 1\nname = \"held\"\nduration = \"20s\"\n[cluster]\nmanagers = 1\n");
     let unknown = file(
         "unknown.toml",
         "format = 1\nname = \"unknown\"\nduration = \"20s\"\n[cluster]\nmanagers = 1\n\
          [[expect]]\nat = \"9s\"\ncheck = 'nodes[\"m9\"].leader'\n",
     );
     let status = |files: &[&str]| run_program(&[&["sweep", "--seeds", "1..=3"], files].concat()).status;
-    assert_eq!(status(&[&held]), Some(0));
-    assert_eq!(status(&[&held, &unknown]), Some(3));
-    assert_eq!(status(&[&held, &file("tiny-too.toml", TINY), &unknown, "no/such/file.toml"]), Some(2));
+    assert_eq!(status(&[&passing]), Some(0));
+    assert_eq!(status(&[&passing, &unknown]), Some(3));
+    assert_eq!(status(&[&passing, &file("tiny-too.toml", TINY), &unknown, "no/such/file.toml"]), Some(2));
     let mut errors = String::new();
     for bad in [
         vec!["--seeds", "9..3"],
@@ -129,13 +129,14 @@ fn exit_statuses_and_bad_arguments() {
         vec!["--seeds", "1..2", "--jobs", "0"],
         vec![],
     ] {
-        let run = run_program(&[&["sweep", &held], bad.as_slice()].concat());
+        let run = run_program(&[&["sweep", &passing], bad.as_slice()].concat());
         assert_eq!((run.status, run.stdout.as_str()), (Some(2), ""), "{bad:?}");
         errors += &format!("## {}\n{}\n", bad.join(" "), run.stderr);
     }
-    let wrong = run_program(&["sweep", &held, &held, "--seeds", "1..2", "--out", &folder().display().to_string()]);
-    assert_eq!(wrong.status, Some(2));
-    errors += &wrong.stderr;
+    let duplicate =
+        run_program(&["sweep", &passing, &passing, "--seeds", "1..2", "--out", &folder().display().to_string()]);
+    assert_eq!(duplicate.status, Some(2));
+    errors += &duplicate.stderr;
     snapshot_settings().bind(|| insta::assert_snapshot!("sweep_wrong", errors));
 }
 

@@ -58,7 +58,7 @@ fn a_failure_is_reported_wherever_it_is_in_a_step() {
         ("kill w1\non w1\ndocker ps\non m1".into(), 17),
         ("load http://w1/ rate=1000000/s for=20s\ntrue".into(), 15),
         ("n=200000; docker service scale -d web=$n\ntrue".into(), 15),
-        ("true\nnosuchprogram\ntrue".into(), 16),
+        ("true\np=nosuchprogram; $p\ntrue".into(), 16),
         ("true\necho $((1 / 0))\ntrue".into(), 16),
         ("true\n[[ 1 == 2 ]]\ntrue".into(), 16),
         ("true\n! docker service ls\ntrue".into(), 16),
@@ -117,16 +117,16 @@ fn commands_that_never_start_are_reported() {
     assert_eq!(warnings(&step("sleep 3600 && kill w1")), ["unfinished_step:15"]);
     assert_eq!(warnings(&step(&format!("{BAD}\nwait 1h"))), ["failed_step:15"]);
     assert_eq!(warnings(&format!("{}[[output]]\nstep = 's'\nstatus = 0", step("wait 1h"))), ["unfinished_step:15"]);
-    for hangs in [
+    for command in [
         "for host in w1 m1; do pause $host; sleep 45; done",
         "docker service create --constraint node.labels.zoen==a nginx",
         "wait until !raft.quorum for up to 1h",
         "until docker service inspect wbe; do sleep 1; done",
     ] {
-        assert_eq!(warnings(&step(hangs)), ["unfinished_step:15"], "{hangs}");
+        assert_eq!(warnings(&step(command)), ["unfinished_step:15"], "{command}");
     }
-    for lasts in ["docker events", "while true; do docker service ls; sleep 3; done", "wait 1h"] {
-        assert_eq!(warnings(&step(lasts)), [""; 0], "{lasts}");
+    for long_running in ["docker events", "while true; do docker service ls; sleep 3; done", "wait 1h"] {
+        assert_eq!(warnings(&step(long_running)), [""; 0], "{long_running}");
     }
     assert_eq!(warnings(&step("load http://w1/ rate=1/s for=1h")), [""; 0]);
     assert_eq!(warnings("[[step]]\nat = '0s'\nevery = '7s'\nrun = 'wait 6s; true'"), [""; 0]);

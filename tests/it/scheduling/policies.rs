@@ -23,14 +23,14 @@ struct Cluster {
 impl Cluster {
     /// Four nodes of different sizes. The last is alone in its zone.
     fn new(managers: usize) -> Self {
-        let mut centre = WorldConfig::swarm(1, managers, 4 - managers);
+        let mut config = WorldConfig::swarm(1, managers, 4 - managers);
         for (host, (cpus, gib, zone)) in
-            centre.hosts.iter_mut().zip([(4, 8, "a"), (8, 8, "a"), (4, 16, "a"), (2, 4, "b")])
+            config.hosts.iter_mut().zip([(4, 8, "a"), (8, 8, "a"), (4, 16, "a"), (2, 4, "b")])
         {
             (host.nano_cpus, host.memory_bytes) = (cpus * 1_000_000_000, gib << 30);
             host.engine_labels.insert("zone".into(), zone.into());
         }
-        let mut session = Session::new(&centre);
+        let mut session = Session::new(&config);
         let terminal = session.open(HostId(0), None);
         Self { session, terminal }
     }
@@ -39,10 +39,10 @@ impl Cluster {
         self.watch(lines, &mut |_| {})
     }
 
-    fn watch(&mut self, lines: &str, each: &mut dyn FnMut(&Session)) -> String {
+    fn watch(&mut self, lines: &str, on_event: &mut dyn FnMut(&Session)) -> String {
         self.session.type_lines(self.terminal, lines).unwrap();
         let until = self.session.world().now() + Duration::from_minutes(10);
-        assert_eq!(self.session.run_terminal_and(self.terminal, until, each), Stop::Idle, "{lines}");
+        assert_eq!(self.session.run_terminal_and(self.terminal, until, on_event), Stop::Idle, "{lines}");
         let output: String = self.session.take_output(self.terminal).into_iter().map(|chunk| chunk.text).collect();
         assert_eq!(self.session.terminal(self.terminal).status, 0, "{output}");
         output
@@ -182,7 +182,7 @@ fn a_score_file_becomes_one_line() {
 }
 
 #[test]
-fn a_recording_replays_scores_draws_and_moves() {
+fn a_recording_replays_scores_random_choices_and_moves() {
     let mut cluster = Cluster::new(1);
     cluster.run("policy power-of-two");
     cluster.create("web --replicas 5");

@@ -133,12 +133,13 @@ fn runaway_scripts_stop_at_a_named_limit() {
 
 #[test]
 fn random_data_depends_only_on_the_seed() {
-    let draw = |prompt: &mut Prompt| prompt.run("openssl rand -hex 8; head -c 9 /dev/urandom | base64; echo $RANDOM").0;
+    let generate =
+        |prompt: &mut Prompt| prompt.run("openssl rand -hex 8; head -c 9 /dev/urandom | base64; echo $RANDOM").0;
     let mut prompt = Prompt::new(1);
-    let first = draw(&mut prompt);
-    assert_eq!(first, draw(&mut Prompt::new(1)));
-    assert_ne!(first, draw(&mut Prompt::new(2)));
-    assert_ne!(first, draw(&mut prompt));
+    let first = generate(&mut prompt);
+    assert_eq!(first, generate(&mut Prompt::new(1)));
+    assert_ne!(first, generate(&mut Prompt::new(2)));
+    assert_ne!(first, generate(&mut prompt));
 }
 
 #[test]

@@ -364,7 +364,7 @@ fn quote(word: &str) -> String {
 }
 
 /// The client's usage error for these arguments, if any.
-fn refused(words: &[&str]) -> Option<String> {
+fn usage_error_for(words: &[&str]) -> Option<String> {
     let words: Vec<String> = words.iter().flat_map(|word| word.split(' ')).map(str::to_owned).collect();
     usage_error(&words)
 }
@@ -374,7 +374,7 @@ fn accepted_value(path: &str, flag: &str, from: &Index) -> &'static str {
     let from = from.index(WORDS.len());
     let mut words = WORDS.iter().cycle().skip(from).take(40).filter(|word| !word.contains(' '));
     let takes = |word: &&&str| {
-        refused(&[path, &format!("{flag}={word}")]).is_none_or(|error| !error.starts_with("invalid argument"))
+        usage_error_for(&[path, &format!("{flag}={word}")]).is_none_or(|error| !error.starts_with("invalid argument"))
     };
     words.find(takes).unwrap_or(&WORDS[from])
 }
@@ -391,16 +391,17 @@ fn generated() -> impl Strategy<Value = String> {
         0..24_u8,
     )
         .prop_map(|(command, flags, arguments, count, form)| {
-            let (path, known) = command.get(&COMMANDS);
+            let (path, known_flags) = command.get(&COMMANDS);
             let mut words = vec![path.clone()];
             // Most commands detach, so that valid ones do not wait for convergence.
-            if form < 18 && known.iter().any(|flag| flag == "--detach") {
+            if form < 18 && known_flags.iter().any(|flag| flag == "--detach") {
                 words.push("-d".into());
             }
-            for (which, value, form) in flags.iter().filter(|_| !known.is_empty()) {
-                let flag = which.get(known);
-                let valued = refused(&[path, flag]).is_some_and(|error| error.starts_with("flag needs an argument"));
-                match (form, valued) {
+            for (flag_index, value, form) in flags.iter().filter(|_| !known_flags.is_empty()) {
+                let flag = flag_index.get(known_flags);
+                let takes_value =
+                    usage_error_for(&[path, flag]).is_some_and(|error| error.starts_with("flag needs an argument"));
+                match (form, takes_value) {
                     (0, _) => words.push(flag.clone()),
                     (1, _) => words.push(format!("{flag}={}", quote(WORDS[value.index(WORDS.len())]))),
                     (_, true) => words.push(format!("{flag}={}", quote(accepted_value(path, flag, value)))),
@@ -409,11 +410,11 @@ fn generated() -> impl Strategy<Value = String> {
             }
             let start: Vec<&str> = words.iter().map(String::as_str).collect();
             // Find the number of arguments that the command requires.
-            let wanted = (0..4).find(|count| {
-                let error = refused(&[start.as_slice(), &["x"; 4][..*count]].concat());
+            let required = (0..4).find(|count| {
+                let error = usage_error_for(&[start.as_slice(), &["x"; 4][..*count]].concat());
                 error.is_none_or(|error| !error.contains(" argument"))
             });
-            let count = if form % 6 == 0 { count } else { wanted.unwrap_or(count) };
+            let count = if form % 6 == 0 { count } else { required.unwrap_or(count) };
             let mut line = format!("docker {}", words.join(" "));
             arguments[..count].iter().for_each(|word| line += &format!(" {}", quote(word)));
             if form == 0 { format!("{line} {}", FRAGMENTS[line.len() % FRAGMENTS.len()]) } else { line }
@@ -426,7 +427,7 @@ fn mutate(line: &str, (kind, at, other, fragment): &(u8, Index, Index, &str)) ->
     let chars: Vec<char> = line.chars().collect();
     let word = at.index(words.len());
     let second = other.index(words.len());
-    let place = at.index(chars.len() + 1);
+    let position = at.index(chars.len() + 1);
     let text = |chars: &[char]| chars.iter().collect::<String>();
     let with = |new: &str| {
         let changed = words.iter().enumerate().map(|(index, old)| if index == word { new } else { old });
@@ -449,9 +450,9 @@ fn mutate(line: &str, (kind, at, other, fragment): &(u8, Index, Index, &str)) ->
         3 => with(&quote(WORDS[other.index(WORDS.len())])),
         4 => with(WORDS[other.index(WORDS.len())]),
         5 => with(""),
-        6 => text(&chars[..place]) + &text(chars.get(place + 1..).unwrap_or_default()),
-        7 => text(&chars[..place]) + fragment + &text(&chars[place..]),
-        8 => text(&chars[..place]),
+        6 => text(&chars[..position]) + &text(chars.get(position + 1..).unwrap_or_default()),
+        7 => text(&chars[..position]) + fragment + &text(&chars[position..]),
+        8 => text(&chars[..position]),
         9 => format!("{line} {fragment}"),
         10 => format!("{line}; {}", other.get(&CORPUS)),
         11 => format!("{line} | {}", other.get(&CORPUS)),
@@ -461,7 +462,7 @@ fn mutate(line: &str, (kind, at, other, fragment): &(u8, Index, Index, &str)) ->
             let mut chars = chars.clone();
             let last = chars.len().saturating_sub(1);
             if last > 0 {
-                chars.swap(place.min(last), other.index(last + 1));
+                chars.swap(position.min(last), other.index(last + 1));
             }
             text(&chars)
         }
@@ -558,8 +559,8 @@ fn must_print_on_failure(list: &List) -> bool {
             _ => "",
         })
         .collect();
-    let of_container = words.iter().any(|word| matches!(*word, "run" | "exec" | "start" | "attach"));
-    words.first() == Some(&"docker") && simple.redirects.is_empty() && !of_container
+    let runs_container = words.iter().any(|word| matches!(*word, "run" | "exec" | "start" | "attach"));
+    words.first() == Some(&"docker") && simple.redirects.is_empty() && !runs_container
 }
 
 #[allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "detecting a hang needs the real clock")]

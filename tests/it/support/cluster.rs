@@ -30,13 +30,13 @@ pub struct TestCluster {
 
 impl TestCluster {
     /// Creates the cluster with the built-in image catalogue.
-    pub fn of(mut centre: WorldConfig) -> Self {
-        centre.catalogue = built_in_images();
-        let mut session = Session::new(&centre);
+    pub fn of(mut config: WorldConfig) -> Self {
+        config.catalogue = built_in_images();
+        let mut session = Session::new(&config);
         let hosts: Vec<_> = session.world().hosts().iter().map(|host| (host.name.to_string(), host.id)).collect();
-        let controls = session.open(hosts[0].1, None);
+        let control_terminal = session.open(hosts[0].1, None);
         let terminals = hosts.into_iter().map(|(name, id)| (name, session.open(id, None))).collect();
-        Self { session, terminals, control_terminal: controls }
+        Self { session, terminals, control_terminal }
     }
 
     /// A swarm of managers m1, m2, ... and workers w1, w2, ...

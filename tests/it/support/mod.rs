@@ -25,10 +25,10 @@ pub fn root() -> &'static Path {
 
 /// Creates an empty scratch folder. `name` must be unique among the tests.
 pub fn scratch_folder(name: &str) -> PathBuf {
-    let scratch_folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("prompt-{name}"));
-    let _ = std::fs::remove_dir_all(&scratch_folder);
-    std::fs::create_dir_all(&scratch_folder).expect("the folder is created");
-    scratch_folder
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("prompt-{name}"));
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder).expect("the folder is created");
+    folder
 }
 
 /// The bundled scenarios, sorted by path.
@@ -50,13 +50,12 @@ pub fn scenario(name: &str) -> Scenario {
 
 fn scenario_at(path: &Path) -> Plan {
     let text = std::fs::read_to_string(path).expect("readable");
-    let scratch_folder = path.parent().expect("a parent folder");
-    let read_sibling =
-        |name: &str| std::fs::read_to_string(scratch_folder.join(name)).map_err(|error| error.to_string());
+    let folder = path.parent().expect("a parent folder");
+    let read_sibling = |name: &str| std::fs::read_to_string(folder.join(name)).map_err(|error| error.to_string());
     let result = Plan::parse_with(&path.display().to_string(), &text, &[], &read_sibling);
     let mut scenario = result.unwrap_or_else(|errors| panic!("{}", errors.render()));
     for local in scenario.files.values_mut() {
-        *local = std::fs::read_to_string(scratch_folder.join(&*local)).expect("readable");
+        *local = std::fs::read_to_string(folder.join(&*local)).expect("readable");
     }
     scenario
 }
@@ -74,20 +73,17 @@ pub fn fingerprint(world: &World) -> String {
 /// Lists a run's failed and undecided expectations, output mismatches and invariant violations.
 pub fn run_failures(scenario: &Scenario, run: &Run) -> Vec<String> {
     use swarmlab::scenario::ExpectationOutcome;
-    let expected =
-        scenario.expectations.iter().zip(&run.judgements).filter_map(|(expectation, judgement)| match judgement {
-            ExpectationOutcome::Held => None,
-            ExpectationOutcome::Failed { at, explanation } => {
-                Some(format!("{} (at {at}): {explanation}", expectation.name))
-            }
-            ExpectationOutcome::Unknown { reason } => Some(format!("{}: {reason}", expectation.name)),
-        });
-    let printed = scenario
-        .outputs
-        .iter()
-        .zip(&run.outputs)
-        .flat_map(|(check, faults)| faults.iter().map(|fault| format!("output of {}: {fault}", check.step.shown)));
-    expected.chain(printed).chain(run.broken.clone()).collect()
+    let unmet = scenario.expectations.iter().zip(&run.judgements).filter_map(|(expectation, outcome)| match outcome {
+        ExpectationOutcome::Held => None,
+        ExpectationOutcome::Failed { at, explanation } => {
+            Some(format!("{} (at {at}): {explanation}", expectation.name))
+        }
+        ExpectationOutcome::Unknown { reason } => Some(format!("{}: {reason}", expectation.name)),
+    });
+    let printed = scenario.outputs.iter().zip(&run.outputs).flat_map(|(check, mismatches)| {
+        mismatches.iter().map(|mismatch| format!("output of {}: {mismatch}", check.step.shown))
+    });
+    unmet.chain(printed).chain(run.broken.clone()).collect()
 }
 
 /// A command that runs the executable in the repository root.
@@ -124,11 +120,11 @@ pub fn run_program(args: &[&str]) -> ProcessOutput {
 
 /// Stores snapshots in `snapshots/`, without a module prefix.
 pub fn snapshot_settings() -> insta::Settings {
-    let mut snapshot_settings = insta::Settings::clone_current();
-    snapshot_settings.set_snapshot_path(root().join("snapshots"));
-    snapshot_settings.set_prepend_module_to_snapshot(false);
-    snapshot_settings.set_omit_expression(true);
-    snapshot_settings
+    let mut settings = insta::Settings::clone_current();
+    settings.set_snapshot_path(root().join("snapshots"));
+    settings.set_prepend_module_to_snapshot(false);
+    settings.set_omit_expression(true);
+    settings
 }
 
 /// The number of property test cases: `PROPTEST_CASES`, or `default` if it is unset.

@@ -35,9 +35,9 @@ fn non_zero(count: u16) -> NonZeroU16 {
 
 impl Pty {
     pub fn shell(home: &Path, args: &[&str]) -> Self {
-        let mut all = vec!["shell"];
-        all.extend(args);
-        Self::spawn(true, home, root(), &all)
+        let mut shell_args = vec!["shell"];
+        shell_args.extend(args);
+        Self::spawn(true, home, root(), &shell_args)
     }
 
     /// Starts the program in `folder`. The terminal ignores cursor queries, which the terminal UI must tolerate.
@@ -177,9 +177,9 @@ fn read_output(mut reader: Box<dyn Read + Send>, screen: &Mutex<vt100::Parser>, 
             screen.process(&pending[..at]);
             let (row, column) = screen.screen().cursor_position();
             pending.drain(..at + CURSOR_QUERY.len());
-            let answer = format!("\x1b[{};{}R", row + 1, column + 1);
+            let reply = format!("\x1b[{};{}R", row + 1, column + 1);
             if let Some(keys) = keys {
-                let _ = keys.lock().expect("the lock is not poisoned").write_all(answer.as_bytes());
+                let _ = keys.lock().expect("the lock is not poisoned").write_all(reply.as_bytes());
             }
         }
         // A query may be split across two reads.

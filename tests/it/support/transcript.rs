@@ -16,9 +16,9 @@ pub struct Transcript {
 }
 
 impl Transcript {
-    pub fn new(mut centre: WorldConfig, host: &str) -> Self {
-        centre.catalogue = built_in_images();
-        let mut session = Session::new(&centre);
+    pub fn new(mut config: WorldConfig, host: &str) -> Self {
+        config.catalogue = built_in_images();
+        let mut session = Session::new(&config);
         let host = session.world().host_named(host).expect("the host exists");
         let terminal = session.open(host, None);
         Self { session, terminal, text: String::new() }

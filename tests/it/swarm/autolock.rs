@@ -90,13 +90,13 @@ fn an_expired_manager_restarts_only_after_forcing_a_new_cluster() {
             lab.pass(Duration::from_minutes(5));
         }
         lab.control("kill m1 daemon; boot m1; wait 30s");
-        let node_state = lab.ok("m1", "docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.Error}}'");
+        let state = lab.ok("m1", "docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.Error}}'");
         if forced {
-            assert_eq!((node_state.trim(), lab.service_names("m1").as_str()), ("active", "web"));
+            assert_eq!((state.trim(), lab.service_names("m1").as_str()), ("active", "web"));
         } else {
             assert!(
-                node_state.starts_with("error ") && node_state.contains("certificate has expired or is not yet valid"),
-                "{node_state}"
+                state.starts_with("error ") && state.contains("certificate has expired or is not yet valid"),
+                "{state}"
             );
             // No manager is running, so it is too late to force a new cluster.
             lab.fails("m1", "docker swarm init --force-new-cluster", "This node is not a swarm manager.");

@@ -129,8 +129,8 @@ fn check_commit(world: &World, state: &State, result: &mut RunResult) {
     let service = state.services.values().next().expect("one service").key;
     let mut live = BTreeMap::<u32, (usize, usize)>::new();
     for task in state.tasks_of_service(service) {
-        let (wanted, running) = live.entry(task.slot).or_default();
-        *wanted += usize::from(task.desired <= TaskState::Running && task.status.state <= TaskState::Running);
+        let (live_tasks, running) = live.entry(task.slot).or_default();
+        *live_tasks += usize::from(task.desired <= TaskState::Running && task.status.state <= TaskState::Running);
         *running += usize::from(task.desired == TaskState::Running && task.status.state <= TaskState::Running);
     }
     if live.is_empty() {
@@ -139,12 +139,12 @@ fn check_commit(world: &World, state: &State, result: &mut RunResult) {
     if live.keys().copied().ne(1..=REPLICAS) {
         result.violations.push(format!("at {now}: the slots are {:?}", live.keys().collect::<Vec<_>>()));
     }
-    for (slot, (wanted, running)) in live {
+    for (slot, (live_tasks, running)) in live {
         // A task that just ended is replaced in a later commit, so empty slots are checked only at the end.
-        if running > 1 || wanted > 2 {
+        if running > 1 || live_tasks > 2 {
             result
                 .violations
-                .push(format!("at {now}: slot {slot} has {wanted} live tasks, {running} of them are to run"));
+                .push(format!("at {now}: slot {slot} has {live_tasks} live tasks, {running} of them are to run"));
         }
     }
     let mut containers_per_slot = BTreeMap::<u32, usize>::new();
@@ -186,16 +186,16 @@ fn check_final_state(session: &Session, result: &mut RunResult) {
             result.violations.push(format!("slot {slot} keeps {} tasks", slot_tasks.len()));
         }
         let containers = view.containers();
-        let real = containers.iter().filter(|c| c.running && c.task.as_ref() == format!("web.{slot}")).count();
-        if real != 1 {
-            result.violations.push(format!("{real} containers of slot {slot} really run"));
+        let actual = containers.iter().filter(|c| c.running && c.task.as_ref() == format!("web.{slot}")).count();
+        if actual != 1 {
+            result.violations.push(format!("{actual} containers of slot {slot} really run"));
         }
     }
 }
 
 #[test]
 #[allow(clippy::disallowed_methods, reason = "a sweep over seeds: seeds run in parallel")]
-fn the_update_goes_on() {
+fn an_update_completes_after_leader_failover() {
     let seeds: u64 = if crate::support::full_run() { 200 } else { 30 };
     let runs: Vec<(u64, RunResult)> = std::thread::scope(|scope| {
         let half =
@@ -203,12 +203,12 @@ fn the_update_goes_on() {
         let threads = [scope.spawn(half(0)), scope.spawn(half(1))];
         threads.into_iter().flat_map(|thread| thread.join().expect("no panic")).collect()
     });
-    let faults: Vec<String> = runs
+    let failures: Vec<String> = runs
         .iter()
         .filter(|(_, result)| !result.violations.is_empty() || result.took.is_none())
         .map(|(seed, result)| format!("seed {seed}: took {:?}, {:?}", result.took, result.violations))
         .collect();
-    assert!(faults.is_empty(), "{} of {seeds} runs failed\n{}", faults.len(), faults.join("\n"));
+    assert!(failures.is_empty(), "{} of {seeds} runs failed\n{}", failures.len(), failures.join("\n"));
     let mid_update = runs.iter().filter(|(_, result)| result.killed_mid_update).count();
     assert!(
         mid_update > seeds as usize * 3 / 4,

@@ -32,15 +32,15 @@ fn with_repairs(chaos: &str) -> String {
 /// Lists the ways in which the swarm has not recovered.
 fn recovery_problems(session: &Session) -> Vec<String> {
     let view = WorldView(session.world());
-    let mut recovery_problems = Vec::new();
+    let mut problems = Vec::new();
     let raft = view.raft();
     let (Some(services), Some(nodes), Some(tasks)) = (view.services(), view.nodes(), view.tasks()) else {
         return vec![format!("no leader: {raft:?}")];
     };
     for member in raft.members.iter().filter(|member| !member.up || member.applied != raft.commit) {
-        recovery_problems.push(format!("{member:?} of {}", raft.commit));
+        problems.push(format!("{member:?} of {}", raft.commit));
     }
-    recovery_problems.extend(
+    problems.extend(
         nodes.iter().filter(|node| &*node.status != "ready").map(|node| format!("{} is {}", node.name, node.status)),
     );
     let containers = view.containers();
@@ -49,33 +49,33 @@ fn recovery_problems(session: &Session) -> Vec<String> {
         let running =
             service_tasks.clone().filter(|task| &*task.state == "running" && &*task.desired == "running").count()
                 as u64;
-        let real = containers.iter().filter(|c| c.running && c.service == service.name).count() as u64;
+        let actual = containers.iter().filter(|c| c.running && c.service == service.name).count() as u64;
         // As in Swarm, a task whose pull failed while the registry was down never retries.
         let hangs = |task: &&Task| {
             &*task.desired == "running" && &*task.state == "preparing" && task.error.contains("failed to do request")
         };
         let hanging = service_tasks.clone().filter(hangs).count() as u64;
         let expected = service.replicas.saturating_sub(hanging);
-        if (running, service.running, real) != (expected, expected, expected) {
-            let seen: Vec<_> =
+        if (running, service.running, actual) != (expected, expected, expected) {
+            let task_lines: Vec<_> =
                 service_tasks.map(|t| format!("{} {} {}/{} {}", t.name, t.node, t.desired, t.state, t.error)).collect();
-            recovery_problems.push(format!(
-                "{}: {} wanted, {running} run and should, {} counted, {real} containers; update {:?}\n{}",
+            problems.push(format!(
+                "{}: {} wanted, {running} run and should, {} counted, {actual} containers; update {:?}\n{}",
                 service.name,
                 service.replicas,
                 service.running,
                 service.update,
-                seen.join("\n")
+                task_lines.join("\n")
             ));
         }
         for slot in 1..=service.replicas {
             let kept = tasks.iter().filter(|task| task.service == service.name && task.slot == slot).count();
             if kept > 5 {
-                recovery_problems.push(format!("{}.{slot} keeps {kept} tasks", service.name));
+                problems.push(format!("{}.{slot} keeps {kept} tasks", service.name));
             }
         }
     }
-    recovery_problems
+    problems
 }
 
 proptest! {

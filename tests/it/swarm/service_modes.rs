@@ -98,8 +98,8 @@ fn a_replicated_job_runs_to_completion_and_again_when_it_is_updated() {
     assert_eq!(service_row(&mut lab)[2..4], ["replicated job", "0/2 (0/5 completed)"]);
     lab.pass(Duration::from_secs(60));
     assert_eq!(service_row(&mut lab)[3], "0/2 (5/5 completed)");
-    let names = ok(&mut lab, "docker service ps job --format '{{.DesiredState}} {{.CurrentState}}'");
-    assert_eq!(names.lines().filter(|line| line.starts_with("Complete Complete")).count(), 5, "{names}");
+    let states = ok(&mut lab, "docker service ps job --format '{{.DesiredState}} {{.CurrentState}}'");
+    assert_eq!(states.lines().filter(|line| line.starts_with("Complete Complete")).count(), 5, "{states}");
     let iteration = "docker service inspect job --format '{{.JobStatus.JobIteration.Index}}'";
     assert_eq!(ok(&mut lab, iteration).trim(), "0");
     ok(&mut lab, "docker service update -d --force job");
@@ -155,8 +155,8 @@ fn removing_a_node_label_evicts_constrained_tasks() {
     ok(&mut lab, "docker node update --label-rm disk w1");
     let rejected = ok(&mut lab, "docker service ps web --no-trunc --format '{{.CurrentState}} {{.Error}}'");
     let text = "\"assigned node no longer meets constraints\"";
-    let gone = rejected.lines().filter(|line| line.starts_with("Rejected") && line.ends_with(text)).count();
-    assert_eq!(gone, 2, "{rejected}");
+    let evicted = rejected.lines().filter(|line| line.starts_with("Rejected") && line.ends_with(text)).count();
+    assert_eq!(evicted, 2, "{rejected}");
     lab.pass(Duration::from_secs(15));
     let nodes = ok(&mut lab, "docker service ps web -f desired-state=running --format '{{.Node}}' | uniq");
     assert_eq!(nodes.trim(), "w2");

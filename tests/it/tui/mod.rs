@@ -222,8 +222,8 @@ fn an_asciinema_export_ends_on_the_last_frame() {
         screen.process(frame[2].as_str().expect("text").as_bytes());
     }
     let last = export::text(&render(&mut lab, SIZES[0]));
-    let shown: String = screen.screen().rows(0, 80).map(|row| row.trim_end().to_owned() + "\n").collect();
-    assert_eq!(shown, last, "the export ends on the last frame");
+    let exported: String = screen.screen().rows(0, 80).map(|row| row.trim_end().to_owned() + "\n").collect();
+    assert_eq!(exported, last, "the export ends on the last frame");
 }
 
 #[test]
@@ -233,7 +233,7 @@ fn the_mouse_selects_nodes_and_seeks() {
     let text = export::text(&render(&mut lab, SIZES[1]));
     let (row, line) = text.lines().enumerate().find(|(_, line)| line.contains("─ w1 ")).expect("the item exists");
     let column =
-        line.chars().collect::<Vec<_>>().windows(2).position(|two| two == ['w', '1']).expect("the item exists");
+        line.chars().collect::<Vec<_>>().windows(2).position(|pair| pair == ['w', '1']).expect("the item exists");
     let mut click = |column: usize, row: usize| {
         let (column, row) = (u16::try_from(column).expect("small"), u16::try_from(row).expect("small"));
         let kind = MouseEventKind::Down(MouseButton::Left);
@@ -271,26 +271,26 @@ fn every_popup_at_every_size() {
 #[allow(deprecated, reason = "`key` wraps `press`, so this tests both")]
 #[test]
 fn the_start_menu_at_every_size() {
-    let shelf = MenuEntries {
+    let entries = MenuEntries {
         last: Some("last.rec".into()),
         lessons: vec![(1, "First".into()), (12, "Twelfth".into())],
         recordings: vec!["class/ann.rec".into()],
         scenarios: vec![("scenarios/kill-node.toml".into(), "What a dead worker leaves behind, told at length".into())],
     };
-    let mut welcome = Welcome::new(&Config::default(), shelf);
+    let mut menu = Welcome::new(&Config::default(), entries);
     let area = |(width, height): (u16, u16)| Rect { x: 0, y: 0, width, height };
     let down = keymap::key("down").expect("valid input");
-    assert_eq!(welcome.key(&down, area(SIZES[0])), Chosen::Waits);
+    assert_eq!(menu.key(&down, area(SIZES[0])), Chosen::Waits);
     for size in SIZES {
         let mut buffer = Buffer::empty(area(size));
-        welcome.draw(&mut buffer);
+        menu.draw(&mut buffer);
         snapshot(&format!("welcome_{}x{}", size.0, size.1), &text_and_styles(&buffer));
     }
     for _ in 0..3 {
-        welcome.key(&down, area(SIZES[3]));
+        menu.key(&down, area(SIZES[3]));
     }
     let enter = keymap::key("enter").expect("valid input");
-    assert_eq!(welcome.key(&enter, area(SIZES[3])), Chosen::Opens(Choice::Lesson(1)));
+    assert_eq!(menu.key(&enter, area(SIZES[3])), Chosen::Opens(Choice::Lesson(1)));
 }
 
 #[test]
@@ -329,15 +329,15 @@ fn rewind_moves_past_typed_commands() {
     let mut position = lab.timeline().session().position();
     while lab.timeline().now() > Time::ZERO {
         press(&mut lab, "<");
-        let here = lab.timeline().session().position();
+        let current = lab.timeline().session().position();
         assert!(
-            here < position || export::text(&render(&mut lab, SIZES[0])).contains("No earlier key event"),
-            "stuck at {here}"
+            current < position || export::text(&render(&mut lab, SIZES[0])).contains("No earlier key event"),
+            "stuck at {current}"
         );
-        if here == position {
+        if current == position {
             break;
         }
-        position = here;
+        position = current;
     }
     assert!(lab.timeline().now() < Time::ZERO + Duration::from_secs(1), "{}", lab.timeline().now());
 }
@@ -359,14 +359,14 @@ fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
 
 #[test]
 fn a_frame_depends_only_on_state_and_size() {
-    let (mut one, mut other) = (lab(SIZES[0]), lab(SIZES[1]));
+    let (mut first, mut second) = (lab(SIZES[0]), lab(SIZES[1]));
     for view in 0..VIEWS.len() {
         let key = (view + 1).to_string();
-        press(&mut one, &format!("esc {key}"));
-        press(&mut other, &format!("esc {key}"));
+        press(&mut first, &format!("esc {key}"));
+        press(&mut second, &format!("esc {key}"));
         for size in [(200, 60), SIZES[2], (84, 50), (61, 19), (1, 1), (0, 0)] {
-            assert_eq!(render(&mut one, size), render(&mut other, size), "view {key} at {size:?}");
-            assert_eq!(render(&mut one, size), render(&mut one, size));
+            assert_eq!(render(&mut first, size), render(&mut second, size), "view {key} at {size:?}");
+            assert_eq!(render(&mut first, size), render(&mut first, size));
         }
     }
 }

@@ -23,9 +23,9 @@ const NORMAL: (u16, u16) = (80, 24);
 const LARGE: (u16, u16) = (120, 40);
 const CREATE: &str = "docker service create -d --name web --replicas 6 nginx:1.25";
 
-fn open(mut centre: WorldConfig, config: Config) -> Lab {
-    centre.catalogue = built_in_images();
-    let mut lab = Lab::new(Timeline::new(Session::new(&centre)), config, Vec::new());
+fn open(mut world_config: WorldConfig, config: Config) -> Lab {
+    world_config.catalogue = built_in_images();
+    let mut lab = Lab::new(Timeline::new(Session::new(&world_config)), config, Vec::new());
     lab.resize(NORMAL.0, NORMAL.1);
     lab
 }
@@ -276,8 +276,8 @@ fn a_lesson_gives_its_unused_rows_to_a_long_table() {
     let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, Some(80)).unwrap();
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
     lab.resize(NORMAL.0, NORMAL.1);
-    let words = LessonText { intro: "Count the tasks.".into(), ..LessonText::default() };
-    lab.teach(LessonPresenter::new(guide, words.into(), Language::En, number));
+    let text = LessonText { intro: "Count the tasks.".into(), ..LessonText::default() };
+    lab.teach(LessonPresenter::new(guide, text.into(), Language::En, number));
     let prompt_row = |lab: &mut Lab| position(&render(lab, NORMAL), "Prompt").1;
     let before = prompt_row(&mut lab);
     run(&mut lab, "docker service scale -d web=8", 15);

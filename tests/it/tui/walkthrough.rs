@@ -101,7 +101,7 @@ fn from_the_help_to_a_scenario() {
     let recording = lab.timeline().recording();
     let scenario = write::scenario(&recording, "by-hand").unwrap_or_else(|problem| panic!("{problem}"));
     let again = run(&parse_scenario(&scenario), &Options::default());
-    assert_eq!(Some(fingerprint(again.session.world())), recording.fingerprint.map(|own| own.to_string()));
+    assert_eq!(Some(fingerprint(again.session.world())), recording.fingerprint.map(|recorded| recorded.to_string()));
 }
 
 #[test]

@@ -26,9 +26,9 @@ impl WhyHarness {
         Self::new(WorldConfig::machines(0, hosts))
     }
 
-    fn new(mut cluster: WorldConfig) -> Self {
-        cluster.catalogue = built_in_images();
-        let mut session = Session::new(&cluster);
+    fn new(mut config: WorldConfig) -> Self {
+        config.catalogue = built_in_images();
+        let mut session = Session::new(&config);
         let terminal = session.open(HostId(0), None);
         Self { session, terminal }
     }
@@ -45,31 +45,31 @@ impl WhyHarness {
     }
 
     /// Runs a script and returns the explanations from all its `why` commands.
-    pub fn ask(&mut self, mut script: &str) -> Answers {
-        let mut all = Answers::default();
+    pub fn explain(&mut self, mut script: &str) -> WhyOutput {
+        let mut combined = WhyOutput::default();
         while let Some((before, rest)) = script.split_once("why ") {
             let (subject, after) = rest.split_once([';', '\n']).unwrap_or((rest, ""));
             self.run(before);
-            let answer = match self.session.explain(subject) {
+            let output = match self.session.explain(subject) {
                 Ok(explanation) => explanation.into(),
-                Err(error) => Answers { facts: error.facts(), text: format!("{error}\n") },
+                Err(error) => WhyOutput { facts: error.facts(), text: format!("{error}\n") },
             };
-            all.facts.extend(answer.facts);
-            all.text += &answer.text;
+            combined.facts.extend(output.facts);
+            combined.text += &output.text;
             script = after;
         }
-        all
+        combined
     }
 }
 
 /// The facts of one or more explanations, and their English text.
 #[derive(Default)]
-pub struct Answers {
+pub struct WhyOutput {
     pub facts: Vec<Fact>,
     text: String,
 }
 
-impl From<Explanation> for Answers {
+impl From<Explanation> for WhyOutput {
     /// Also checks that the explanation fits a terminal in every language. Only commands and container names may
     /// overflow.
     fn from(explanation: Explanation) -> Self {
@@ -82,7 +82,7 @@ impl From<Explanation> for Answers {
     }
 }
 
-impl Answers {
+impl WhyOutput {
     /// Each pattern matches some line. For `!pattern`, no line matches `pattern`.
     #[track_caller]
     pub fn assert(&self, expected: &[Pattern]) {
@@ -116,15 +116,15 @@ pub fn check(script: &str, expected: &[Pattern]) {
 
 #[track_caller]
 pub fn check_in(managers: usize, workers: usize, script: &str, expected: &[Pattern]) {
-    WhyHarness::swarm(0, managers, workers).ask(script).assert(expected);
+    WhyHarness::swarm(0, managers, workers).explain(script).assert(expected);
 }
 
 /// Explains `SUBJECT` or `SUBJECT --at TIME` from a recording.
-pub fn explain_recording(recording: &Recording, question: &str) -> Explanation {
+pub fn explain_recording(recording: &Recording, query: &str) -> Explanation {
     let (mut timeline, _) = Timeline::replay(recording).expect("the recording replays");
-    let mut words = question.split(" --at ");
-    let subject = words.next().unwrap_or_default();
-    if let Some(at) = words.next() {
+    let mut parts = query.split(" --at ");
+    let subject = parts.next().unwrap_or_default();
+    if let Some(at) = parts.next() {
         timeline.seek(Time::ZERO + Duration::parse(at).expect("a duration")).expect("the time is in the recording");
     }
     timeline.session().explain(subject).expect("the subject exists")
@@ -132,16 +132,16 @@ pub fn explain_recording(recording: &Recording, question: &str) -> Explanation {
 
 /// Records a script, checks the explanation of each query against the recording, and compares them with a snapshot.
 #[track_caller]
-pub fn snapshot(name: &str, managers: usize, workers: usize, script: &str, questions: &[(&str, &[Pattern])]) {
+pub fn snapshot(name: &str, managers: usize, workers: usize, script: &str, queries: &[(&str, &[Pattern])]) {
     let mut lab = WhyHarness::swarm(0, managers, workers);
     lab.run(script);
-    let mut all = script.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
-    for (question, expected) in questions {
-        let answer = Answers::from(explain_recording(&lab.session.recording(), question));
-        answer.assert(expected);
-        all += &format!("\n$ swarmlab why RECORDING {question}\n{}", answer.text);
+    let mut transcript = script.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
+    for (query, expected) in queries {
+        let output = WhyOutput::from(explain_recording(&lab.session.recording(), query));
+        output.assert(expected);
+        transcript += &format!("\n$ swarmlab why RECORDING {query}\n{}", output.text);
     }
-    snapshot_settings().bind(|| insta::assert_snapshot!(format!("asked_{name}"), all));
+    snapshot_settings().bind(|| insta::assert_snapshot!(format!("asked_{name}"), transcript));
 }
 
 /// Runs a script, checks the root cause of each subject, and compares what the prompt prints with a snapshot.
@@ -149,11 +149,11 @@ pub fn snapshot(name: &str, managers: usize, workers: usize, script: &str, quest
 pub fn snapshot_at_end(name: &str, managers: usize, workers: usize, script: &str, causes: &[(&str, Pattern)]) {
     let mut lab = WhyHarness::swarm(7, managers, workers);
     lab.run(script);
-    let mut all = format!("$ {}\n", script.trim());
+    let mut transcript = format!("$ {}\n", script.trim());
     for (subject, cause) in causes {
-        let question = format!("why {subject}");
-        lab.ask(&question).assert(std::slice::from_ref(cause));
-        all += &format!("\n$ {question}\n{}", lab.run(&question));
+        let query = format!("why {subject}");
+        lab.explain(&query).assert(std::slice::from_ref(cause));
+        transcript += &format!("\n$ {query}\n{}", lab.run(&query));
     }
-    snapshot_settings().bind(|| insta::assert_snapshot!(format!("why_{name}"), all));
+    snapshot_settings().bind(|| insta::assert_snapshot!(format!("why_{name}"), transcript));
 }

@@ -56,22 +56,23 @@ fn slow_pull_names_the_image_fault() {
 #[test]
 fn crash_is_blamed_on_the_image_at_container_creation() {
     let create = "docker service create --name web --detach nginx; wait 8s";
-    let begin = format!("image nginx exits=1 after=2s; {create}");
-    let mended = WhyHarness::swarm(0, 3, 3).ask(&format!("{begin}; image nginx exits=never; wait 20s; why web"));
+    let setup = format!("image nginx exits=1 after=2s; {create}");
+    let after_repair =
+        WhyHarness::swarm(0, 3, 3).explain(&format!("{setup}; image nginx exits=never; wait 20s; why web"));
     let repaired = until(repair("image nginx exits=never"));
-    mended.assert_in_order(&[also(fault("image nginx exits=1 after=2s")), repaired]);
-    mended.assert(&[!fact!(also_fault).of(fact!(repair))]);
-    let other = WhyHarness::swarm(0, 3, 3).ask(&format!("{begin}; image nginx exits=2; wait 40s; why web"));
-    other.assert_in_order(&[
+    after_repair.assert_in_order(&[also(fault("image nginx exits=1 after=2s")), repaired]);
+    after_repair.assert(&[!fact!(also_fault).of(fact!(repair))]);
+    let second_fault = WhyHarness::swarm(0, 3, 3).explain(&format!("{setup}; image nginx exits=2; wait 40s; why web"));
+    second_fault.assert_in_order(&[
         fact!(container_exited, code = "1"),
         fault("image nginx exits=1 after=2s"),
         fault("image nginx exits=2"),
     ]);
     // An unrelated image setting is not blamed.
-    let sick = WhyHarness::swarm(0, 3, 3)
-        .ask(&format!("image nginx exits=1 after=2s; image nginx memory=90MB; {create}; why web"));
-    sick.assert_in_order(&[fault("image nginx exits=1 after=2s")]);
-    sick.assert(&[!mentions("memory=90MB")]);
+    let unrelated = WhyHarness::swarm(0, 3, 3)
+        .explain(&format!("image nginx exits=1 after=2s; image nginx memory=90MB; {create}; why web"));
+    unrelated.assert_in_order(&[fault("image nginx exits=1 after=2s")]);
+    unrelated.assert(&[!mentions("memory=90MB")]);
 }
 
 #[test]

@@ -54,18 +54,18 @@ fn task_on_a_down_node_still_counts() {
 
 #[test]
 fn concurrency_limit_delays_later_tasks() {
-    let begin = "image job:1 exits=0 after=20s
+    let setup = "image job:1 exits=0 after=20s
                  docker service create --name j --mode replicated-job --replicas 5 --max-concurrent 2 --detach job:1
                  wait 25s\n";
     check(
-        &format!("{begin} why j.2"),
+        &format!("{setup} why j.2"),
         &[
             because(fact!(task_created, task = "j.2")).and(fact!(empty_slot, slot = "2")),
             because(fact!(task_became, state = "Complete").of(fact!(task_on, name = "j.1", node = "m2"))),
             because(fact!(service_created, service = "j")),
         ],
     );
-    check(&format!("{begin} why j.4"), &[fact!(job_task_queued, task = "j.4", max_concurrent = "2")]);
+    check(&format!("{setup} why j.4"), &[fact!(job_task_queued, task = "j.4", max_concurrent = "2")]);
 }
 
 #[test]

@@ -25,8 +25,9 @@ fn prompt_answers_in_the_session_locale() {
     for locale in [Locale::ENGLISH, russian()] {
         lab.session.set_locale(locale);
         let subjects = ["web.2", "w1", "leader", "request", "request 9", "wbe"];
-        let all = subjects.map(|subject| format!("$ why {subject}\n{}", lab.run(&format!("why {subject}")))).join("\n");
-        snapshot_settings().bind(|| insta::assert_snapshot!(format!("why_prompt_{}", locale.code()), all));
+        let transcript =
+            subjects.map(|subject| format!("$ why {subject}\n{}", lab.run(&format!("why {subject}")))).join("\n");
+        snapshot_settings().bind(|| insta::assert_snapshot!(format!("why_prompt_{}", locale.code()), transcript));
     }
 }
 

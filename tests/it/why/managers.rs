@@ -28,9 +28,9 @@ fn quorum_loss_and_recovery_name_their_causes() {
 #[test]
 fn demoted_leader_transfers_leadership() {
     for wait in ["", "wait 5s; "] {
-        let answer =
-            WhyHarness::swarm(0, 3, 3).ask(&format!("{wait}docker node demote m1; on m2; wait 5s; why leader"));
-        answer.assert_in_order(&[
+        let explanation =
+            WhyHarness::swarm(0, 3, 3).explain(&format!("{wait}docker node demote m1; on m2; wait 5s; why leader"));
+        explanation.assert_in_order(&[
             fact!(election_started, node = "m2").and(fact!(election_transfer)),
             command("m1", "docker node demote m1"),
         ]);
@@ -40,31 +40,34 @@ fn demoted_leader_transfers_leadership() {
 #[test]
 fn first_election_is_not_a_timeout() {
     for managers in [1, 3] {
-        WhyHarness::swarm(0, managers, 3)
-            .ask("why leader")
-            .assert_in_order(&[fact!(election_started, node = "m1").and(fact!(election_first))]);
+        WhyHarness::swarm(0, managers, 3).explain("why leader").assert_in_order(&[fact!(
+            election_started,
+            node = "m1"
+        )
+        .and(fact!(election_first))]);
     }
 }
 
 #[test]
 fn reconnected_manager_forces_an_election() {
-    let answer = WhyHarness::swarm(0, 3, 3).ask("partition m3 | m1 m2 w1 w2 w3; wait 40s; heal; wait 30s; why leader");
-    let result = fact!(cleared_fault, command = "partition m3 | m1 m2 w1 w2 w3");
-    answer.assert_in_order(&[fact!(stepped_down, node = "m1"), because(repair("heal")), result]);
-    let answer = WhyHarness::swarm(0, 3, 3)
-        .ask("kill m1; on m2; wait 40s; partition m2 | m3; wait 30s; boot m1; wait 40s; heal; wait 1m; why leader");
-    answer.assert_in_order(&[
+    let explanation =
+        WhyHarness::swarm(0, 3, 3).explain("partition m3 | m1 m2 w1 w2 w3; wait 40s; heal; wait 30s; why leader");
+    let cleared = fact!(cleared_fault, command = "partition m3 | m1 m2 w1 w2 w3");
+    explanation.assert_in_order(&[fact!(stepped_down, node = "m1"), because(repair("heal")), cleared]);
+    let explanation = WhyHarness::swarm(0, 3, 3)
+        .explain("kill m1; on m2; wait 40s; partition m2 | m3; wait 30s; boot m1; wait 40s; heal; wait 1m; why leader");
+    explanation.assert_in_order(&[
         fact!(stepped_down, node = "m3"),
         because(repair("heal")),
         fact!(cleared_fault, command = "partition m2 | m3"),
     ]);
-    answer.assert(&[!mentions("boot m1")]);
+    explanation.assert(&[!mentions("boot m1")]);
 }
 
 #[test]
 fn single_manager_is_elected_after_boot() {
-    let answer = WhyHarness::swarm(0, 1, 3).ask("kill m1; wait 20s; boot m1; wait 20s; why leader");
-    answer.assert_in_order(&[
+    let explanation = WhyHarness::swarm(0, 1, 3).explain("kill m1; wait 20s; boot m1; wait 20s; why leader");
+    explanation.assert_in_order(&[
         fact!(leader, node = "m1"),
         because(repair("boot m1")),
         fact!(cleared_fault, command = "kill m1"),
@@ -73,8 +76,8 @@ fn single_manager_is_elected_after_boot() {
 
 #[test]
 fn isolated_manager_does_not_know_the_leader() {
-    let answer = WhyHarness::swarm(0, 3, 3).ask("block m1 2377; wait 1m; why leader");
-    answer.assert_in_order(&[fact!(leader, node = "m3"), fact!(manager_isolated, node = "m1", leader = "m3")]);
+    let explanation = WhyHarness::swarm(0, 3, 3).explain("block m1 2377; wait 1m; why leader");
+    explanation.assert_in_order(&[fact!(leader, node = "m3"), fact!(manager_isolated, node = "m1", leader = "m3")]);
 }
 
 #[test]
@@ -114,9 +117,9 @@ fn decision_of_an_isolated_leader_leads_to_the_fault() {
 
 #[test]
 fn stale_log_delays_an_election() {
-    let begin = "partition m2 | m1 m3 w1 w2 w3; wait 40s; heal; wait 2s; partition m1 w1 | m2 m3 w2 w3; wait 32s";
+    let setup = "partition m2 | m1 m3 w1 w2 w3; wait 40s; heal; wait 2s; partition m1 w1 | m2 m3 w2 w3; wait 32s";
     check(
-        &format!("{begin}; why leader; wait 3s; why leader"),
+        &format!("{setup}; why leader; wait 3s; why leader"),
         &[
             fact!(election_pending),
             fact!(log_behind, node = "m2", index = "10", other = "m3", other_index = "12"),
@@ -199,10 +202,10 @@ fn forced_cluster_is_not_blamed_on_the_daemon_start() {
 
 #[test]
 fn isolation_is_relative_to_the_quorum_without_a_leader() {
-    let begin = "partition m2 | m1 m3 w1 w2 w3; wait 40s; heal; wait 2s; partition m1 w1 | m2 m3 w2 w3; wait 2s";
+    let setup = "partition m2 | m1 m3 w1 w2 w3; wait 40s; heal; wait 2s; partition m1 w1 | m2 m3 w2 w3; wait 2s";
     for node in ["w2", "m3"] {
         check(
-            &format!("{begin}; why {node}"),
+            &format!("{setup}; why {node}"),
             &[
                 fact!(no_leader_heading).then(fact!(link).at("40.*")),
                 !mentions("partition m1 w1 | m2 m3 w2 w3"),
@@ -211,7 +214,7 @@ fn isolation_is_relative_to_the_quorum_without_a_leader() {
         );
     }
     let cut_off = fact!(state_unavailable).then(fault("partition m1 w1 | m2 m3 w2 w3").at("42.000s"));
-    check(&format!("{begin}; why w1"), &[cut_off, fact!(no_leader_heading).then(fact!(link).at("40.*"))]);
+    check(&format!("{setup}; why w1"), &[cut_off, fact!(no_leader_heading).then(fact!(link).at("40.*"))]);
     check(
         "kill m1; wait 3s; partition w1 | m1 m2 m3 w2 w3; wait 1s; why w1; why w2",
         &[
@@ -237,7 +240,7 @@ fn restored_quorum_awaits_an_election() {
         );
     }
     WhyHarness::swarm(114, 3, 1)
-        .ask("stop m1; stop m2; stop m3; wait 10s; boot m1; boot m2; boot m3; wait 5s; why leader")
+        .explain("stop m1; stop m2; stop m3; wait 10s; boot m1; boot m2; boot m3; wait 5s; why leader")
         .assert(&[fact!(election_pending), fact!(quorum_since, command = "boot m2")]);
 }
 
@@ -256,8 +259,8 @@ fn every_fault_behind_quorum_loss_is_listed() {
     let lost = "kill m2; kill m3; wait 40s";
     let both = [fault("kill m2"), fault("kill m3")];
     for (late, wait) in [("disk m1 full", "60s"), ("kill m1 daemon", "2s")] {
-        let own = fault(late);
-        check(&format!("{lost}; {late}; wait {wait}; why leader"), &[both[0].clone(), both[1].clone(), own]);
+        let late_fault = fault(late);
+        check(&format!("{lost}; {late}; wait {wait}; why leader"), &[both[0].clone(), both[1].clone(), late_fault]);
     }
     check(
         "kill m2; kill m3; wait 5s; why leader",
@@ -277,14 +280,14 @@ fn every_fault_behind_quorum_loss_is_listed() {
 fn uncommitted_events_still_lead_to_the_fault() {
     let create = "docker service create -d --name web --replicas 6 nginx; wait 10s; block m1 2377";
     WhyHarness::swarm(1, 3, 3)
-        .ask(&format!("{create}; crash web.1; wait 90s; on m2; why web.1"))
+        .explain(&format!("{create}; crash web.1; wait 90s; on m2; why web.1"))
         .assert(&[fact!(task_restarted), because(fault("crash web.1"))]);
-    WhyHarness::swarm(150, 3, 2).ask(&format!("{create}; wait 30s; on m2; docker node ls; why w1")).assert(&[
+    WhyHarness::swarm(150, 3, 2).explain(&format!("{create}; wait 30s; on m2; docker node ls; why w1")).assert(&[
         fact!(node_down, node = "w1").or(fact!(node_status, node = "w1", state = "Down")),
         fault("block m1 2377"),
         !fact!(node_joined, node = "w1"),
     ]);
-    WhyHarness::swarm(1, 3, 2).ask("cut m1 -> m2; wait 30s; kill m1; wait 40s; why m2").assert(&[
+    WhyHarness::swarm(1, 3, 2).explain("cut m1 -> m2; wait 30s; kill m1; wait 40s; why m2").assert(&[
         fact!(node_ready, node = "m2"),
         because(fact!(became_leader, node = "m3")),
         !fact!(node_flaps).or(fact!(node_flapped)),
@@ -293,8 +296,9 @@ fn uncommitted_events_still_lead_to_the_fault() {
 
 #[test]
 fn new_swarm_is_independent_of_the_old_one() {
-    let after_leaving =
-        |script: &str| WhyHarness::machines(2).ask(&format!("docker swarm init; docker swarm leave --force; {script}"));
+    let after_leaving = |script: &str| {
+        WhyHarness::machines(2).explain(&format!("docker swarm init; docker swarm leave --force; {script}"))
+    };
     after_leaving("docker swarm init; wait 2s; why leader")
         .assert(&[fact!(election_only_manager), !command("h1", "docker swarm leave*")]);
     after_leaving("why h1").assert(&[
@@ -336,9 +340,10 @@ fn election_is_blamed_on_the_leader_failure() {
 fn causes_survive_a_period_without_a_leader() {
     let mut lab = WhyHarness::swarm(0, 3, 2);
     lab.run("docker service create -d --name web --replicas 5 nginx; wait 20s; kill m2; kill m3; wait 40s");
-    lab.ask("boot m2; wait 30s; why m2").assert(&[because(repair("boot m2").or(fact!(became_leader, node = "m1")))]);
+    lab.explain("boot m2; wait 30s; why m2")
+        .assert(&[because(repair("boot m2").or(fact!(became_leader, node = "m1")))]);
     // The task on m3 was replaced long before its node was removed, so its being orphaned explains nothing.
-    lab.ask("docker node demote m3; wait 30s; docker node rm m3; wait 1s; why web").assert(&[
+    lab.explain("docker node demote m3; wait 30s; docker node rm m3; wait 1s; why web").assert(&[
         fact!(service_status, running = "5", desired = "5"),
         !fact!(task_became, state = "Orphaned"),
         because(fact!(task_became, state = "Failed").of(fact!(task_on, name = "web.2", node = "m2"))),

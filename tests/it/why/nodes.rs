@@ -26,35 +26,35 @@ fn unrelated_and_repaired_faults_are_not_blamed() {
 
 #[test]
 fn boot_is_not_blamed_for_a_down_node() {
-    let before =
-        WhyHarness::swarm(0, 3, 3).ask("kill w1; wait 20s; partition w1 | m1 m2 m3 w2 w3; boot w1; wait 1m; why w1");
-    let after =
-        WhyHarness::swarm(0, 3, 3).ask("kill w1; wait 20s; boot w1; partition w1 | m1 m2 m3 w2 w3; wait 1m; why w1");
-    for answer in [before, after] {
-        answer.assert_in_order(&[
+    let before = WhyHarness::swarm(0, 3, 3)
+        .explain("kill w1; wait 20s; partition w1 | m1 m2 m3 w2 w3; boot w1; wait 1m; why w1");
+    let after = WhyHarness::swarm(0, 3, 3)
+        .explain("kill w1; wait 20s; boot w1; partition w1 | m1 m2 m3 w2 w3; wait 1m; why w1");
+    for explanation in [before, after] {
+        explanation.assert_in_order(&[
             fact!(node_down, node = "w1").and(fact!(heartbeat_timeout)),
             because(fault("kill w1")),
             fact!(still_down_heading, node = "w1"),
             fault("partition w1 | m1 m2 m3 w2 w3"),
         ]);
-        answer.assert(&[!because(repair("boot w1"))]);
+        explanation.assert(&[!because(repair("boot w1"))]);
     }
 }
 
 #[test]
 fn expired_certificate_prevents_reconnection() {
     let recording = run(&scenario("certificate-expiry.toml"), &Options::default()).session.recording();
-    let of = |question| Answers::from(explain_recording(&recording, question));
-    let gone = fact!(node_down, node = "w1").and(fact!(heartbeat_timeout));
-    let expired = of("w1 --at 1h40m50s");
+    let explain = |query| WhyOutput::from(explain_recording(&recording, query));
+    let down = fact!(node_down, node = "w1").and(fact!(heartbeat_timeout));
+    let expired = explain("w1 --at 1h40m50s");
     expired.assert_in_order(&[
-        gone.clone(),
+        down.clone(),
         fault("kill w1"),
         fact!(still_down_heading, node = "w1"),
         fact!(swarm_not_started, node = "w1").and(mentions("expired")),
     ]);
-    of("w1").assert_in_order(&[
-        gone,
+    explain("w1").assert_in_order(&[
+        down,
         fault("kill w1"),
         fact!(still_down_heading, node = "w1"),
         fact!(node_left, node = "w1"),
@@ -63,9 +63,9 @@ fn expired_certificate_prevents_reconnection() {
 
 #[test]
 fn down_and_drained_have_separate_causes() {
-    let answer = WhyHarness::swarm(0, 3, 3)
-        .ask("docker node update --availability drain w1; wait 5s; kill w1; wait 30s; why w1");
-    answer.assert_in_order(&[
+    let explanation = WhyHarness::swarm(0, 3, 3)
+        .explain("docker node update --availability drain w1; wait 5s; kill w1; wait 30s; why w1");
+    explanation.assert_in_order(&[
         fact!(node_status, state = "Down", availability = "Drain"),
         because(fault("kill w1")),
         fact!(availability_heading, node = "w1", availability = "drained"),
@@ -87,11 +87,11 @@ fn failed_rejoin_names_the_command() {
 
 #[test]
 fn worker_retries_unreachable_managers() {
-    let begin = "kill m2; kill m3; wait 25s; docker swarm init --force-new-cluster > /dev/null; wait 40s";
+    let setup = "kill m2; kill m3; wait 25s; docker swarm init --force-new-cluster > /dev/null; wait 40s";
     check_in(
         3,
         2,
-        &format!("docker service create -d --name web --replicas 5 nginx; wait 10s; {begin}; why w1"),
+        &format!("docker service create -d --name web --replicas 5 nginx; wait 10s; {setup}; why w1"),
         &[fact!(agent_reconnecting, node = "w1").of(fact!(list_and, rest = "m2", last = "m3"))],
     );
     check("partition w1 | m1 m2 m3 w2 w3; wait 30s; why w1", &[!fact!(agent_reconnecting)]);
@@ -177,7 +177,7 @@ fn full_disk_is_reported() {
 fn failed_join_names_the_command() {
     let lines = "docker swarm init; ssh h2 docker swarm join --token SWMTKN-1-wrong h1:2377; why h2";
     WhyHarness::machines(2)
-        .ask(lines)
+        .explain(lines)
         .assert(&[fact!(join_failed), command("h2", "docker swarm join --token SWMTKN-1-wrong h1:2377")]);
 }
 

@@ -72,7 +72,7 @@ impl Pattern {
         match self {
             Self::Fact { kind, arguments, parts } => {
                 let has = |(name, value): &(&str, String)| {
-                    fact.arguments.iter().any(|own| own.0 == *name && glob(value, &own.1))
+                    fact.arguments.iter().any(|argument| argument.0 == *name && glob(value, &argument.1))
                 };
                 let within = |pattern: &Self| pattern.position(&fact.parts).is_some();
                 (fact.kind == *kind && arguments.iter().all(has) && parts.iter().all(within)) || within(self)

@@ -189,23 +189,23 @@ fn resource_holder_is_traced_to_its_creation() {
 
 #[test]
 fn outdated_pending_task_is_not_retried() {
-    let begin = "docker service create --name web --replicas 3 --reserve-memory 5GB --constraint node.role==worker \
+    let setup = "docker service create --name web --replicas 3 --reserve-memory 5GB --constraint node.role==worker \
                  --update-order start-first --detach nginx; wait 15s
                  docker service update --image httpd --detach web; wait 60s
                  why web.1\n";
-    let forgotten = fact!(unscheduled_outdated, service = "web").or(fact!(unscheduled_until_update));
-    check(begin, &[fact!(task_status, task = "web.1", state = "Pending"), !forgotten.clone()]);
+    let not_retried = fact!(unscheduled_outdated, service = "web").or(fact!(unscheduled_until_update));
+    check(setup, &[fact!(task_status, task = "web.1", state = "Pending"), !not_retried.clone()]);
     let later = format!(
-        "{begin} docker service update --update-order stop-first --detach web; wait 10m
+        "{setup} docker service update --update-order stop-first --detach web; wait 10m
          why web.1"
     );
-    check(&later, &[forgotten, fact!(unscheduled_outdated, service = "web").of(fact!(node_eligible_now))]);
-    let helped = format!(
-        "{begin} docker service update --update-order stop-first --detach web; wait 10m
+    check(&later, &[not_retried, fact!(unscheduled_outdated, service = "web").of(fact!(node_eligible_now))]);
+    let forced = format!(
+        "{setup} docker service update --update-order stop-first --detach web; wait 10m
          docker service update --force --detach web; wait 2m
          why web"
     );
-    check(&helped, &[fact!(service_status, service = "web", running = "3", desired = "3")]);
+    check(&forced, &[fact!(service_status, service = "web", running = "3", desired = "3")]);
 }
 
 #[test]

@@ -6,45 +6,45 @@ use super::pattern::*;
 #[test]
 fn closed_port_names_the_command() {
     let create = "docker service create -d --name web --publish 8080:80 nginx; wait 20s";
-    let ask = "wait 15s; open http://w3:8080; why request";
+    let request = "wait 15s; open http://w3:8080; why request";
     for (line, reason) in [
         ("docker service scale -d web=0", fact!(port_scaled_to_zero, port = "8080", service = "web")),
         ("docker service rm web", fact!(port_service_removed, port = "8080", service = "web")),
         ("docker service update -d --publish-rm 8080:80 web", fact!(port_unpublished, port = "8080", service = "web")),
     ] {
         check(
-            &format!("{create}; {line}; {ask}"),
+            &format!("{create}; {line}; {request}"),
             &[fact!(hop_port_closed, port = "8080"), reason, command("m1", &format!("{line}*"))],
         );
     }
     let on_nodes = "docker service create -d --name web --publish mode=host,published=8080,target=80 nginx";
     check(
-        &format!("{on_nodes}; {ask}"),
+        &format!("{on_nodes}; {request}"),
         &[fact!(port_host_mode, service = "web", node = "w3"), command("m1", on_nodes)],
     );
-    check(ask, &[fact!(port_never_published, port = "8080")]);
+    check(request, &[fact!(port_never_published, port = "8080")]);
 }
 
 #[test]
 fn dropped_packet_names_the_fault() {
     let create = "docker service create -d --name web --constraint node.hostname==w1 --publish 8080:80 nginx; wait 20s";
-    let ask = "open http://w3:8080; why request";
+    let request = "open http://w3:8080; why request";
     for injected in ["block w3 4789", "block w3 8080", "partition w3 | m1 m2 m3 w1 w2", "cut w1 -> w3"] {
-        check(&format!("{create}; {injected}; {ask}"), &[fact!(cause_heading), fault(injected)]);
+        check(&format!("{create}; {injected}; {request}"), &[fact!(cause_heading), fault(injected)]);
     }
-    check(&format!("{create}; kill w3; {ask}"), &[fact!(hop_host_off), fault("kill w3")]);
+    check(&format!("{create}; kill w3; {request}"), &[fact!(hop_host_off), fault("kill w3")]);
     check(
-        &format!("{create}; ssh w1 docker pause $(ssh w1 docker ps -q); {ask}"),
+        &format!("{create}; ssh w1 docker pause $(ssh w1 docker ps -q); {request}"),
         &[fact!(hop_paused), fact!(cause_heading), command("w1", "docker pause*")],
     );
 }
 
 #[test]
 fn failed_lookup_names_the_command() {
-    let begin = "docker network create -d overlay app
+    let setup = "docker network create -d overlay app
                  docker service create -d --name db --network app nginx
                  docker service create -d --name cli --network app --constraint node.role==manager alpine sleep 1d; wait 10s";
-    let ask = "docker exec $(docker ps -q --filter name=cli) wget -qO- http://db/; why request";
+    let request = "docker exec $(docker ps -q --filter name=cli) wget -qO- http://db/; why request";
     for (line, reason) in [
         ("docker service scale -d db=0", fact!(name_scaled_to_zero, service = "db")),
         ("docker service rm db", fact!(name_service_removed, service = "db")),
@@ -52,7 +52,7 @@ fn failed_lookup_names_the_command() {
         check_in(
             1,
             1,
-            &format!("{begin}; {line}; wait 15s; {ask}"),
+            &format!("{setup}; {line}; wait 15s; {request}"),
             &[reason, because(command("m1", &format!("{line}*")))],
         );
     }
@@ -60,7 +60,7 @@ fn failed_lookup_names_the_command() {
         1,
         1,
         &format!(
-            "{begin}; docker service update -d --image nosuch/thing:9 db; image nosuch/thing:9 missing; wait 20s; {ask}"
+            "{setup}; docker service update -d --image nosuch/thing:9 db; image nosuch/thing:9 missing; wait 20s; {request}"
         ),
         &[fact!(dns_no_tasks, name = "db")],
     );
@@ -119,18 +119,18 @@ fn refusal_during_an_update_names_the_update() {
 #[test]
 fn daemon_fault_is_not_blamed_for_packet_loss() {
     let create = "docker service create -d --name web --replicas 3 --publish 8080:80 nginx; wait 10s";
-    let ask = "open http://w2:8080; why request";
+    let request = "open http://w2:8080; why request";
     for older in ["kill w2 daemon", "pause w2"] {
         check_in(
             1,
             2,
-            &format!("{create}; {older}; wait 5s; block w2 8080; {ask}"),
+            &format!("{create}; {older}; wait 5s; block w2 8080; {request}"),
             &[fact!(firewall_blocks, port = "8080"), fault("block w2 8080"), !fault(older)],
         );
         check_in(
             1,
             2,
-            &format!("{older}; wait 20s; kill w2; {ask}"),
+            &format!("{older}; wait 20s; kill w2; {request}"),
             &[fact!(row, cell = "w2").of(fact!(hop_host_off)), fault("kill w2"), !fault(older)],
         );
     }

@@ -73,13 +73,13 @@ fn missing_tasks_are_listed_in_slot_order() {
 
 #[test]
 fn removed_slot_is_explained_by_its_last_task() {
-    let begin = "docker service create -d --name web --replicas 6 nginx; wait 20s; kill w1; wait 30s";
+    let setup = "docker service create -d --name web --replicas 6 nginx; wait 20s; kill w1; wait 30s";
     check(
-        &format!("{begin}; docker service scale -d web=3; wait 20s; boot w1; wait 20s; why web.4"),
+        &format!("{setup}; docker service scale -d web=3; wait 20s; boot w1; wait 20s; why web.4"),
         &[fact!(task_scaled_away, task = "web.4"), command("m1", "docker service scale -d web=3*"), !fact!(decision)],
     );
     check(
-        &format!("{begin}; docker service rm web; wait 20s; boot w1; wait 20s; why web.4"),
+        &format!("{setup}; docker service rm web; wait 20s; boot w1; wait 20s; why web.4"),
         &[
             fact!(task_gone_from_node, state = "Running", node = "m1"),
             because(command("m1", "docker service rm web*")),
@@ -291,7 +291,7 @@ fn task_keeps_the_id_of_its_former_node() {
     let mut lab = WhyHarness::swarm(0, 3, 3);
     lab.run("docker service create -d --name agent --mode global nginx; wait 5s");
     let old = format!("agent.{}", lab.run("docker node ls -q --filter name=w1").trim());
-    lab.ask(&format!("ssh w1 docker swarm leave; wait 20s; on w1; {join}; on m1; wait 10s; why agent"))
+    lab.explain(&format!("ssh w1 docker swarm leave; wait 20s; on w1; {join}; on m1; wait 10s; why agent"))
         .assert(&[fact!(counted_but_shut_down).of(fact!(task_on_lost_node, task = &old, node = "w1"))]);
 }
 

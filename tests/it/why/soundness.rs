@@ -100,43 +100,41 @@ fn line() -> impl Strategy<Value = (String, i64)> {
 fn was_active(fault: &str, effect: &Fact, at: f64, samples: &[ActualState]) -> bool {
     let words: Vec<&str> = fault.split_whitespace().collect();
     let involved: Vec<&str> = HOSTS.into_iter().filter(|host| involves(effect, host)).collect();
-    let mut recent = samples
-        .iter()
-        .filter(|sample_state| sample_state.at <= at + 1.0 && sample_state.at >= at - MAX_DETECTION_SECONDS);
+    let mut recent = samples.iter().filter(|state| state.at <= at + 1.0 && state.at >= at - MAX_DETECTION_SECONDS);
     match words[0] {
         "kill" | "stop" | "pause" if HOSTS.contains(&words[1]) => {
-            recent.any(|sample_state| sample_state.inactive_hosts.iter().any(|host| host == words[1]))
+            recent.any(|state| state.inactive_hosts.iter().any(|host| host == words[1]))
         }
-        "partition" | "cut" | "link" => recent.any(|sample_state| {
+        "partition" | "cut" | "link" => recent.any(|state| {
             let touches = |host: &str| involved.is_empty() || involved.contains(&host);
-            sample_state.cuts.iter().any(|(from, to)| touches(from) || touches(to))
+            state.cuts.iter().any(|(from, to)| touches(from) || touches(to))
         }),
         _ => true,
     }
 }
 
-fn check(subject: &str, answer: &Explanation, samples: &[ActualState]) -> Result<(), TestCaseError> {
-    for line in answer.to_string().lines() {
+fn check(subject: &str, explanation: &Explanation, samples: &[ActualState]) -> Result<(), TestCaseError> {
+    for line in explanation.to_string().lines() {
         let can_break = !line.contains('`') && line.trim().contains(' ');
         prop_assert!(!can_break || line.chars().count() <= 80, "too wide: {line}");
     }
     let seconds = |link: &Fact| link.at.expect("a link has a time").nanos() as f64 / 1e9;
     let root = fact!(command).or(fact!(fault)).or(fact!(repair)).or(fact!(node_joined));
-    let links: Vec<Fact> = answer.facts().into_iter().filter(|line| line.kind == "link").collect();
+    let links: Vec<Fact> = explanation.facts().into_iter().filter(|line| line.kind == "link").collect();
     for (index, effect) in links.iter().enumerate() {
         let Some(cause) = links.get(index + 1).filter(|next| find(next, "because").is_some()) else {
             prop_assert!(
                 root.matches(&links[index..]) || seconds(effect) < 0.0,
-                "why {subject}: a chain ends at {effect:?}:\n{answer}"
+                "why {subject}: a chain ends at {effect:?}:\n{explanation}"
             );
             continue;
         };
-        prop_assert!(cause.at <= effect.at, "why {subject}: a cause is later than its effect:\n{answer}");
+        prop_assert!(cause.at <= effect.at, "why {subject}: a cause is later than its effect:\n{explanation}");
         if let Some(fault) = find(cause, "fault") {
             let fault = &fault.arguments[0].1;
             prop_assert!(
                 was_active(fault, effect, seconds(effect), samples),
-                "why {subject}: `{fault}` did not cause {effect:?}:\n{answer}"
+                "why {subject}: `{fault}` did not cause {effect:?}:\n{explanation}"
             );
         }
     }
@@ -165,8 +163,8 @@ proptest! {
         for (line, wait) in std::iter::once(&(setup.to_owned(), 10)).chain(&script) {
             play(&mut session, terminal, line, *wait, &mut samples);
             for subject in HOSTS.iter().chain(&SERVICES).chain(&["a.1", "a.2", "b.w1", "c.1", "d.1", "leader"]) {
-                if let Ok(answer) = Explanation::of(session.world(), subject, &SchedulingDetails::default()) {
-                    check(subject, &answer, &samples)?;
+                if let Ok(explanation) = Explanation::of(session.world(), subject, &SchedulingDetails::default()) {
+                    check(subject, &explanation, &samples)?;
                 }
             }
         }

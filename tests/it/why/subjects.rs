@@ -47,9 +47,9 @@ fn verb_and_subcommand_print_the_same() {
         docker node update --availability drain w1 > /dev/null; wait 10s";
     assert_eq!(run_program(&["shell", "--record", &recording, "-c", script]).status, Some(0));
     for subject in ["web", "web.2", "w1", "leader"] {
-        let answer = run_program(&["why", &recording, subject]);
-        assert_eq!(answer.status, Some(0), "{}", answer.stderr);
-        assert_eq!(run_program(&["shell", "-c", &format!("{script}; why {subject}")]).stdout, answer.stdout);
+        let output = run_program(&["why", &recording, subject]);
+        assert_eq!(output.status, Some(0), "{}", output.stderr);
+        assert_eq!(run_program(&["shell", "-c", &format!("{script}; why {subject}")]).stdout, output.stdout);
     }
     let early = run_program(&["why", &recording, "w1", "--at", "10s"]).stdout;
     assert_eq!(early, run_program(&["shell", "-c", "wait 10s; why w1"]).stdout);
@@ -151,12 +151,12 @@ fn task_without_a_slot_is_found_by_node_name_or_id() {
         let slot = |line: &&str| if service == "rj" { !line.starts_with("rj.1 ") } else { line.ends_with(" w1") };
         let line = listed.lines().find(slot).unwrap_or_else(|| panic!("{listed}"));
         let (name, node) = line.split_once(' ').expect("a name and a node");
-        let answer = lab.ask(&format!("why {name}"));
-        answer.assert(&[
+        let output = lab.explain(&format!("why {name}"));
+        output.assert(&[
             fact!(task_status).of(fact!(task_named_by_node, task = name, node = node)),
             command("m1", &format!("docker service create -d --name {service} *")),
         ]);
-        assert_eq!(lab.ask(&format!("why {other}")).facts, answer.facts);
+        assert_eq!(lab.explain(&format!("why {other}")).facts, output.facts);
     }
 }
 

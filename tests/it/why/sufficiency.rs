@@ -90,7 +90,8 @@ impl Run {
     /// The selected faults at their original times. All recoveries stay, because one `heal` or `boot` can end several faults.
     fn script(&self, selected: &[usize]) -> String {
         let faults = selected.iter().map(|index| &self.injections[*index].fault);
-        let mut steps: Vec<&Step> = self.injections.iter().flat_map(|one| &one.recovery).chain(faults).collect();
+        let mut steps: Vec<&Step> =
+            self.injections.iter().flat_map(|injection| &injection.recovery).chain(faults).collect();
         steps.sort();
         let (mut script, mut now) = (String::new(), 0);
         for (at, line) in steps {
@@ -166,8 +167,8 @@ impl Tally {
         let symptom = kinds.choose(&mut rng).unwrap().choose(&mut rng).unwrap();
         *self.questions.entry(symptom.0).or_default() += 1;
 
-        let answer = lab.session.explain(&symptom.1).expect("the subject exists");
-        let (facts, script) = (answer.facts(), run.script(&named));
+        let explanation = lab.session.explain(&symptom.1).expect("the subject exists");
+        let (facts, script) = (explanation.facts(), run.script(&named));
         named.retain(|index| facts.iter().any(|fact| quotes(fact, &run.injections[*index].fault.1)));
         let recurs = |selected: &[usize]| run.symptoms(&run.play(selected)).contains(symptom);
         let is_sufficient = recurs(&named);
@@ -177,7 +178,7 @@ impl Tally {
         self.from_trace_alone += usize::from(if traced == named { is_sufficient } else { recurs(&traced) });
         if facts.iter().any(|fact| find(fact, "unsure").is_some()) {
             self.unsure += 1;
-            println!("seed {seed}: unsure about {symptom:?}\n{script}\n{answer}");
+            println!("seed {seed}: unsure about {symptom:?}\n{script}\n{explanation}");
         } else if is_sufficient {
             self.sufficient += 1;
             self.injected += run.injections.len();
@@ -191,7 +192,7 @@ impl Tally {
             }
         } else {
             self.wrong += 1;
-            println!("seed {seed}: wrong about {symptom:?}\n{script}\n{answer}");
+            println!("seed {seed}: wrong about {symptom:?}\n{script}\n{explanation}");
         }
     }
 }

@@ -182,15 +182,15 @@ fn lost_old_task_does_not_affect_its_replacement() {
 
 #[test]
 fn manual_stop_is_blamed_on_its_command() {
-    for order in ["stop", "kill", "restart", "rm -f"] {
-        let result = format!(
+    for verb in ["stop", "kill", "restart", "rm -f"] {
+        let script = format!(
             "docker service create --name web --detach nginx; wait 15s
-             docker {order} $(docker ps -q); wait 20s
+             docker {verb} $(docker ps -q); wait 20s
              why web"
         );
-        let cause = because(command("m1", &format!("docker {order} $(docker ps -q)*")));
+        let cause = because(command("m1", &format!("docker {verb} $(docker ps -q)*")));
         check(
-            &result,
+            &script,
             &[fact!(task_on, name = "web.1", node = "m1"), cause, !because(command("m1", "docker service create*"))],
         );
     }
@@ -224,21 +224,21 @@ fn unrelated_command_is_not_blamed_for_an_exit() {
 
 #[test]
 fn unreported_exit_is_shown() {
-    let unheard = fact!(exit_unreported);
+    let unreported = fact!(exit_unreported);
     let cause = because(fault("crash web.1 exit 9").typed_on("m1"));
     check(
         "docker service create --name web --replicas 2 --detach nginx; wait 15s
          kill m2; kill m3; wait 60s
          crash web.1 exit 9; wait 30s
          why web.1",
-        &[fact!(state_unavailable, name = "web.1"), unheard.clone(), cause.clone()],
+        &[fact!(state_unavailable, name = "web.1"), unreported.clone(), cause.clone()],
     );
     check(
         "docker service create --name web --constraint node.hostname==w1 --detach nginx; wait 15s
          partition w1 | m1 m2 m3 w2 w3
          crash web.1 exit 9; wait 2s
          why web.1",
-        &[fact!(task_status, task = "web.1", state = "Running").of(fact!(on_node, node = "w1")), unheard, cause],
+        &[fact!(task_status, task = "web.1", state = "Running").of(fact!(on_node, node = "w1")), unreported, cause],
     );
 }
 
@@ -334,7 +334,7 @@ fn stalled_task_names_what_it_waits_for() {
 
 #[test]
 fn invalid_setting_is_blamed_on_the_command_that_set_it() {
-    let refused = [
+    let cases = [
         (
             "--mount type=bind,source=/nosuch,target=/d",
             "docker service update -d --env-add A=b web",
@@ -343,8 +343,8 @@ fn invalid_setting_is_blamed_on_the_command_that_set_it() {
         ("--mount type=volume,source=d,target=/d", "docker service update -d --force web", fact!(setting_mount)),
         ("--entrypoint /nosuch", "docker service update -d --force web", fact!(setting_program)),
     ];
-    for (option, later, part) in refused {
-        let cause = part.and(command("m1", &format!("docker service create -d --name web {option} nginx")));
+    for (option, later, setting) in cases {
+        let cause = setting.and(command("m1", &format!("docker service create -d --name web {option} nginx")));
         check(
             &format!(
                 "docker service create -d --name web {option} nginx; wait 20s

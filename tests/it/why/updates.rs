@@ -79,11 +79,11 @@ fn failure_ratio_is_shown() {
 
 #[test]
 fn failed_rollback_blames_both_images() {
-    let answer = WhyHarness::swarm(0, 3, 3).ask(
+    let explanation = WhyHarness::swarm(0, 3, 3).explain(
         "docker service create --name web --replicas 3 --update-failure-action rollback --detach nginx; wait 15s
          image httpd exits=2; image nginx exits=5 after=1s; docker service update --image httpd --detach web; wait 30s; why web",
     );
-    answer.assert_in_order(&[
+    explanation.assert_in_order(&[
         fact!(container_exited, code = "5"),
         fact!(container_exited, code = "2"),
         command("m1", "docker service update --image httpd*"),
@@ -235,13 +235,13 @@ fn stuck_rollback_is_reported() {
 
 #[test]
 fn update_waits_for_a_task_on_a_lost_node() {
-    let begin =
+    let setup =
         "docker service create --name web --replicas 4 --update-monitor 20s --update-delay 5s --detach nginx; wait 15s
                  docker service update --image nginx:1.25 --detach web; wait 8s
                  kill m3; wait 30m\n";
     let waits = fact!(update_awaits_lost_node, task = "web.3", state = "Assigned", node = "m3", node_state = "Down");
-    check(&format!("{begin} why web"), &[fact!(status_updating), waits]);
-    let again = format!("{begin} docker service update --force --detach web; wait 3m\nwhy web");
+    check(&format!("{setup} why web"), &[fact!(status_updating), waits]);
+    let again = format!("{setup} docker service update --force --detach web; wait 3m\nwhy web");
     check(
         &again,
         &[fact!(status_updated), !fact!(update_awaits_lost_node).or(fact!(update_awaits_task)).or(fact!(update_delay))],
@@ -294,10 +294,10 @@ fn surviving_task_is_not_blamed_on_a_failed_update() {
 
 #[test]
 fn scaling_is_not_blamed_for_an_update() {
-    let begin = "docker service create -d --name web --replicas 6 nginx:1.25; wait 10s
+    let setup = "docker service create -d --name web --replicas 6 nginx:1.25; wait 10s
                  docker service update -d --image nginx:1.26";
     check(
-        &format!("{begin} web; wait 4s; docker service scale -d web=4; wait 40s; why web"),
+        &format!("{setup} web; wait 4s; docker service scale -d web=4; wait 40s; why web"),
         &[
             fact!(update_started),
             because(command("m1", "docker service update -d --image*")),
@@ -305,7 +305,7 @@ fn scaling_is_not_blamed_for_an_update() {
         ],
     );
     check(
-        &format!("{begin} --update-delay 30s web; wait 5s; docker service scale -d web=1; wait 20s; why web"),
+        &format!("{setup} --update-delay 30s web; wait 5s; docker service scale -d web=1; wait 20s; why web"),
         &[
             fact!(service_status, service = "web", running = "1", desired = "1"),
             !fact!(last_update_heading).or(fact!(status_updated)),

@@ -43,7 +43,7 @@ fn grep_finds_lines() {
 }
 
 #[test]
-fn lines_are_counted_chosen_and_ordered() {
+fn counting_selecting_and_sorting_lines() {
     assert_eq!(out("wc -l", TASKS), "4\n");
     assert_eq!(out("wc", "a b\nc\n"), "      2       3       6\n");
     assert_eq!(out("head -n 1", TASKS), "NAME   NODE  STATE\n");
@@ -90,7 +90,7 @@ fn parts_of_lines_are_printed() {
 }
 
 #[test]
-fn texts_are_made_and_kept() {
+fn generating_encoding_and_writing_text() {
     assert_eq!(out("seq 3", ""), "1\n2\n3\n");
     assert_eq!(out("seq 5 -2 1", ""), "5\n3\n1\n");
     assert_eq!(sh("seq a", "").1, 1);

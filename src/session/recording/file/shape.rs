@@ -199,8 +199,8 @@ fn is_default_mtu(mtu: &u16) -> bool {
     *mtu == 0
 }
 
-fn is_zero_rate(share: &u32) -> bool {
-    *share == 0
+fn is_zero_rate(rate: &u32) -> bool {
+    *rate == 0
 }
 
 impl From<&LinkSpec> for FileLink {
@@ -369,9 +369,9 @@ pub fn unhex(text: &str) -> Option<Vec<u8>> {
 }
 
 pub fn parse_duration(text: &str, min: Duration) -> Result<Duration, String> {
-    let parse_duration = Duration::parse(text).map_err(|error| error.to_string())?;
-    if parse_duration < min || parse_duration > limits::MAX_DURATION {
+    let duration = Duration::parse(text).map_err(|error| error.to_string())?;
+    if duration < min || duration > limits::MAX_DURATION {
         return Err(format!("expected a duration from {min} to {}, not {text}", limits::MAX_DURATION));
     }
-    Ok(parse_duration)
+    Ok(duration)
 }

@@ -21,18 +21,18 @@ pub struct VerbDoc {
 }
 
 /// The source of a [`VerbDoc`], with a translatable summary.
-struct Topic {
+struct HelpEntry {
     name: &'static str,
     forms: &'static [&'static str],
     about: Text,
     example: &'static str,
 }
 
-fn doc(name: &'static str, forms: &'static [&'static str], about: Text, example: &'static str) -> Topic {
-    Topic { name, forms, about, example }
+fn doc(name: &'static str, forms: &'static [&'static str], about: Text, example: &'static str) -> HelpEntry {
+    HelpEntry { name, forms, about, example }
 }
 
-static TOPICS: LazyLock<Vec<Topic>> = LazyLock::new(|| {
+static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
     vec![
         doc("on", &["HOST"], t!(help_on), "on w1"),
         doc(
@@ -115,13 +115,13 @@ static TOPICS: LazyLock<Vec<Topic>> = LazyLock::new(|| {
 /// All verbs, in the order in which help shows them.
 pub fn table() -> &'static [VerbDoc] {
     static TABLE: LazyLock<Vec<VerbDoc>> = LazyLock::new(|| {
-        let english = |topic: &Topic| VerbDoc {
-            name: topic.name,
-            forms: topic.forms,
-            about: topic.about.interned(Locale::ENGLISH),
-            example: topic.example,
+        let english = |entry: &HelpEntry| VerbDoc {
+            name: entry.name,
+            forms: entry.forms,
+            about: entry.about.interned(Locale::ENGLISH),
+            example: entry.example,
         };
-        TOPICS.iter().map(english).collect()
+        HELP_ENTRIES.iter().map(english).collect()
     });
     &TABLE
 }
@@ -185,9 +185,9 @@ fn lesson_commands() -> [(&'static str, Text); 5] {
 
 /// The list of all commands. In a lesson, the lesson commands come first.
 pub(crate) fn overview(in_lesson: bool) -> Text {
-    let width = TOPICS.iter().map(|topic| topic.name.len()).max().unwrap_or(0);
+    let width = HELP_ENTRIES.iter().map(|entry| entry.name.len()).max().unwrap_or(0);
     let row = |name: &str, about: &Text| Text::Joined(vec![format!("  {name:width$}").into(), about.clone()], "  ");
-    let lab = t!(help_lab_commands, rows = Text::lines(TOPICS.iter().map(|topic| row(topic.name, &topic.about))));
+    let lab = t!(help_lab_commands, rows = Text::lines(HELP_ENTRIES.iter().map(|entry| row(entry.name, &entry.about))));
     let lesson = t!(help_lesson_commands, rows = Text::lines(lesson_commands().map(|(name, about)| row(name, &about))));
     let (first, second) = if in_lesson { (lesson, lab) } else { (lab, lesson) };
     t!(help_overview, first, second).line()
@@ -212,7 +212,7 @@ fn details(verb: &str) -> Option<Text> {
 /// The output of `help` or `help COMMAND`.
 pub(crate) fn help_text(topic: Option<&str>) -> Result<Text, Text> {
     let Some(name) = topic else { return Ok(overview(false)) };
-    if let Some((doc, topic)) = table().iter().zip(&*TOPICS).find(|(doc, _)| doc.name == name) {
+    if let Some((doc, topic)) = table().iter().zip(&*HELP_ENTRIES).find(|(doc, _)| doc.name == name) {
         let usage = format!("  {}", doc.usage().replace('\n', "\n  "));
         let details = Text::lines(details(name));
         return Ok(t!(help_topic, about = topic.about, example = doc.example, name, details, usage).line());
@@ -221,7 +221,7 @@ pub(crate) fn help_text(topic: Option<&str>) -> Result<Text, Text> {
     if let Some((_, about)) = lesson.iter().find(|(command, _)| *command == name) {
         return Ok(t!(help_lesson_topic, name, about).line());
     }
-    Err(match nearest(name, TOPICS.iter().map(|topic| topic.name).chain(lesson.map(|(command, _)| command))) {
+    Err(match nearest(name, HELP_ENTRIES.iter().map(|topic| topic.name).chain(lesson.map(|(command, _)| command))) {
         Some(near) => t!(help_unknown_near, name, near),
         None => t!(help_unknown, name),
     })

@@ -1,6 +1,6 @@
 //! The `image` verb, which changes an image's behaviour. It uses the same keys as a scenario's `[images]` table.
 
-use super::read::{Read, Reader};
+use super::read::{ParseResult, Reader};
 use super::{Span, Verb};
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
@@ -83,31 +83,31 @@ impl ImageChange {
             Self::Missing => image.missing = true,
             Self::NeedsLogin => image.needs_login = true,
             Self::Ok => {
-                let keep = image.clone();
+                let previous = image.clone();
                 *image = ImageBehaviour {
-                    pull: keep.pull,
-                    listen: keep.listen,
-                    guesses_ports: keep.guesses_ports,
-                    answers_after: keep.answers_after,
-                    page: keep.page,
-                    calls: keep.calls,
-                    tells: keep.tells,
-                    breaks: keep.breaks,
-                    command: keep.command,
-                    log: keep.log,
-                    log_errors: keep.log_errors,
-                    log_every: keep.log_every,
-                    healthcheck: keep.healthcheck,
+                    pull: previous.pull,
+                    listen: previous.listen,
+                    guesses_ports: previous.guesses_ports,
+                    answers_after: previous.answers_after,
+                    page: previous.page,
+                    calls: previous.calls,
+                    tells: previous.tells,
+                    breaks: previous.breaks,
+                    command: previous.command,
+                    log: previous.log,
+                    log_errors: previous.log_errors,
+                    log_every: previous.log_every,
+                    healthcheck: previous.healthcheck,
                     ..ImageBehaviour::default()
                 };
             }
-            Self::Pull(span) => image.pull = *span,
-            Self::Start(span) => image.start = *span,
-            Self::Stop(span) => image.stop = Some(*span),
+            Self::Pull(duration) => image.pull = *duration,
+            Self::Start(duration) => image.start = *duration,
+            Self::Stop(duration) => image.stop = Some(*duration),
             Self::StopCode(code) => image.stop_code = i32::from(*code),
             Self::IgnoresSigterm => image.stop = None,
-            Self::HealthyAfter(span) => (image.healthy_after, image.never_healthy) = (*span, false),
-            Self::UnhealthyAfter(span) => image.unhealthy_after = Some(*span),
+            Self::HealthyAfter(duration) => (image.healthy_after, image.never_healthy) = (*duration, false),
+            Self::UnhealthyAfter(duration) => image.unhealthy_after = Some(*duration),
             Self::NeverHealthy => image.never_healthy = true,
             Self::Healthcheck(interval) => {
                 image.healthcheck = Some(HealthConfig {
@@ -123,11 +123,11 @@ impl ImageChange {
             Self::Preloaded(hosts) => image.preloaded = hosts.clone(),
             Self::ReachableFrom(hosts) => image.reachable_from = hosts.clone(),
             Self::NeverReady => image.never_ready = true,
-            Self::Probe(span) => image.probe = *span,
+            Self::Probe(duration) => image.probe = *duration,
             Self::Listen(ports) => (image.listen, image.guesses_ports) = (ports.clone(), false),
-            Self::AnswersAfter(span) => image.answers_after = *span,
-            Self::Calls(pages) => image.calls = pages.clone(),
-            Self::Tells(pages) => image.tells = pages.clone(),
+            Self::AnswersAfter(duration) => image.answers_after = *duration,
+            Self::Calls(urls) => image.calls = urls.clone(),
+            Self::Tells(urls) => image.tells = urls.clone(),
             Self::Breaks => image.breaks = true,
         }
     }
@@ -178,7 +178,7 @@ const FLAGS: [(&str, ImageChange); 7] = [
 ];
 
 impl Reader<'_> {
-    pub(super) fn image(&mut self) -> Read<Verb> {
+    pub(super) fn image(&mut self) -> ParseResult<Verb> {
         let image = self.task("an image")?;
         let mut changes = Vec::new();
         let (mut exits, mut after): (Option<Option<u8>>, Option<Duration>) = (None, None);
@@ -216,7 +216,7 @@ impl Reader<'_> {
     }
 
     /// Parses a value according to its type in the schema.
-    fn image_field(&self, field: Field, value: &str, span: Span) -> Read<()> {
+    fn image_field(&self, field: Field, value: &str, span: Span) -> ParseResult<()> {
         let size = || {
             bytes(value).ok_or_else(|| {
                 self.error(span, format!("`{value}` is not a size")).help("use a number and a unit: 64MiB, 1g")
@@ -224,7 +224,8 @@ impl Reader<'_> {
         };
         let hosts = || {
             let names = value.split(',').filter(|name| !name.is_empty());
-            let named = || names.map(|name| Ok(self.host_word(name, span)?.into())).collect::<Read<Vec<Arc<str>>>>();
+            let named =
+                || names.map(|name| Ok(self.host_word(name, span)?.into())).collect::<ParseResult<Vec<Arc<str>>>>();
             Ok(match value {
                 "all" => Hosts::All,
                 "none" => Hosts::None,
@@ -238,14 +239,14 @@ impl Reader<'_> {
                     Err(self.error(span, format!("`{url}` is not a valid URL")).help("use http://NAME[:PORT]/PATH"))
                 }
             };
-            value.split(',').map(parse_url).collect::<Read<Vec<Arc<str>>>>()
+            value.split(',').map(parse_url).collect::<ParseResult<Vec<Arc<str>>>>()
         };
         let ports = || {
             let port = |text: &str| match text.parse::<u16>() {
                 Ok(port) if port > 0 => Ok(port),
                 _ => Err(self.error(span, format!("`{text}` is not a port"))),
             };
-            value.split(',').map(port).collect::<Read<Vec<u16>>>()
+            value.split(',').map(port).collect::<ParseResult<Vec<u16>>>()
         };
         match field {
             Field::Duration(field) => *field = self.duration(value, span, true)?,
@@ -260,7 +261,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn image_change(&self, key: &str, value: &str, span: Span) -> Read<ImageChange> {
+    fn image_change(&self, key: &str, value: &str, span: Span) -> ParseResult<ImageChange> {
         let mut definition = Definition::default();
         if let Some((_, field)) = definition.fields().into_iter().find(|(name, _)| *name == key) {
             self.image_field(field, value, span)?;

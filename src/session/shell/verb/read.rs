@@ -22,7 +22,7 @@ pub(super) struct Reader<'a> {
     verb: &'static str,
 }
 
-pub(super) type Read<T> = Result<T, ShellError>;
+pub(super) type ParseResult<T> = Result<T, ShellError>;
 
 impl<'a> Reader<'a> {
     pub(super) fn new(line: &'a str) -> Self {
@@ -48,7 +48,7 @@ impl<'a> Reader<'a> {
         arg
     }
 
-    pub(super) fn require(&mut self, what: &str) -> Read<Arg> {
+    pub(super) fn require(&mut self, what: &str) -> ParseResult<Arg> {
         self.take().ok_or_else(|| {
             if self.next <= 1 {
                 self.error(self.head(), format!("`{}` needs {what}", self.verb))
@@ -59,16 +59,16 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn host(&mut self) -> Read<String> {
+    fn host(&mut self) -> ParseResult<String> {
         let arg = self.require("a host")?;
         self.host_name(&arg)
     }
 
-    pub(super) fn host_name(&self, arg: &Arg) -> Read<String> {
+    pub(super) fn host_name(&self, arg: &Arg) -> ParseResult<String> {
         self.host_word(&arg.text, arg.span)
     }
 
-    pub(super) fn host_word(&self, word: &str, span: Span) -> Read<String> {
+    pub(super) fn host_word(&self, word: &str, span: Span) -> ParseResult<String> {
         let plain = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         if !word.is_empty() && word.chars().all(plain) && !word.starts_with('-') {
             return Ok(word.to_owned());
@@ -77,7 +77,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the second host of a link, which must differ from the first.
-    fn other_host(&self, first: &str, arg: &Arg) -> Read<String> {
+    fn other_host(&self, first: &str, arg: &Arg) -> ParseResult<String> {
         let other = self.host_name(arg)?;
         if other == first {
             return Err(self.error(arg.span, format!("expected two different hosts, but both are `{first}`")));
@@ -90,7 +90,7 @@ impl<'a> Reader<'a> {
         self.args.get(self.next).map(|arg| arg.text.as_str())
     }
 
-    pub(super) fn task(&mut self, what: &str) -> Read<String> {
+    pub(super) fn task(&mut self, what: &str) -> ParseResult<String> {
         let arg = self.require(what)?;
         if arg.text.is_empty() || arg.text.starts_with('-') {
             return Err(self.error(arg.span, format!("`{}` is not a valid name", arg.text)));
@@ -99,7 +99,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses `word NAME`, as in `as NAME`, and returns the name.
-    fn named(&mut self, word: &str) -> Read<String> {
+    fn named(&mut self, word: &str) -> ParseResult<String> {
         let arg = self.require(&format!("`{word} NAME`"))?;
         if arg.text != word {
             return Err(self.error(arg.span, format!("expected `{word}`, found `{}`", arg.text)));
@@ -107,7 +107,7 @@ impl<'a> Reader<'a> {
         self.task("a backup name")
     }
 
-    pub(super) fn duration(&self, text: &str, span: Span, positive: bool) -> Read<Duration> {
+    pub(super) fn duration(&self, text: &str, span: Span, positive: bool) -> ParseResult<Duration> {
         match Duration::parse(text) {
             Ok(duration) if !positive || !duration.is_negative() => Ok(duration),
             Ok(_) => Err(self.error(span, format!("the duration `{text}` is negative"))),
@@ -122,11 +122,11 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub(super) fn status(&self, text: &str, span: Span) -> Read<u8> {
+    pub(super) fn status(&self, text: &str, span: Span) -> ParseResult<u8> {
         text.parse().map_err(|_| self.error(span, format!("invalid exit status `{text}`: must be between 0 and 255")))
     }
 
-    fn port(&self, arg: &Arg) -> Read<u16> {
+    fn port(&self, arg: &Arg) -> ParseResult<u16> {
         match arg.text.parse() {
             Ok(port) if port > 0 => Ok(port),
             _ => Err(self.error(arg.span, format!("invalid port `{}`: must be between 1 and 65535", arg.text))),
@@ -134,7 +134,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Rejects pipes, redirections and other shell operators, which most lab commands do not support.
-    fn no_operators(&self) -> Read<()> {
+    fn no_operators(&self) -> ParseResult<()> {
         match self.args.iter().find(|arg| matches!(arg.text.as_str(), "|" | "||" | "&" | "&&" | ">" | ">>")) {
             None => Ok(()),
             Some(arg) => {
@@ -146,7 +146,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns `parsed`, or an error if arguments remain.
-    fn finish<T>(&self, parsed: T) -> Read<T> {
+    fn finish<T>(&self, parsed: T) -> ParseResult<T> {
         match self.args.get(self.next) {
             None => Ok(parsed),
             Some(arg) => {
@@ -163,7 +163,7 @@ impl<'a> Reader<'a> {
         Some(unquoted(self.line, start, self.line.len()))
     }
 
-    pub(super) fn command(&mut self) -> Read<LabCommand> {
+    pub(super) fn command(&mut self) -> ParseResult<LabCommand> {
         let Some(head) = self.take() else {
             return Err(ShellError::new(Span::default(), "expected a lab command"));
         };
@@ -193,7 +193,7 @@ impl<'a> Reader<'a> {
         self.finish(command)
     }
 
-    fn ssh(&mut self, form: &str) -> Read<Verb> {
+    fn ssh(&mut self, form: &str) -> ParseResult<Verb> {
         let missing = ShellError::new(self.head(), "expected a host").help(format!("usage: `{form}`"));
         let arg = self.take().ok_or(missing)?;
         let host = self.host_name(&arg).map_err(|error| error.help(format!("usage: `{form}`")))?;
@@ -204,7 +204,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn body(&mut self) -> Read<Verb> {
+    fn body(&mut self) -> ParseResult<Verb> {
         Ok(match self.verb {
             "on" => Verb::On { host: self.host()? },
             "wait" => self.wait()?,
@@ -349,7 +349,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the optional `for HOST..` after `registry down` and `registry up`.
-    fn for_hosts(&mut self, state: RegistryState) -> Read<Vec<String>> {
+    fn for_hosts(&mut self, state: RegistryState) -> ParseResult<Vec<String>> {
         let Some(arg) = self.take() else { return Ok(Vec::new()) };
         if arg.text != "for" || matches!(state, RegistryState::Slow(_)) {
             return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text)));
@@ -361,12 +361,12 @@ impl<'a> Reader<'a> {
         Ok(hosts)
     }
 
-    fn rest_or(&mut self, what: &str) -> Read<Arg> {
+    fn rest_or(&mut self, what: &str) -> ParseResult<Arg> {
         let missing = self.error(self.head(), format!("`{}` needs {what}", self.verb));
         self.rest().filter(|arg| !arg.text.is_empty()).ok_or(missing)
     }
 
-    fn daemon(&mut self) -> Read<bool> {
+    fn daemon(&mut self) -> ParseResult<bool> {
         match self.take() {
             None => Ok(false),
             Some(arg) if arg.text == "daemon" => Ok(true),
@@ -374,7 +374,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn wait(&mut self) -> Read<Verb> {
+    fn wait(&mut self) -> ParseResult<Verb> {
         let arg = self.require("a duration or a condition")?;
         if arg.text != "until" {
             return Ok(Verb::Wait(self.duration(&arg.text, arg.span, true)?));
@@ -405,7 +405,7 @@ impl<'a> Reader<'a> {
         Ok(Verb::WaitUntil { condition: condition.text, at: condition.span, limit })
     }
 
-    fn partition(&mut self) -> Read<Verb> {
+    fn partition(&mut self) -> ParseResult<Verb> {
         let mut groups: Vec<Vec<String>> = vec![Vec::new()];
         let mut last = self.head();
         while let Some(arg) = self.take() {
@@ -443,7 +443,7 @@ impl<'a> Reader<'a> {
         Ok(Verb::Partition { groups })
     }
 
-    fn cut(&mut self) -> Read<Verb> {
+    fn cut(&mut self) -> ParseResult<Verb> {
         // `m1->m2` and `m1 -> m2` are the same.
         let mut parts = Vec::new();
         while let Some(arg) = self.take() {
@@ -474,7 +474,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the next argument as `key=value`.
-    pub(super) fn setting(&mut self, keys: &[&str]) -> Read<Option<(String, String, Span)>> {
+    pub(super) fn setting(&mut self, keys: &[&str]) -> ParseResult<Option<(String, String, Span)>> {
         let Some(arg) = self.take() else { return Ok(None) };
         let (key, value) = arg.text.split_once('=').unwrap_or((arg.text.as_str(), ""));
         if !keys.contains(&key) {
@@ -490,7 +490,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses `up`, `down`, `flap=2s` or `flap=off`, if one of them is next.
-    fn link_state(&mut self) -> Read<Option<LinkState>> {
+    fn link_state(&mut self) -> ParseResult<Option<LinkState>> {
         let Some(arg) = self.args.get(self.next).cloned() else { return Ok(None) };
         let state = match (arg.text.as_str(), arg.text.strip_prefix("flap=")) {
             ("up", _) => LinkState::Up,
@@ -509,7 +509,7 @@ impl<'a> Reader<'a> {
         Ok(Some(state))
     }
 
-    fn link(&mut self) -> Read<Verb> {
+    fn link(&mut self) -> ParseResult<Verb> {
         let a = self.host()?;
         let b = self.require("a host")?;
         let b = self.other_host(&a, &b)?;
@@ -542,7 +542,7 @@ impl<'a> Reader<'a> {
         Ok(Verb::Link { a, b, latency, jitter, loss, duplicate, mtu })
     }
 
-    fn load(&mut self) -> Read<Verb> {
+    fn load(&mut self) -> ParseResult<Verb> {
         let url = self.url(usize::MAX)?;
         let (mut rate, mut length) = (None, None);
         while let Some((key, value, span)) = self.setting(&["rate", "for"])? {
@@ -559,7 +559,7 @@ impl<'a> Reader<'a> {
         Ok(Verb::Load { url: url.text, host: url.host, port: url.port, path: url.path, rate, length })
     }
 
-    fn url(&mut self, max_hosts: usize) -> Read<Url> {
+    fn url(&mut self, max_hosts: usize) -> ParseResult<Url> {
         let arg = self.require("a URL such as http://w1:8080/")?;
         // The scheme is optional, as in browsers and curl.
         let rest = arg.text.strip_prefix("http://").unwrap_or(&arg.text);
@@ -574,7 +574,8 @@ impl<'a> Reader<'a> {
             Some((host, port)) => (host, self.port(&Arg { text: port.to_string(), span: arg.span })?),
             None => (authority, 80),
         };
-        let hosts: Read<Vec<_>> = host.splitn(max_hosts, ',').map(|name| self.host_word(name, arg.span)).collect();
+        let hosts: ParseResult<Vec<_>> =
+            host.splitn(max_hosts, ',').map(|name| self.host_word(name, arg.span)).collect();
         let host = hosts?.join(",");
         Ok(Url { text: format!("http://{rest}"), host, port, path: path.to_string() })
     }

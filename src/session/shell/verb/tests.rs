@@ -87,7 +87,7 @@ fn the_verb_image_takes_the_keys_of_a_scenario() {
 
 #[test]
 fn errors_show_the_expected_form() {
-    let mut shown = String::new();
+    let mut rendered = String::new();
     for line in [
         "kill",
         "kill w1 w2",
@@ -157,9 +157,9 @@ fn errors_show_the_expected_form() {
         "docker-machine ssh",
     ] {
         let error: ShellError = parse_line(line, Dialect::Lab).expect_err(line);
-        shown += &error.render(line);
+        rendered += &error.render(line);
     }
-    crate::observe::tests::settings().bind(|| insta::assert_snapshot!("shell_wrong_verbs", shown));
+    crate::observe::tests::settings().bind(|| insta::assert_snapshot!("shell_wrong_verbs", rendered));
 }
 
 #[test]

@@ -15,7 +15,7 @@ fn with_subnets(name: &str, subnets: &[&str]) -> NetworkSpec {
     NetworkSpec { ipam: subnets.iter().map(ipam).collect(), ..overlay(name) }
 }
 
-fn show(attachments: &[Attachment]) -> Vec<String> {
+fn format_attachments(attachments: &[Attachment]) -> Vec<String> {
     attachments
         .iter()
         .map(|attachment| attachment.cidr().unwrap_or_else(|| attachment.network.name().to_string()))
@@ -65,14 +65,14 @@ impl Bench {
         keys
     }
 
-    fn change(&mut self, keys: &[TaskKey], why: ChangeReason, change: impl Fn(&mut Task)) {
+    fn change(&mut self, keys: &[TaskKey], reason: ChangeReason, change: impl Fn(&mut Task)) {
         let changed = keys.iter().map(|key| {
             let mut task = Task::clone(self.state.tasks.get(*key).expect("made"));
             change(&mut task);
             task
         });
         let changed: Vec<Task> = changed.collect();
-        self.write(|tx| changed.into_iter().for_each(|task| tx.put_task(task, why)));
+        self.write(|tx| changed.into_iter().for_each(|task| tx.put_task(task, reason)));
     }
 
     fn assign(&mut self, task: TaskKey, node: NodeKey) {
@@ -86,15 +86,21 @@ impl Bench {
     }
 
     fn vips(&self, key: ServiceKey) -> Vec<String> {
-        show(&self.state.services.get(key).expect("made").endpoint.vips)
+        format_attachments(&self.state.services.get(key).expect("made").endpoint.vips)
     }
 
     fn addresses(&self, tasks: &[TaskKey]) -> Vec<String> {
-        tasks.iter().map(|task| show(&self.state.tasks.get(*task).expect("made").networks).join(" ")).collect()
+        tasks
+            .iter()
+            .map(|task| format_attachments(&self.state.tasks.get(*task).expect("made").networks).join(" "))
+            .collect()
     }
 
     fn node_addresses(&self, nodes: &[NodeKey]) -> Vec<String> {
-        nodes.iter().map(|node| show(&self.state.nodes.get(*node).expect("made").attachments).join(" ")).collect()
+        nodes
+            .iter()
+            .map(|node| format_attachments(&self.state.nodes.get(*node).expect("made").attachments).join(" "))
+            .collect()
     }
 
     fn pools(&self, key: NetworkKey) -> Vec<String> {

@@ -39,7 +39,7 @@ pub fn text(template: &str, context: &Value, lookup: Option<Lookup>) -> Result<S
         Ok(Value::String(text).into())
     };
     let dot = Typed::new(context.clone(), "*template.Context");
-    let mut run = Executor {
+    let mut executor = Executor {
         call: &call,
         strict: true,
         steps: 0,
@@ -55,8 +55,8 @@ pub fn text(template: &str, context: &Value, lookup: Option<Lookup>) -> Result<S
             1,
         )
     };
-    parse::parse(template, is_function).and_then(|nodes| run.nodes(&nodes, &dot)).map_err(with_template_name)?;
-    Ok(run.out)
+    parse::parse(template, is_function).and_then(|nodes| executor.nodes(&nodes, &dot)).map_err(with_template_name)?;
+    Ok(executor.out)
 }
 
 /// Whether [`container_spec`] has anything to expand.

@@ -48,13 +48,13 @@ pub(super) fn number(text: &str) -> Result<(Value, usize), String> {
         !(c.is_alphanumeric() || matches!(c, '.' | '_') || exponent_sign)
     };
     let end = text.char_indices().skip(1).find(ends).map_or(text.len(), |(at, _)| at);
-    let (written, digits) = (&text[..end], text[..end].replace('_', ""));
+    let (source, digits) = (&text[..end], text[..end].replace('_', ""));
     match (crate::swarm::api::go::signed(&digits), digits.parse::<f64>()) {
         (Ok(integer), _) => Ok((integer.into(), end)),
-        (_, Ok(float)) if !float.is_finite() => Err(format!("illegal number syntax: {written:?}")),
+        (_, Ok(float)) if !float.is_finite() => Err(format!("illegal number syntax: {source:?}")),
         (_, Ok(float)) if digits.contains(['.', 'e', 'E']) => Ok((float.into(), end)),
-        (_, Ok(_)) => Err(format!("integer overflow: {written:?}")),
-        _ => Err(format!("bad number syntax: {written:?}")),
+        (_, Ok(_)) => Err(format!("integer overflow: {source:?}")),
+        _ => Err(format!("bad number syntax: {source:?}")),
     }
 }
 

@@ -178,7 +178,7 @@ impl Typed {
     }
 
     /// Formats a time with a Go layout (reference time `2006-01-02 15:04:05`). `None` for other types.
-    pub fn formatted(&self, layout: &str) -> Option<String> {
+    pub fn format_time(&self, layout: &str) -> Option<String> {
         const PARTS: [(&str, &str); 18] = [
             ("2006", "%Y"),
             ("January", "%B"),

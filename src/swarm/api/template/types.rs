@@ -221,14 +221,14 @@ mod tests {
             "os.FileMode",
         ];
         const PLAIN: [&str; 4] = ["time.Time", "time.Duration", "netip.Addr", "netip.Prefix"];
-        for (name, struct_def) in STRUCTS.iter() {
-            for field in &struct_def.fields {
+        for (name, definition) in STRUCTS.iter() {
+            for field in &definition.fields {
                 let mut kind = field.kind;
                 while let Some(inner) = kind.strip_prefix('*').or_else(|| element(kind)).or_else(|| map_value(kind)) {
                     kind = inner;
                 }
-                let known = !kind.contains('.') || PLAIN.contains(&kind) || NEVER.contains(&kind);
-                assert!(known || STRUCTS.contains_key(kind), "{name}.{}: {kind}", field.name);
+                let is_builtin = !kind.contains('.') || PLAIN.contains(&kind) || NEVER.contains(&kind);
+                assert!(is_builtin || STRUCTS.contains_key(kind), "{name}.{}: {kind}", field.name);
             }
         }
     }

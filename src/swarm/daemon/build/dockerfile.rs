@@ -16,7 +16,7 @@ pub(super) struct Instruction {
     pub flags: Vec<(String, String)>,
     pub arguments: String,
     /// The bodies of its here-documents.
-    pub documents: Vec<String>,
+    pub heredocs: Vec<String>,
 }
 
 impl Instruction {
@@ -24,12 +24,12 @@ impl Instruction {
     pub fn cache_key(&self) -> String {
         format!(
             "Instruction {{ keyword: {:?}, flags: {:?}, arguments: {:?}, documents: {:?} }}",
-            self.keyword, self.flags, self.arguments, self.documents
+            self.keyword, self.flags, self.arguments, self.heredocs
         )
     }
 
     pub fn flag(&self, name: &str) -> Option<&str> {
-        self.flags.iter().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
+        self.flags.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 }
 
@@ -58,8 +58,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<(usize, Instruction)>, String> {
         let (word, mut rest) = first_word(line.trim());
         let mut instruction = Instruction { keyword: word.to_ascii_uppercase(), ..Instruction::default() };
         if !KEYWORDS.split(' ').any(|keyword| keyword == instruction.keyword) {
-            let shown: String = word.chars().take(40).collect();
-            return Err(error(format!("unknown instruction: {}", shown.escape_debug())));
+            let truncated: String = word.chars().take(40).collect();
+            return Err(error(format!("unknown instruction: {}", truncated.escape_debug())));
         }
         while let Some((flag, after)) = rest.strip_prefix("--").map(first_word) {
             let (name, value) = flag.split_once('=').unwrap_or((flag, ""));
@@ -69,11 +69,11 @@ pub(super) fn parse(text: &str) -> Result<Vec<(usize, Instruction)>, String> {
         if rest.is_empty() {
             return Err(error(format!("{} requires at least one argument", instruction.keyword)));
         }
-        let takes_documents = matches!(instruction.keyword.as_str(), "RUN" | "COPY" | "ADD");
+        let takes_heredocs = matches!(instruction.keyword.as_str(), "RUN" | "COPY" | "ADD");
         let spaced = rest.replace("<< ", "<<");
         let markers = spaced.split_whitespace().filter_map(|word| word.strip_prefix("<<"));
         for marker in markers.map(|marker| marker.trim_matches(['-', '"', '\''])) {
-            if !takes_documents || !marker.starts_with(|c: char| c.is_alphabetic() || c == '_') {
+            if !takes_heredocs || !marker.starts_with(|c: char| c.is_alphabetic() || c == '_') {
                 continue;
             }
             let mut body = String::new();
@@ -84,7 +84,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<(usize, Instruction)>, String> {
                     None => return Err(error("unterminated heredoc".into())),
                 }
             }
-            instruction.documents.push(body);
+            instruction.heredocs.push(body);
         }
         instruction.arguments = rest.to_owned();
         instructions.push((number, instruction));

@@ -51,8 +51,8 @@ impl Daemon<'_> {
             let pick = |from: &[&'static str], number: u64| {
                 from[usize::try_from(key.below(number, from.len() as u64)).unwrap_or(0)]
             };
-            for draw in 0..50 {
-                let name = format!("{}_{}", pick(&ADJECTIVES, 2 * draw), pick(&SURNAMES, 2 * draw + 1));
+            for attempt in 0..50 {
+                let name = format!("{}_{}", pick(&ADJECTIVES, 2 * attempt), pick(&SURNAMES, 2 * attempt + 1));
                 if holder(&name).is_none() {
                     return Ok(name.as_str().into());
                 }
@@ -130,12 +130,12 @@ impl Daemon<'_> {
         let name = self.container_name(&request.name, id)?;
         let (behaviour, contents) = self.engine.resolve_image(&reference, self.cx.catalogue);
         let program = Program::server(&behaviour, &contents, &request.spec);
-        let words: Vec<String> = request.spec.command.iter().chain(&request.spec.args).cloned().collect();
-        if let Some(text) = exec::not_modelled(&words)
-            && ProgramLookup::in_image(&behaviour, &contents, &words[0]) != ProgramLookup::Missing
+        let argv: Vec<String> = request.spec.command.iter().chain(&request.spec.args).cloned().collect();
+        if let Some(text) = exec::not_modelled(&argv)
+            && ProgramLookup::in_image(&behaviour, &contents, &argv[0]) != ProgramLookup::Missing
             && !(contents.built
-                || contents.is_server(&words[0])
-                || behaviour.command.split(' ').next() == Some(&words[0]))
+                || contents.is_server(&argv[0])
+                || behaviour.command.split(' ').next() == Some(&argv[0]))
         {
             return Err(ApiError::new(501, text));
         }
@@ -200,7 +200,7 @@ impl Daemon<'_> {
         let mut container = Container::new(id, name, image, behaviour, program, owner, Id::default());
         container.contents = contents;
         container.mounts = mounts.into();
-        self.engine_do(|engine, cx, out| engine.make_for(client, number, container, cx, out));
+        self.run_engine(|engine, cx, out| engine.make_for(client, number, container, cx, out));
         Ok(())
     }
 
@@ -211,7 +211,7 @@ impl Daemon<'_> {
         RequestId { client, number }: RequestId,
     ) -> Result<(), ApiError> {
         let id = self.find_container(name)?.id;
-        self.engine_do(|engine, _, out| engine.wait_for(id, client, number, removed, out));
+        self.run_engine(|engine, _, out| engine.wait_for(id, client, number, removed, out));
         Ok(())
     }
 
@@ -229,7 +229,7 @@ impl Daemon<'_> {
             return Ok(());
         }
         let RequestId { client, number } = request_id;
-        self.engine_do(|engine, cx, out| engine.attach_for(id, client, number, seen, start, cx, out));
+        self.run_engine(|engine, cx, out| engine.attach_for(id, client, number, seen, start, cx, out));
         Ok(())
     }
 
@@ -250,7 +250,7 @@ impl Daemon<'_> {
             return Err(ApiError::new(409, format!("container {} is not running", id.text())));
         }
         let request = request.clone();
-        self.engine_do(|engine, cx, out| engine.exec_for(id, request, request_id.into(), cx, out));
+        self.run_engine(|engine, cx, out| engine.exec_for(id, request, request_id.into(), cx, out));
         Ok(())
     }
 
@@ -337,7 +337,7 @@ impl Daemon<'_> {
             return Ok(());
         }
         let mut result = Ok(());
-        self.engine_do(|engine, cx, out| result = engine.connect(id, &endpoint, cx, out));
+        self.run_engine(|engine, cx, out| result = engine.connect(id, &endpoint, cx, out));
         result.map(|()| self.reply(request_id, Ok(Response::Done)))
     }
 
@@ -353,13 +353,13 @@ impl Daemon<'_> {
         let id = container.id;
         if local == "host"
             && container.runs()
-            && self.engine.local_networks(container).iter().any(|name_on_host| name_on_host == "host")
+            && self.engine.local_networks(container).iter().any(|network| network == "host")
         {
             let text = "cannot disconnect container from host network - container was created in host network mode";
             return Err(ApiError::new(400, text).into());
         }
         let mut was_connected = false;
-        self.engine_do(|engine, cx, out| was_connected = engine.disconnect(id, &local, cx, out));
+        self.run_engine(|engine, cx, out| was_connected = engine.disconnect(id, &local, cx, out));
         if was_connected {
             self.outputs.extend(swarm_network.map(|network| Output::Detach(id, network)));
             return Ok(Response::Done);

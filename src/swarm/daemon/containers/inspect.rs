@@ -166,13 +166,13 @@ impl Daemon<'_> {
         let standalone = container.own();
         let health = container.health_now(self.cx.now);
         let id = container.id.text();
-        let words = &container.program.words;
+        let argv = &container.program.words;
         let config = EffectiveConfig::of(container);
         let folder = format!("/var/lib/docker/containers/{id}");
         Ok(Response::Container(Arc::new(ContainerInspect {
             created: rfc3339(container.created_stamp.nanos()),
-            path: words.first().cloned().unwrap_or_default(),
-            args: words.get(1..).unwrap_or_default().to_vec(),
+            path: argv.first().cloned().unwrap_or_default(),
+            args: argv.get(1..).unwrap_or_default().to_vec(),
             state: self.state(container, health.as_ref()),
             image: format!("sha256:{}", container.contents.digest(&container.image)),
             resolv_conf_path: format!("{folder}/resolv.conf"),
@@ -207,10 +207,10 @@ impl Daemon<'_> {
                 stdin_once: standalone
                     .is_some_and(|standalone| standalone.order.attached && standalone.order.open_stdin),
                 env: config.env,
-                cmd: Some(config.command).filter(|words| !words.is_empty()),
+                cmd: Some(config.command).filter(|argv| !argv.is_empty()),
                 image: container.image.to_string(),
                 working_dir: config.dir,
-                entrypoint: Some(config.entrypoint).filter(|words| !words.is_empty()),
+                entrypoint: Some(config.entrypoint).filter(|argv| !argv.is_empty()),
                 healthcheck: spec.healthcheck.clone().or_else(|| container.behaviour.healthcheck.clone()),
                 labels: labels(container),
                 stop_signal: config.stop_signal,
@@ -232,8 +232,8 @@ impl Daemon<'_> {
                     if bound.address.is_empty() { vec!["0.0.0.0", "::"] } else { vec![bound.address.as_str()] };
                 let host_port =
                     |address: &str| HostPort { host_ip: address.into(), host_port: bound.published.to_string() };
-                let at = ports.entry(format!("{}/{}", bound.target, bound.protocol)).or_default();
-                at.get_or_insert_default().extend(addresses.into_iter().map(host_port));
+                let bindings = ports.entry(format!("{}/{}", bound.target, bound.protocol)).or_default();
+                bindings.get_or_insert_default().extend(addresses.into_iter().map(host_port));
             }
         }
         let mut networks = BTreeMap::new();

@@ -36,7 +36,7 @@ impl Daemon<'_> {
             );
             return Err(ApiError::new(409, text));
         }
-        self.engine_do_for_client(|engine, cx, out| engine.remove_for(id, volumes, request_id.into(), cx, out));
+        self.run_engine_for_client(|engine, cx, out| engine.remove_for(id, volumes, request_id.into(), cx, out));
         Ok(())
     }
 
@@ -60,7 +60,7 @@ impl Daemon<'_> {
             seconds => Duration::from_secs(seconds.min(86_400)),
         };
         let waiting = WaitingClient { client, number, restart };
-        self.engine_do_for_client(|engine, cx, out| engine.stop_for(id, grace, signal_name, waiting, cx, out));
+        self.run_engine_for_client(|engine, cx, out| engine.stop_for(id, grace, signal_name, waiting, cx, out));
         Ok(())
     }
 
@@ -78,7 +78,7 @@ impl Daemon<'_> {
         } else {
             let waiting = WaitingClient { client: request_id.client, number: request_id.number, restart: true };
             let no_grace = Duration::ZERO;
-            self.engine_do(|engine, cx, out| engine.stop_for(id, no_grace, None, waiting, cx, out));
+            self.run_engine(|engine, cx, out| engine.stop_for(id, no_grace, None, waiting, cx, out));
         }
         Ok(())
     }
@@ -92,7 +92,7 @@ impl Daemon<'_> {
         }
         let signal_name = signal_name.unwrap_or("KILL");
         let number = signal(signal_name).ok_or_else(|| invalid_signal(signal_name))?;
-        self.engine_do_for_client(|engine, cx, out| engine.signal(id, number, cx, out));
+        self.run_engine_for_client(|engine, cx, out| engine.signal(id, number, cx, out));
         Ok(Response::Done)
     }
 
@@ -110,7 +110,7 @@ impl Daemon<'_> {
         if paused {
             return Err(ApiError::new(409, format!("container {} is already paused", id.text())).into());
         }
-        self.engine_do_for_client(|engine, cx, out| engine.freeze(id, cx, out));
+        self.run_engine_for_client(|engine, cx, out| engine.freeze(id, cx, out));
         Ok(Response::Done)
     }
 
@@ -120,7 +120,7 @@ impl Daemon<'_> {
         if container.paused.is_none() {
             return Err(ApiError::new(409, format!("Container {} is not paused", id.text())).into());
         }
-        self.engine_do(|engine, cx, out| engine.thaw(id, cx, out));
+        self.run_engine(|engine, cx, out| engine.thaw(id, cx, out));
         Ok(Response::Done)
     }
 
@@ -139,7 +139,7 @@ impl Daemon<'_> {
             return Err(ApiError::new(409, text).into());
         }
         let old = self.find_container(name)?.name.clone();
-        self.engine_do(|engine, cx, out| engine.rename(id, &old, to, cx, out));
+        self.run_engine(|engine, cx, out| engine.rename(id, &old, to, cx, out));
         Ok(Response::Done)
     }
 }

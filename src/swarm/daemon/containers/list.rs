@@ -81,12 +81,12 @@ impl Daemon<'_> {
         containers.sort_by(|a, b| b.created_stamp.cmp(&a.created_stamp).then_with(|| a.name.cmp(&b.name)));
         let id_of = |name: &String| -> Result<ContainerId, ApiError> { Ok(self.find_container(name)?.id) };
         if let Some(before) = filters.get("before").last().map(id_of).transpose()? {
-            let at = containers.iter().position(|container| container.id == before).unwrap_or(0);
-            containers.drain(..=at);
+            let index = containers.iter().position(|container| container.id == before).unwrap_or(0);
+            containers.drain(..=index);
         }
         if let Some(since) = filters.get("since").last().map(id_of).transpose()? {
-            let at = containers.iter().position(|container| container.id == since).unwrap_or(containers.len());
-            containers.truncate(at);
+            let index = containers.iter().position(|container| container.id == since).unwrap_or(containers.len());
+            containers.truncate(index);
         }
         let any_state = all || limit.is_some() || !filters.get("status").is_empty();
         let now = self.cx.now;

@@ -123,10 +123,10 @@ pub fn health_check_path(test: &[String]) -> Option<String> {
 impl AccessLogEntry {
     /// Formats the entry in the log format of the container's server.
     pub fn line(&self, container: &Container) -> String {
-        let AccessLogEntry { at, from, asked, status, bytes } = self;
-        let HttpRequest { method, path, agent } = &**asked;
-        let when = date(at.nanos(), "%d/%b/%Y:%H:%M:%S +0000");
-        let common = format!("{from} - - [{when}] \"{method} {path} HTTP/1.1\" {status} {bytes}");
+        let AccessLogEntry { at, from, asked: request, status, bytes } = self;
+        let HttpRequest { method, path, agent } = &**request;
+        let timestamp = date(at.nanos(), "%d/%b/%Y:%H:%M:%S +0000");
+        let common = format!("{from} - - [{timestamp}] \"{method} {path} HTTP/1.1\" {status} {bytes}");
         match container.contents.name.as_str() {
             "httpd" => common,
             _ => format!("{common} \"-\" \"{agent}\" \"-\""),
@@ -143,7 +143,7 @@ impl Engine {
             entries.pop_front();
         }
         // Keep the log sorted: a request that calls upstream services can finish after a later one.
-        let index = entries.partition_point(|known| known.at <= entry.at);
+        let index = entries.partition_point(|existing| existing.at <= entry.at);
         let at = entry.at;
         entries.insert(index, entry);
         if self.is_watched(id) {

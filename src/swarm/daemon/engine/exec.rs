@@ -72,7 +72,7 @@ impl RunningExec {
         }
     }
 
-    fn answer(&mut self, result: ExecResult, out: &mut EngineOutbox) {
+    fn respond(&mut self, result: ExecResult, out: &mut EngineOutbox) {
         if let Some((client, request)) = self.client.take() {
             out.answers.push((client, request, Ok(Response::Executed(Arc::new(result)))));
         }
@@ -153,7 +153,7 @@ impl Engine {
             }
         }
         if detach {
-            exec.answer(ExecResult::default(), out);
+            exec.respond(ExecResult::default(), out);
         }
     }
 
@@ -168,9 +168,9 @@ impl Engine {
     }
 
     /// Delivers network responses to a command.
-    pub fn told(&mut self, number: u32, new: impl IntoIterator<Item = JournalEntry>) {
+    pub fn told(&mut self, number: u32, responses: impl IntoIterator<Item = JournalEntry>) {
         if let Some(exec) = self.executing.get_mut(&number) {
-            exec.told.extend(new);
+            exec.told.extend(responses);
         }
     }
 
@@ -289,7 +289,7 @@ impl Engine {
             let shell = Some(state.with_handle(number, true));
             let chunk = ExecResult { shell, ..std::mem::take(&mut exec.unread) };
             exec.last_flush = cx.now;
-            exec.answer(chunk, out);
+            exec.respond(chunk, out);
         }
         if !keep {
             self.drop_command(number, cx.now, out);
@@ -305,7 +305,7 @@ impl Engine {
             events::container(container, "exec_die", &[("execID", &exec_id), ("exitCode", &code)], self.ahead, cx, out);
         }
         exec.reported = true;
-        exec.answer(result, out);
+        exec.respond(result, out);
         if ends_container {
             self.end(id, status, cx, out);
         }
@@ -326,7 +326,7 @@ impl Engine {
     pub(super) fn kill_commands(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         for exec in self.executing.values_mut().filter(|exec| exec.container == id) {
             let result = ExecResult { status: 137, ..std::mem::take(&mut exec.unread) };
-            exec.answer(result, out);
+            exec.respond(result, out);
         }
         self.executing.retain(|_, exec| exec.container != id);
     }

@@ -36,10 +36,10 @@ fn source(mount: &MountRequest) -> Option<String> {
     }
 }
 
-/// The remainder of `path` after `folder`, if `path` is that directory or inside it.
-fn strip_dir_prefix<'a>(folder: &str, path: &'a str) -> Option<&'a str> {
-    let folder = folder.trim_end_matches('/');
-    path.strip_prefix(folder).filter(|rest| rest.is_empty() || rest.starts_with('/'))
+/// The remainder of `path` after `dir`, if `path` is that directory or inside it.
+fn strip_dir_prefix<'a>(dir: &str, path: &'a str) -> Option<&'a str> {
+    let dir = dir.trim_end_matches('/');
+    path.strip_prefix(dir).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 impl Container {
@@ -157,14 +157,14 @@ impl Engine {
     /// Populates each empty volume with the image's files at its mount point.
     pub(super) fn populate_volumes(&mut self, container: &Container) {
         for mount in container.mounts.iter().filter(|mount| mount.kind == "volume") {
-            let folder = volume_path(&mount.source);
-            if self.paths.written().within(&folder).next().is_some() {
+            let dir = volume_path(&mount.source);
+            if self.paths.written().within(&dir).next().is_some() {
                 continue;
             }
             for (path, entry) in container.contents.files.within("/") {
                 if let (Some(rest), Entry::File(file)) = (strip_dir_prefix(&normalize_path(&mount.target), path), entry)
                 {
-                    self.paths.put_file(&format!("{folder}{rest}"), file.content.clone(), container.created_stamp);
+                    self.paths.put_file(&format!("{dir}{rest}"), file.content.clone(), container.created_stamp);
                 }
             }
         }
@@ -179,13 +179,13 @@ impl Engine {
             .filter(|mount| mount.kind == "tmpfs")
             .map(|mount| normalize_path(&mount.target))
             .collect();
-        for folder in targets {
-            container.layer.take(&folder);
+        for dir in targets {
+            container.layer.take(&dir);
         }
     }
 }
 
-/// Whether `path` is `folder` or inside it.
-pub fn is_within(path: &str, folder: &str) -> bool {
-    strip_dir_prefix(folder, path).is_some()
+/// Whether `path` is `dir` or inside it.
+pub fn is_within(path: &str, dir: &str) -> bool {
+    strip_dir_prefix(dir, path).is_some()
 }

@@ -18,7 +18,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub struct LogFollowers {
     /// Attached clients, by container.
-    pub(super) attachers: BTreeMap<ContainerId, Vec<AttachedClient>>,
+    pub(super) attached_clients: BTreeMap<ContainerId, Vec<AttachedClient>>,
     /// Log subscriptions with `follow` set, by subscription ID.
     followers: BTreeMap<u64, Follower>,
     /// The deadline of each container's next-line timer.
@@ -45,8 +45,8 @@ fn cursor_after(at: i64) -> u64 {
 
 impl Engine {
     /// Opens or closes a log broker subscription for this host's tasks.
-    pub fn log_order(&mut self, order: &SubscriptionChange, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
-        let message = match order {
+    pub fn log_order(&mut self, change: &SubscriptionChange, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        let message = match change {
             SubscriptionChange::Subscribe(message) => message,
             SubscriptionChange::Close(id) => {
                 self.log_followers.followers.remove(id);
@@ -83,58 +83,58 @@ impl Engine {
 
     /// Sends new output lines to attached clients and subscriptions.
     pub(super) fn flush_output(&mut self, id: ContainerId, now: Time, out: &mut EngineOutbox) {
-        let attachers = self.log_followers.attachers.remove(&id);
+        let clients = self.log_followers.attached_clients.remove(&id);
         let Some(container) = self.containers.get(&id) else { return };
         let mut followers: Vec<_> =
             self.log_followers.followers.values_mut().filter(|follower| follower.follows(container)).collect();
-        if attachers.is_none() && followers.is_empty() {
+        if clients.is_none() && followers.is_empty() {
             return;
         }
-        let ended = match container.state {
+        let exit_code = match container.state {
             ContainerState::Exited { code, .. } => Some(code),
             _ => None,
         };
         let positions = followers.iter().map(|follower| follower.cursors.get(&id).copied().unwrap_or(0));
-        let oldest = positions.chain(attachers.iter().flatten().map(|attacher| attacher.seen)).min().unwrap_or(0);
+        let oldest = positions.chain(clients.iter().flatten().map(|client| client.seen)).min().unwrap_or(0);
         let lines = log_since(container, Time::from_nanos(i64::try_from(oldest).unwrap_or(i64::MAX)), now);
         let unseen =
             |seen: u64| lines.iter().filter(|line| cursor_after(line.at) > seen).cloned().collect::<Vec<LogLine>>();
         for follower in followers.iter_mut().filter(|_| container.has_log()) {
             let seen = follower.cursors.entry(id).or_default();
-            let new = unseen(*seen);
-            if let Some(last) = new.last() {
+            let new_lines = unseen(*seen);
+            if let Some(last) = new_lines.last() {
                 *seen = cursor_after(last.at);
                 let since = follower.message.options.since.unwrap_or(i64::MIN);
-                let new = new.into_iter().filter(|line| line.at >= since).collect();
-                out.published.push((follower.message.id, new, false));
+                let new_lines = new_lines.into_iter().filter(|line| line.at >= since).collect();
+                out.published.push((follower.message.id, new_lines, false));
             }
         }
         let mut still_waiting = Vec::new();
-        for attacher in attachers.unwrap_or_default() {
-            let mut new = unseen(attacher.seen);
+        for client in clients.unwrap_or_default() {
+            let mut new_lines = unseen(client.seen);
             let unterminated = container.runtime.output.as_ref().map_or([false; 2], |output| output.unterminated);
             for stderr in [false, true].into_iter().filter(|stderr| unterminated[usize::from(*stderr)]) {
-                if let Some(last) = new.iter_mut().rfind(|line| line.stderr == stderr) {
+                if let Some(last) = new_lines.iter_mut().rfind(|line| line.stderr == stderr) {
                     last.details.insert(AttachChunk::PARTIAL.into(), "true".into());
                 }
             }
-            if new.is_empty() && ended.is_none() {
-                still_waiting.push(attacher);
+            if new_lines.is_empty() && exit_code.is_none() {
+                still_waiting.push(client);
                 continue;
             }
-            let seen = new.iter().map(|line| cursor_after(line.at)).max().unwrap_or(attacher.seen);
-            let chunk = AttachChunk { lines: Arc::new(new), seen, ended };
-            out.answers.push((attacher.client, attacher.number, Ok(Response::Attached(chunk))));
+            let seen = new_lines.iter().map(|line| cursor_after(line.at)).max().unwrap_or(client.seen);
+            let chunk = AttachChunk { lines: Arc::new(new_lines), seen, ended: exit_code };
+            out.answers.push((client.client, client.number, Ok(Response::Attached(chunk))));
         }
         if !still_waiting.is_empty() {
-            self.log_followers.attachers.insert(id, still_waiting);
+            self.log_followers.attached_clients.insert(id, still_waiting);
         }
     }
 
     /// Whether any client or subscription follows the container's output.
     pub(super) fn is_watched(&self, id: ContainerId) -> bool {
         let following = &self.log_followers;
-        following.attachers.contains_key(&id)
+        following.attached_clients.contains_key(&id)
             || self.containers.get(&id).is_some_and(|container| {
                 container.has_log() && following.followers.values().any(|follower| follower.follows(container))
             })

@@ -122,12 +122,12 @@ impl Engine {
             None => (-1, Duration::MAX),
         };
         let output: String = exec.unread.stdout.chars().chain(exec.unread.stderr.chars()).take(OUTPUT_LIMIT).collect();
-        if let Some(before) = health.report(exec.started, duration.max(container.behaviour.probe), code, &output) {
+        if let Some(previous) = health.report(exec.started, duration.max(container.behaviour.probe), code, &output) {
             let (event, until) =
                 (Box::new(events::container_subject(container, "", &[])), exec.started - Duration::from_nanos(1));
             out.events.push(EngineEvent {
                 at: now + self.ahead,
-                subject: EventSubject::Probed { of: event, health: Box::new(before), until },
+                subject: EventSubject::Probed { of: event, health: Box::new(previous), until },
             });
         }
         if !(process.volatile && self.recheck(id, now + Duration::from_nanos(1), out)) {
@@ -207,28 +207,26 @@ pub(super) fn stop_probing(container: &mut Container, now: Time, host_time: Time
 /// The initial health of a container, and whether its check must be executed rather than predicted.
 fn initial_health(container: &Container, disk: &HostFileSystem, check: HealthCheck, now: Time) -> (Health, bool) {
     let image = &container.behaviour;
-    let never = image.never_ready || image.never_healthy;
+    let never_passes = image.never_ready || image.never_healthy;
     let inherited = container.spec().healthcheck.as_ref().is_none_or(|config| config.test.is_empty());
     let placeholder = inherited && !container.contents.built && check.test[1..] == [PLACEHOLDER_TEST];
-    let described = never || placeholder || image.healthy_after > Duration::ZERO || image.unhealthy_after.is_some();
+    let described =
+        never_passes || placeholder || image.healthy_after > Duration::ZERO || image.unhealthy_after.is_some();
     let find = |name: &str| container.find_program(&container.layer, disk, name);
-    if let Some((ending, silent)) =
+    if let Some((exit, silent)) =
         program::predict_test(&check.test, environment(container, &ExecRequest::default()), &find)
-        && if described { ending.code != 0 } else { silent }
+        && if described { exit.code != 0 } else { silent }
     {
-        let behaviour = ProbeBehaviour {
-            good_from: (ending.code == 0).then_some(now),
-            bad_from: None,
-            takes: ending.after + OVERHEAD,
-        };
+        let behaviour =
+            ProbeBehaviour { good_from: (exit.code == 0).then_some(now), bad_from: None, takes: exit.after + OVERHEAD };
         let mut health = Health::new(check, behaviour, now);
-        health.set_output(now, ending.code, "");
+        health.set_output(now, exit.code, "");
         return (health, false);
     }
     let serves = container.program.own || container.script;
     let no_page = || health_check_path(&check.test).is_some_and(|page| !serves || lacks_page(container, disk, &page));
     let behaviour = ProbeBehaviour {
-        good_from: (described && !never && !no_page()).then(|| now + image.healthy_after),
+        good_from: (described && !never_passes && !no_page()).then(|| now + image.healthy_after),
         bad_from: image.unhealthy_after.map(|after| now + after),
         takes: image.probe,
     };

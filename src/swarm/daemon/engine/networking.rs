@@ -35,25 +35,27 @@ impl Engine {
     /// The interfaces of a container. At startup, overlay networks are numbered first, then local networks, then
     /// ingress.
     pub(crate) fn interfaces(&self, container: &Container) -> Vec<Interface> {
-        let mut all = Vec::new();
+        let mut interfaces = Vec::new();
         let attachments: Vec<&Attachment> = self.places(container).collect();
-        let swarm_interface = |place: &Attachment| {
-            let address = place.address?;
+        let swarm_interface = |entry: &Attachment| {
+            let address = entry.address?;
             Some(Interface {
                 number: 0,
-                network: place.network.name().clone(),
-                key: Some(place.network.key),
-                ingress: place.network.spec.ingress,
+                network: entry.network.name().clone(),
+                key: Some(entry.network.key),
+                ingress: entry.network.spec.ingress,
                 address,
-                subnet: place.network.subnet_of(address)?,
-                mtu: place.network.mtu(),
+                subnet: entry.network.subnet_of(address)?,
+                mtu: entry.network.mtu(),
                 gateway: None,
             })
         };
-        all.extend(attachments.iter().copied().filter(|place| !place.network.spec.ingress).filter_map(swarm_interface));
+        interfaces.extend(
+            attachments.iter().copied().filter(|entry| !entry.network.spec.ingress).filter_map(swarm_interface),
+        );
         for name in self.local_networks(container) {
             if let Some(lease) = self.bridges.leased(&name, container.id) {
-                all.push(Interface {
+                interfaces.push(Interface {
                     number: 0,
                     network: name.as_str().into(),
                     key: None,
@@ -65,14 +67,15 @@ impl Engine {
                 });
             }
         }
-        all.extend(attachments.iter().copied().filter(|place| place.network.spec.ingress).filter_map(swarm_interface));
+        interfaces
+            .extend(attachments.iter().copied().filter(|entry| entry.network.spec.ingress).filter_map(swarm_interface));
         let slots = container.own().map(|standalone| &standalone.wires[..]).unwrap_or_default();
-        for (place, interface) in all.iter_mut().enumerate() {
+        for (entry, interface) in interfaces.iter_mut().enumerate() {
             let assigned = slots.iter().position(|slot| slot.as_ref() == Some(&interface.network));
-            interface.number = assigned.unwrap_or(slots.len() + place);
+            interface.number = assigned.unwrap_or(slots.len() + entry);
         }
-        all.sort_by_key(|interface| interface.number);
-        all
+        interfaces.sort_by_key(|interface| interface.number);
+        interfaces
     }
 
     /// Returns the local networks that a container is connected to while it runs.
@@ -151,7 +154,7 @@ impl Engine {
             Owner::User(standalone) => standalone.order.ports.clone(),
             Owner::Task(_) => bound_ports(container).collect(),
         };
-        let mut chosen = Vec::new();
+        let mut assigned_ports = Vec::new();
         if !ports.is_empty() {
             let mut taken = self.taken_ports(id);
             // dockerd holds every routing mesh port open on every node.
@@ -165,7 +168,7 @@ impl Engine {
                         !taken.contains(&(port.protocol.clone(), *number)) && !held_by_mesh(port, *number)
                     };
                     port.published = (FIRST_EPHEMERAL_PORT..=u16::MAX).find(free).unwrap_or(FIRST_EPHEMERAL_PORT);
-                    chosen.push(port.published);
+                    assigned_ports.push(port.published);
                 } else if held_by_mesh(port, port.published) {
                     let address = if port.address.is_empty() { "0.0.0.0" } else { &port.address };
                     let (number, protocol) = (port.published, &port.protocol);
@@ -182,9 +185,9 @@ impl Engine {
         }
         for network in &networks {
             let endpoint = endpoints.iter().find(|endpoint| endpoint.network == *network);
-            let wanted = endpoint.and_then(|endpoint| endpoint.address.parse().ok());
+            let requested_address = endpoint.and_then(|endpoint| endpoint.address.parse().ok());
             // A failed local address lease does not prevent a task from starting.
-            if let Err(error) = self.bridges.lease(network, id, wanted)
+            if let Err(error) = self.bridges.lease(network, id, requested_address)
                 && task.is_none()
             {
                 self.bridges.release(id);
@@ -195,7 +198,7 @@ impl Engine {
         if let Some(container) = self.containers.get_mut(&id) {
             match container.standalone_mut() {
                 Some(standalone) => (standalone.ports, standalone.wires) = (ports, Vec::new()),
-                None => container.chosen_ports = (!chosen.is_empty()).then(|| chosen.into()),
+                None => container.chosen_ports = (!assigned_ports.is_empty()).then(|| assigned_ports.into()),
             }
         }
         self.update_interfaces(id, None);
@@ -216,7 +219,7 @@ impl Engine {
         let Some(container) = self.containers.get(&id).filter(|container| container.own().is_some()) else { return };
         let local = self.local_networks_without(container, left);
         let attachments = self.provision.guest(id).filter(|attachment| Some(attachment.network.key) != left);
-        let wanted: Vec<Arc<str>> = attachments
+        let networks: Vec<Arc<str>> = attachments
             .map(|attachment| attachment.network.name().clone())
             .chain(local.iter().map(|name| name.as_str().into()))
             .collect();
@@ -229,9 +232,9 @@ impl Engine {
         }
         let Some(standalone) = self.containers.get_mut(&id).and_then(Container::standalone_mut) else { return };
         for slot in &mut standalone.wires {
-            slot.take_if(|name| !wanted.contains(name));
+            slot.take_if(|name| !networks.contains(name));
         }
-        for name in wanted {
+        for name in networks {
             if standalone.wires.contains(&Some(name.clone())) {
                 continue;
             }
@@ -324,15 +327,15 @@ impl Engine {
         let Some(container) = self.containers.get_mut(&id) else { return false };
         let running = container.runs();
         let Some(standalone) = container.standalone_mut() else { return false };
-        let Some(place) = standalone.endpoints.iter().position(|existing| existing.network == network) else {
+        let Some(entry) = standalone.endpoints.iter().position(|existing| existing.network == network) else {
             return false;
         };
-        standalone.endpoints.remove(place);
-        if let Some(place) = self.provision.guest_on(id, network) {
-            let left = place.network.clone();
-            self.notify_networks(id, SandboxEvent::Leaves(left.key), out);
-            self.update_interfaces(id, Some(left.key));
-            self.emit_network_event("disconnect", EventNetwork::Swarm(left), id, cx, out);
+        standalone.endpoints.remove(entry);
+        if let Some(entry) = self.provision.guest_on(id, network) {
+            let removed_network = entry.network.clone();
+            self.notify_networks(id, SandboxEvent::Leaves(removed_network.key), out);
+            self.update_interfaces(id, Some(removed_network.key));
+            self.emit_network_event("disconnect", EventNetwork::Swarm(removed_network), id, cx, out);
             return true;
         }
         self.bridges.release_one(network, id);

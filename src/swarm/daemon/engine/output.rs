@@ -47,13 +47,13 @@ pub(crate) struct Output {
 
 impl Output {
     /// Adds the output of one step. `last` also flushes unfinished lines.
-    pub fn write(&mut self, pieces: &[(bool, String)], last: bool, now: Time) {
-        if !pieces.is_empty() {
+    pub fn write(&mut self, chunks: &[(bool, String)], last: bool, now: Time) {
+        if !chunks.is_empty() {
             self.lines.drain(..self.lines.len().saturating_sub(MAX_LINES));
         }
         // Readers use timestamps as cursors, so each step needs a distinct one.
         let at = self.lines.back().map_or(now, |(at, ..)| now.max(*at + Duration::from_nanos(1)));
-        for (stderr, text) in pieces {
+        for (stderr, text) in chunks {
             let partial = &mut self.partial[usize::from(*stderr)];
             for c in text.chars() {
                 if c != '\n' {

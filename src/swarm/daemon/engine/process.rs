@@ -76,12 +76,12 @@ impl Engine {
         self.emit_mount_events(id, true, cx.now, out);
         self.resolve_command(id, cx.now);
         let Some(container) = self.container_at_generation(id, generation) else { return };
-        let runc = |missing: &Arc<str>| {
+        let runc_error = |missing: &Arc<str>| {
             format!(
                 "failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: {missing}"
             )
         };
-        if let Some(error) = start_error.or_else(|| container.program.missing.as_ref().map(runc)) {
+        if let Some(error) = start_error.or_else(|| container.program.missing.as_ref().map(runc_error)) {
             container.state = ContainerState::Created;
             container.error = Some(error.as_str().into());
             if let Some(waiting) = self.starting.remove(&id) {
@@ -126,8 +126,8 @@ impl Engine {
             self.notify_networks(id, SandboxEvent::Serves, out);
         }
         if let Some(waiting) = self.starting.remove(&id) {
-            let chosen = self.containers.get(&id).and_then(|container| container.chosen_ports.clone());
-            let outcome = chosen.map_or(Outcome::Started, Outcome::StartedOn);
+            let assigned_ports = self.containers.get(&id).and_then(|container| container.chosen_ports.clone());
+            let outcome = assigned_ports.map_or(Outcome::Started, Outcome::StartedOn);
             out.outcomes.push((waiting.task, waiting.operation, outcome));
         }
     }
@@ -136,8 +136,8 @@ impl Engine {
     fn arm_exit_timer(&mut self, id: ContainerId, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.generation += 1;
-        if let (Some(planned), None) = (container.scheduled_exit, container.paused) {
-            out.alarms.push((planned.at, EngineTimer::Ended(id, container.generation)));
+        if let (Some(scheduled_exit), None) = (container.scheduled_exit, container.paused) {
+            out.alarms.push((scheduled_exit.at, EngineTimer::Ended(id, container.generation)));
         }
     }
 
@@ -151,11 +151,14 @@ impl Engine {
         out: &mut EngineOutbox,
     ) {
         let Some(container) = self.containers.get_mut(&id) else { return };
-        let cause = container.scheduled_exit.and_then(|planned| planned.asked);
+        let cause = container.scheduled_exit.and_then(|scheduled_exit| scheduled_exit.asked);
         let exit = exit.map(|code| ProcessExit { at: cx.now, code, oom: false, by_daemon: false, asked: cause });
         container.natural_exit = exit.or_else(|| natural_exit(container, cx));
-        container.scheduled_exit =
-            container.scheduled_exit.into_iter().chain(container.natural_exit).min_by_key(|planned| planned.at);
+        container.scheduled_exit = container
+            .scheduled_exit
+            .into_iter()
+            .chain(container.natural_exit)
+            .min_by_key(|scheduled_exit| scheduled_exit.at);
         self.arm_exit_timer(id, out);
     }
 
@@ -181,7 +184,7 @@ impl Engine {
             _ => ProcessExit { at: sent + grace + KILL_TIME, code: 137, oom: false, by_daemon: true, asked: cause },
         };
         let container = self.containers.get_mut(&id).expect("callers have looked it up");
-        if container.scheduled_exit.is_none_or(|planned| stopped.at < planned.at) {
+        if container.scheduled_exit.is_none_or(|scheduled_exit| stopped.at < scheduled_exit.at) {
             container.scheduled_exit = Some(stopped);
         }
         if container.state == ContainerState::Starting {
@@ -225,12 +228,12 @@ impl Engine {
         out: &mut EngineOutbox,
     ) {
         let Some(container) = self.container_at_generation(id, generation) else { return };
-        let Some(planned) = container.scheduled_exit else { return };
-        container.oom_killed = planned.oom;
-        if planned.by_daemon {
+        let Some(scheduled_exit) = container.scheduled_exit else { return };
+        container.oom_killed = scheduled_exit.oom;
+        if scheduled_exit.by_daemon {
             self.emit_kill_event(id, Some(KILL_SIGNAL), cx, out);
         }
-        self.end(id, planned.code, cx, out);
+        self.end(id, scheduled_exit.code, cx, out);
     }
 
     /// Records that a container's process exited with `code`, and notifies everything that waits for it.
@@ -243,13 +246,13 @@ impl Engine {
         (container.state, container.state_stamp) = (ContainerState::Exited { code, at: cx.now }, host_time);
         container.generation += 1;
         container.health_generation += 1;
-        let due = container.scheduled_exit.filter(|planned| planned.at <= cx.now);
-        let cause = due.map_or(cx.asked, |planned| planned.asked);
+        let due = container.scheduled_exit.filter(|scheduled_exit| scheduled_exit.at <= cx.now);
+        let cause = due.map_or(cx.asked, |scheduled_exit| scheduled_exit.asked);
         (container.paused, container.scheduled_exit, container.natural_exit) = (None, None, None);
         container.close_runtime(cx.now);
         super::health::stop_probing(container, cx.now, host_time, out);
         let unhealthy = std::mem::take(&mut container.unhealthy);
-        let stopped = container.task().cloned();
+        let container_task = container.task().cloned();
         let (name, oom) = (container.name.clone(), container.oom_killed);
         out.happened.push(ContainerEvent::Ended { name, code, oom, asked: cause });
         self.notify_networks(id, SandboxEvent::Ended, out);
@@ -257,12 +260,12 @@ impl Engine {
         self.emit_mount_events(id, false, cx.now, out);
         self.clear_tmpfs(id);
         self.on_exit(id, code, cx, out);
-        if let Some(task) = &stopped {
+        if let Some(task) = &container_task {
             self.provision.leave(task);
         }
         if let Some(PendingOperation { task, operation }) = self.stopping.remove(&id) {
             self.waiting.remove(&id);
-            if let Some(task) = &stopped {
+            if let Some(task) = &container_task {
                 self.provision.take_down(task);
             }
             self.emit_event(id, "stop", cx, out);
@@ -378,13 +381,14 @@ impl Engine {
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        let ends = self.send_signal(id, signal, cx.now, out);
+        let predicted_exit = self.send_signal(id, signal, cx.now, out);
         let Some(container) = self.containers.get_mut(&id).filter(|container| container.runs()) else { return };
-        match ends {
+        match predicted_exit {
             Some((after, code)) if after > Duration::ZERO => {
-                let planned = ProcessExit { at: cx.now + after, code, oom: false, by_daemon: false, asked: cx.asked };
-                if container.scheduled_exit.is_none_or(|scheduled| planned.at < scheduled.at) {
-                    container.scheduled_exit = Some(planned);
+                let scheduled_exit =
+                    ProcessExit { at: cx.now + after, code, oom: false, by_daemon: false, asked: cx.asked };
+                if container.scheduled_exit.is_none_or(|scheduled| scheduled_exit.at < scheduled.at) {
+                    container.scheduled_exit = Some(scheduled_exit);
                     self.arm_exit_timer(id, out);
                 }
             }
@@ -418,8 +422,8 @@ impl Engine {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let Some(since) = container.paused.take() else { return };
         let paused_for = cx.now - since;
-        for planned in [&mut container.scheduled_exit, &mut container.natural_exit].into_iter().flatten() {
-            planned.at += paused_for;
+        for scheduled_exit in [&mut container.scheduled_exit, &mut container.natural_exit].into_iter().flatten() {
+            scheduled_exit.at += paused_for;
         }
         if let Some(health) = &mut container.health {
             health.answers.shift(since, paused_for);
@@ -446,13 +450,13 @@ impl Engine {
 
     /// Cancels the pending SIGKILLs when the daemon dies.
     pub fn spare_condemned(&mut self, out: &mut EngineOutbox) {
-        let spared: Vec<_> = self
+        let ids: Vec<_> = self
             .containers
             .values()
-            .filter(|container| container.scheduled_exit.is_some_and(|planned| planned.by_daemon))
+            .filter(|container| container.scheduled_exit.is_some_and(|scheduled_exit| scheduled_exit.by_daemon))
             .map(|container| container.id)
             .collect();
-        for id in spared {
+        for id in ids {
             let container = self.containers.get_mut(&id).expect("listed just now");
             container.scheduled_exit = container.natural_exit;
             self.arm_exit_timer(id, out);
@@ -462,9 +466,9 @@ impl Engine {
 
 /// The exit of a process that starts now and receives no signal: a normal exit or an OOM kill, whichever comes first.
 fn natural_exit(container: &Container, cx: &EngineContext<'_>) -> Option<ProcessExit> {
-    let ends = container.program.ends.filter(|_| !container.script).map(|ending| ProcessExit {
-        at: cx.now.saturating_add(ending.after),
-        code: ending.code,
+    let normal_exit = container.program.ends.filter(|_| !container.script).map(|exit| ProcessExit {
+        at: cx.now.saturating_add(exit.after),
+        code: exit.code,
         oom: false,
         by_daemon: false,
         asked: None,
@@ -476,7 +480,7 @@ fn natural_exit(container: &Container, cx: &EngineContext<'_>) -> Option<Process
         by_daemon: false,
         asked: None,
     });
-    ends.into_iter().chain(oom).min_by_key(|planned| planned.at)
+    normal_exit.into_iter().chain(oom).min_by_key(|scheduled_exit| scheduled_exit.at)
 }
 
 /// Time after the start at which a container exceeds its memory limit or the host's memory. Hosts have no swap.

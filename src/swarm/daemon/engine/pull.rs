@@ -24,7 +24,7 @@ const LOOKUP_TIME: Duration = Duration::from_millis(20);
 /// A pull in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Pull {
-    ends: Time,
+    completes_at: Time,
     /// The host's registry outage count when the pull began.
     outages: u64,
 }
@@ -84,8 +84,8 @@ impl Engine {
             return;
         }
         match self.begin_pull(image, agent_requester(&task, cx), cx) {
-            Ok(ends) => {
-                out.alarms.push((ends, EngineTimer::Pulled(task.key, operation)));
+            Ok(completes_at) => {
+                out.alarms.push((completes_at, EngineTimer::Pulled(task.key, operation)));
                 self.preparing.insert(task.key, (operation, task));
             }
             Err(error) => self.pull_failed(task, operation, error, cx, out),
@@ -100,7 +100,7 @@ impl Engine {
         cx: &EngineContext<'_>,
     ) -> Result<Time, PullFailure> {
         let (name, registry) = (canonical(reference), cx.registry);
-        let running = self.pulls.get(&name).map(|pull| pull.ends.max(cx.now));
+        let running = self.pulls.get(&name).map(|pull| pull.completes_at.max(cx.now));
         // A registry in the cluster is contacted when the pull ends.
         let hosted = registry.is_hosted(reference, cx.catalogue);
         if !hosted
@@ -109,8 +109,8 @@ impl Engine {
         {
             return Err(failure);
         }
-        if let Some(ends) = running {
-            return Ok(ends);
+        if let Some(completes_at) = running {
+            return Ok(completes_at);
         }
         let download = match registry.expected(reference) {
             Some(image) if self.custom_images.values().any(|stored| stored.id() == image.id()) => LOOKUP_TIME,
@@ -118,19 +118,19 @@ impl Engine {
             None if hosted => LOOKUP_TIME,
             None => cx.catalogue.behaviour(reference).pull,
         };
-        let ends = cx.now + download + if hosted { Duration::ZERO } else { registry.delay() };
-        self.pulls.insert(name, Pull { ends, outages: registry.outages(cx.host) });
-        Ok(ends)
+        let completes_at = cx.now + download + if hosted { Duration::ZERO } else { registry.delay() };
+        self.pulls.insert(name, Pull { completes_at, outages: registry.outages(cx.host) });
+        Ok(completes_at)
     }
 
     /// Stores the image, unless there was a registry outage during the pull.
     fn end_pull(&mut self, reference: &str, requester: Requester, cx: &EngineContext<'_>) -> Result<(), PullFailure> {
         let (name, registry) = (canonical(reference), cx.registry);
-        let broken = match self.pulls.remove(&name) {
+        let interrupted = match self.pulls.remove(&name) {
             Some(pull) => pull.outages != registry.outages(cx.host),
             None => !self.images.contains_key(&name),
         };
-        if broken && !registry.is_hosted(reference, cx.catalogue) {
+        if interrupted && !registry.is_hosted(reference, cx.catalogue) {
             return Err(registry.failure(PullError::Broken, reference));
         }
         let mutable = registry.is_mutable(reference, cx.catalogue);
@@ -217,17 +217,17 @@ impl Engine {
     ) {
         let (requested, reference) = (reference.to_owned(), canonical(reference));
         let (registry, requester) = (cx.registry, client_requester(&requested, cx));
-        let ends = if self.has_image(&requested) && !registry.is_mutable(&requested, cx.catalogue) {
+        let completes_at = if self.has_image(&requested) && !registry.is_mutable(&requested, cx.catalogue) {
             // The registry is queried even for a local image.
             registry.locate(&requested, requester, cx.catalogue).map(|_| cx.now + registry.delay())
         } else {
             self.begin_pull(&requested, requester, cx)
         };
-        match ends {
-            Ok(ends) => {
+        match completes_at {
+            Ok(completes_at) => {
                 let pull = self.next_number();
                 self.client_pulls.insert(pull, (client, number, reference, requested));
-                out.alarms.push((ends, EngineTimer::ClientPulled(pull)));
+                out.alarms.push((completes_at, EngineTimer::ClientPulled(pull)));
             }
             Err(error) => {
                 out.answers.push((client, number, Err(to_api_error(error))));
@@ -238,7 +238,7 @@ impl Engine {
     pub(super) fn on_client_pull_timer(&mut self, number: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some((client, request, reference, requested)) = self.client_pulls.remove(&number) else { return };
         let existing = self.images.get(&reference).copied();
-        let before = self.has_image(&requested).then(|| self.image_id(&requested));
+        let previous_id = self.has_image(&requested).then(|| self.image_id(&requested));
         // An image that is present only under another reference form counts as newer.
         let newer = ImageNames::of(&requested).without(existing.unwrap_or_default()) != ImageNames::default();
         let result = match self.end_pull(&requested, client_requester(&requested, cx), cx) {
@@ -248,9 +248,9 @@ impl Engine {
                 let subject = super::EventSubject::Image { action: "pull", id: name.clone(), name };
                 out.events.push(super::EngineEvent { at: cx.now + self.ahead, subject });
                 let id = self.image_id(&requested);
-                let changed = before.as_ref() != Some(&id);
-                let all = self.custom_image(&requested).map_or_else(|| layers(&reference), layers_of);
-                let layers = if changed { all } else { Vec::new() };
+                let changed = previous_id.as_ref() != Some(&id);
+                let all_layers = self.custom_image(&requested).map_or_else(|| layers(&reference), layers_of);
+                let layers = if changed { all_layers } else { Vec::new() };
                 Ok(Response::ImagePulled { digest: format!("sha256:{id}"), layers, newer: newer || changed, reference })
             }
         };
@@ -259,7 +259,7 @@ impl Engine {
 
     /// The pulls in progress and their completion times.
     pub fn pulls(&self) -> BTreeMap<&str, Time> {
-        self.pulls.iter().map(|(reference, pull)| (reference.as_str(), pull.ends)).collect()
+        self.pulls.iter().map(|(reference, pull)| (reference.as_str(), pull.completes_at)).collect()
     }
 }
 

@@ -107,7 +107,7 @@ impl Engine {
         if self.provision.guest(id).next().is_some() {
             self.notify_networks(id, SandboxEvent::Ended, out);
         }
-        for attached in self.log_followers.attachers.remove(&id).unwrap_or_default() {
+        for attached in self.log_followers.attached_clients.remove(&id).unwrap_or_default() {
             out.answers.push((attached.client, attached.number, Err(error.clone())));
         }
         self.removed_with_end(id, cx, out);
@@ -145,7 +145,7 @@ impl Engine {
     ) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let uptime = container.started_at.map_or(Duration::ZERO, |started| cx.now - started);
-        let stamp = container.generation;
+        let generation = container.generation;
         let Some(standalone) = container.standalone_mut() else { return };
         // A manual stop overrides the restart policy.
         if !cx.daemon || standalone.stopped || !standalone.wants_restart(code) {
@@ -159,20 +159,20 @@ impl Engine {
         standalone.restarts += 1;
         let at = cx.now + standalone.backoff;
         standalone.again = Some(at);
-        out.alarms.push((at, EngineTimer::Again(id, stamp)));
+        out.alarms.push((at, EngineTimer::Again(id, generation)));
     }
 
     pub(super) fn on_restart_timer(
         &mut self,
         id: ContainerId,
-        stamp: u32,
+        generation: u32,
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
         let still_due = self
             .containers
             .get(&id)
-            .is_some_and(|container| container.generation == stamp && container.is_restarting());
+            .is_some_and(|container| container.generation == generation && container.is_restarting());
         if still_due && cx.daemon {
             self.begin_start(id, cx, out);
         }
@@ -267,7 +267,7 @@ impl Engine {
         for (client, number, _) in self.waiters.remove(&container.id).unwrap_or_default() {
             out.answers.push((client, number, Ok(Response::ContainerEnded(code))));
         }
-        for attached in self.log_followers.attachers.remove(&container.id).unwrap_or_default() {
+        for attached in self.log_followers.attached_clients.remove(&container.id).unwrap_or_default() {
             let last_chunk = AttachChunk { lines: Arc::default(), seen: attached.seen, ended: Some(code) };
             out.answers.push((attached.client, attached.number, Ok(Response::Attached(last_chunk))));
         }
@@ -275,15 +275,15 @@ impl Engine {
 
     pub(super) fn take_container_clients(&mut self) -> Vec<(ClientId, u64)> {
         let waiters = std::mem::take(&mut self.waiters).into_values().flatten();
-        let attachers = std::mem::take(&mut self.log_followers.attachers).into_values().flatten();
-        let making = std::mem::take(&mut self.creating).into_values();
+        let attached_clients = std::mem::take(&mut self.log_followers.attached_clients).into_values().flatten();
+        let creating = std::mem::take(&mut self.creating).into_values();
         let exec_clients: Vec<_> = self.executing.values().filter_map(|exec| exec.client).collect();
         // A container's main process outlives the daemon.
         self.executing.retain(|_, exec| exec.main);
         waiters
             .map(|(client, number, _)| (client, number))
-            .chain(attachers.map(|attached| (attached.client, attached.number)))
-            .chain(making.map(|(client, number, _)| (client, number)))
+            .chain(attached_clients.map(|attached| (attached.client, attached.number)))
+            .chain(creating.map(|(client, number, _)| (client, number)))
             .chain(exec_clients)
             .collect()
     }
@@ -314,7 +314,7 @@ impl Engine {
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        self.log_followers.attachers.entry(id).or_default().push(AttachedClient { client, number, seen });
+        self.log_followers.attached_clients.entry(id).or_default().push(AttachedClient { client, number, seen });
         if start {
             self.emit_event(id, "attach", cx, out);
             if let Some(standalone) = self.containers.get_mut(&id).and_then(Container::standalone_mut) {

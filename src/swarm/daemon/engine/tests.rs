@@ -10,25 +10,25 @@ use crate::swarm::daemon::image::{Hosts, ImageBehaviour, ImageExit};
 use crate::swarm::daemon::registry::RegistryChange;
 use bench::Bench;
 
-fn plain() -> ImageBehaviour {
+fn default_image() -> ImageBehaviour {
     ImageBehaviour { pull: Duration::from_secs(2), start: Duration::from_millis(100), ..ImageBehaviour::default() }
 }
 
 fn ignores_sigterm() -> ImageBehaviour {
-    ImageBehaviour { stop: None, ..plain() }
+    ImageBehaviour { stop: None, ..default_image() }
 }
 
-fn with(container_spec: ContainerSpec) -> TaskSpec {
+fn task_spec(container_spec: ContainerSpec) -> TaskSpec {
     TaskSpec { container_spec, ..TaskSpec::default() }
 }
 
 fn args(words: &[&str]) -> TaskSpec {
     let args = words.iter().map(|word| (*word).to_owned()).collect();
-    with(ContainerSpec { args, ..ContainerSpec::default() })
+    task_spec(ContainerSpec { args, ..ContainerSpec::default() })
 }
 
 fn with_health_check(command: &str) -> TaskSpec {
-    with(ContainerSpec {
+    task_spec(ContainerSpec {
         healthcheck: Some(HealthConfig {
             test: vec!["CMD-SHELL".into(), command.into()],
             interval: 1_000_000_000,
@@ -47,7 +47,7 @@ fn exited(code: i32) -> Outcome {
 
 #[test]
 fn container_is_pulled_created_started_and_stopped() {
-    let mut bench = Bench::new(plain());
+    let mut bench = Bench::new(default_image());
     bench.prepare(TaskSpec::default());
     let (at, outcome) = bench.next_outcome();
     assert!(matches!(outcome, Outcome::Prepared(_)));
@@ -67,17 +67,17 @@ fn ignored_stop_signal_leads_to_sigkill() {
     let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     let (took, outcome) = bench.stop();
     assert_eq!((took, outcome), (10_150, Outcome::Stopped { code: 137 }));
-    let spec = with(ContainerSpec { stop_grace_period: Some(1_000_000_000), ..ContainerSpec::default() });
+    let spec = task_spec(ContainerSpec { stop_grace_period: Some(1_000_000_000), ..ContainerSpec::default() });
     assert_eq!(Bench::running(ignores_sigterm(), spec).stop().0, 1150);
 }
 
 #[test]
 fn service_stop_signal_is_used() {
-    let signal = |name: &str| with(ContainerSpec { stop_signal: name.into(), ..ContainerSpec::default() });
-    assert_eq!(Bench::running(plain(), signal("SIGQUIT")).stop(), (200, Outcome::Stopped { code: 0 }));
-    assert_eq!(Bench::running(plain(), signal("SIGUSR1")).stop(), (10_150, Outcome::Stopped { code: 137 }));
-    assert_eq!(Bench::running(plain(), signal("KILL")).stop(), (0, Outcome::Stopped { code: 137 }));
-    let coded = ImageBehaviour { stop_code: 143, ..plain() };
+    let signal = |name: &str| task_spec(ContainerSpec { stop_signal: name.into(), ..ContainerSpec::default() });
+    assert_eq!(Bench::running(default_image(), signal("SIGQUIT")).stop(), (200, Outcome::Stopped { code: 0 }));
+    assert_eq!(Bench::running(default_image(), signal("SIGUSR1")).stop(), (10_150, Outcome::Stopped { code: 137 }));
+    assert_eq!(Bench::running(default_image(), signal("KILL")).stop(), (0, Outcome::Stopped { code: 137 }));
+    let coded = ImageBehaviour { stop_code: 143, ..default_image() };
     assert_eq!(Bench::running(coded, TaskSpec::default()).stop().1, Outcome::Stopped { code: 143 });
 }
 
@@ -90,7 +90,7 @@ fn exit_during_grace_period_keeps_its_code() {
 #[test]
 fn container_exits_on_its_own() {
     let mut bench = Bench::running(
-        ImageBehaviour { exit: Some(ImageExit { after: Duration::from_secs(7), code: 3 }), ..plain() },
+        ImageBehaviour { exit: Some(ImageExit { after: Duration::from_secs(7), code: 3 }), ..default_image() },
         TaskSpec::default(),
     );
     assert_eq!(bench.next_outcome(), (7000, exited(3)));
@@ -99,7 +99,7 @@ fn container_exits_on_its_own() {
 /// Recording docker-29/04.
 #[test]
 fn missing_program_fails_to_start() {
-    let mut bench = Bench::new(ImageBehaviour { lacks: vec!["/no/such".into()], ..plain() });
+    let mut bench = Bench::new(ImageBehaviour { lacks: vec!["/no/such".into()], ..default_image() });
     bench.prepare(args(&["/no/such"]));
     bench.next_outcome();
     let expected = "starting container failed: failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: exec: \"/no/such\": stat /no/such: no such file or directory";
@@ -114,14 +114,14 @@ fn registry_errors_are_fatal_but_outages_are_temporary() {
         bench.prepare(TaskSpec::default());
         bench.next_outcome()
     };
-    let (at, outcome) = prepare_outcome(ImageBehaviour { missing: true, ..plain() });
+    let (at, outcome) = prepare_outcome(ImageBehaviour { missing: true, ..default_image() });
     let text = "failed to resolve reference \"docker.io/library/app:1\": docker.io/library/app:1: not found";
     assert_eq!((at, outcome), (0, Outcome::Refused(text.into())));
-    let (_, outcome) = prepare_outcome(ImageBehaviour { needs_login: true, ..plain() });
+    let (_, outcome) = prepare_outcome(ImageBehaviour { needs_login: true, ..default_image() });
     let text = "pull access denied for app, repository does not exist or may require 'docker login'";
     assert_eq!(outcome, Outcome::Refused(text.into()));
     let (_, outcome) =
-        prepare_outcome(ImageBehaviour { reachable_from: Hosts::Named(vec!["other".into()]), ..plain() });
+        prepare_outcome(ImageBehaviour { reachable_from: Hosts::Named(vec!["other".into()]), ..default_image() });
     assert!(matches!(outcome, Outcome::Temporary(_)), "{outcome:?}");
 }
 
@@ -129,7 +129,7 @@ fn registry_errors_are_fatal_but_outages_are_temporary() {
 /// registry recovers.
 #[test]
 fn pull_error_is_cached_per_task() {
-    let mut bench = Bench::new(plain());
+    let mut bench = Bench::new(default_image());
     bench.registry(RegistryChange::Down);
     bench.prepare(TaskSpec::default());
     let (_, first) = bench.next_outcome();
@@ -147,7 +147,7 @@ fn pull_error_is_cached_per_task() {
 
 #[test]
 fn pull_in_progress_is_shared_and_fails_on_outage() {
-    let mut bench = Bench::new(plain());
+    let mut bench = Bench::new(default_image());
     bench.prepare(TaskSpec::default());
     bench.advance(1000);
     bench.registry(RegistryChange::Down);
@@ -155,7 +155,7 @@ fn pull_in_progress_is_shared_and_fails_on_outage() {
     let (at, outcome) = bench.next_outcome();
     assert!(matches!(&outcome, Outcome::Temporary(err) if err.starts_with("failed to copy: ")), "{outcome:?}");
     assert_eq!(at, 1000);
-    let mut bench = Bench::new(plain());
+    let mut bench = Bench::new(default_image());
     bench.prepare(TaskSpec::default());
     bench.advance(1500);
     bench.another_task();
@@ -168,12 +168,13 @@ fn pull_in_progress_is_shared_and_fails_on_outage() {
 
 #[test]
 fn local_image_needs_no_registry() {
-    let mut bench = Bench::new(ImageBehaviour { preloaded: Hosts::Named(vec!["h1".into()]), missing: true, ..plain() });
+    let mut bench =
+        Bench::new(ImageBehaviour { preloaded: Hosts::Named(vec!["h1".into()]), missing: true, ..default_image() });
     bench.registry(RegistryChange::Down);
     bench.prepare(TaskSpec::default());
     assert!(matches!(bench.next_outcome().1, Outcome::Prepared(_)));
     // A tag is still checked at the registry, even a slow one.
-    let mut bench = Bench::new(ImageBehaviour { preloaded: Hosts::All, ..plain() });
+    let mut bench = Bench::new(ImageBehaviour { preloaded: Hosts::All, ..default_image() });
     bench.registry(RegistryChange::Slow(Duration::from_secs(5)));
     bench.prepare(TaskSpec::default());
     assert!(bench.next_outcome().0 >= 5060);
@@ -188,20 +189,20 @@ fn an_unhealthy_container_is_stopped_and_its_task_never_ran() {
     let (at, outcome) = bench.start();
     let detail = ": dockerexec: unhealthy container";
     assert_eq!(outcome, Outcome::Exited { code: 137, detail });
-    let up = bench.ran_for();
-    assert_eq!(up, 1060 + 1060 + 1150, "two probes, then the grace period");
-    assert!(at >= up);
+    let uptime = bench.run_time_millis();
+    assert_eq!(uptime, 1060 + 1060 + 1150, "two probes, then the grace period");
+    assert!(at >= uptime);
 }
 
 /// [quirk] If an unhealthy container exits with 0 on its stop signal, the agent treats the start as successful and the
 /// task as complete.
 #[test]
 fn unhealthy_container_that_exits_zero_completes() {
-    let mut bench = Bench::new(ImageBehaviour { healthy_after: Duration::from_secs(5), ..plain() });
+    let mut bench = Bench::new(ImageBehaviour { healthy_after: Duration::from_secs(5), ..default_image() });
     bench.prepare(with_health_check("curl -f http://localhost/"));
     bench.next_outcome();
     assert_eq!(bench.start().1, Outcome::Started);
-    assert_eq!(bench.ran_for(), 1060 + 1060 + 200);
+    assert_eq!(bench.run_time_millis(), 1060 + 1060 + 200);
     bench.wait();
     assert_eq!(bench.next_outcome(), (0, exited(0)));
 }
@@ -215,24 +216,24 @@ fn start_period_allows_slow_startup() {
         healthy_after: Duration::from_secs(5),
         unhealthy_after: Some(Duration::from_secs(20)),
         stop_code: 143,
-        ..plain()
+        ..default_image()
     };
     let mut bench = Bench::new(image);
     bench.prepare(spec);
     bench.next_outcome();
     let (_, outcome) = bench.start();
     assert_eq!(outcome, Outcome::Started);
-    assert!((5000..=5700).contains(&bench.up_for()), "healthy after {} ms", bench.up_for());
+    assert!((5000..=5700).contains(&bench.uptime_millis()), "healthy after {} ms", bench.uptime_millis());
     bench.wait();
     let (_, outcome) = bench.next_outcome();
     let detail = ": dockerexec: unhealthy container";
     assert_eq!(outcome, Outcome::Exited { code: 143, detail });
-    assert!((21_000..=23_500).contains(&bench.ran_for()), "ended after {} ms", bench.ran_for());
+    assert!((21_000..=23_500).contains(&bench.run_time_millis()), "ended after {} ms", bench.run_time_millis());
 }
 
 #[test]
 fn unmanaged_unhealthy_container_keeps_running() {
-    let mut bench = Bench::running(plain(), with_health_check("true"));
+    let mut bench = Bench::running(default_image(), with_health_check("true"));
     bench.cancel();
     bench.make_unhealthy();
     bench.advance(60_000);
@@ -246,7 +247,7 @@ fn unmanaged_unhealthy_container_keeps_running() {
 /// A healthy container needs one timer for the first success, and none for later probes.
 #[test]
 fn healthy_container_needs_one_timer() {
-    let mut bench = Bench::running(plain(), with_health_check("true"));
+    let mut bench = Bench::running(default_image(), with_health_check("true"));
     bench.advance(24 * 3600 * 1000);
     assert_eq!(bench.health_timers(), 1);
     let health = bench.container().health_now(bench.now()).expect("it is checked");
@@ -264,7 +265,7 @@ fn exceeding_the_memory_limit_triggers_oom_kill() {
         }),
         ..TaskSpec::default()
     };
-    let image = ImageBehaviour { memory: 32 << 20, memory_growth: 4 << 20, ..plain() };
+    let image = ImageBehaviour { memory: 32 << 20, memory_growth: 4 << 20, ..default_image() };
     let mut bench = Bench::running(image.clone(), limited.clone());
     assert_eq!(bench.next_outcome(), (8100, exited(137)));
     assert!(bench.container().oom_killed);
@@ -273,13 +274,13 @@ fn exceeding_the_memory_limit_triggers_oom_kill() {
     bench.advance(60_000);
     assert!(bench.container().runs());
     // A container that starts above its limit is killed almost immediately.
-    let mut bench = Bench::running(ImageBehaviour { memory: 65 << 20, ..plain() }, limited);
+    let mut bench = Bench::running(ImageBehaviour { memory: 65 << 20, ..default_image() }, limited);
     assert_eq!(bench.next_outcome(), (100, exited(137)));
 }
 
 #[test]
 fn engine_rejects_invalid_swappiness() {
-    let mut bench = Bench::new(plain());
+    let mut bench = Bench::new(default_image());
     bench.prepare(TaskSpec {
         resources: Some(ResourceRequirements { memory_swappiness: Some(200), ..ResourceRequirements::default() }),
         ..TaskSpec::default()
@@ -314,13 +315,13 @@ fn manual_operations_on_a_task_container_match_recording() {
 #[test]
 fn pause_delays_the_exit() {
     let exit = Some(ImageExit { after: Duration::from_secs(7), code: 3 });
-    let mut bench = Bench::running(ImageBehaviour { exit, ..plain() }, TaskSpec::default());
+    let mut bench = Bench::running(ImageBehaviour { exit, ..default_image() }, TaskSpec::default());
     bench.freeze();
     bench.advance(10_000);
     bench.unfreeze();
     assert_eq!(bench.next_outcome(), (7000, exited(3)));
     // A stop unpauses the container first.
-    let mut bench = Bench::running(plain(), TaskSpec::default());
+    let mut bench = Bench::running(default_image(), TaskSpec::default());
     bench.freeze();
     bench.advance(1000);
     assert_eq!(bench.stop(), (200, Outcome::Stopped { code: 0 }));
@@ -331,7 +332,7 @@ fn daemon_death_cancels_pending_sigkill() {
     let mut bench = Bench::running(ignores_sigterm(), TaskSpec::default());
     bench.begin_stop();
     bench.advance(3000);
-    bench.daemon_dies();
+    bench.kill_daemon();
     bench.advance(60_000);
     assert!(bench.container().runs());
 }

@@ -24,7 +24,7 @@ impl ProbeWindow {
     /// Appends the events of one container's probes.
     fn append_events(&self, container: &EventSubject, health: &Health, until: Time, generated: &mut Vec<EngineEvent>) {
         let EventSubject::Container { id, .. } = container else { return };
-        let (ended, next) = health.probes(until, MAX_EVENTS / 3 + 1);
+        let (finished, next) = health.probes(until, MAX_EVENTS / 3 + 1);
         let line = exec_line(&test_command(&health.check().test));
         let mut emit = |at: Time, action: String, exec: &str, code: Option<&str>| {
             if at <= self.since || at > until {
@@ -39,7 +39,7 @@ impl ProbeWindow {
             generated.push(EngineEvent { at: at + self.clock_offset, subject });
         };
         let in_progress = next.map(|start| (start, None));
-        for (start, end) in ended.iter().map(|probe| (probe.start, Some(probe))).chain(in_progress) {
+        for (start, end) in finished.iter().map(|probe| (probe.start, Some(probe))).chain(in_progress) {
             let exec = self.exec_id(*id, start);
             for action in ["exec_create", "exec_start"] {
                 emit(start, format!("{action}: {line}"), &exec, None);
@@ -67,13 +67,13 @@ impl Daemon<'_> {
     pub(super) fn add_probes(&mut self) {
         let now = self.cx.now;
         let clock_offset = self.wall() - now;
-        let EventLog { entries: kept, probed, .. } = &mut self.events;
+        let EventLog { entries, probe_cursor: probed, .. } = &mut self.events;
         let (since, number) = std::mem::replace(probed, (now, 0));
-        let first_new = kept.iter().position(|(sequence, _)| *sequence > number).unwrap_or(kept.len());
+        let first_new = entries.iter().position(|(sequence, _)| *sequence > number).unwrap_or(entries.len());
         let mut generated = Vec::new();
         let window = ProbeWindow { since, until: now, clock_offset, seed: self.cx.seed };
         let mut recent: Vec<Arc<EngineEvent>> = Vec::new();
-        for (_, event) in kept.drain(first_new..) {
+        for (_, event) in entries.drain(first_new..) {
             match &event.subject {
                 EventSubject::Probed { of: container, health, until } => {
                     window.append_events(container, health, *until, &mut generated)
@@ -95,7 +95,7 @@ impl Daemon<'_> {
             log.last += 1;
             log.entries.push_back((log.last, event));
         }
-        log.probed.1 = log.last;
+        log.probe_cursor.1 = log.last;
         let excess = log.entries.len().saturating_sub(MAX_EVENTS);
         log.entries.drain(..excess);
     }

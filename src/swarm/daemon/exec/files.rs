@@ -242,20 +242,21 @@ impl<'a> Files<'a> {
         }
         let at = self.wall_clock();
         let old = self.file(path).unwrap_or(File { content: Arc::default(), mode: 0o644, owner, at });
-        let kept: &[u8] = if append { &old.content } else { &[] };
-        if kept.len() >= MAX_APPENDABLE_BYTES && !content.is_empty() {
+        let existing: &[u8] = if append { &old.content } else { &[] };
+        if existing.len() >= MAX_APPENDABLE_BYTES && !content.is_empty() {
             return Err("File too large".into());
         }
         let used = self.used.unwrap_or_else(|| {
             let others = self.cx.engine.containers.values().filter(|other| other.id != self.cx.container.id);
             others.map(|other| other.layer.bytes()).sum::<usize>() + self.layer.bytes() + self.disk.written().bytes()
         });
-        let used = used.saturating_sub(old.content.len()) + kept.len() + content.len();
+        let used = used.saturating_sub(old.content.len()) + existing.len() + content.len();
         if !content.is_empty() && (self.cx.disk_full || used > MAX_HOST_BYTES) {
             return Err("No space left on device".into());
         }
-        let all = if append && content.is_empty() { old.content.clone() } else { [kept, content].concat().into() };
-        self.put(path, File { content: all, at, ..old })?;
+        let new_content =
+            if append && content.is_empty() { old.content.clone() } else { [existing, content].concat().into() };
+        self.put(path, File { content: new_content, at, ..old })?;
         self.used = Some(used);
         self.changes.push(Change::Write { path: path.to_owned(), content: content.into(), append });
         Ok(())

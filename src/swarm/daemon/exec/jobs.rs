@@ -43,7 +43,7 @@ pub(super) enum Work {
     Client {
         exec: Box<Exec>,
         started: Time,
-        told: Vec<JournalEntry>,
+        journal: Vec<JournalEntry>,
         request: Option<u64>,
     },
     Ping {
@@ -131,7 +131,7 @@ impl<'a> Step<'a, '_> {
             self.process.read_placeholder |=
                 matches!(outcome, Outcome::Answered(page) if page.file.is_none() && page.status < 400);
             for job in &mut self.process.jobs {
-                if let Work::Client { told: journal, request, .. } = &mut job.work
+                if let Work::Client { journal, request, .. } = &mut job.work
                     && request.take_if(|request| *request == *number).is_some()
                 {
                     journal.push(entry.clone());
@@ -174,7 +174,7 @@ impl<'a> Step<'a, '_> {
                 self.progress.server_stopped = true;
                 Err(CommandOutput::failed(status, ""))
             }
-            Work::Client { exec, started, told: journal, .. } => self.run_client(exec, started, journal),
+            Work::Client { exec, started, journal, .. } => self.run_client(exec, started, journal),
             Work::Ping { ping, started } => self.run_ping(pid, ping, started),
             Work::Listen(_) => Err(CommandOutput::failed(1, "nc: timeout\n")),
             Work::Follow { path, offset } => self.follow(pid, path, offset),
@@ -208,7 +208,7 @@ impl<'a> Step<'a, '_> {
         let args: Vec<&str> = exec.argv[1..].iter().map(String::as_str).collect();
         let (name, container) = (basename(&exec.argv[0]), self.container());
         // A health check is rerun when its container changes. A script is not, so its result cannot be reused.
-        self.depends_on_others(self.exec.role != Role::HealthCheck);
+        self.mark_volatile_if(self.exec.role != Role::HealthCheck);
         if let Some((text, stderr)) = container.contents.reply(&exec.argv) {
             return Err(if stderr { CommandOutput::failed(0, text) } else { CommandOutput::success(text) });
         }
@@ -231,20 +231,20 @@ impl<'a> Step<'a, '_> {
         self.assume_program(&exec)
     }
 
-    fn depends_on_others(&self, depends: bool) {
-        self.machine.volatile.set(self.machine.volatile.get() || depends);
+    fn mark_volatile_if(&self, condition: bool) {
+        self.machine.volatile.set(self.machine.volatile.get() || condition);
     }
 
-    fn is_own_address(&self, address: Ipv4Addr) -> bool {
+    fn is_local_address(&self, address: Ipv4Addr) -> bool {
         address.is_loopback() || self.machine.files.cx.interfaces().iter().any(|interface| interface.address == address)
     }
 
-    fn note_lookups(&mut self, entries: Vec<JournalEntry>) {
+    fn record_lookups(&mut self, entries: Vec<JournalEntry>) {
         for entries in &entries {
-            let JournalEntry::Name(name, answer) = entries else { continue };
+            let JournalEntry::Name(name, response) = entries else { continue };
             let fixed = &**name == "localhost" || name.parse::<Ipv4Addr>().is_ok();
-            self.depends_on_others(!fixed && **name != self.container().hostname());
-            if *answer == Answer::NoSuchName && clients::is_public_name(name) {
+            self.mark_volatile_if(!fixed && **name != self.container().hostname());
+            if *response == Answer::NoSuchName && clients::is_public_name(name) {
                 self.progress.assumptions.push(t!(container_no_internet, name));
             }
         }
@@ -260,12 +260,12 @@ impl<'a> Step<'a, '_> {
             result.or_else(|| Some(clients::probe(&client, name, container.probe(&exec.argv, &variables(&exec))?)));
         let (mut result, (new_entries, pending)) = (result.unwrap_or_default(), client.finish());
         journal.extend(new_entries.iter().cloned());
-        self.note_lookups(new_entries);
-        self.depends_on_others(name == "nslookup" || self.exec.role != Role::HealthCheck);
+        self.record_lookups(new_entries);
+        self.mark_volatile_if(name == "nslookup" || self.exec.role != Role::HealthCheck);
         let wake = match pending {
             Some(PendingOperation::Moment(at)) => at,
             Some(pending @ PendingOperation::Page { to, .. }) => {
-                self.note_connection(to);
+                self.record_connection(to);
                 self.progress.requests.push((exec.pid, pending));
                 Time::MAX
             }
@@ -285,14 +285,14 @@ impl<'a> Step<'a, '_> {
                 return Err(result);
             }
         };
-        Ok((wake, Work::Client { exec, started, told: journal, request: None }))
+        Ok((wake, Work::Client { exec, started, journal, request: None }))
     }
 
-    fn note_connection(&mut self, (address, port): (Ipv4Addr, u16)) {
-        let (container, is_local) = (self.container(), self.is_own_address(address));
+    fn record_connection(&mut self, (address, port): (Ipv4Addr, u16)) {
+        let (container, is_local) = (self.container(), self.is_local_address(address));
         // A container without interfaces may use the host's network, where `localhost` reaches other containers.
         let shared = self.machine.files.cx.interfaces().is_empty();
-        self.depends_on_others(!is_local || shared || container.behaviour.asks().next().is_some());
+        self.mark_volatile_if(!is_local || shared || container.behaviour.asks().next().is_some());
         if is_local
             && self.exec.role == Role::HealthCheck
             && self.runs_unknown_server()
@@ -315,20 +315,20 @@ impl<'a> Step<'a, '_> {
         let ping = Ping::start(&client, args);
         match &ping {
             Ok(ping) if ping.external => self.progress.assumptions.push(t!(container_ping_assumed, name = ping.name)),
-            _ => self.note_lookups(client.finish().0),
+            _ => self.record_lookups(client.finish().0),
         }
         Ok((self.now, Work::Ping { ping: Box::new(ping?), started: self.now }))
     }
 
     fn run_ping(&mut self, pid: Pid, mut ping: Box<Ping>, started: Time) -> JobStep {
         let local = matches!(ping.name.as_str(), "localhost" | "127.0.0.1");
-        self.depends_on_others(!local || self.exec.role != Role::HealthCheck);
-        let (result, ended) = ping.step(&self.client(started, &[]));
-        if ended {
+        self.mark_volatile_if(!local || self.exec.role != Role::HealthCheck);
+        let (result, finished) = ping.step(&self.client(started, &[]));
+        if finished {
             return Err(result);
         }
         self.print(pid, &result.out)?;
-        Ok(((self.now + result.took).max(self.admit()), Work::Ping { ping, started }))
+        Ok(((self.now + result.took).max(self.throttle()), Work::Ping { ping, started }))
     }
 
     fn listen(&self, listener: Listener) -> JobStep {
@@ -366,7 +366,7 @@ impl<'a> Step<'a, '_> {
         if content.len() == offset {
             return Ok((Time::MAX, Work::Follow { path, offset }));
         }
-        self.depends_on_others(true);
+        self.mark_volatile_if(true);
         self.print(pid, &String::from_utf8_lossy(content.get(offset..).unwrap_or(&content)))?;
         // The delay prevents a `tail` that appends to its own input from looping without time advancing.
         Ok((self.now + Duration::from_secs(1), Work::Follow { path, offset: content.len() }))
@@ -375,7 +375,7 @@ impl<'a> Step<'a, '_> {
     /// The container's processes, followed by `self_command` if the program lists itself.
     fn process_table(&mut self, self_command: Option<String>) -> Vec<ps::Entry> {
         let (container, engine) = (self.container(), &self.machine.files.cx.engine);
-        self.depends_on_others(container.script);
+        self.mark_volatile_if(container.script);
         self.process.unmodelled |= self.runs_unknown_server();
         let user = super::machine::User::parse(&container.spec().user).name;
         let mut table = vec![ps::Entry { pid: 1, user: user.clone(), command: container.runtime.argv().join(" ") }];

@@ -36,7 +36,7 @@ impl User {
         Self { name: if id(user) == 0 { "root" } else { user }.to_owned(), ids: (id(user), id(group)) }
     }
 
-    fn may(&self, access: u32, file: &File) -> bool {
+    fn can_access(&self, access: u32, file: &File) -> bool {
         let shift = match () {
             () if file.owner.0 == self.ids.0 => 6,
             () if file.owner.1 == self.ids.1 => 3,
@@ -75,7 +75,7 @@ impl Machine<'_> {
         file
     }
 
-    fn may_change_entry(&self, path: &str) -> Result<(), String> {
+    fn check_parent_writable(&self, path: &str) -> Result<(), String> {
         let mounted = self.files.cx.container.mount_at(path).is_some();
         if self.user.ids.0 != 0 && !mounted && ROOT_ONLY.contains(&parent_dir(path)) {
             Err(DENIED.into())
@@ -102,7 +102,7 @@ impl System for Machine<'_> {
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
         match self.file(path) {
-            Some(file) if self.user.may(READ, &file) => Ok(file.content),
+            Some(file) if self.user.can_access(READ, &file) => Ok(file.content),
             Some(_) => Err(DENIED.into()),
             None if self.files.is_folder(path) => Err("Is a directory".into()),
             None => Err(NOT_FOUND.into()),
@@ -116,22 +116,22 @@ impl System for Machine<'_> {
 
     fn write(&mut self, path: &str, content: &[u8], append: bool) -> Result<(), String> {
         match self.files.file(path) {
-            Some(file) if !self.user.may(WRITE, &file) => return Err(DENIED.into()),
+            Some(file) if !self.user.can_access(WRITE, &file) => return Err(DENIED.into()),
             Some(_) => {}
-            None => self.may_change_entry(path)?,
+            None => self.check_parent_writable(path)?,
         }
         self.unknown_path.set(None);
         self.files.write(path, content, append, self.user.ids)
     }
 
     fn create_dir(&mut self, path: &str) -> Result<(), String> {
-        self.may_change_entry(path)?;
+        self.check_parent_writable(path)?;
         self.unknown_path.set(None);
         self.files.make_folder(path)
     }
 
     fn remove(&mut self, path: &str) -> Result<(), String> {
-        self.may_change_entry(path)?;
+        self.check_parent_writable(path)?;
         self.files.remove(path)
     }
 

@@ -143,10 +143,10 @@ impl Process {
         let volatile = machine.volatile.get() || progress.written.is_some();
         self.volatile |= volatile;
         self.reads_files |= machine.read_files.get();
-        let quiet = exec.role == Role::Main && !volatile && !self.spinning && self.signals.is_empty();
-        let alone = |pid: Pid| self.jobs.iter().all(|job| job.pid == pid || job.is_idle());
-        let whole_lines = progress.output.iter().all(|(_, text)| text.ends_with('\n'));
-        match slept.filter(|(pid, _)| quiet && whole_lines && alone(*pid)) {
+        let can_repeat = exec.role == Role::Main && !volatile && !self.spinning && self.signals.is_empty();
+        let is_only_active_job = |pid: Pid| self.jobs.iter().all(|job| job.pid == pid || job.is_idle());
+        let complete_lines = progress.output.iter().all(|(_, text)| text.ends_with('\n'));
+        match slept.filter(|(pid, _)| can_repeat && complete_lines && is_only_active_job(*pid)) {
             Some(sleep) => progress.repeat = self.cycle.observe(&self.shell, sleep, &progress.output, now),
             None => self.resume(now),
         }
@@ -227,7 +227,7 @@ impl Step<'_, '_> {
     }
 
     fn run(&mut self) {
-        let (mut slices, mut earlier) = (0, None);
+        let (mut slices, mut previous_state) = (0, None);
         self.process.spinning = false;
         self.refuel(SLICE);
         self.receive_responses();
@@ -237,12 +237,12 @@ impl Step<'_, '_> {
                 Effect::Notice(text) => self.notice(text),
                 Effect::Sleep { pid, duration } => {
                     let duration = duration.max(Duration::from_millis(1));
-                    let wake = self.now.saturating_add(duration).max(self.admit());
+                    let wake = self.now.saturating_add(duration).max(self.throttle());
                     self.slept = Some((pid, duration)).filter(|_| wake < Time::MAX);
                     self.process.jobs.push(Job::sleep(pid, duration, wake));
                 }
                 Effect::Exec(exec) => {
-                    let (pid, command, wake) = (exec.pid, exec.argv.join(" "), self.admit());
+                    let (pid, command, wake) = (exec.pid, exec.argv.join(" "), self.throttle());
                     self.process.jobs.push(Job { pid, command, wake, work: Work::Start(exec) });
                 }
                 Effect::RawLine { pid, .. } => self.process.shell.finish(pid, 127),
@@ -257,9 +257,9 @@ impl Step<'_, '_> {
                     self.deliver_signal();
                     slices += 1;
                     let pure = !self.machine.volatile.get() && !self.machine.files.is_changed();
-                    let endless = pure && earlier.as_ref() == Some(&self.process.shell);
+                    let endless = pure && previous_state.as_ref() == Some(&self.process.shell);
                     if slices < 3 && !(endless && self.progress.output.is_empty()) {
-                        earlier = Some(self.process.shell.clone());
+                        previous_state = Some(self.process.shell.clone());
                         self.refuel(if slices == 1 { SLICE } else { ITERATIONS });
                     } else if !self.stop_busy_loop(slices < 3) {
                         return;
@@ -329,7 +329,7 @@ impl Step<'_, '_> {
     }
 
     /// Applies the rate limit. Returns the earliest time for one more sleep or program.
-    pub fn admit(&mut self) -> Time {
+    pub fn throttle(&mut self) -> Time {
         let cost = Duration::from_millis(1_000 / RATE);
         self.process.limit_recovers_at = self.process.limit_recovers_at.max(self.now) + cost;
         let earliest = self.process.limit_recovers_at.saturating_sub(cost * BURST);

@@ -28,11 +28,11 @@ pub(crate) fn environment(container: &Container, request: &ExecRequest) -> Envir
     let dirs = [&request.dir, &container.spec().dir, &container.contents.workdir];
     let dir = dirs.into_iter().find(|dir| !dir.is_empty()).map_or("/", |dir| dir);
     let mut defaults = vec![format!("PATH={PATH}"), format!("HOSTNAME={}", container.hostname()), "HOME=/root".into()];
-    if request.tty || container.own().is_some_and(|own| own.order.tty) {
+    if request.tty || container.own().is_some_and(|container_env| container_env.order.tty) {
         defaults.push("TERM=xterm".into());
     }
-    let own = container.env();
-    let pairs = defaults.iter().chain(&container.contents.env).chain(&own).chain(&request.env);
+    let container_env = container.env();
+    let pairs = defaults.iter().chain(&container.contents.env).chain(&container_env).chain(&request.env);
     let pairs = pairs.filter_map(|pair| pair.split_once('=')).map(|(key, value)| (key.to_owned(), value.to_owned()));
     Environment::new(&shell::absolute("/", dir), pairs)
 }

@@ -19,7 +19,7 @@ fn check(interval: i64, retries: u64) -> HealthCheck {
     }
 }
 
-fn answers(good_from: Option<i64>, bad_from: Option<i64>) -> ProbeBehaviour {
+fn probe_behaviour(good_from: Option<i64>, bad_from: Option<i64>) -> ProbeBehaviour {
     ProbeBehaviour { good_from: good_from.map(at), bad_from: bad_from.map(at), takes: Duration::from_millis(60) }
 }
 
@@ -27,7 +27,7 @@ fn answers(good_from: Option<i64>, bad_from: Option<i64>) -> ProbeBehaviour {
 /// probes.
 #[test]
 fn two_failures_in_a_row_are_unhealthy_as_recorded() {
-    let mut health = Health::new(check(1000, 2), answers(None, None), at(0));
+    let mut health = Health::new(check(1000, 2), probe_behaviour(None, None), at(0));
     assert_eq!(health.next_change(), Some(at(2120)));
     health.advance(at(2119));
     assert_eq!((health.status(), health.failing_streak()), (HealthStatus::Starting, 1));
@@ -40,7 +40,7 @@ fn two_failures_in_a_row_are_unhealthy_as_recorded() {
 
 #[test]
 fn one_success_resets_the_failing_streak() {
-    let mut health = Health::new(check(1000, 3), answers(Some(2500), None), at(0));
+    let mut health = Health::new(check(1000, 3), probe_behaviour(Some(2500), None), at(0));
     health.advance(at(2200));
     assert_eq!(health.failing_streak(), 2);
     assert_eq!(health.next_change(), Some(at(3180)));
@@ -57,18 +57,18 @@ fn start_period_ignores_failures_and_uses_start_interval() {
         interval: Duration::from_secs(30),
         ..check(0, 1)
     };
-    let mut health = Health::new(check.clone(), answers(None, None), at(0));
+    let mut health = Health::new(check.clone(), probe_behaviour(None, None), at(0));
     health.advance(at(9000));
     assert_eq!((health.failing_streak(), health.log().count()), (0, 4));
     // The fifth probe starts at 10.24 s, after the start period, so it counts.
     assert_eq!(health.next_change(), Some(at(10_300)));
-    let healthy = Health::new(check, answers(Some(3000), None), at(0));
+    let healthy = Health::new(check, probe_behaviour(Some(3000), None), at(0));
     assert_eq!(healthy.next_change(), Some(at(4120)), "the start interval finds it early");
 }
 
 #[test]
 fn a_probe_that_takes_too_long_has_failed() {
-    let slow = ProbeBehaviour { takes: Duration::from_secs(3), ..answers(Some(0), None) };
+    let slow = ProbeBehaviour { takes: Duration::from_secs(3), ..probe_behaviour(Some(0), None) };
     let mut health = Health::new(check(1000, 1), slow, at(0));
     assert_eq!(health.next_change(), Some(at(2000)));
     health.advance(at(2000));
@@ -77,7 +77,7 @@ fn a_probe_that_takes_too_long_has_failed() {
 
 #[test]
 fn a_pause_makes_it_unhealthy_until_the_next_success() {
-    let mut health = Health::new(check(1000, 3), answers(Some(0), None), at(0));
+    let mut health = Health::new(check(1000, 3), probe_behaviour(Some(0), None), at(0));
     health.advance(at(5000));
     assert_eq!(health.status(), HealthStatus::Healthy);
     health.unwatch();
@@ -102,7 +102,7 @@ fn service_values_override_image_values() {
 /// Reference implementation that runs every probe.
 struct Naive {
     check: HealthCheck,
-    answers: ProbeBehaviour,
+    probe_behaviour: ProbeBehaviour,
     status: HealthStatus,
     streak: u64,
     log: Vec<ProbeResult>,
@@ -111,9 +111,9 @@ struct Naive {
 }
 
 impl Naive {
-    fn new(check: HealthCheck, answers: ProbeBehaviour) -> Self {
+    fn new(check: HealthCheck, behaviour: ProbeBehaviour) -> Self {
         let (status, log, changes) = (HealthStatus::Starting, Vec::new(), Vec::new());
-        let mut naive = Self { check, answers, status, streak: 0, log, changes, timer: Time::ZERO };
+        let mut naive = Self { check, probe_behaviour: behaviour, status, streak: 0, log, changes, timer: Time::ZERO };
         naive.reset(Time::ZERO);
         naive
     }
@@ -126,14 +126,14 @@ impl Naive {
     fn advance(&mut self, now: Time) {
         loop {
             let start = self.timer;
-            let timed_out = self.answers.takes > self.check.timeout;
-            let end = start + if timed_out { self.check.timeout } else { self.answers.takes };
+            let timed_out = self.probe_behaviour.takes > self.check.timeout;
+            let end = start + if timed_out { self.check.timeout } else { self.probe_behaviour.takes };
             if end > now {
                 return;
             }
             let good = !timed_out
-                && self.answers.good_from.is_some_and(|good| start >= good)
-                && self.answers.bad_from.is_none_or(|bad| start < bad);
+                && self.probe_behaviour.good_from.is_some_and(|good| start >= good)
+                && self.probe_behaviour.bad_from.is_none_or(|bad| start < bad);
             self.log.push(ProbeResult { start, end, good, timed_out });
             let before = self.status;
             if good {
@@ -171,10 +171,10 @@ proptest! {
             start_interval: Duration::from_millis(start_interval),
             retries,
         };
-        let answers = ProbeBehaviour { takes: Duration::from_millis(takes), ..answers(good, bad) };
+        let behaviour = ProbeBehaviour { takes: Duration::from_millis(takes), ..probe_behaviour(good, bad) };
         observations.sort_unstable();
-        let mut naive = Naive::new(check.clone(), answers);
-        let mut lazy = Health::new(check.clone(), answers, Time::ZERO);
+        let mut naive = Naive::new(check.clone(), behaviour);
+        let mut lazy = Health::new(check.clone(), behaviour, Time::ZERO);
         for observed_at in observations {
             naive.advance(at(observed_at));
             lazy.advance(at(observed_at));
@@ -184,9 +184,9 @@ proptest! {
             prop_assert_eq!(&log[..], &naive.log[last..], "at {} ms", observed_at);
         }
         // There is exactly one timer per status change, at the time of that change.
-        let mut naive = Naive::new(check.clone(), answers);
+        let mut naive = Naive::new(check.clone(), behaviour);
         naive.advance(at(200_000));
-        let mut lazy = Health::new(check, answers, Time::ZERO);
+        let mut lazy = Health::new(check, behaviour, Time::ZERO);
         let mut changes = Vec::new();
         while let Some(change) = lazy.next_change().filter(|change| *change <= at(200_000)) {
             lazy.advance(change);

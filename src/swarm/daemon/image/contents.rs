@@ -248,9 +248,10 @@ impl Contents {
         let [program, argument] = words else { return None };
         let program = Some(basename(program)).filter(|name| self.lists_program(name))?;
         let mut replies = built_in::commands("reply", program).into_iter();
-        let reply = replies.find(|reply| text(reply, "arguments").split(' ').any(|listed| listed == argument))?;
+        let reply =
+            replies.find(|reply| text(reply, "arguments").split(' ').any(|is_complete| is_complete == argument))?;
         let output = format!("{}{}\n", text(reply, "stdout"), text(reply, "stderr"));
-        let listed = !self.version.is_empty() || !output.contains("{version}");
-        listed.then(|| (output.replace("{version}", &self.version), reply.get("stderr").is_some()))
+        let is_complete = !self.version.is_empty() || !output.contains("{version}");
+        is_complete.then(|| (output.replace("{version}", &self.version), reply.get("stderr").is_some()))
     }
 }

@@ -35,9 +35,9 @@ fn ports_in(text: &str) -> Vec<u16> {
 }
 
 impl Contents {
-    /// Recognises a readiness probe command. `own_port` is the port of the container's server, if it is not the
+    /// Recognises a readiness probe command. `server_port` is the port of the container's server, if it is not the
     /// default.
-    pub(crate) fn probe(&self, words: &[String], env: &[String], own_port: Option<u16>) -> Option<Probe> {
+    pub(crate) fn probe(&self, words: &[String], env: &[String], server_port: Option<u16>) -> Option<Probe> {
         let (program, arguments) = words.split_first()?;
         let program = Some(basename(program)).filter(|name| self.lists_program(name))?;
         let probe = *built_in::commands("probe", program).first()?;
@@ -53,7 +53,7 @@ impl Contents {
         let host = if given_host.is_empty() || given_host.starts_with('/') { "localhost" } else { given_host };
         let port = match option("port_options").or(port) {
             Some(port) => port.parse().ok()?,
-            None => own_port
+            None => server_port
                 .filter(|_| host == "localhost" && probe.get("socket").is_some())
                 .or_else(|| probe["port"].as_integer()?.try_into().ok())?,
         };
@@ -108,7 +108,7 @@ impl Container {
             target.extend(values(option.trim_start_matches('+'), words, &env).into_iter().flat_map(ports_in));
         }
         let chosen_by_option = !main.is_empty();
-        let mut unread = false;
+        let mut has_opaque_config = false;
         for path in self.supplied_paths(disk) {
             let is_main = image.config.contains(&path) || words.iter().any(|word| word.ends_with(&path));
             let folder = format!("{path}/");
@@ -121,20 +121,20 @@ impl Container {
             let content = self.file(&self.layer, disk, &path).map(|file| file.content).unwrap_or_default();
             let content = String::from_utf8_lossy(&content);
             let ports = image.configured_ports(&content);
-            unread |= ports.is_empty() && self.written(disk).all(|(other, _)| !other.starts_with(&folder));
+            has_opaque_config |= ports.is_empty() && self.written(disk).all(|(other, _)| !other.starts_with(&folder));
             let includes_default = content.contains("conf.d/*");
             if is_main && !includes_default && !chosen_by_option { &mut main } else { &mut extra }.extend(ports);
         }
         if main.is_empty() {
             main = implied;
         }
-        let guesses = self.behaviour.guesses_ports;
-        if main.is_empty() && extra.is_empty() && (!unread || guesses) {
+        let guesses_ports = self.behaviour.guesses_ports;
+        if main.is_empty() && extra.is_empty() && (!has_opaque_config || guesses_ports) {
             self.ports = None;
             return;
         }
         // A configuration that the lab cannot interpret may open any of the published ports.
-        if guesses || (main.is_empty() && extra.is_empty()) {
+        if guesses_ports || (main.is_empty() && extra.is_empty()) {
             extra.extend(self.published_target_ports());
         }
         let defaults = self.behaviour.listen.iter().skip(usize::from(!main.is_empty()));

@@ -76,7 +76,7 @@ impl PredictedRun {
         start.start_command(words);
         let mut run = DryRun::new(is_tool);
         let settled = run.run(start.clone(), Vec::new(), Duration::MAX, limit)?;
-        let certain = settled && !run.touched.get() && run.trapped.is_none();
+        let certain = settled && !run.container_dependent.get() && run.trapped.is_none();
         let start = (!certain || !run.output.is_empty()).then(|| Arc::new(start));
         let mut prediction = Self { start, ends: run.ends, certain, ..Self::default() };
         let Some((waiting, sleeps)) = run.trapped else { return Some(prediction) };
@@ -85,9 +85,9 @@ impl PredictedRun {
             let trapped = shell.signal(signal) == Disposition::Trapped;
             handler.run(shell, sleeps.clone(), Duration::MAX, STARTUP_LIMIT);
             match handler.ends.filter(|_| trapped) {
-                Some(ending) if prediction.handled == 0 || signal == TERM => {
+                Some(exit) if prediction.handled == 0 || signal == TERM => {
                     prediction.handled |= bit(signal);
-                    prediction.stops = (ending.after, ending.code);
+                    prediction.stops = (exit.after, exit.code);
                     prediction.exit_output = handler.output.into_iter().map(|line| line.text).collect();
                 }
                 Some(_) => prediction.handled |= bit(signal),
@@ -144,7 +144,7 @@ pub(crate) fn is_last_command(shell: &Shell, pid: Pid) -> bool {
     shell.finish(pid, 0);
     run.run(shell, Vec::new(), Duration::ZERO, STARTUP_LIMIT).is_some()
         && !run.slept
-        && !run.touched.get()
+        && !run.container_dependent.get()
         && run.output.is_empty()
 }
 
@@ -168,13 +168,23 @@ struct DryRun<'a> {
     /// The last state in which the shell was blocked with a trap set.
     trapped: Option<(Shell, Sleeps)>,
     /// Whether the run depended on state that differs between containers.
-    touched: Cell<bool>,
+    container_dependent: Cell<bool>,
 }
 
 impl<'a> DryRun<'a> {
     fn new(is_tool: &'a dyn Fn(&str) -> bool) -> Self {
         let (now, files, output, changes, touched) = Default::default();
-        Self { is_tool, now, files, output, changes, ends: None, slept: false, trapped: None, touched }
+        Self {
+            is_tool,
+            now,
+            files,
+            output,
+            changes,
+            ends: None,
+            slept: false,
+            trapped: None,
+            container_dependent: touched,
+        }
     }
 
     /// Returns whether the shell has exited or blocks forever, or `None` if it needs a real container.
@@ -222,15 +232,15 @@ impl<'a> DryRun<'a> {
         }
     }
 
-    fn touch<T>(&self, value: T) -> T {
-        self.touched.set(true);
+    fn mark_dependent<T>(&self, value: T) -> T {
+        self.container_dependent.set(true);
         value
     }
 
     fn change(&mut self, change: Change) -> Result<(), String> {
         self.files.apply(&change, Time::ZERO);
         self.changes.push((self.now, change));
-        self.touch(Ok(()))
+        self.mark_dependent(Ok(()))
     }
 }
 
@@ -238,15 +248,17 @@ impl System for DryRun<'_> {
     fn metadata(&self, path: &str) -> Option<Metadata> {
         let is_dir = path == "/" || ROOT_DIRECTORIES.contains(&&path[1..]) || self.files.has_folder(path);
         let size = self.files.file(path).map(|file| file.content.len()).or(is_dir.then_some(0));
-        self.touch(size.map(|size| Metadata { is_dir, size, mode: 0o755, ..Metadata::default() }))
+        self.mark_dependent(size.map(|size| Metadata { is_dir, size, mode: 0o755, ..Metadata::default() }))
     }
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
-        self.touch(self.files.file(path).map(|file| file.content.clone()).ok_or_else(|| shell::NOT_FOUND.into()))
+        self.mark_dependent(
+            self.files.file(path).map(|file| file.content.clone()).ok_or_else(|| shell::NOT_FOUND.into()),
+        )
     }
 
     fn list(&self, path: &str) -> Vec<String> {
-        self.touch(self.files.names(path).into_keys().collect())
+        self.mark_dependent(self.files.names(path).into_keys().collect())
     }
 
     fn write(&mut self, path: &str, content: &[u8], append: bool) -> Result<(), String> {
@@ -262,32 +274,32 @@ impl System for DryRun<'_> {
     }
 
     fn set_mode(&mut self, _path: &str, _mode: u32) -> Result<(), String> {
-        self.touch(Ok(()))
+        self.mark_dependent(Ok(()))
     }
 
     fn hostname(&self) -> String {
-        self.touch(HOSTNAME.into())
+        self.mark_dependent(HOSTNAME.into())
     }
 
     fn addresses(&self) -> String {
-        self.touch(String::new())
+        self.mark_dependent(String::new())
     }
 
     fn user(&self) -> (String, u32) {
-        self.touch(("root".into(), 0))
+        self.mark_dependent(("root".into(), 0))
     }
 
     fn now(&self) -> i64 {
-        self.touch(self.now.as_nanos())
+        self.mark_dependent(self.now.as_nanos())
     }
 
     fn format_time(&self, _nanos: i64, format: &str) -> String {
         // No-break spaces survive word splitting.
-        self.touch(format!("{DATE}{}{DATE_END}", format.replace(' ', "\u{a0}")))
+        self.mark_dependent(format!("{DATE}{}{DATE_END}", format.replace(' ', "\u{a0}")))
     }
 
     fn random(&mut self) -> u64 {
-        self.touch(0)
+        self.mark_dependent(0)
     }
 
     fn lookup(&self, argv: &[String]) -> Lookup {

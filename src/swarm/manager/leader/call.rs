@@ -80,13 +80,13 @@ impl Manager {
         &mut self,
         request: Arc<ControlRequest>,
         reply: ReplyTarget,
-        asked_by: EventId,
+        cause: EventId,
         cx: &mut Context<'_>,
     ) {
         if self.leader.is_none() {
             return self.leader_reply(reply, Err(lost_leadership()), None, cx);
         }
-        self.leader_queue(CallKind::Api(request), reply, asked_by, cx);
+        self.leader_queue(CallKind::Api(request), reply, cause, cx);
     }
 
     /// Queues a join request.
@@ -95,13 +95,13 @@ impl Manager {
         request: Arc<JoinRequest>,
         host: HostId,
         reply: ReplyTarget,
-        asked_by: EventId,
+        cause: EventId,
         cx: &mut Context<'_>,
     ) {
-        self.leader_queue(CallKind::Join(request, host), reply, asked_by, cx);
+        self.leader_queue(CallKind::Join(request, host), reply, cause, cx);
     }
 
-    fn leader_queue(&mut self, kind: CallKind, reply: ReplyTarget, asked_by: EventId, cx: &mut Context<'_>) {
+    fn leader_queue(&mut self, kind: CallKind, reply: ReplyTarget, cause: EventId, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         let number = leader.next_call;
         leader.next_call += 1;
@@ -109,7 +109,7 @@ impl Manager {
             CallKind::Api(_) => Writer::Api(number),
             CallKind::Join(..) => Writer::Join(number),
         };
-        leader.calls.insert(number, LeaderCall { kind, cause: asked_by, reply, response: None, grant: None });
+        leader.calls.insert(number, LeaderCall { kind, cause, reply, response: None, grant: None });
         leader.request_turn(writer);
         self.leader_grant(cx);
     }
@@ -117,17 +117,17 @@ impl Manager {
     pub(crate) fn leader_reply(
         &self,
         reply: ReplyTarget,
-        answer: Answer,
+        response: Answer,
         grant: Option<Box<JoinGrant>>,
         cx: &mut Context<'_>,
     ) {
         match reply {
-            ReplyTarget::Own { call } => cx.emit(Output::Answer(call, Arc::new(answer))),
+            ReplyTarget::Own { call } => cx.emit(Output::Response(call, Arc::new(response))),
             ReplyTarget::Follower { host, call } => {
-                cx.send(host, Body::CallDone { call, answer: Arc::new(answer) });
+                cx.send(host, Body::CallDone { call, answer: Arc::new(response) });
             }
             ReplyTarget::Joiner { host, call, via } => {
-                let result = match (grant, answer) {
+                let result = match (grant, response) {
                     (Some(grant), Ok(_)) => Ok(JoinGrant { lineage: self.lineage, ..*grant }),
                     (_, Err(Failure::Api(error))) => Err(JoinError { message: error.message }),
                     _ => Err(JoinError { message: lost_leadership_text() }),

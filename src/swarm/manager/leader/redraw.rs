@@ -7,13 +7,13 @@ use crate::swarm::manager::{ElectionTimeoutRng, Manager};
 use crate::swarm::scheduler::Ties;
 
 impl Manager {
-    pub(crate) fn redraw(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn reseed(&mut self, cx: &mut Context<'_>) {
         self.raft.redraw(ElectionTimeoutRng(cx.seed.stream("raft.election", &(&cx.names[cx.host.index()], cx.boot))));
         let Some(leader) = &mut self.leader else { return };
-        leader.dispatcher.redraw(cx.seed);
+        leader.dispatcher.reseed(cx.seed);
         if let Some(loops) = leader.loops.as_mut().filter(|_| cx.settings.shuffle_ties) {
-            loops.scheduler.redraw(Ties::Shuffled(cx.seed.stream("scheduler.ties", &(cx.host, leader.term))));
-            loops.orchestrators.redraw_slots(cx.seed);
+            loops.scheduler.set_ties(Ties::Shuffled(cx.seed.stream("scheduler.ties", &(cx.host, leader.term))));
+            loops.orchestrators.reshuffle_slots(cx.seed);
         }
     }
 }

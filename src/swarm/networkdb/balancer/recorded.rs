@@ -28,7 +28,7 @@ fn reachable_states(initial: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Bala
         }
         for &id in all {
             let existing = balancer.backends.iter().find(|backend| backend.address.octets()[3] == id);
-            let next = rest.iter().position(|answer| *answer == id);
+            let next = rest.iter().position(|responder| *responder == id);
             let mut other = balancer.clone();
             match existing {
                 None if next.is_some() => other.put(endpoint(id), &endpoint_record(id, false)),
@@ -46,16 +46,16 @@ fn reachable_states(initial: Vec<Balancer>, all: &[u8], rest: &[u8]) -> Vec<Bala
 }
 
 /// The index of the first response that no balancer state can produce, if any.
-fn first_mismatch(answers: &str) -> Option<usize> {
-    let answers: Vec<u8> = answers.bytes().filter(u8::is_ascii_uppercase).collect();
-    let all: Vec<u8> = answers.iter().copied().collect::<BTreeSet<u8>>().into_iter().collect();
+fn first_mismatch(responses: &str) -> Option<usize> {
+    let responses: Vec<u8> = responses.bytes().filter(u8::is_ascii_uppercase).collect();
+    let all: Vec<u8> = responses.iter().copied().collect::<BTreeSet<u8>>().into_iter().collect();
     let mut balancers = vec![Balancer::new(&(ServiceKey(0), "svc".into()), &endpoint_record(0, false), 256)];
-    for at in 0..answers.len() {
-        balancers = reachable_states(balancers, &all, &answers[at..]);
+    for at in 0..responses.len() {
+        balancers = reachable_states(balancers, &all, &responses[at..]);
         balancers.retain_mut(|balancer| {
-            let Some(turn) = balancer.next() else { return false };
-            balancer.take(turn);
-            balancer.backends[turn].address.octets()[3] == answers[at]
+            let Some(pick) = balancer.next() else { return false };
+            balancer.take(pick);
+            balancer.backends[pick].address.octets()[3] == responses[at]
         });
         if balancers.is_empty() {
             return Some(at);
@@ -76,8 +76,8 @@ fn recorded_sequences_match_the_balancer() {
     let inside = format!("{}{}{}", rounds("ABCD", 17), rounds("EABCD", 8), rounds("EACD", 14));
     // Port 7946 is blocked: a node loses two of four backends and regains them, newest first.
     let lost = format!("{}AB{}{}", rounds("ABCD", 14), rounds("DB", 28), rounds("ACDB", 15));
-    for answers in [drained, outside, entry, inside, lost] {
-        assert_eq!(first_mismatch(&answers), None, "{answers}");
+    for responses in [drained, outside, entry, inside, lost] {
+        assert_eq!(first_mismatch(&responses), None, "{responses}");
     }
     // One sequence above is truncated where two clients' packets were reordered. An impossible sequence must be
     // rejected.

@@ -31,8 +31,8 @@ pub struct ClusterNetwork {
 }
 
 impl ClusterNetwork {
-    fn pass(&self, a: u16, b: u16, by: Transport) -> bool {
-        let closed = match by {
+    fn is_passable(&self, a: u16, b: u16, transport: Transport) -> bool {
+        let closed = match transport {
             Transport::Datagram => &self.no_datagrams,
             Transport::Stream => &self.no_streams,
         };
@@ -50,15 +50,15 @@ impl GossipContext<u64> for ClusterNetwork {
         self.kernel.schedule(at, event);
     }
 
-    fn carry(&mut self, from: u16, to: u16, by: Transport, after: Duration) -> Option<Time> {
-        let lost = by == Transport::Datagram && self.rng.chance(self.loss_per_million.into(), 1_000_000);
+    fn carry(&mut self, from: u16, to: u16, transport: Transport, after: Duration) -> Option<Time> {
+        let lost = transport == Transport::Datagram && self.rng.chance(self.loss_per_million.into(), 1_000_000);
         let delay = self.latency + self.rng.between(Duration::ZERO, self.jitter);
-        (!lost && self.pass(from, to, by)).then(|| self.kernel.now() + after + delay)
+        (!lost && self.is_passable(from, to, transport)).then(|| self.kernel.now() + after + delay)
     }
 
     fn reach(&self, a: u16, b: u16) -> bool {
         let both = [Transport::Datagram, Transport::Stream];
-        self.loss_per_million == 0 && both.into_iter().all(|by| self.pass(a, b, by))
+        self.loss_per_million == 0 && both.into_iter().all(|transport| self.is_passable(a, b, transport))
     }
 
     fn refuses(&self, host: u16) -> bool {
@@ -190,8 +190,8 @@ impl Cluster {
     }
 
     /// Advances time.
-    pub fn run(&mut self, length: Duration) {
-        let end = self.now() + length;
+    pub fn run(&mut self, duration: Duration) {
+        let end = self.now() + duration;
         while self.network.kernel.next_time().is_some_and(|next| next <= end) {
             self.step();
         }

@@ -29,7 +29,7 @@ pub struct Gossip<V> {
     /// After a graceful leave, the deadline for broadcasting it.
     pub(super) leaving: Option<Time>,
     /// The host's own firewall rejects outbound packets.
-    pub(super) muted: bool,
+    pub(super) outbound_blocked: bool,
     /// The packet being handled was sent to all peers, so it need not be rebroadcast.
     pub(super) suppress_rebroadcast: bool,
 
@@ -74,7 +74,7 @@ impl<V: Clone> Gossip<V> {
             rng,
             asleep: true,
             leaving: None,
-            muted: false,
+            outbound_blocked: false,
             suppress_rebroadcast: false,
             members: state.members.clone(),
             size: state.members.len() as u32,
@@ -121,7 +121,7 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Handles an incoming packet.
-    pub fn receive(&mut self, now: Time, by: Transport, packet: &Packet<V>, out: &mut GossipOutput<V>) {
+    pub fn receive(&mut self, now: Time, transport: Transport, packet: &Packet<V>, out: &mut GossipOutput<V>) {
         if self.leaving.is_some() {
             return;
         }
@@ -134,21 +134,23 @@ impl<V: Clone> Gossip<V> {
             Body::Rumours => {}
             Body::Ping { number, target } => {
                 if *target == self.me {
-                    self.send(from.host, by, Body::Ack { number: *number }, out);
+                    self.send(from.host, transport, Body::Ack { number: *number }, out);
                 }
             }
             Body::PingFor { number, target } => self.handle_indirect_ping(now, from.host, *number, *target, out),
-            Body::Ack { number } => self.handle_ack(now, by, *number, out),
+            Body::Ack { number } => self.handle_ack(now, transport, *number, out),
             Body::Nack { number } => self.handle_nack(*number),
             Body::Records(network, records) => {
                 for record in records {
                     self.handle_record(now, *network, record, false, out);
                 }
             }
-            Body::Exchange { number, answer, known: state } => {
-                self.handle_push_pull(now, from, *number, *answer, state, out)
+            Body::Exchange { number, answer: is_response, known: state } => {
+                self.handle_push_pull(now, from, *number, *is_response, state, out)
             }
-            Body::Sync { number, answer, tables } => self.handle_bulk_sync(now, from, *number, *answer, tables, out),
+            Body::Sync { number, answer: is_response, tables } => {
+                self.handle_bulk_sync(now, from, *number, *is_response, tables, out)
+            }
         }
         self.suppress_rebroadcast = false;
     }
@@ -186,7 +188,7 @@ impl<V: Clone> Gossip<V> {
     /// Sets whether the local firewall rejects outbound packets. A rejected probe does not count against its target
     /// (networking.md §2.4).
     pub fn mute(&mut self, muted: bool) {
-        self.muted = muted;
+        self.outbound_blocked = muted;
     }
 
     /// Whether a graceful leave has started.

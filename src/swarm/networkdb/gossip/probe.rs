@@ -32,8 +32,8 @@ struct Probe {
     number: u32,
     target: Peer,
     incarnation: u32,
-    began: Time,
-    ends: Time,
+    started: Time,
+    deadline: Time,
     /// Whether indirect probes were requested.
     indirect: bool,
     /// Number of indirect probes requested, and of nacks received.
@@ -50,13 +50,13 @@ struct Relay {
     /// The requesting host and its sequence number.
     requester: u16,
     requester_number: u32,
-    ends: Time,
+    deadline: Time,
 }
 
 impl Prober {
     /// Whether the node is healthy and no probe is overdue.
     pub(super) fn is_quiet(&self, now: Time) -> bool {
-        self.health == 0 && self.current.as_ref().is_none_or(|probe| now - probe.began < PROBE_TIMEOUT)
+        self.health == 0 && self.current.as_ref().is_none_or(|probe| now - probe.started < PROBE_TIMEOUT)
     }
 }
 
@@ -88,7 +88,7 @@ impl<V: Clone> Gossip<V> {
     }
 
     fn probe_next(&mut self, now: Time, out: &mut GossipOutput<V>) {
-        if self.muted {
+        if self.outbound_blocked {
             return self.timers.tick(TimerKind::Probe, now);
         }
         let mut rounds = 0;
@@ -112,8 +112,8 @@ impl<V: Clone> Gossip<V> {
             number,
             target: target.peer,
             incarnation: target.incarnation,
-            began: now,
-            ends: now + interval,
+            started: now,
+            deadline: now + interval,
             indirect: false,
             expected_nacks: 0,
             nacks: 0,
@@ -123,8 +123,8 @@ impl<V: Clone> Gossip<V> {
             // Notify the suspect directly, so that it can refute at once.
             let updates = vec![MemberUpdate::Suspect(target.peer, target.incarnation, self.me)];
             let packet = Packet { from: self.me, direct: false, rumours: updates, body: Body::Rumours };
-            let (by, after) = (Transport::Datagram, Duration::ZERO);
-            out.sends.push(super::Send { to: target.peer.host, by, after, packet: Arc::new(packet) });
+            let (transport, after) = (Transport::Datagram, Duration::ZERO);
+            out.sends.push(super::Send { to: target.peer.host, by: transport, after, packet: Arc::new(packet) });
         }
         self.send(target.peer.host, Transport::Datagram, Body::Ping { number, target: target.peer }, out);
         self.timers.set(TimerKind::Probe, now + PROBE_TIMEOUT);
@@ -132,7 +132,7 @@ impl<V: Clone> Gossip<V> {
 
     /// Starts the indirect probes and the TCP fallback after the direct probe has timed out.
     fn probe_indirectly(&mut self, now: Time, out: &mut GossipOutput<V>) {
-        let Some(Probe { number, target, ends, .. }) = self.prober.current else { return };
+        let Some(Probe { number, target, deadline, .. }) = self.prober.current else { return };
         let members = self.members.clone();
         let me = self.me;
         let can_help = |at: usize| {
@@ -145,8 +145,8 @@ impl<V: Clone> Gossip<V> {
         for at in others {
             self.send(members[at].peer.host, Transport::Datagram, Body::PingFor { number, target }, out);
         }
-        self.dial(now, target.host, Purpose::Probe, ends, Body::Ping { number, target }, out);
-        self.timers.set(TimerKind::Probe, ends);
+        self.dial(now, target.host, Purpose::Probe, deadline, Body::Ping { number, target }, out);
+        self.timers.set(TimerKind::Probe, deadline);
     }
 
     /// Suspects the target after all probes have failed.
@@ -163,17 +163,17 @@ impl<V: Clone> Gossip<V> {
         self.dials.retain(|dial| !dial.is_probe(probe.number));
         self.prober.health = self.prober.health.saturating_add_signed(health_delta).min(MAX_HEALTH_SCORE);
         // Make up for at most one missed tick.
-        let next = self.timers.after(TimerKind::Probe, probe.began);
+        let next = self.timers.after(TimerKind::Probe, probe.started);
         self.timers.set(TimerKind::Probe, next.max(now));
     }
 
-    pub(super) fn handle_ack(&mut self, now: Time, by: Transport, number: u32, out: &mut GossipOutput<V>) {
+    pub(super) fn handle_ack(&mut self, now: Time, transport: Transport, number: u32, out: &mut GossipOutput<V>) {
         if let Some(at) = self.prober.relays.iter().position(|relay| relay.number == number) {
             let relay = self.prober.relays.swap_remove(at);
             return self.send(relay.requester, Transport::Datagram, Body::Ack { number: relay.requester_number }, out);
         }
         match self.prober.current.as_mut().filter(|probe| probe.number == number) {
-            Some(probe) if by == Transport::Stream => probe.tcp_ack = true,
+            Some(probe) if transport == Transport::Stream => probe.tcp_ack = true,
             Some(_) => self.end_probe(now, -1),
             None => {}
         }
@@ -195,13 +195,13 @@ impl<V: Clone> Gossip<V> {
         out: &mut GossipOutput<V>,
     ) {
         let number = self.next_sequence();
-        self.prober.relays.push(Relay { number, requester, requester_number, ends: now + PROBE_TIMEOUT });
+        self.prober.relays.push(Relay { number, requester, requester_number, deadline: now + PROBE_TIMEOUT });
         self.arm_relay_timer();
         self.send(target.host, Transport::Datagram, Body::Ping { number, target }, out);
     }
 
     pub(super) fn expire_relays(&mut self, now: Time, out: &mut GossipOutput<V>) {
-        while let Some(at) = self.prober.relays.iter().position(|relay| relay.ends <= now) {
+        while let Some(at) = self.prober.relays.iter().position(|relay| relay.deadline <= now) {
             let relay = self.prober.relays.remove(at);
             self.send(relay.requester, Transport::Datagram, Body::Nack { number: relay.requester_number }, out);
         }
@@ -209,7 +209,7 @@ impl<V: Clone> Gossip<V> {
     }
 
     fn arm_relay_timer(&mut self) {
-        let first = self.prober.relays.iter().map(|relay| relay.ends).min();
+        let first = self.prober.relays.iter().map(|relay| relay.deadline).min();
         self.timers.set(TimerKind::Relay, first.unwrap_or(Time::MAX));
     }
 }

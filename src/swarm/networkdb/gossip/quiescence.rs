@@ -46,8 +46,8 @@ fn memberships_agree<V: Clone>(a: &Gossip<V>, b: &Gossip<V>) -> bool {
     let same_lists = |(a, b): (&Arc<Vec<_>>, &Arc<Vec<_>>)| Arc::ptr_eq(a, b);
     let lists =
         |gossip: &Gossip<V>| gossip.networks.values().map(|network| network.memberships.clone()).collect::<Vec<_>>();
-    let (of_a, of_b) = (lists(a), lists(b));
-    if a.networks.keys().eq(b.networks.keys()) && of_a.iter().zip(&of_b).all(same_lists) {
+    let (lists_a, lists_b) = (lists(a), lists(b));
+    if a.networks.keys().eq(b.networks.keys()) && lists_a.iter().zip(&lists_b).all(same_lists) {
         return true;
     }
     let present = |gossip: &Gossip<V>| -> Vec<(NetworkId, NetworkMembership)> {

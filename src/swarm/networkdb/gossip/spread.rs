@@ -54,13 +54,13 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Sends a packet, piggybacking queued updates if it is a datagram.
-    pub(super) fn send(&mut self, to: u16, by: Transport, body: Body<V>, out: &mut GossipOutput<V>) {
+    pub(super) fn send(&mut self, to: u16, transport: Transport, body: Body<V>, out: &mut GossipOutput<V>) {
         let mut updates = Vec::new();
-        if by == Transport::Datagram && !self.asleep && !self.broadcasts.is_empty() {
+        if transport == Transport::Datagram && !self.asleep && !self.broadcasts.is_empty() {
             self.broadcasts.take(UPDATES_PER_PACKET - 1, RETRANSMIT_FACTOR * digits(self.size), &mut updates);
         }
         let packet = Arc::new(Packet { from: self.me, direct: false, rumours: updates, body });
-        out.sends.push(Send { to, by, after: Duration::ZERO, packet });
+        out.sends.push(Send { to, by: transport, after: Duration::ZERO, packet });
     }
 
     /// A round of gossip about members.
@@ -165,20 +165,20 @@ impl<V: Clone> Gossip<V> {
     }
 }
 
-/// Up to [`FAN_OUT`] distinct random indices below `n` that satisfy `fits`.
-pub(super) fn sample(rng: &mut Stream, n: usize, fits: impl Fn(usize) -> bool) -> Vec<usize> {
+/// Up to [`FAN_OUT`] distinct random indices below `n` that satisfy `is_eligible`.
+pub(super) fn sample(rng: &mut Stream, n: usize, is_eligible: impl Fn(usize) -> bool) -> Vec<usize> {
     let mut found = Vec::with_capacity(FAN_OUT);
     if n <= 4 * FAN_OUT {
-        let mut fitting: Vec<usize> = (0..n).filter(|&at| fits(at)).collect();
-        while found.len() < FAN_OUT && !fitting.is_empty() {
-            found.push(fitting.swap_remove(rng.below(fitting.len() as u64) as usize));
+        let mut eligible: Vec<usize> = (0..n).filter(|&at| is_eligible(at)).collect();
+        while found.len() < FAN_OUT && !eligible.is_empty() {
+            found.push(eligible.swap_remove(rng.below(eligible.len() as u64) as usize));
         }
         return found;
     }
     // Like memberlist's `kRandomNodes`, this may find none if few are eligible.
     for _ in 0..3 * n {
         let at = rng.below(n as u64) as usize;
-        if !found.contains(&at) && fits(at) {
+        if !found.contains(&at) && is_eligible(at) {
             found.push(at);
             if found.len() == FAN_OUT {
                 break;

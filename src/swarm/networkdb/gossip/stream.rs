@@ -37,9 +37,9 @@ pub(super) struct Dial<V> {
     number: u32,
     to: u16,
     purpose: Purpose,
-    began: Time,
-    tries: u32,
-    ends: Time,
+    started: Time,
+    attempts: u32,
+    deadline: Time,
     packet: Arc<Packet<V>>,
 }
 
@@ -55,7 +55,7 @@ impl<V> Dial<V> {
 
     /// The time of the next SYN retry or of the timeout.
     fn next(&self) -> Time {
-        (self.began + Duration::from_secs((1 << self.tries) - 1)).min(self.ends)
+        (self.started + Duration::from_secs((1 << self.attempts) - 1)).min(self.deadline)
     }
 }
 
@@ -66,14 +66,14 @@ impl<V: Clone> Gossip<V> {
         now: Time,
         to: u16,
         purpose: Purpose,
-        ends: Time,
+        deadline: Time,
         body: Body<V>,
         out: &mut GossipOutput<V>,
     ) {
         let number = body.number();
         let packet = Arc::new(Packet { from: self.me, direct: false, rumours: Vec::new(), body });
         out.sends.push(Send { to, by: Transport::Stream, after: Duration::ZERO, packet: packet.clone() });
-        self.dials.push(Dial { number, to, purpose, began: now, tries: 1, ends, packet });
+        self.dials.push(Dial { number, to, purpose, started: now, attempts: 1, deadline, packet });
         self.arm_dial_timer();
     }
 
@@ -82,14 +82,14 @@ impl<V: Clone> Gossip<V> {
     }
 
     pub(super) fn redial(&mut self, now: Time, out: &mut GossipOutput<V>) {
-        let expired: Vec<u32> = self.dials.iter().filter(|dial| dial.ends <= now).map(|dial| dial.number).collect();
+        let expired: Vec<u32> = self.dials.iter().filter(|dial| dial.deadline <= now).map(|dial| dial.number).collect();
         for number in expired {
             self.end_dial(now, number);
         }
         for dial in self.dials.iter_mut().filter(|dial| dial.next() <= now) {
-            dial.tries += 1;
-            let (by, after) = (Transport::Stream, Duration::ZERO);
-            out.sends.push(Send { to: dial.to, by, after, packet: dial.packet.clone() });
+            dial.attempts += 1;
+            let (transport, after) = (Transport::Stream, Duration::ZERO);
+            out.sends.push(Send { to: dial.to, by: transport, after, packet: dial.packet.clone() });
         }
         self.arm_dial_timer();
     }
@@ -108,7 +108,7 @@ impl<V: Clone> Gossip<V> {
         self.arm_dial_timer();
         match dial.purpose {
             Purpose::Reconnect if !self.asleep => {
-                self.timers.set(TimerKind::Reconnect, now.max(dial.began + RECONNECT_INTERVAL));
+                self.timers.set(TimerKind::Reconnect, now.max(dial.started + RECONNECT_INTERVAL));
             }
             Purpose::FirstSync(id) if !self.dials.iter().any(|other| other.purpose == dial.purpose) => {
                 self.mark_synced(id);
@@ -176,11 +176,11 @@ impl<V: Clone> Gossip<V> {
         );
     }
 
-    fn random_live_peer(&mut self, fits: impl Fn(Peer) -> bool) -> Option<Peer> {
+    fn random_live_peer(&mut self, is_eligible: impl Fn(Peer) -> bool) -> Option<Peer> {
         let members = self.members.clone();
         let me = self.me;
-        let fits = |at: usize| members[at].lives() && members[at].peer != me && fits(members[at].peer);
-        super::spread::sample(&mut self.rng, members.len(), fits).first().map(|&at| members[at].peer)
+        let is_eligible = |at: usize| members[at].lives() && members[at].peer != me && is_eligible(members[at].peer);
+        super::spread::sample(&mut self.rng, members.len(), is_eligible).first().map(|&at| members[at].peer)
     }
 
     pub(super) fn handle_push_pull(

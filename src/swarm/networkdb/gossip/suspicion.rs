@@ -10,7 +10,7 @@ use crate::engine::{Duration, Time};
 #[derive(Clone, Debug)]
 pub(super) struct Suspicion {
     pub(super) suspect: Peer,
-    began: Time,
+    started: Time,
     /// The number of confirmations at which the timeout reaches its minimum.
     expected_confirmations: usize,
     min_timeout: Duration,
@@ -26,7 +26,7 @@ impl Suspicion {
         let expected = if (size as usize).saturating_sub(2) < expected { 0 } else { expected };
         Suspicion {
             suspect,
-            began: now,
+            started: now,
             expected_confirmations: expected,
             min_timeout: min_timeout(size),
             accusers: vec![from],
@@ -45,15 +45,15 @@ impl Suspicion {
     /// When the suspect will be declared failed, given the current confirmations.
     pub(super) fn deadline(&self) -> Time {
         let confirmed = self.accusers.len() as u32 - 1;
-        let longest = Duration::from_nanos(self.min_timeout.as_nanos() * SUSPICION_MAX_FACTOR);
+        let max_timeout = Duration::from_nanos(self.min_timeout.as_nanos() * SUSPICION_MAX_FACTOR);
         if self.expected_confirmations == 0 {
-            return self.began + self.min_timeout;
+            return self.started + self.min_timeout;
         }
         // As in memberlist, scale by the ratio of logarithms and truncate to milliseconds.
-        let span = longest.as_millis() - self.min_timeout.as_millis();
-        let (done, all) = (log2(confirmed + 1), log2(self.expected_confirmations as u32 + 1));
-        let saved = (span as u128 * done as u128).div_ceil(all as u128) as i64;
-        self.began + Duration::from_millis((longest.as_millis() - saved).max(self.min_timeout.as_millis()))
+        let span = max_timeout.as_millis() - self.min_timeout.as_millis();
+        let (numerator, denominator) = (log2(confirmed + 1), log2(self.expected_confirmations as u32 + 1));
+        let saved = (span as u128 * numerator as u128).div_ceil(denominator as u128) as i64;
+        self.started + Duration::from_millis((max_timeout.as_millis() - saved).max(self.min_timeout.as_millis()))
     }
 }
 

@@ -8,15 +8,16 @@ use crate::net::HostId;
 use crate::swarm::object::NetworkKey;
 
 /// A returning node's records arrive after one to four times this.
-const RECONNECT: Duration = Duration::from_secs(1);
+const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 /// An unresponsive node is suspected after this delay plus up to a second.
-const PROBE: Duration = Duration::from_millis(1_600);
+const PROBE_DELAY: Duration = Duration::from_millis(1_600);
 /// Suspicion timeout with zero, one and two confirmations.
-const SUSPICION: [Duration; 3] = [Duration::from_secs(24), Duration::from_millis(11_400), Duration::from_secs(4)];
+const SUSPICION_TIMEOUTS: [Duration; 3] =
+    [Duration::from_secs(24), Duration::from_millis(11_400), Duration::from_secs(4)];
 /// Time until an isolated node without records is removed from the other nodes' peer lists.
-const DETECTION: Duration = Duration::from_secs(6);
+const DETECTION_DELAY: Duration = Duration::from_secs(6);
 /// Additional detection time per peer for an isolated observer.
-const ISOLATED: Duration = Duration::from_secs(30);
+const ISOLATED_DELAY: Duration = Duration::from_secs(30);
 
 impl Spread {
     /// Starts suspecting unreachable peers, and reconnects to those that have recovered.
@@ -47,13 +48,13 @@ impl Spread {
         let is_live = |peer: &HostId| match self.progress(observer, *peer) {
             _ if *peer == host => true,
             Some(progress) => !progress.failed,
-            None => !isolated_for(self.node(*peer), DETECTION) && !isolated_for(self.node(host), ISOLATED),
+            None => !isolated_for(self.node(*peer), DETECTION_DELAY) && !isolated_for(self.node(host), ISOLATED_DELAY),
         };
         self.hosts.iter().copied().filter(|peer| self.node(*peer).networks.contains(&network)).filter(is_live).collect()
     }
 
     /// Whether two nodes can gossip directly or through a third node.
-    pub(super) fn hears(&self, a: HostId, b: HostId, links: &dyn Connectivity) -> bool {
+    pub(super) fn can_reach(&self, a: HostId, b: HostId, links: &dyn Connectivity) -> bool {
         if links.connects(a, b) {
             return true;
         }
@@ -62,7 +63,7 @@ impl Spread {
     }
 
     pub(super) fn declare_failed(&mut self, peer: HostId, observer: Observer, step: &mut Step) {
-        let progress = self.follow(observer, peer);
+        let progress = self.progress_mut(observer, peer);
         (progress.suspected, progress.failed) = (None, true);
         self.emit(observer, vec![Watch::Lost(peer)], step);
     }
@@ -75,9 +76,9 @@ impl Spread {
             let host = self.hosts[at];
             // The next host is usually on the same side of a partition.
             let mut others = self.hosts[at + 1..].iter().chain(&self.hosts[..at]);
-            let is_heard = links.is_up(host) && others.any(|other| links.connects(host, *other));
-            if is_heard == self.node(host).isolated.is_some() {
-                self.node_mut(host).isolated = (!is_heard).then_some(now);
+            let is_reachable = links.is_up(host) && others.any(|other| links.connects(host, *other));
+            if is_reachable == self.node(host).isolated.is_some() {
+                self.node_mut(host).isolated = (!is_reachable).then_some(now);
             }
         }
     }
@@ -89,14 +90,14 @@ impl Spread {
         for at in 0..self.hosts.len() {
             let peer = self.hosts[at];
             let Some(progress) = self.progress(observer, peer) else { continue };
-            if !is_isolated && self.hears(host, peer, links) {
+            if !is_isolated && self.can_reach(host, peer, links) {
                 let was_suspected = progress.suspected.is_some();
                 if was_suspected {
-                    self.follow(observer, peer).suspected = None;
+                    self.progress_mut(observer, peer).suspected = None;
                 }
                 if progress.failed || progress.missed || was_suspected && progress.version < self.node(peer).version() {
-                    self.follow(observer, peer).missed = true;
-                    self.schedule(peer, observer, RECONNECT, RECONNECT * 3, step);
+                    self.progress_mut(observer, peer).missed = true;
+                    self.schedule(peer, observer, RECONNECT_DELAY, RECONNECT_DELAY * 3, step);
                 }
                 continue;
             }
@@ -108,11 +109,11 @@ impl Spread {
             }
             let confirmations = *confirmations.get_or_insert_with(|| self.confirmations(host, links));
             let key = step.seed.key("gossip.silence", &(host, peer, now.nanos()));
-            let probe = PROBE + Duration::from_nanos(key.below(0, 1_000_000_000) as i64);
-            let backlog = if confirmations == 0 { ISOLATED * suspects } else { Duration::ZERO };
-            let deadline = now + probe + SUSPICION[confirmations] + backlog;
+            let probe = PROBE_DELAY + Duration::from_nanos(key.below(0, 1_000_000_000) as i64);
+            let backlog = if confirmations == 0 { ISOLATED_DELAY * suspects } else { Duration::ZERO };
+            let deadline = now + probe + SUSPICION_TIMEOUTS[confirmations] + backlog;
             suspects += 1;
-            self.follow(observer, peer).suspected = Some((now, deadline));
+            self.progress_mut(observer, peer).suspected = Some((now, deadline));
             self.set_timer(observer, deadline, Timer::Suspicion { host, peer, since: now }, step);
         }
     }
@@ -123,6 +124,6 @@ impl Spread {
         if self.hosts.len() < 4 {
             return 2;
         }
-        self.hosts.iter().filter(|other| **other != host && self.hears(host, **other, links)).take(2).count()
+        self.hosts.iter().filter(|other| **other != host && self.can_reach(host, **other, links)).take(2).count()
     }
 }

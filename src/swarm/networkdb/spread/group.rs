@@ -44,7 +44,7 @@ impl Group {
 
 impl Progress {
     /// Whether the peer is suspected, and whether it has failed. `None` while reconnecting.
-    fn verdict(self) -> Option<(bool, bool)> {
+    fn liveness(self) -> Option<(bool, bool)> {
         (!self.missed || self.due.is_none()).then_some((self.suspected.is_some(), self.failed))
     }
 }
@@ -189,7 +189,7 @@ impl Spread {
                 *deadline = step.now.max(*deadline);
                 step.timers.push((*deadline, Timer::Suspicion { host, peer, since: *since }));
             }
-            *self.follow(Observer::Node(host), peer) = progress;
+            *self.progress_mut(Observer::Node(host), peer) = progress;
         }
     }
 
@@ -202,7 +202,7 @@ impl Spread {
                 None => peer != host && self.node(peer).has_records_on(&self.node(host).networks),
             };
             if is_behind {
-                self.follow(Observer::Node(host), peer).missed = true;
+                self.progress_mut(Observer::Node(host), peer).missed = true;
             }
         }
     }
@@ -238,9 +238,9 @@ impl Spread {
     /// Whether an observer can adopt `peers` without skipping a failure detection or a reconnection.
     fn agrees(&self, observer: Observer, peers: &Peers) -> bool {
         let entry = peers.get(self.representative(observer).index()).copied().flatten();
-        entry.is_none_or(|entry| entry.verdict() == Some((false, false)))
+        entry.is_none_or(|entry| entry.liveness() == Some((false, false)))
             && self.peers_of(observer).iter().zip(peers).all(|pair| match pair {
-                (Some(ours), Some(theirs)) => ours.verdict().is_some() && ours.verdict() == theirs.verdict(),
+                (Some(local), Some(shared)) => local.liveness().is_some() && local.liveness() == shared.liveness(),
                 _ => true,
             })
     }
@@ -249,7 +249,7 @@ impl Spread {
     fn create_group(&mut self, hosts: &[HostId], links: &dyn Connectivity, step: &mut Step) {
         let mut peers = vec![None; self.nodes.len()];
         for &peer in self.hosts.iter().filter(|peer| self.node(**peer).version() > 0) {
-            let (version, failed) = (self.node(peer).version(), !self.hears(hosts[0], peer, links));
+            let (version, failed) = (self.node(peer).version(), !self.can_reach(hosts[0], peer, links));
             let due = (!failed).then_some(step.now);
             peers[peer.index()] = Some(Progress { version, due, failed, bulk: true, ..Progress::default() });
         }

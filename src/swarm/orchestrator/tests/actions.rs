@@ -26,12 +26,12 @@ impl World {
         if !changes.is_empty() {
             self.commit(Writer::Api(0), changes);
         }
-        self.grant();
+        self.grant_turns();
         result
     }
 
     /// Writes to the store without notifying the loops, so that only the next leader sees the change.
-    pub fn while_no_leader_looks(&mut self, write: impl FnOnce(&mut Transaction)) {
+    pub fn write_without_events(&mut self, write: impl FnOnce(&mut Transaction)) {
         let mut tx = Transaction::new(&self.state, self.now);
         write(&mut tx);
         for (change, _) in tx.into_changes() {
@@ -42,11 +42,11 @@ impl World {
     }
 
     pub fn add_node(&mut self) -> NodeKey {
-        self.add_node_as(|_| {})
+        self.add_node_with(|_| {})
     }
 
     /// Adds a node after applying `customize` to the default.
-    pub fn add_node_as(&mut self, customize: impl FnOnce(&mut Node)) -> NodeKey {
+    pub fn add_node_with(&mut self, customize: impl FnOnce(&mut Node)) -> NodeKey {
         let key = self.state.nodes.next_key();
         let number = key.0 + 1;
         self.agents.insert(key, Agent { connected: true, ..Agent::default() });

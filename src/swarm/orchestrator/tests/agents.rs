@@ -166,8 +166,8 @@ impl FakeTask {
             self.operation = Some((token, operation));
             outputs.extend(after.map(|after| Output::Timer { task, token, after }));
         }
-        for (at, alarm) in out.alarms {
-            if let AgentTimer::Task(task, token) = alarm {
+        for (at, timer) in out.alarms {
+            if let AgentTimer::Task(task, token) = timer {
                 outputs.push(Output::Timer { task, token, after: at - now });
             }
         }

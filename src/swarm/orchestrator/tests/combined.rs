@@ -89,7 +89,7 @@ struct PlacementNeeds {
     networked: bool,
 }
 
-fn demands() -> impl Strategy<Value = PlacementNeeds> {
+fn placement_needs() -> impl Strategy<Value = PlacementNeeds> {
     let rarely = |values: std::ops::Range<i64>| prop_oneof![3 => Just(0i64), 2 => values];
     (
         prop::option::weighted(0.3, 0..CONSTRAINTS.len()),
@@ -184,9 +184,9 @@ enum FuzzAction {
 }
 
 fn service() -> impl Strategy<Value = FuzzAction> {
-    (0..NAMES.len(), 0usize..6, 0usize..7, 0u32..7, demands(), policy()).prop_map(
-        |(service_index, mode, image, replicas, demands, policy)| {
-            FuzzAction::Spec(service_index, mode, image, replicas, demands, policy)
+    (0..NAMES.len(), 0usize..6, 0usize..7, 0u32..7, placement_needs(), policy()).prop_map(
+        |(service_index, mode, image, replicas, needs, policy)| {
+            FuzzAction::Spec(service_index, mode, image, replicas, needs, policy)
         },
     )
 }
@@ -202,7 +202,7 @@ fn action() -> impl Strategy<Value = FuzzAction> {
     ]);
     prop_oneof![
         4 => service(),
-        2 => (service_index.clone(), demands()).prop_map(|(s, d)| FuzzAction::PlacementNeeds(s, d)),
+        2 => (service_index.clone(), placement_needs()).prop_map(|(s, d)| FuzzAction::PlacementNeeds(s, d)),
         2 => (service_index.clone(), policy()).prop_map(|(s, p)| FuzzAction::Policy(s, p)),
         5 => (service_index.clone(), 0usize..7).prop_map(|(s, i)| FuzzAction::Image(s, i)),
         4 => (service_index.clone(), 0u32..7).prop_map(|(s, n)| FuzzAction::Replicas(s, n)),
@@ -232,7 +232,7 @@ struct FuzzRun {
 impl FuzzRun {
     fn new(rng_seed: Option<u64>, latency: i64, machines: &[Machine]) -> Self {
         let mut world = World::new(0)
-            .keeping()
+            .record_violations()
             .image("app:crash", Image::exits(300, 1))
             .image("app:flaky", Image::exits(300, 1).first(2))
             .image("app:ends", Image::exits(600, 0))
@@ -240,7 +240,7 @@ impl FuzzRun {
             .image("job:fails", Image::exits(400, 1))
             .image(MISSING, Image::rejected(NO_SUCH_IMAGE));
         if let Some(seed) = rng_seed {
-            world = world.by_chance(Seed(seed));
+            world = world.with_seed(Seed(seed));
         }
         world.strict = true;
         let network = world.state.networks.next_key();
@@ -264,7 +264,7 @@ impl FuzzRun {
     }
 
     fn add_node(&mut self, machine: &Machine) {
-        self.world.add_node_as(|node| machine.apply_to(node));
+        self.world.add_node_with(|node| machine.apply_to(node));
     }
 
     fn write(&mut self, service_index: usize, next: Spec) {
@@ -293,7 +293,7 @@ impl FuzzRun {
 
     fn apply(&mut self, action: &FuzzAction) {
         match action {
-            FuzzAction::Spec(s, mode, image, replicas, demands, policy) => {
+            FuzzAction::Spec(s, mode, image, replicas, needs, policy) => {
                 let current_mode = self.specs.get(s).and_then(|spec| spec.mode);
                 let generated_mode = match mode {
                     0..=2 => None,
@@ -305,13 +305,13 @@ impl FuzzRun {
                 // A service's mode cannot change.
                 next.mode = if self.specs.contains_key(s) { current_mode } else { generated_mode };
                 self.set_image(&mut next, *image);
-                self.set_placement(&mut next, demands);
+                self.set_placement(&mut next, needs);
                 set_policy(&mut next, policy);
                 self.write(*s, next);
             }
-            FuzzAction::PlacementNeeds(s, demands) => {
+            FuzzAction::PlacementNeeds(s, needs) => {
                 if let Some(mut next) = self.specs.get(s).cloned() {
-                    self.set_placement(&mut next, demands);
+                    self.set_placement(&mut next, needs);
                     self.write(*s, next);
                 }
             }
@@ -384,16 +384,16 @@ impl FuzzRun {
         spec.image = if job { JOB_IMAGES[image % JOB_IMAGES.len()] } else { IMAGES[image] };
     }
 
-    fn set_placement(&self, spec: &mut Spec, demands: &PlacementNeeds) {
-        spec.constraints = demands.constraint.map(|at| CONSTRAINTS[at]).into_iter().collect();
-        spec.preferences = ["node.labels.zone", "node.labels.rack"][..demands.preferences].to_vec();
-        spec.nano_cpus = demands.half_cpus * CPU / 2;
-        spec.memory_bytes = demands.half_gib * GIB / 2;
-        spec.gpus = demands.gpus;
-        spec.ports = demands.port.map(|port| (port, false)).into_iter().collect();
-        spec.max_replicas = demands.max_replicas;
-        spec.architecture = demands.built_for.map(|arm| if arm { "arm64" } else { "amd64" });
-        spec.networks = demands.networked.then_some(self.network).into_iter().collect();
+    fn set_placement(&self, spec: &mut Spec, needs: &PlacementNeeds) {
+        spec.constraints = needs.constraint.map(|at| CONSTRAINTS[at]).into_iter().collect();
+        spec.preferences = ["node.labels.zone", "node.labels.rack"][..needs.preferences].to_vec();
+        spec.nano_cpus = needs.half_cpus * CPU / 2;
+        spec.memory_bytes = needs.half_gib * GIB / 2;
+        spec.gpus = needs.gpus;
+        spec.ports = needs.port.map(|port| (port, false)).into_iter().collect();
+        spec.max_replicas = needs.max_replicas;
+        spec.architecture = needs.built_for.map(|arm| if arm { "arm64" } else { "amd64" });
+        spec.networks = needs.networked.then_some(self.network).into_iter().collect();
     }
 
     /// Stops containers from crashing and lets the cluster converge.
@@ -413,13 +413,13 @@ impl FuzzRun {
     /// The log up to the first violation, abridged.
     fn log_excerpt(&self) -> String {
         let log = match &self.world.broken {
-            Some(_) => &self.world.log[..self.world.broken_at],
+            Some(_) => &self.world.log[..self.world.violation_at],
             None => &self.world.log[..],
         };
         let format_line = |line: &Line| {
             let err = match &line.what {
                 LoggedChange::Task { task, .. } => task.status.err.as_deref().unwrap_or(""),
-                LoggedChange::Made | LoggedChange::Service { .. } => "",
+                LoggedChange::ServiceCreated | LoggedChange::Service { .. } => "",
             };
             format!("\n{:>7} {} {} {err}", line.at, line.name, line.text)
         };
@@ -438,10 +438,10 @@ impl FuzzRun {
         if let Some(violation) = check::store_violation(&self.world.state) {
             return Err(TestCaseError::fail(format!("{violation}{}", self.log_excerpt())));
         }
-        let past = |service: &crate::swarm::object::Service| ServiceHistory {
+        let history = |service: &crate::swarm::object::Service| ServiceHistory {
             nodes_changed: self.nodes_changed.get(&**service.name()).copied().unwrap_or(true),
         };
-        if let Err(mismatch) = oracle::check(&self.world, past) {
+        if let Err(mismatch) = oracle::check(&self.world, history) {
             return Err(TestCaseError::fail(format!("{mismatch}{}", self.log_excerpt())));
         }
         Ok(())
@@ -487,13 +487,13 @@ proptest! {
 
     #[test]
     fn services_converge_or_report_the_reason(
-        chance in prop::option::of(any::<u64>()),
+        seed in prop::option::of(any::<u64>()),
         latency in prop::sample::select(vec![0i64, 0, 3]),
         machines in prop::collection::vec(machine(), 0..6),
         services in prop::collection::vec(service(), 1..4),
         actions in prop::collection::vec((action(), pause()), 0..18),
     ) {
-        let mut run = FuzzRun::new(chance, latency, &machines);
+        let mut run = FuzzRun::new(seed, latency, &machines);
         for service in &services {
             run.apply(service);
         }
@@ -509,12 +509,12 @@ proptest! {
     /// value), then over nodes.
     #[test]
     fn tasks_are_spread_over_branches_and_then_over_nodes(
-        chance in prop::option::of(any::<u64>()),
+        seed in prop::option::of(any::<u64>()),
         machines in prop::collection::vec(machine(), 1..8),
         preferences in 0usize..3,
         replicas in 0u32..25,
     ) {
-        let mut run = FuzzRun::new(chance, 0, &machines);
+        let mut run = FuzzRun::new(seed, 0, &machines);
         let mut web = spec("a", replicas, "app:v1");
         web.preferences = ["node.labels.zone", "node.labels.rack"][..preferences].to_vec();
         run.world.create(&web);

@@ -48,12 +48,12 @@ fn replay_and_judge(recording: &Recording) -> Judge<'_> {
     let mut judge = Judge::new(recording);
     (0..SEEDS).for_each(|seed| judge.hear(&Replay::run(recording, seed)));
     for seed in SEEDS..MAX_SEEDS {
-        if judge.has_met_the_printed_run() {
+        if judge.has_reproduced_first_run() {
             break;
         }
         // A step takes 100 to 103 ms on a real clock.
         let pace = Duration::from_micros(100_000 + 250 * (seed % 13) as i64);
-        judge.listen(&Replay::run_at_pace(recording, seed, pace));
+        judge.listen(&Replay::run_with_operation_time(recording, seed, pace));
     }
     judge.conclude();
     judge
@@ -88,8 +88,8 @@ fn coverage_report(seeds: u64) -> (String, usize, usize) {
     let mut text = String::new();
     for recording in &recordings {
         let mut coverage = Coverage::default();
-        (0..seeds).for_each(|seed| coverage.hear(&Replay::run(recording, seed)));
-        coverage.tell(recording, &mut text);
+        (0..seeds).for_each(|seed| coverage.add_replay(&Replay::run(recording, seed)));
+        coverage.write_report(recording, &mut text);
         coverages.push(coverage);
     }
     let (listed, reached) = coverage::totals(&recordings, &coverages);

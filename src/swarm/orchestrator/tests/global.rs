@@ -106,7 +106,7 @@ fn test_initialization_extra_task() {
     world.create(&global_spec(AGENT, "app:v1"));
     world.until(1000);
     let duplicate = Task::clone(tasks(&world, 0)[0]);
-    world.while_no_leader_looks(|tx| {
+    world.write_without_events(|tx| {
         let key = tx.state().tasks.next_key();
         tx.put_task(Task { key, id: crate::swarm::object::Id(77), ..duplicate }, ChangeReason::Request);
     });
@@ -122,7 +122,7 @@ fn test_initialization_task_on_drained_and_nonexistent_node() {
     world.create(&global_spec(AGENT, "app:v1"));
     world.until(1000);
     let (drained, gone) = (tasks(&world, 0)[0].key, tasks(&world, 1)[0].key);
-    world.while_no_leader_looks(|tx| {
+    world.write_without_events(|tx| {
         let mut node = (**tx.state().nodes.get(NodeKey(0)).expect("there")).clone();
         node.spec.availability = Availability::Drain;
         tx.put_node(node, ChangeReason::Request);
@@ -141,7 +141,7 @@ fn test_initialization_task_without_service() {
     let mut world = World::new(2);
     let key = world.create(&global_spec(AGENT, "app:v1"));
     world.until(1000);
-    world.while_no_leader_looks(|tx| tx.remove_service(key, ChangeReason::Request));
+    world.write_without_events(|tx| tx.remove_service(key, ChangeReason::Request));
     world.failover();
     world.until(2000);
     assert!(world.state.tasks.is_empty());
@@ -167,7 +167,7 @@ fn test_initialization_restart_history() {
     }
     assert_eq!(counts(&world, 0), (1, 4), "the first, a restart outside of the window, two inside");
     // The reaper keeps only `max_attempts + 1` tasks, so restore the old version's task directly.
-    world.while_no_leader_looks(|tx| {
+    world.write_without_events(|tx| {
         let key = tx.state().tasks.next_key();
         tx.put_task(Task { key, ..old }, ChangeReason::Request);
     });

@@ -31,8 +31,8 @@ const LIVELOCK_LATENCY: Duration = Duration::from_millis(50);
 const MAX_PROPOSALS: usize = 40_000;
 
 #[derive(Clone, Debug)]
-pub enum BenchEvent {
-    Alarm(LeaderTimer),
+pub enum HarnessEvent {
+    Timer(LeaderTimer),
     Commit,
     Assign(NodeKey),
     Agent(NodeKey, TaskKey, u32),
@@ -54,7 +54,7 @@ pub enum LoggedChange {
     /// A task was created, updated or deleted.
     Task { task: Arc<Task>, new: bool, gone: bool },
     /// A service was created.
-    Made,
+    ServiceCreated,
     /// A service was updated: its spec's ordinal, its update state, and the status message without the task ID.
     Service { version: usize, state: &'static str, message: String },
 }
@@ -68,8 +68,8 @@ pub struct Loops {
 }
 
 impl Loops {
-    fn start(seed_option: Option<Seed>, state: &State, now: Time, out: &mut Outbox) -> Self {
-        let ties = match seed_option {
+    fn start(rng_seed: Option<Seed>, state: &State, now: Time, out: &mut Outbox) -> Self {
+        let ties = match rng_seed {
             Some(seed) => Ties::Shuffled(seed.stream("ties", &now)),
             None => Ties::Natural,
         };
@@ -79,7 +79,7 @@ impl Loops {
             reaper: Reaper::start(state, now, out),
             orchestrators: Orchestrators::start(state, now, now, out),
         };
-        if let Some(seed) = seed_option {
+        if let Some(seed) = rng_seed {
             loops.orchestrators.shuffle_slots(seed);
         }
         loops
@@ -111,7 +111,7 @@ pub struct World {
     /// The first invariant violation. Expected only with a mutant.
     pub broken: Option<(&'static str, String)>,
     /// Length of the log at the first violation.
-    pub broken_at: usize,
+    pub violation_at: usize,
     expects_violations: bool,
     /// Disables the harness's own invariants.
     skips_invariants: bool,
@@ -132,8 +132,8 @@ pub struct World {
     seed: Option<Seed>,
     pub versions: BTreeMap<ServiceKey, Vec<u64>>,
     pub turns: VecDeque<Writer>,
-    pub holding: Option<(Writer, Vec<(Change, ChangeReason)>)>,
-    pub queue: BTreeMap<(Time, u64), BenchEvent>,
+    pub in_flight: Option<(Writer, Vec<(Change, ChangeReason)>)>,
+    pub queue: BTreeMap<(Time, u64), HarnessEvent>,
     sequence: u64,
     reports: Vec<Output>,
     reports_in_flight: Vec<Output>,
@@ -171,7 +171,7 @@ impl World {
             invariants: Invariants::default(),
             checks: LeaderChecks::default(),
             broken: None,
-            broken_at: 0,
+            violation_at: 0,
             expects_violations: false,
             skips_invariants: false,
             strict: false,
@@ -185,7 +185,7 @@ impl World {
             seed: None,
             versions: BTreeMap::new(),
             turns: VecDeque::new(),
-            holding: None,
+            in_flight: None,
             queue: BTreeMap::new(),
             sequence: 0,
             reports: Vec::new(),
@@ -199,7 +199,7 @@ impl World {
     }
 
     /// Uses `seed` for the choices that are random in SwarmKit.
-    pub fn by_chance(mut self, seed: Seed) -> Self {
+    pub fn with_seed(mut self, seed: Seed) -> Self {
         self.seed = Some(seed);
         self.ids = Ids::new(seed);
         let mut out = Outbox::default();
@@ -222,13 +222,13 @@ impl World {
     }
 
     /// Records leader invariant violations instead of panicking, so that the test can report their history.
-    pub fn keeping(mut self) -> Self {
+    pub fn record_violations(mut self) -> Self {
         self.expects_violations = true;
         self
     }
 
-    /// Like `keeping`, but also disables the harness's own invariants.
-    pub fn forgiving(mut self) -> Self {
+    /// Like `record_violations`, but also disables the harness's own invariants.
+    pub fn skip_invariants(mut self) -> Self {
         self.expects_violations = true;
         self.skips_invariants = true;
         self
@@ -240,12 +240,12 @@ impl World {
                 self.turns.push_back(writer);
             }
         }
-        for (at, alarm) in out.alarms {
-            self.schedule(at, BenchEvent::Alarm(alarm));
+        for (at, timer) in out.alarms {
+            self.schedule(at, HarnessEvent::Timer(timer));
         }
     }
 
-    fn schedule(&mut self, at: Time, event: BenchEvent) {
+    fn schedule(&mut self, at: Time, event: HarnessEvent) {
         self.sequence += 1;
         self.queue.insert((at.max(self.now), self.sequence), event);
     }
@@ -253,14 +253,14 @@ impl World {
     /// Simulates a leader change: the loops lose all in-memory state.
     pub fn failover(&mut self) {
         self.turns.clear();
-        if self.holding.take().is_some_and(|(writer, _)| writer == Writer::Dispatcher) {
+        if self.in_flight.take().is_some_and(|(writer, _)| writer == Writer::Dispatcher) {
             // Agents resend their reports to the new leader.
             self.reports.splice(0..0, std::mem::take(&mut self.reports_in_flight));
         }
         if !self.reports.is_empty() {
             self.turns.push_back(Writer::Dispatcher);
         }
-        self.queue.retain(|_, event| !matches!(event, BenchEvent::Alarm(_) | BenchEvent::Commit));
+        self.queue.retain(|_, event| !matches!(event, HarnessEvent::Timer(_) | HarnessEvent::Commit));
         let mut out = Outbox::default();
         self.loops = Loops::start(self.seed, &self.state, self.now, &mut out);
         self.invariants.new_leader();
@@ -268,13 +268,13 @@ impl World {
         self.checks = checks;
         self.found(violation);
         self.handle_outbox(out);
-        self.grant();
+        self.grant_turns();
     }
 
     /// Runs until `millis` after time zero.
     pub fn until(&mut self, millis: i64) -> &mut Self {
         let end = self.origin + Duration::from_millis(millis);
-        self.grant();
+        self.grant_turns();
         while let Some((&(at, _), _)) = self.queue.first_key_value()
             && at <= end
             && !self.is_livelocked()
@@ -282,7 +282,7 @@ impl World {
             let ((at, _), event) = self.queue.pop_first().expect("there is one");
             self.now = at;
             self.handle(event);
-            self.grant();
+            self.grant_turns();
         }
         self.now = self.now.max(end);
         self
@@ -297,7 +297,7 @@ impl World {
 
     /// Runs until no write is in flight.
     pub fn wait_for_turn(&mut self) {
-        while self.holding.is_some()
+        while self.in_flight.is_some()
             && let Some(((at, _), event)) = self.queue.pop_first()
         {
             self.now = at;
@@ -314,19 +314,19 @@ impl World {
         (self.now - self.origin).as_millis()
     }
 
-    fn handle(&mut self, event: BenchEvent) {
+    fn handle(&mut self, event: HarnessEvent) {
         let mut out = Outbox::default();
         match event {
-            BenchEvent::Alarm(LeaderTimer::Scheduler) => self.loops.scheduler.alarm(&self.state, self.now, &mut out),
-            BenchEvent::Alarm(LeaderTimer::Reaper) => self.loops.reaper.alarm(&self.state, self.now, &mut out),
-            BenchEvent::Alarm(alarm) => self.loops.orchestrators.alarm(alarm, self.now, &mut out),
-            BenchEvent::Commit => {
-                if let Some((writer, changes)) = self.holding.take() {
+            HarnessEvent::Timer(LeaderTimer::Scheduler) => self.loops.scheduler.alarm(&self.state, self.now, &mut out),
+            HarnessEvent::Timer(LeaderTimer::Reaper) => self.loops.reaper.alarm(&self.state, self.now, &mut out),
+            HarnessEvent::Timer(timer) => self.loops.orchestrators.alarm(timer, self.now, &mut out),
+            HarnessEvent::Commit => {
+                if let Some((writer, changes)) = self.in_flight.take() {
                     self.commit(writer, changes);
                 }
             }
-            BenchEvent::Assign(node) => self.assign(node),
-            BenchEvent::Agent(node, task, token) => {
+            HarnessEvent::Assign(node) => self.assign(node),
+            HarnessEvent::Agent(node, task, token) => {
                 let mut outputs = Vec::new();
                 if let Some(agent) = self.agents.get_mut(&node) {
                     agent.timer(task, token, self.now, &mut outputs);
@@ -337,8 +337,8 @@ impl World {
         self.handle_outbox(out);
     }
 
-    pub fn grant(&mut self) {
-        while self.holding.is_none()
+    pub fn grant_turns(&mut self) {
+        while self.in_flight.is_none()
             && !self.is_livelocked()
             && let Some(writer) = self.turns.pop_front()
         {
@@ -360,12 +360,12 @@ impl World {
             self.found(violation);
             self.handle_outbox(out);
             if changes.is_empty() {
-                self.written(writer);
+                self.on_committed(writer);
             } else if self.latency == Duration::ZERO {
                 self.commit(writer, changes);
             } else {
-                self.holding = Some((writer, changes));
-                self.schedule(self.now + self.latency, BenchEvent::Commit);
+                self.in_flight = Some((writer, changes));
+                self.schedule(self.now + self.latency, HarnessEvent::Commit);
             }
         }
     }
@@ -382,11 +382,11 @@ impl World {
         assert!(violation.is_none() || self.expects_violations, "{violation:?}");
         if self.broken.is_none() && violation.is_some() {
             self.broken = violation;
-            self.broken_at = self.log.len();
+            self.violation_at = self.log.len();
         }
     }
 
-    fn written(&mut self, writer: Writer) {
+    fn on_committed(&mut self, writer: Writer) {
         let mut out = Outbox::default();
         self.loops.orchestrators.written(writer, self.now, &mut out);
         self.handle_outbox(out);
@@ -403,10 +403,10 @@ impl World {
         self.state.index += 1;
         let before = self.state.clone();
         let mut events = Vec::new();
-        for (change, why) in &changes {
+        for (change, reason) in &changes {
             let event = self.state.apply(change);
             if self.strict {
-                self.found(change_violation(&event, *why, &self.state));
+                self.found(change_violation(&event, *reason, &self.state));
             }
             self.note(&event);
             events.push(event);
@@ -423,7 +423,7 @@ impl World {
             self.loops.orchestrators.watch(event, &self.state, self.now, &mut out);
         }
         self.handle_outbox(out);
-        self.written(writer);
+        self.on_committed(writer);
     }
 
     pub fn note(&mut self, event: &Event) {
@@ -468,7 +468,7 @@ impl World {
                 let version = spec_ordinal(&self.versions, service);
                 let status = service.update_status.as_ref();
                 let change = match old {
-                    None => LoggedChange::Made,
+                    None => LoggedChange::ServiceCreated,
                     Some(_) => LoggedChange::Service {
                         version,
                         state: status.map_or("none", |status| status.state.as_str()),
@@ -499,7 +499,7 @@ impl World {
             && !agent.assign_armed
         {
             agent.assign_armed = true;
-            self.schedule(self.now + ASSIGNMENT_DELAY, BenchEvent::Assign(node));
+            self.schedule(self.now + ASSIGNMENT_DELAY, HarnessEvent::Assign(node));
         }
     }
 
@@ -532,7 +532,7 @@ impl World {
         for output in outputs {
             match output {
                 Output::Timer { task, token, after } => {
-                    self.schedule(self.now + after, BenchEvent::Agent(node, task, token));
+                    self.schedule(self.now + after, HarnessEvent::Agent(node, task, token));
                 }
                 Output::Report { task, .. } => {
                     let agent = self.agents.get_mut(&node).expect("it spoke");

@@ -14,9 +14,9 @@ fn task(world: &World, name: &str) -> Task {
 }
 
 /// Writes `task` to the store and returns the name of the violated invariant, if any.
-fn violation_after(mut world: World, task: Task, why: ChangeReason) -> Option<&'static str> {
+fn violation_after(mut world: World, task: Task, reason: ChangeReason) -> Option<&'static str> {
     assert_eq!(world.broken, None, "before");
-    world.write_now(|tx| tx.put_task(task, why));
+    world.write_now(|tx| tx.put_task(task, reason));
     world.broken.map(|violation| violation.0)
 }
 
@@ -30,7 +30,7 @@ fn new_task_like(world: &World, task: &Task, slot: u32, desired: TaskState) -> T
 
 #[test]
 fn an_early_delayed_start_is_detected() {
-    let mut world = World::new(1).forgiving();
+    let mut world = World::new(1).skip_invariants();
     world.create(&spec("web", 1, "app:v1").restart_delay(5000));
     world.until(1000);
     assert!(world.exit("web", 1, 1));
@@ -38,7 +38,7 @@ fn an_early_delayed_start_is_detected() {
     let early = task(&world, "web.1#2").with_desired(TaskState::Running);
     assert_eq!(violation_after(world, early, ChangeReason::DelayOver), Some("a replacement waits out its delay"));
 
-    let mut world = World::new(2).forgiving().image("app:v1", Image::default().stop(30_000));
+    let mut world = World::new(2).skip_invariants().image("app:v1", Image::default().stop(30_000));
     world.create(&spec("web", 1, "app:v1"));
     world.until(1000);
     let node = world.task("web.1#1").and_then(|task| task.node).expect("placed");
@@ -50,7 +50,7 @@ fn an_early_delayed_start_is_detected() {
 
 #[test]
 fn an_update_out_of_order_is_detected() {
-    let mut world = World::new(2).forgiving().image("app:v1", Image::default().stop(30_000));
+    let mut world = World::new(2).skip_invariants().image("app:v1", Image::default().stop(30_000));
     let service = spec("web", 1, "app:v1");
     world.create(&service);
     world.until(1000);
@@ -62,7 +62,7 @@ fn an_update_out_of_order_is_detected() {
         Some("stop-first: the new task waits for the old one")
     );
 
-    let mut world = World::new(2).forgiving().image("app:v2", Image::default().start(30_000));
+    let mut world = World::new(2).skip_invariants().image("app:v2", Image::default().start(30_000));
     let service = spec("web", 1, "app:v1").start_first();
     world.create(&service);
     world.until(1000);
@@ -77,7 +77,7 @@ fn an_update_out_of_order_is_detected() {
 
 #[test]
 fn exceeding_update_parallelism_is_detected() {
-    let mut world = World::new(2).forgiving().image("app:v2", Image::default().start(30_000));
+    let mut world = World::new(2).skip_invariants().image("app:v2", Image::default().start(30_000));
     let service = spec("web", 3, "app:v1");
     world.create(&service);
     world.until(1000);
@@ -90,7 +90,7 @@ fn exceeding_update_parallelism_is_detected() {
 #[test]
 fn exceeding_max_attempts_is_detected() {
     for (window, detected) in [(0, true), (60_000, true), (200, false)] {
-        let mut world = World::new(1).forgiving();
+        let mut world = World::new(1).skip_invariants();
         world.create(&spec("web", 1, "app:v1").attempts(1, window).restart_delay(300));
         world.until(1000);
         assert!(world.exit("web", 1, 1));
@@ -113,7 +113,7 @@ fn exceeding_max_attempts_is_detected() {
 
 #[test]
 fn a_ready_task_without_delayed_start_is_detected() {
-    let mut world = World::new(1).forgiving();
+    let mut world = World::new(1).skip_invariants();
     world.create(&spec("web", 1, "app:v1"));
     world.until(1000);
     let stuck = new_task_like(&world, &task(&world, "web.1#1"), 2, TaskState::Ready);
@@ -123,7 +123,7 @@ fn a_ready_task_without_delayed_start_is_detected() {
 #[test]
 fn invalid_address_allocations_are_detected() {
     let networked = || {
-        let mut world = World::new(2).forgiving();
+        let mut world = World::new(2).skip_invariants();
         let key = world.state.networks.next_key();
         let overlay = NetworkSpec { name: "net".into(), driver: "overlay".into(), ..NetworkSpec::default() };
         let (id, meta) = (Id(77), Default::default());

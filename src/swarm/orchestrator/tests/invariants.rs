@@ -46,12 +46,12 @@ impl Invariants {
         orchestrators: &Orchestrators,
     ) {
         // An update may adopt a waiting task and start it under its own rules.
-        self.start_conditions.retain(|_, release| !orchestrators.is_updating(release.service));
+        self.start_conditions.retain(|_, condition| !orchestrators.is_updating(condition.service));
         // Once the old task's node has been down, even briefly, the replacement no longer waits.
-        for release in self.start_conditions.values_mut() {
-            let node = release.waits_for.and_then(|old| before.tasks.get(old)).and_then(|old| old.node);
+        for condition in self.start_conditions.values_mut() {
+            let node = condition.waits_for.and_then(|old| before.tasks.get(old)).and_then(|old| old.node);
             if node.is_some_and(|key| after.nodes.get(key).is_none_or(|node| node.status.state == NodeState::Down)) {
-                release.waits_for = None;
+                condition.waits_for = None;
             }
         }
         for (change, reason) in changes {

@@ -104,7 +104,7 @@ fn replicated_reconciler_leaves_a_job_with_too_many_tasks_alone() {
     world.create(&replicated(10, 20));
     world.until(500);
     let template = Task::clone(tasks(&world)[0]);
-    world.while_no_leader_looks(|tx| {
+    world.write_without_events(|tx| {
         for number in 0..20u32 {
             let key = tx.state().tasks.next_key();
             let id = crate::swarm::object::Id(1_000 + u128::from(number));

@@ -204,7 +204,7 @@ fn check_pending(activity: &RecentActivity<'_>, service: &Service, task: &Task) 
         }
         Ok(match (node, explain(counts)) {
             (Some(_), explanation) => explanation,
-            (None, none) if none.is_empty() => "no suitable node".to_owned(),
+            (None, empty) if empty.is_empty() => "no suitable node".to_owned(),
             (None, some) => format!("no suitable node ({some})"),
         })
     };
@@ -348,14 +348,14 @@ fn may_have_two_live_tasks(world: &World, service: &Service) -> bool {
 }
 
 /// The number of scaled-down slots with a restart policy that can be exhausted.
-fn scaled_away(world: &World, service: &Service) -> usize {
-    let ends = |task: &Task| {
+fn scaled_down_slots(world: &World, service: &Service) -> usize {
+    let can_be_exhausted = |task: &Task| {
         let policy = &task.spec.restart;
         policy.condition != RestartCondition::Any || policy.max_attempts > 0
     };
     let slot = |line: &Line| match &line.what {
         LoggedChange::Task { task, .. } if task.service == service.key && task.desired == TaskState::Remove => {
-            ends(task).then_some(task.slot)
+            can_be_exhausted(task).then_some(task.slot)
         }
         _ => None,
     };
@@ -391,7 +391,7 @@ fn check_replicated(
     }
     // An exhausted slot counts as occupied (§2.5), except during a rollback. So does a scaled-down one until its tasks
     // are deleted: a reconciliation in that period may remove another slot instead, and none follows (§4.1).
-    if occupied > replicas || occupied + exhausted + scaled_away(world, service) < replicas {
+    if occupied > replicas || occupied + exhausted + scaled_down_slots(world, service) < replicas {
         return Err(format!(
             "{}: {replicas} wanted, {occupied} slots are live and {exhausted} given up: {:?}",
             service.name(),

@@ -8,17 +8,17 @@ use crate::swarm::orchestrator::{Mutant, Reaper};
 use crate::swarm::store::{Change, ChangeReason, Event, Transaction};
 use std::sync::Arc;
 
-fn set_history_limit(world: &mut World, set_history_limit: i64) {
+fn set_history_limit(world: &mut World, limit: i64) {
     let mut cluster = Cluster::clone(world.state.cluster.as_ref().expect("made"));
-    cluster.task_history_limit = set_history_limit;
+    cluster.task_history_limit = limit;
     world.write_now(|tx| tx.put_cluster(cluster, ChangeReason::Request));
 }
 
 /// Runs the reaper on one slot with tasks in the given (desired, observed) states. Returns the number of remaining
 /// tasks and whether the reaper's queues are empty.
-fn reap(history: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
+fn reap(limit: i64, tasks: &[(TaskState, TaskState)]) -> (usize, bool) {
     let mut world = World::new(0);
-    set_history_limit(&mut world, history);
+    set_history_limit(&mut world, limit);
     world.create(&spec("web", 1, "app:v1"));
     let template = Task::clone(world.state.tasks.values().next().expect("made"));
     let mut reaper = Reaper::start(&world.state, Time::ZERO, &mut Outbox::default());

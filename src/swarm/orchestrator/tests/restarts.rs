@@ -144,7 +144,7 @@ fn test_initialization_delay_start() {
     world.until(2000);
     world.turns.clear();
     let mut without_timers = world.clone();
-    without_timers.queue.retain(|_, event| !matches!(event, super::harness::BenchEvent::Alarm(_)));
+    without_timers.queue.retain(|_, event| !matches!(event, super::harness::HarnessEvent::Timer(_)));
     without_timers.until(20_000);
     without_timers.failover();
     assert_eq!(without_timers.when("web.1#2", "running ready"), Some(20_000));
@@ -321,8 +321,8 @@ fn a_task_that_fails_during_its_delay_is_replaced_after_it() {
     world.create(&spec("web", 1, "app:nopull").restart_delay(5000));
     world.until(3000);
     let error = "No such image: app:nopull";
-    let shown = format!("1: shutdown/rejected app:nopull v1 {error}, ready/rejected app:nopull v1 {error}");
-    assert_eq!(world.slots("web"), [shown]);
+    let expected = format!("1: shutdown/rejected app:nopull v1 {error}, ready/rejected app:nopull v1 {error}");
+    assert_eq!(world.slots("web"), [expected]);
 }
 
 /// §5: a replacement uses the service's current spec, not its predecessor's.
@@ -345,7 +345,7 @@ fn tasks_whose_service_vanished_while_no_leader_ran_are_deleted() {
     let mut world = World::new(1);
     let key = world.create(&spec("web", 2, "app:v1"));
     world.until(1000);
-    world.while_no_leader_looks(|tx| tx.remove_service(key, ChangeReason::Request));
+    world.write_without_events(|tx| tx.remove_service(key, ChangeReason::Request));
     world.failover();
     world.until(1001);
     assert_eq!(world.state.tasks.len(), 0);

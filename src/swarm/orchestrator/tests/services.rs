@@ -88,7 +88,7 @@ fn test_drain() {
     let mut world = World::new(3);
     world.create(&spec("web", 6, "app:v1"));
     world.until(1000);
-    world.while_no_leader_looks(|tx| {
+    world.write_without_events(|tx| {
         let mut node = crate::swarm::object::Node::clone(tx.state().nodes.get(NodeKey(0)).expect("a node"));
         node.spec.availability = Availability::Drain;
         tx.put_node(node, ChangeReason::Request);

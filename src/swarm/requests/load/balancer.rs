@@ -17,7 +17,7 @@ const RISE: u8 = 2;
 pub(crate) enum Probe {
     Accepted,
     Rejected,
-    Unanswered,
+    NoResponse,
 }
 
 /// A target left or rejoined the rotation.
@@ -39,7 +39,7 @@ struct Target {
 }
 
 impl Target {
-    fn checked(&mut self, at: Time, passed: bool) -> Option<HealthChange> {
+    fn record_check(&mut self, at: Time, passed: bool) -> Option<HealthChange> {
         self.streak = if passed == self.healthy { 0 } else { self.streak + 1 };
         if self.streak < if self.healthy { FALL } else { RISE } {
             return None;
@@ -52,7 +52,7 @@ impl Target {
 #[derive(Clone, Debug)]
 pub(crate) struct Balancer {
     targets: Vec<Target>,
-    turn: usize,
+    next_index: usize,
     pub(crate) next_check: Time,
     pub(crate) changes: Vec<HealthChange>,
 }
@@ -61,15 +61,15 @@ impl Balancer {
     /// All targets start healthy. There must be at least one.
     pub(crate) fn new(addresses: &[Ipv4Addr], now: Time) -> Self {
         let targets = addresses.iter().map(|&address| Target { address, healthy: true, streak: 0, waiting: false });
-        Self { targets: targets.collect(), turn: 0, next_check: now, changes: Vec::new() }
+        Self { targets: targets.collect(), next_index: 0, next_check: now, changes: Vec::new() }
     }
 
     /// Chooses the target of the next request.
     pub(crate) fn pick(&mut self) -> Ipv4Addr {
         let count = self.targets.len();
-        let mut rotation = (self.turn..count).chain(0..self.turn);
-        let index = rotation.find(|index| self.targets[*index].healthy).unwrap_or(self.turn);
-        self.turn = (index + 1) % count;
+        let mut rotation = (self.next_index..count).chain(0..self.next_index);
+        let index = rotation.find(|index| self.targets[*index].healthy).unwrap_or(self.next_index);
+        self.next_index = (index + 1) % count;
         self.targets[index].address
     }
 
@@ -78,12 +78,12 @@ impl Balancer {
         self.next_check = now + CHECK_INTERVAL;
         for target in &mut self.targets {
             if std::mem::take(&mut target.waiting) {
-                self.changes.extend(target.checked(now, false));
+                self.changes.extend(target.record_check(now, false));
             }
             match probe(target.address) {
-                Probe::Accepted => self.changes.extend(target.checked(now, true)),
-                Probe::Rejected => self.changes.extend(target.checked(now, false)),
-                Probe::Unanswered => target.waiting = true,
+                Probe::Accepted => self.changes.extend(target.record_check(now, true)),
+                Probe::Rejected => self.changes.extend(target.record_check(now, false)),
+                Probe::NoResponse => target.waiting = true,
             }
         }
     }

@@ -8,7 +8,7 @@ use crate::swarm::store::ChangeReason;
 
 #[test]
 fn test_scheduler() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let [n1, n2, n3] = lab.nodes();
         let services: Vec<_> = (0..6).map(|i| lab.service(&format!("s{i}"), |_| {})).collect();
         let first = lab.add_with(services[0], 1, |task| {
@@ -51,7 +51,7 @@ fn test_scheduler() {
 
 #[test]
 fn test_ha() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let nodes: [NodeKey; 5] = lab.nodes();
         let (a, b) = (lab.service("a", |_| {}), lab.service("b", |_| {}));
         lab.add(a, 18);
@@ -81,7 +81,7 @@ fn test_ha() {
 
 #[test]
 fn test_preferences() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         for i in 0..5 {
             lab.node(&format!("n{i}"), |node| label(node, "az", if i == 0 { "az1" } else { "az2" }));
         }
@@ -94,7 +94,7 @@ fn test_preferences() {
 
 #[test]
 fn test_scheduler_no_ready_nodes() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let service = lab.service("web", |_| {});
         let task = lab.add(service, 1)[0];
         lab.run();
@@ -110,7 +110,7 @@ fn test_scheduler_no_ready_nodes() {
 /// A node is avoided after five failures, which are counted per spec version.
 #[test]
 fn test_scheduler_faulty_node() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let [n1, n2] = lab.nodes();
         let service = lab.service("web", |_| {});
         for version in [0, 7] {
@@ -165,7 +165,7 @@ fn test_scheduler_faulty_node_preassigned() {
 
 #[test]
 fn test_scheduler_resource_constraint() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         lab.node("small", |node| capacity(node, 2 * CPU, 2 * GIB));
         lab.node("down1", |node| node.status.state = NodeState::Unknown);
         lab.node("down2", |node| node.status.state = NodeState::Unknown);
@@ -183,7 +183,7 @@ fn test_scheduler_resource_constraint() {
 /// A task keeps its reservations until it has stopped.
 #[test]
 fn test_scheduler_resource_constraint_dead_task() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         lab.node("n1", |node| capacity(node, CPU, GIB));
         let service = lab.service("web", |spec| spec.reserved.memory_bytes = GIB);
         let first = lab.add(service, 1);
@@ -216,7 +216,7 @@ fn test_scheduler_preexisting_dead_task() {
 
 #[test]
 fn test_scheduler_host_port() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         lab.nodes::<2>();
         let service = lab.service("web", |spec| spec.ports = host_port(58));
         let tasks = lab.add(service, 3);
@@ -232,7 +232,7 @@ fn test_scheduler_host_port() {
 
 #[test]
 fn test_scheduler_max_replicas() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         lab.nodes::<2>();
         let service = lab.service("web", |spec| spec.max_replicas = 1);
         let tasks = lab.add(service, 3);
@@ -248,7 +248,7 @@ fn test_scheduler_max_replicas() {
 
 #[test]
 fn test_scheduler_constraint() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         lab.nodes::<3>();
         let service = lab.service("web", |spec| spec.constraints = constraint("node.labels.security == high"));
         let task = lab.add(service, 1)[0];
@@ -260,7 +260,7 @@ fn test_scheduler_constraint() {
 /// An unschedulable task with an outdated spec moves to SHUTDOWN when that is its desired state.
 #[test]
 fn test_unscheduleable_task() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         lab.node("n1", |_| {});
         let service = lab.service("web", |spec| spec.max_replicas = 1);
         lab.add(service, 1);
@@ -294,7 +294,7 @@ fn test_scheduler_unassigned_map() {
 
 #[test]
 fn test_preassigned_tasks() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let [n1, n2] = lab.nodes();
         let service = lab.service("web", |spec| spec.reserved.memory_bytes = 8 * GIB);
         let ordinary = lab.add(service, 1)[0];
@@ -323,7 +323,7 @@ fn test_ignore_tasks() {
 
 #[test]
 fn test_multiple_preferences() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let places = ["az1 r1", "az1 r1", "az2 r1", "az2 r1", "az2 r1", "az2 r2", "az2 r2"];
         for (i, place) in places.into_iter().enumerate() {
             let (az, rack) = place.split_once(' ').unwrap();
@@ -352,7 +352,7 @@ fn test_multiple_preferences() {
 
 #[test]
 fn test_multiple_preferences_scale_up() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let mut nodes = Vec::new();
         for (i, place) in ["az1 r1", "az1 r1", "az2 r1", "az2 r1", "az2 r2", "az2 r2"].into_iter().enumerate() {
             let (az, rack) = place.split_once(' ').unwrap();

@@ -15,7 +15,7 @@ fn description_mut(node: &mut Node) -> &mut NodeDescription {
 /// Upstream: TestSchedulerCompatiblePlatform.
 #[test]
 fn test_scheduler_compatible_platform() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let n1 = lab.node("n1", |node| description_mut(node).architecture = "x86_64".into());
         let n2 = lab.node("n2", |node| {
             description_mut(node).architecture = "aarch64".into();
@@ -49,7 +49,7 @@ fn test_scheduler_compatible_platform() {
 /// Upstream: TestSchedulerPluginConstraint.
 #[test]
 fn test_scheduler_plugin_constraint() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let with = |kind, names: &[&str]| -> Option<Arc<[Plugin]>> {
             Some(names.iter().map(|name| Plugin { kind, name: (*name).into() }).collect())
         };
@@ -81,7 +81,7 @@ fn test_scheduler_plugin_constraint() {
 /// Generic resources stay assigned until their task has stopped.
 #[test]
 fn generic_resources_are_held_by_their_tasks() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let gpu = |name: &str| Generic::Named { kind: "GPU".into(), name: name.into() };
         lab.node("n1", |node| {
             description_mut(node).generic =
@@ -109,7 +109,7 @@ fn generic_resources_are_held_by_their_tasks() {
 /// reservations and host port until it has stopped.
 #[test]
 fn quirk_03_a_stopping_task_is_not_counted_but_keeps_its_reservations() {
-    for mut lab in labs() {
+    for mut lab in fixtures() {
         let [n1, n2] = lab.nodes();
         let plain = lab.service("plain", |_| {});
         let first = lab.add(plain, 2);

@@ -26,7 +26,7 @@ pub(super) struct SchedulerFixture {
 }
 
 /// One harness with natural tie-breaking and eight with shuffled ties, for results that must not depend on ties.
-pub(super) fn labs() -> impl Iterator<Item = SchedulerFixture> {
+pub(super) fn fixtures() -> impl Iterator<Item = SchedulerFixture> {
     std::iter::once(Ties::Natural)
         .chain((0..8).map(|seed| Ties::Shuffled(Seed(seed).stream("scheduler", &()))))
         .map(SchedulerFixture::new)

@@ -125,15 +125,20 @@ fn apply_step(lab: &mut SchedulerFixture, step: &Step) {
 /// Checks that the incrementally updated mirror equals one rebuilt from the store.
 fn compare_with_a_new_leader(lab: &SchedulerFixture) {
     let fresh = Scheduler::start(Ties::Natural, &lab.state, lab.now, &mut Outbox::default());
-    let (kept, loaded) = (&lab.scheduler.mirror, &fresh.mirror);
-    assert_eq!(kept.order, loaded.order);
-    for (key, info) in loaded.nodes.iter() {
-        assert_eq!(kept.nodes.get(key).unwrap().allocated(), info.allocated(), "on {}", info.node.description.hostname);
+    let (incremental, rebuilt) = (&lab.scheduler.mirror, &fresh.mirror);
+    assert_eq!(incremental.order, rebuilt.order);
+    for (key, info) in rebuilt.nodes.iter() {
+        assert_eq!(
+            incremental.nodes.get(key).unwrap().allocated(),
+            info.allocated(),
+            "on {}",
+            info.node.description.hostname
+        );
         for (service, _) in lab.state.services.iter() {
-            assert_eq!(kept.load(service, key), loaded.load(service, key));
+            assert_eq!(incremental.load(service, key), rebuilt.load(service, key));
             // The dense counts must agree too. Counts of removed nodes are never read.
             let at = |row: &[u32]| row.get(key.0 as usize).copied().unwrap_or(0);
-            assert_eq!(at(&kept.service_counts(service)), kept.load(service, key).of_service);
+            assert_eq!(at(&incremental.service_counts(service)), incremental.load(service, key).of_service);
         }
     }
 }

@@ -118,10 +118,10 @@ impl Env {
 
     /// Checks Log Matching: entries with the same index and term have the same content and the same previous term.
     pub fn check_written(&mut self, host: HostId, lineage: LineageId, first: Index, log: &Log<Payload>) {
-        let mut before = log.term(first - 1).unwrap_or(0);
+        let mut prev_term = log.term(first - 1).unwrap_or(0);
         for entry in log.iter_from(first) {
-            let written = (entry.index, entry.term, before, content_id(&entry.kind));
-            before = entry.term;
+            let written = (entry.index, entry.term, prev_term, content_id(&entry.kind));
+            prev_term = entry.term;
             let chunks = Arc::make_mut(&mut self.checks).raft.written.entry(lineage).or_default();
             let chunk = chunks.entry(entry.index / CHUNK_LEN).or_default();
             let same = chunk.iter().rfind(|existing| (existing.0, existing.1) == (entry.index, entry.term)).copied();
@@ -244,8 +244,8 @@ impl Env {
     }
 
     /// Reports a CheckQuorum violation: a leader has not heard from a majority for two election timeouts.
-    pub fn check_leads(&mut self, host: HostId, silent: u64) {
-        let detail = format!("{} leads and has not heard from a majority for {silent} ticks", self.name(host));
+    pub fn check_leads(&mut self, host: HostId, silent_ticks: u64) {
+        let detail = format!("{} leads and has not heard from a majority for {silent_ticks} ticks", self.name(host));
         self.violate("a leader hears from a majority", detail);
     }
 
@@ -275,8 +275,8 @@ impl World {
         let entry_term = log.term(commit);
         // A member that this entry removes still counts towards it, but is no longer listed in the store.
         let disk_of = |member: MemberId| {
-            let listed = manager.state.members.iter().find(|listed_member| listed_member.raft == member);
-            let host = listed.map(|listed_member| &self.hosts[listed_member.host.index()]);
+            let listed = manager.state.members.iter().find(|peer| peer.raft == member);
+            let host = listed.map(|peer| &self.hosts[peer.host.index()]);
             let disk = host.and_then(|host| host.disk.raft.as_ref()).filter(|disk| disk.member == member);
             let mut anywhere = self.hosts.iter().filter_map(|host| host.disk.raft.as_ref());
             disk.or_else(|| anywhere.find(|disk| disk.member == member))

@@ -27,7 +27,7 @@ impl Host {
                 self.engine_do(env, |engine, cx, out| engine.removed_with_end(attach.container, cx, out));
             }
             let name = attach.endpoints.first().map_or("", |endpoint| &endpoint.network);
-            return env.reply(request_id, Err(attach.refused(404, &format!("network {name} not found")).into()));
+            return env.reply(request_id, Err(attach.error(404, &format!("network {name} not found")).into()));
         }
         self.request_attachments(&attach, env);
         let call = self.open_call(request_id, CallKind::Attach(attach), env);
@@ -36,12 +36,12 @@ impl Host {
 
     fn request_attachments(&mut self, attach: &AttachCall, env: &mut Env) {
         for endpoint in &attach.endpoints {
-            let order = AttachmentRequest::Attach {
+            let request = AttachmentRequest::Attach {
                 container: attach.container,
                 network: endpoint.network.clone(),
                 wanted: endpoint.address.parse().ok(),
             };
-            self.agent_do(env, |agent, _, out| agent.guest(order, out));
+            self.agent_do(env, |agent, _, out| agent.guest(request, out));
         }
     }
 
@@ -52,10 +52,10 @@ impl Host {
         network: Option<NetworkKey>,
         env: &mut Env,
     ) {
-        if self.engine.provision.container_attachments().any(|guest| guest == container) {
+        if self.engine.provision.container_attachments().any(|attached| attached == container) {
             self.engine.provision.release_attachments(container, network);
-            let order = AttachmentRequest::Detach { container, network };
-            self.agent_do(env, |agent, _, out| agent.guest(order, out));
+            let request = AttachmentRequest::Detach { container, network };
+            self.agent_do(env, |agent, _, out| agent.guest(request, out));
         }
     }
 
@@ -144,16 +144,16 @@ impl Host {
         });
         let Some((number, attach)) = found else { return };
         let Some(call) = self.calls.remove(&number) else { return };
-        env.reply(call.request_id, Err(attach.refused(status, text).into()));
+        env.reply(call.request_id, Err(attach.error(status, text).into()));
         for endpoint in &attach.endpoints {
             let network = self
                 .engine
                 .provision
                 .guest_on(attach.container, &endpoint.network)
                 .map(|endpoint| endpoint.network.key);
-            let order = AttachmentRequest::Detach { container: attach.container, network };
+            let request = AttachmentRequest::Detach { container: attach.container, network };
             if attach.starts || network.is_some() {
-                self.agent_do(env, |agent, _, out| agent.guest(order, out));
+                self.agent_do(env, |agent, _, out| agent.guest(request, out));
             }
         }
         if attach.starts {

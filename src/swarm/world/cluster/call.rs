@@ -160,11 +160,11 @@ impl Host {
     /// Completes a call with the leader's response.
     pub fn call_done(&mut self, number: u64, response: Answer, env: &mut Env) {
         if matches!(self.calls.get(&number), Some(Call { kind: CallKind::Leave(_), .. })) {
-            let stats = match &response {
+            let node_list = match &response {
                 Ok(Response::Nodes(nodes)) => Some(nodes.clone()),
                 _ => None,
             };
-            return self.reject_leave(number, stats.as_deref(), env);
+            return self.reject_leave(number, node_list.as_deref(), env);
         }
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Control { request, warnings, .. } = call.kind else { return };

@@ -133,8 +133,8 @@ impl Host {
         }
         let managers = &self.disk.node.as_ref()?.managers;
         let others: Vec<_> = managers.iter().map(|(_, host)| *host).filter(|host| *host != self.id).collect();
-        let draw = env.seed.key("ca.authority", &(&*self.name, self.boot));
-        let chosen = draw.below(u64::from(number), others.len() as u64);
+        let rng = env.seed.key("ca.authority", &(&*self.name, self.boot));
+        let chosen = rng.below(u64::from(number), others.len() as u64);
         others.get(chosen as usize).copied().or(self.manager.is_some().then_some(self.id))
     }
 

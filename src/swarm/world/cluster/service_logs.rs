@@ -86,8 +86,8 @@ impl Host {
                 self.deliver_logs(stream, env);
             }
             Err(error) => {
-                let log_stream = self.log_streams.remove(&stream).and_then(LogStream::into_waiting);
-                if let Some(request_id) = log_stream {
+                let waiting = self.log_streams.remove(&stream).and_then(LogStream::into_waiting);
+                if let Some(request_id) = waiting {
                     env.reply(request_id, Err(error));
                 }
             }
@@ -103,8 +103,8 @@ impl Host {
         if ended.is_some() {
             self.log_streams.remove(&stream);
         }
-        let answer: Answer = Ok(Response::LogPart(LogPart { stream, lines: Arc::new(lines), ended }));
-        env.reply(request_id, answer);
+        let response: Answer = Ok(Response::LogPart(LogPart { stream, lines: Arc::new(lines), ended }));
+        env.reply(request_id, response);
     }
 
     /// Ends the streams from a leader whose connection was reset.

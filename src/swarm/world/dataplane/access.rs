@@ -12,16 +12,16 @@ use crate::swarm::world::{Env, Host};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// The network as seen from `place`.
+/// The network as seen from `source`.
 pub(crate) struct NetworkAccess<'a> {
     pub hosts: &'a [Arc<Host>],
     pub env: &'a Env,
-    pub place: RequestSource,
+    pub source: RequestSource,
 }
 
 impl<'a> NetworkAccess<'a> {
     pub fn container(&self) -> Option<(&'a Host, &'a Container)> {
-        let RequestSource::Container(at) = self.place else { return None };
+        let RequestSource::Container(at) = self.source else { return None };
         let host = &*self.hosts[at.host.index()];
         Some((host, host.engine.containers.get(&at.container)?))
     }
@@ -37,7 +37,7 @@ impl Network for NetworkAccess<'_> {
     }
 
     fn random(&self, purpose: &'static str, started: Time) -> Key {
-        match self.place {
+        match self.source {
             RequestSource::Container(at) => self.env.seed.key(purpose, &(at.container.0, started.nanos())),
             RequestSource::Host(host) => self.env.seed.key(purpose, &(host, started.nanos())),
             RequestSource::Outside => self.env.seed.key(purpose, &started.nanos()),
@@ -45,7 +45,7 @@ impl Network for NetworkAccess<'_> {
     }
 
     fn in_container(&self) -> bool {
-        matches!(self.place, RequestSource::Container(_))
+        matches!(self.source, RequestSource::Container(_))
     }
 
     fn is_external(&self, address: Ipv4Addr) -> bool {
@@ -58,7 +58,7 @@ impl Network for NetworkAccess<'_> {
     }
 
     fn reaches_internet(&self) -> bool {
-        match self.place {
+        match self.source {
             RequestSource::Container(at) => {
                 self.env.registry.reaches(at.host)
                     && self.interfaces().iter().flatten().any(|interface| interface.gateway.is_some())
@@ -73,10 +73,10 @@ impl Network for NetworkAccess<'_> {
         if embedded { "127.0.0.11" } else { self.env.registry.resolver().split(':').next().unwrap_or_default() }
     }
 
-    fn lookup(&self, name: &str, hosts_file: bool, order: Key) -> Answer {
+    fn lookup(&self, name: &str, hosts_file: bool, rng_key: Key) -> Answer {
         if let Some((host, container)) = self.container() {
             let query = if hosts_file { dns::resolve } else { dns::lookup };
-            return query(host, container, name, order, self.env);
+            return query(host, container, name, rng_key, self.env);
         }
         // Hosts resolve each other's names, but not those of services.
         let literal = name.parse().ok().or((name == "localhost").then_some(Ipv4Addr::LOCALHOST));
@@ -91,8 +91,8 @@ impl Network for NetworkAccess<'_> {
 
     fn echo(&self, address: Ipv4Addr, bytes: u16, random: Key, sequence: u64) -> (PacketOutcome, Duration) {
         let packet =
-            send_first_packet(self.hosts, self.env, (self.place, (address, 0)), None, (random, sequence), false);
-        let fits = packet.narrow.is_none_or(|narrow| bytes <= narrow.fits);
-        (if fits { packet.fate } else { PacketOutcome::Silence }, packet.travel)
+            send_first_packet(self.hosts, self.env, (self.source, (address, 0)), None, (random, sequence), false);
+        let fits = packet.bottleneck.is_none_or(|bottleneck| bytes <= bottleneck.fits);
+        (if fits { packet.outcome } else { PacketOutcome::Silence }, packet.handshake_rtt)
     }
 }

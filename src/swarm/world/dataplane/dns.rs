@@ -98,16 +98,16 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: RequestSource
         return (resolver, reason);
     };
     let host = &*hosts[at.host.index()];
-    let resolver_name = t!(why_dns_on, node = host.name);
+    let location = t!(why_dns_on, node = host.name);
     let Some(container) = host.engine.containers.get(&at.container) else {
-        return (resolver_name, t!(why_dns_client_gone));
+        return (location, t!(why_dns_client_gone));
     };
     let nets: Vec<Interface> = host.engine.interfaces(container).into_iter().filter(Interface::has_names).collect();
     if nets.is_empty() {
-        return (resolver_name, t!(why_dns_no_network));
+        return (location, t!(why_dns_no_network));
     }
     if host.daemon != DaemonState::Running || host.is_paused() {
-        return (resolver_name, t!(why_dns_daemon_down, node = host.name));
+        return (location, t!(why_dns_daemon_down, node = host.name));
     }
     let name = name.strip_prefix("tasks.").unwrap_or(name);
     let is_task = |container: &&Container| {
@@ -116,13 +116,13 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: RequestSource
     let mut tasks =
         hosts.iter().flat_map(|host| host.engine.containers.values().filter(is_task).map(move |c| (host, c)));
     let Some((task_host, task)) = tasks.next() else {
-        return (resolver_name, t!(why_dns_no_tasks, name));
+        return (location, t!(why_dns_no_tasks, name));
     };
     let task_networks: Vec<&Arc<str>> = task_host
         .engine
         .places(task)
-        .filter(|resolver_name| !resolver_name.network.spec.ingress && !resolver_name.network.is_node_local())
-        .map(|resolver_name| resolver_name.network.name())
+        .filter(|location| !location.network.spec.ingress && !location.network.is_node_local())
+        .map(|location| location.network.name())
         .collect();
     let shared = task_networks.iter().any(|network| nets.iter().any(|net| net.network == **network));
     let list = |names: Vec<&str>| if names.is_empty() { t!(why_dns_none) } else { Text::join(names, ", ") };
@@ -137,7 +137,7 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: RequestSource
     } else {
         t!(why_dns_not_ready, name)
     };
-    (resolver_name, reason)
+    (location, reason)
 }
 
 /// Resolves a name on a user-defined bridge.
@@ -145,10 +145,10 @@ fn lookup_on_bridge(host: &Host, network: &str, name: &str) -> Vec<Ipv4Addr> {
     let mut found = Vec::new();
     for (id, lease) in host.engine.bridges.users(network) {
         let Some(container) = host.engine.containers.get(&id) else { continue };
-        let endpoints = container.own().map(|names| &names.endpoints[..]).unwrap_or_default();
+        let endpoints = container.own().map(|standalone| &standalone.endpoints[..]).unwrap_or_default();
         let aliases = endpoints.iter().filter(|endpoint| *endpoint.network == *network).flat_map(|e| &e.aliases);
         let names = [container.name.to_string(), container.id.text()[..12].to_owned(), container.hostname()];
-        if names.iter().chain(aliases).any(|names| names.eq_ignore_ascii_case(name)) {
+        if names.iter().chain(aliases).any(|candidate| candidate.eq_ignore_ascii_case(name)) {
             found.push(lease.address);
         }
     }

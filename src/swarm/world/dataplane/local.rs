@@ -46,7 +46,7 @@ impl<'a> PacketWalk<'a> {
         if to == gateway {
             return Some(self.bridge(host, network, Some(gateway), from, to, port));
         }
-        self.note(|_| (host.name.to_text(), t!(why_hop_bridge_isolated, network)));
+        self.record_hop(|_| (host.name.to_text(), t!(why_hop_bridge_isolated, network)));
         Some(PacketOutcome::Silence)
     }
 
@@ -61,7 +61,7 @@ impl<'a> PacketWalk<'a> {
         port: u16,
     ) -> PacketOutcome {
         if gateway == Some(to) {
-            self.note(|_| (host.name.to_text(), t!(why_hop_bridge_gateway, address = to, network)));
+            self.record_hop(|_| (host.name.to_text(), t!(why_hop_bridge_gateway, address = to, network)));
             return if port == 0 { PacketOutcome::Echo } else { self.dispatch_port(host.id, from, to, port) };
         }
         let from_host = gateway == Some(from);
@@ -75,14 +75,14 @@ impl<'a> PacketWalk<'a> {
         let owner = host.engine.bridges.users(network).find(|(_, lease)| lease.address == to);
         match owner {
             None if entry.is_none() => {
-                self.note(|_| (host.name.to_text(), t!(why_hop_no_container, network, address = to)));
+                self.record_hop(|_| (host.name.to_text(), t!(why_hop_no_container, network, address = to)));
                 PacketOutcome::NoRoute
             }
             Some((container, _)) if from_host || network != GATEWAY_BRIDGE => {
                 self.deliver_to_container(Endpoint { host: host.id, container }, port, from)
             }
             _ => {
-                self.note(|_| (host.name.to_text(), t!(why_hop_icc_disabled, network)));
+                self.record_hop(|_| (host.name.to_text(), t!(why_hop_icc_disabled, network)));
                 PacketOutcome::Silence
             }
         }
@@ -92,13 +92,13 @@ impl<'a> PacketWalk<'a> {
     fn mesh_entry(&mut self, host: &'a Host, from_host: bool, from: Ipv4Addr, port: u16) -> Option<PacketOutcome> {
         let ingress = host.network.ingress()?;
         if let Some(published) = ingress.published(port, self.protocol).filter(|_| self.env.settings.ipvs) {
-            self.note(|_| (host.name.to_text(), t!(why_hop_ingress_entry, port)));
+            self.record_hop(|_| (host.name.to_text(), t!(why_hop_ingress_entry, port)));
             return Some(self.through_mesh(host.id, ingress, published, from));
         }
         if !from_host {
             return None;
         }
-        self.note(|_| (host.name.to_text(), t!(why_hop_ingress_only)));
+        self.record_hop(|_| (host.name.to_text(), t!(why_hop_ingress_only)));
         Some(if port == 0 { PacketOutcome::Echo } else { PacketOutcome::Refused })
     }
 
@@ -114,8 +114,8 @@ impl<'a> PacketWalk<'a> {
         if !is_local && !to.is_loopback() {
             return client;
         }
-        let all = target_host.engine.interfaces(container);
-        let bridge = all.iter().find_map(|interface| Some((&*interface.network, interface.gateway?)));
+        let interfaces = target_host.engine.interfaces(container);
+        let bridge = interfaces.iter().find_map(|interface| Some((&*interface.network, interface.gateway?)));
         match bridge {
             // Traffic that the host itself sends to `docker_gwbridge` is masqueraded, and a loopback source must be
             // rewritten.
@@ -144,16 +144,16 @@ impl<'a> PacketWalk<'a> {
             if let Some(binding) = bound_ports(container).find(accepts) {
                 let endpoint = Endpoint { host, container: container.id };
                 let task_name = self.endpoint_name(endpoint);
-                self.note(|_| (target_host.name.to_text(), t!(why_hop_host_port, port, task = task_name)));
+                self.record_hop(|_| (target_host.name.to_text(), t!(why_hop_host_port, port, task = task_name)));
                 let source = self.source_at_host_port(target_host, container, client, to);
                 return self.deliver_to_container(endpoint, binding.target, source);
             }
         }
         let mut cause = DropCause::Nobody(host, port);
-        self.note(|walk| {
-            let unheard = walk.missing_backend_reason(target_host, port);
-            let reason = unheard.map(|(reason, lost)| {
-                cause = lost.unwrap_or(cause);
+        self.record_hop(|walk| {
+            let missing_backend = walk.missing_backend_reason(target_host, port);
+            let reason = missing_backend.map(|(reason, gossip_cause)| {
+                cause = gossip_cause.unwrap_or(cause);
                 reason
             });
             let reason = reason.unwrap_or_else(|| t!(why_no_backend));

@@ -17,22 +17,22 @@ const RETRANSMIT_TIMEOUT: Duration = Duration::from_millis(200);
 /// Link latency from which an explanation mentions it.
 const SLOW_LINK_LATENCY: Duration = Duration::from_millis(100);
 /// Number of random values reserved for each attempt.
-const DRAWS_PER_ATTEMPT: u64 = 64;
+const SAMPLES_PER_ATTEMPT: u64 = 64;
 /// Number of those values reserved for each link.
-const DRAWS_PER_LINK: u64 = 16;
+const SAMPLES_PER_LINK: u64 = 16;
 
 /// The outcome of sending a connection's first packet.
 pub(in crate::swarm::world) struct SentPacket {
-    pub fate: PacketOutcome,
+    pub outcome: PacketOutcome,
     /// The load balancer's choice.
     pub entry: Option<IpvsEntry>,
     /// Whether the choice is new and must be committed.
     pub fresh: bool,
     /// Set if large response packets exceed a link's MTU.
-    pub narrow: Option<MtuBottleneck>,
-    /// Round-trip time of the handshake. `data` is that of the request.
-    pub travel: Duration,
-    pub data: Duration,
+    pub bottleneck: Option<MtuBottleneck>,
+    /// Round-trip time of the handshake. `request_rtt` is that of the request.
+    pub handshake_rtt: Duration,
+    pub request_rtt: Duration,
     pub hops: Vec<Step>,
 }
 
@@ -57,13 +57,13 @@ impl PacketLoss {
         let percent = f64::from(self.link.loss_per_million) / 10_000.0;
         let reason = t!(why_packet_loss, percent = percent.to_string());
         let crossing = hops.iter().position(|hop| hop.crosses_link).filter(|_| self.leg == 1);
-        let place = crossing.map_or(link_name, |at| hops[at].location.clone());
+        let location = crossing.map_or(link_name, |at| hops[at].location.clone());
         let cause = self.ends.map(|(a, b)| DropCause::Poor(a, b));
         if self.is_reply {
-            return hops.push(Step { cause, ..Step::new(place, t!(why_hop_reply_dropped, reason)) });
+            return hops.push(Step { cause, ..Step::new(location, t!(why_hop_reply_dropped, reason)) });
         }
         hops.truncate(crossing.unwrap_or(0));
-        hops.push(Step { crosses_link: true, cause, ..Step::new(place, t!(why_hop_dropped, reason)) });
+        hops.push(Step { crosses_link: true, cause, ..Step::new(location, t!(why_hop_dropped, reason)) });
     }
 }
 
@@ -111,7 +111,7 @@ pub(in crate::swarm::world) fn send_first_packet(
     let (mut outcome, walk) = follow(hosts, env, from, to, entry, explain);
     let net = &env.net;
     // Sum the round trips over every link, for the handshake and for the request.
-    let (mut travel, mut data) = (LOOPBACK * 2, LOOPBACK * 2);
+    let (mut handshake_rtt, mut request_rtt) = (LOOPBACK * 2, LOOPBACK * 2);
     let between = |(leg, ends): (usize, &Option<(HostId, HostId)>)| {
         let (a, b) = (*ends)?;
         (a != b).then(|| (leg, Some((a, b)), net.link(a, b)))
@@ -122,19 +122,20 @@ pub(in crate::swarm::world) fn send_first_packet(
     let mut slow = Vec::new();
     for (number, (leg, ends, link)) in links.enumerate() {
         slow.extend(ends.map(|ends| (leg, ends, link)));
-        let first = attempt * DRAWS_PER_ATTEMPT + number as u64 * DRAWS_PER_LINK;
+        let first = attempt * SAMPLES_PER_ATTEMPT + number as u64 * SAMPLES_PER_LINK;
         match round_trip(link, rng_key, first) {
-            Ok(latency) => travel += latency,
-            Err(back) => {
-                let loss = PacketLoss { leg, is_reply: back, link, ends };
+            Ok(latency) => handshake_rtt += latency,
+            Err(is_reply) => {
+                let loss = PacketLoss { leg, is_reply, link, ends };
                 if lost.is_none_or(|earliest| loss.position() < earliest.position()) {
                     lost = Some(loss);
                 }
             }
         }
-        data += round_trip(link, rng_key, first + DRAWS_PER_LINK / 2).unwrap_or(link.latency * 2 + RETRANSMIT_TIMEOUT);
+        request_rtt +=
+            round_trip(link, rng_key, first + SAMPLES_PER_LINK / 2).unwrap_or(link.latency * 2 + RETRANSMIT_TIMEOUT);
     }
-    let (mut decided, mut fresh, narrow, legs) = (walk.entry, walk.fresh, walk.narrow, walk.legs);
+    let (mut chosen, mut fresh, bottleneck, legs) = (walk.entry, walk.fresh, walk.narrow, walk.legs);
     let mut hops = walk.steps.unwrap_or_default();
     for (leg, ends, link) in slow.into_iter().filter(|_| explain) {
         annotate_slow_link(&mut hops, leg, link, ends, env);
@@ -143,7 +144,7 @@ pub(in crate::swarm::world) fn send_first_packet(
         outcome = PacketOutcome::Silence;
         if lost.position() == 0 {
             // The packet never reached a load balancer.
-            (decided, fresh) = (entry, false);
+            (chosen, fresh) = (entry, false);
         }
         if explain {
             let link_name = match (from, legs[0]) {
@@ -153,5 +154,5 @@ pub(in crate::swarm::world) fn send_first_packet(
             lost.annotate(&mut hops, link_name);
         }
     }
-    SentPacket { fate: outcome, entry: decided, fresh, narrow, travel, data, hops }
+    SentPacket { outcome, entry: chosen, fresh, bottleneck, handshake_rtt, request_rtt, hops }
 }

@@ -25,7 +25,7 @@ pub(crate) fn step_process(
     exec: &RunningExec,
     process: &mut Process,
 ) -> Option<Progress> {
-    let network = &NetworkAccess { hosts, env, place: RequestSource::Container(Endpoint::new(host, exec.container)) };
+    let network = &NetworkAccess { hosts, env, source: RequestSource::Container(Endpoint::new(host, exec.container)) };
     let ((host, container), now) = (network.container()?, env.kernel.now());
     let host_resolver = env.registry.resolver().split(':').next().unwrap_or_default();
     let (engine, wall, seed, disk_full) = (&host.engine, host.wall(now), env.seed, host.disk.full);
@@ -68,7 +68,9 @@ impl World {
         pending: PendingOperation,
         reply_to: RequestOrigin,
     ) -> Option<u64> {
-        let PendingOperation::Page { to, patience: timeouts, on, what: request_info } = pending else { return None };
+        let PendingOperation::Page { to, patience: timeouts, on: reuse, what: request_info } = pending else {
+            return None;
+        };
         if request_info.method == UDP {
             if let Some((receiver, port)) = self.send_datagram(from, to) {
                 self.deliver_to_listener(receiver, (port, true), &request_info.path);
@@ -83,7 +85,7 @@ impl World {
             self.env.kernel.schedule_in(LOOPBACK, Event::Asking(number));
             return Some(number);
         }
-        let reused = on.and_then(|earlier| self.ask_again(earlier, timeouts, reply_to));
+        let reused = reuse.and_then(|earlier| self.ask_again(earlier, timeouts, reply_to));
         let number = reused.unwrap_or_else(|| self.ask(from, to, timeouts, reply_to));
         // `HttpRequest` has no field for socket options, so curl appends this one to its name.
         match request_info.agent.strip_suffix(" --no-keepalive") {
@@ -104,7 +106,7 @@ impl World {
     }
 
     /// Handles a connection that is not an HTTP request to an image's built-in server. Returns whether it did.
-    pub(super) fn answer_raw(
+    pub(super) fn handle_raw_connection(
         &mut self,
         number: u64,
         server: Endpoint,

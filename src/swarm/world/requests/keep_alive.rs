@@ -56,10 +56,10 @@ impl World {
         let rng_key = self.request_rng(&connection);
         let mut packet = send_first_packet(&self.hosts, &self.env, (from, to), previous.entry, (rng_key, 0), true);
         let expired_entry = previous.entry.filter(|_| idle > IPVS_IDLE_TIMEOUT);
-        let same = !packet.fresh && matches!(packet.fate, PacketOutcome::Taken { by: now, .. } if now == server);
-        if expired_entry.is_none() && same {
+        let same_backend = !packet.fresh && matches!(packet.outcome, PacketOutcome::Taken { by, .. } if by == server);
+        if expired_entry.is_none() && same_backend {
             // No handshake is needed.
-            packet.travel = Duration::ZERO;
+            packet.handshake_rtt = Duration::ZERO;
             self.track_sent_request(connection, packet, reply_to);
             return Some(self.env.asking.last_id);
         }
@@ -69,7 +69,7 @@ impl World {
                 let effect = if same_host { t!(why_idle_reset) } else { t!(why_idle_dropped) };
                 (t!(why_hop_idle_timeout, idle, timeout = IPVS_IDLE_TIMEOUT, effect), same_host)
             }
-            None if packet.fate == PacketOutcome::Refused => (t!(why_hop_server_exited), true),
+            None if packet.outcome == PacketOutcome::Refused => (t!(why_hop_server_exited), true),
             None => (t!(why_hop_server_unreachable), false),
         };
         let location = previous

@@ -33,18 +33,18 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
 /// Draws a host on one line: its name, role, fault and tasks.
 fn host_line(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, line: Rect, number: usize, indent: u16) {
     let (host, labels, y, end) = (&cx.picture.hosts[number], cx.words, line.y, line.right());
-    let (mark, ink) = mark(cx, canvas, number).unwrap_or((" ", StyleRole::Strong));
+    let (mark, style) = mark(cx, canvas, number).unwrap_or((" ", StyleRole::Strong));
     let mut x = line.x + indent;
-    canvas.text(line.x + 1, y, x, &format!("{mark} {}", host.name), ink);
+    canvas.text(line.x + 1, y, x, &format!("{mark} {}", host.name), style);
     canvas.region(
         line,
         Rect { x: line.x + 1, width: indent.saturating_sub(2), ..line },
         Subject::Node(host.name.clone()),
     );
     let reported = if line.width < 2 * MIN_LINE_WIDTH { canvas.theme.glyphs.differs } else { labels.believed };
-    let mut field = |text: &str, ink: StyleRole| x = canvas.text(x, y, end, text, ink) + 1;
+    let mut field = |text: &str, style: StyleRole| x = canvas.text(x, y, end, text, style) + 1;
     match role(cx, host) {
-        Some(Role::Manager) => field(&labels.render(&t!(ui_manager_short)).to_uppercase(), ink),
+        Some(Role::Manager) => field(&labels.render(&t!(ui_manager_short)).to_uppercase(), style),
         Some(_) => field(&labels.render(&t!(ui_worker_short)), StyleRole::Quiet),
         None => {}
     }
@@ -64,8 +64,8 @@ fn host_line(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, line: Rect, number: 
 
 /// Draws tasks on one line in as much detail as fits: names, then only image tags, then letters, then a count.
 pub(super) fn task_line(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, line: Rect, cells: &[Cell]) {
-    let room = usize::from(line.width);
-    if cells.len() > room {
+    let width = usize::from(line.width);
+    if cells.len() > width {
         let running = cells.iter().filter(|cell| cell.letter == "R" && cell.actual.is_none()).count();
         canvas.row(line, 0, &[(&format!("R {running}/{}", cells.len()), StyleRole::Good)]);
         return;
@@ -76,18 +76,18 @@ pub(super) fn task_line(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, line: Rec
     };
     let notes: Vec<(String, StyleRole)> = cells.iter().map(note).collect();
     let with_notes: usize = notes.iter().map(|(note, _)| note.width() + 2).sum();
-    let noted = with_notes <= room + 1;
-    let named = with_notes + cells.iter().map(|cell| cell.name.width() + 1).sum::<usize>() <= room + 1;
+    let notes_fit = with_notes <= width + 1;
+    let names_fit = with_notes + cells.iter().map(|cell| cell.name.width() + 1).sum::<usize>() <= width + 1;
     let mut x = line.x;
-    for (cell, (note, ink)) in cells.iter().zip(&notes) {
+    for (cell, (note, style)) in cells.iter().zip(&notes) {
         let start = x;
         let gap = if cell.actual.is_some() { canvas.theme.glyphs.differs } else { " " };
-        x = if named { cell.draw_name(cx, canvas, x, line, gap) } else { cell.draw_letter(cx, canvas, x, line) };
-        if noted {
-            x = canvas.text(x, line.y, line.right(), note, *ink);
+        x = if names_fit { cell.draw_name(cx, canvas, x, line, gap) } else { cell.draw_letter(cx, canvas, x, line) };
+        if notes_fit {
+            x = canvas.text(x, line.y, line.right(), note, *style);
         }
         canvas.subject(Rect { x: start, width: x - start, ..line }, cell.subject.clone());
-        x += u16::from(noted);
+        x += u16::from(notes_fit);
     }
 }
 
@@ -133,8 +133,9 @@ const GROUP_WIDTH: usize = 16;
 fn draw_node_map(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (snapshot, glyphs) = (cx.picture, canvas.theme.glyphs);
     let tasks = snapshot.tasks.as_deref().map_or(&[][..], Vec::as_slice);
-    let runs = |number: usize| snapshot.placed[number].iter().filter(|task| &*tasks[**task].state == "running").count();
-    let counts: Vec<usize> = (0..snapshot.hosts.len()).map(runs).collect();
+    let running_count =
+        |number: usize| snapshot.placed[number].iter().filter(|task| &*tasks[**task].state == "running").count();
+    let counts: Vec<usize> = (0..snapshot.hosts.len()).map(running_count).collect();
     let max = counts.iter().copied().max().unwrap_or(0);
     let (width, rows) = (usize::from(area.width), usize::from(area.height.saturating_sub(1)));
     let indent = |groups: &[(String, Vec<usize>)]| if groups.len() > 1 { GROUP_WIDTH.min(width / 3) } else { 0 };
@@ -163,18 +164,18 @@ fn draw_node_map(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
                 Some(height) if counts[number] > 0 => (glyphs.heights[height], StyleRole::Good),
                 _ => (glyphs.none, StyleRole::Quiet),
             };
-            let (letter, ink) = mark(cx, canvas, number).unwrap_or(tasks);
-            canvas.text(x, y, x + 1, letter, ink);
+            let (letter, style) = mark(cx, canvas, number).unwrap_or(tasks);
+            canvas.text(x, y, x + 1, letter, style);
             canvas.subject(Rect { x, y, width: 1, height: 1 }, Subject::Node(snapshot.hosts[number].name.clone()));
         }
         row += hosts.len().div_ceil(per_row);
     }
-    let chosen = snapshot.hosts.iter().position(|host| cx.selected == Some(&Subject::Node(host.name.clone())));
-    let about = match chosen {
+    let selected = snapshot.hosts.iter().position(|host| cx.selected == Some(&Subject::Node(host.name.clone())));
+    let caption = match selected {
         Some(number) => {
             cx.words.render(&t!(ui_node_task_count, node = snapshot.hosts[number].name, count = counts[number]))
         }
         None => cx.words.render(&t!(ui_node_map_legend, nodes = snapshot.hosts.len(), max)),
     };
-    canvas.row(area, 0, &[(" ", StyleRole::Plain), (&about, StyleRole::Strong)]);
+    canvas.row(area, 0, &[(" ", StyleRole::Plain), (&caption, StyleRole::Strong)]);
 }

@@ -74,7 +74,7 @@ impl<'a> Diagram<'a> {
     /// The broken links within a partition, such as a one-way cut.
     pub fn broken_links(&self, arrow: &str) -> Vec<String> {
         let pairs =
-            self.partitions.iter().flat_map(|all| all.iter().flat_map(move |a| all.iter().map(move |b| (a, b))));
+            self.partitions.iter().flat_map(|group| group.iter().flat_map(move |a| group.iter().map(move |b| (a, b))));
         let broken = pairs.filter(|(a, b)| a.name != b.name && !link_up(self.cx, a, b));
         broken.map(|(a, b)| format!("{}{arrow}{}", a.name, b.name)).collect()
     }
@@ -101,9 +101,9 @@ impl<'a> Diagram<'a> {
         let active =
             group.iter().copied().filter(|member| matches!(member.role(), Some(Role::Leader | Role::Candidate)));
         let sender = active.max_by_key(|member| (member.role() == Some(Role::Leader), member.term()));
-        let line_ink = sender.map_or(StyleRole::Ghost, MemberRow::ink);
+        let line_style = sender.map_or(StyleRole::Ghost, MemberRow::style);
         let (first, last, y) = (area.x + slot / 2, area.right() - slot + slot / 2, area.y + CARD_HEIGHT + 1);
-        canvas.text(first, y, last, &border[0].repeat(usize::from(last - first)), line_ink);
+        canvas.text(first, y, last, &border[0].repeat(usize::from(last - first)), line_style);
         for (number, member) in (0..).zip(group) {
             let column = Rect { x: area.x + number * slot, width: slot, ..area };
             let width = if slot >= 16 { (slot - 2).min(CARD_WIDTH.1) } else { slot };
@@ -124,32 +124,32 @@ impl<'a> Diagram<'a> {
                     y - 2,
                     x + 1,
                     symbols.port[usize::from(member.role() == Some(Role::Leader))],
-                    member.ink(),
+                    member.style(),
                 );
-                canvas.text(x, y - 1, x + 1, border[1], line_ink);
-                canvas.text(x, y, x + 1, joint, line_ink);
+                canvas.text(x, y - 1, x + 1, border[1], line_style);
+                canvas.text(x, y, x + 1, joint, line_style);
             }
-            if let Some((label, ink)) = label.filter(|_| self.members.len() > 1) {
+            if let Some((label, style)) = label.filter(|_| self.members.len() > 1) {
                 canvas.clear(row(column, CARD_HEIGHT));
-                canvas.centred(row(column, CARD_HEIGHT), &label, ink);
+                canvas.centred(row(column, CARD_HEIGHT), &label, style);
             }
             if let Some(sender) = sender.filter(|sender| sender.name != member.name) {
                 let (x, arrow) = if sender.name < member.name { (x - 2, 0) } else { (x + 2, 1) };
-                let (symbol, ink) = match member.up && link_up(self.cx, sender, member) {
-                    true => (symbols.flow[arrow], line_ink),
+                let (symbol, style) = match member.up && link_up(self.cx, sender, member) {
+                    true => (symbols.flow[arrow], line_style),
                     false => (canvas.theme.glyphs.down, StyleRole::Bad),
                 };
-                canvas.text(x, y, x + 1, symbol, ink);
+                canvas.text(x, y, x + 1, symbol, style);
             }
         }
         if self.partitions.len() > 1 {
             let (count, total) = (group.iter().filter(|member| member.up).count(), self.members.len());
-            let (caption, ink) = match count >= Quorum::majority_of(total) {
+            let (caption, style) = match count >= Quorum::majority_of(total) {
                 true => (t!(ui_majority, count, total), StyleRole::Good),
                 false => (t!(ui_minority, count, total), StyleRole::Bad),
             };
             let caption = fitting([self.cx.words.render(&caption), format!("{count}/{total}")], area.width);
-            canvas.centred(row(area, CARD_HEIGHT + 2), &caption, ink);
+            canvas.centred(row(area, CARD_HEIGHT + 2), &caption, style);
         }
     }
 
@@ -166,16 +166,16 @@ impl<'a> Diagram<'a> {
         if raft.role() == Role::Candidate {
             let (votes, needed) = (member.votes(), Quorum::majority_of(self.members.len()));
             let variants = [labels.render(&t!(ui_votes, votes, needed)), format!("{votes}/{needed}")];
-            return Some((fitting(variants, width), member.ink()));
+            return Some((fitting(variants, width), member.style()));
         }
-        let silence = ("?", t!(ui_no_heartbeat), StyleRole::Waiting);
+        let no_heartbeat = ("?", t!(ui_no_heartbeat), StyleRole::Waiting);
         let granted = (glyphs.done, t!(ui_vote_granted), StyleRole::Good);
         let just_elected = |sender: &MemberRow<'_>| {
             let latest = chronicle.elections.iter().rfind(|election| election.at <= world.now());
             latest.is_some_and(|election| election.host == sender.host.id && world.now() - election.at < VOTES_SHOWN)
         };
-        let (symbol, text, ink) = match sender {
-            None => silence,
+        let (symbol, text, style) = match sender {
+            None => no_heartbeat,
             Some(sender) if sender.name == member.name => return None,
             Some(sender) if !world.raft_connected(sender.host.id, member.host.id) => {
                 (glyphs.down, t!(ui_link_down), StyleRole::Bad)
@@ -190,19 +190,19 @@ impl<'a> Diagram<'a> {
             Some(sender) if member.voted_for(sender) && just_elected(sender) => granted,
             // A heartbeat resets the follower's timer, and the next tick advances it: the label pulses between the two.
             Some(sender) if raft.leader() == sender.id() && raft.election_elapsed() <= 1 => {
-                let ink = if raft.election_elapsed() == 0 { StyleRole::Leader } else { StyleRole::Quiet };
-                (canvas.theme.symbols().heartbeat, t!(ui_heartbeat), ink)
+                let style = if raft.election_elapsed() == 0 { StyleRole::Leader } else { StyleRole::Quiet };
+                (canvas.theme.symbols().heartbeat, t!(ui_heartbeat), style)
             }
-            Some(_) => silence,
+            Some(_) => no_heartbeat,
         };
         let text = labels.render(&text);
-        Some((fitting([format!("{symbol} {text}"), text, symbol.to_owned()], width), ink))
+        Some((fitting([format!("{symbol} {text}"), text, symbol.to_owned()], width), style))
     }
 
     fn draw_card(&self, canvas: &mut Canvas<'_>, area: Rect, member: &MemberRow<'_>) {
         let (labels, glyphs) = (self.cx.words, canvas.theme.glyphs);
-        let leads = member.role() == Some(Role::Leader);
-        let inside = canvas.frame(area, &[], member.ink(), leads);
+        let is_leader = member.role() == Some(Role::Leader);
+        let inside = canvas.frame(area, &[], member.style(), is_leader);
         // Names such as manager1 and manager2 differ at the end.
         let endings = member.name.char_indices().map(|(at, _)| member.name[at..].to_owned());
         let name = fitting([format!(" {} ", member.name)].into_iter().chain(endings), inside.width);
@@ -210,8 +210,8 @@ impl<'a> Diagram<'a> {
         canvas.centred(title, &name, StyleRole::Strong);
         canvas.region(area, title, Subject::Member(member.name.clone()));
 
-        let mut line = |number: u16, variants: Vec<String>, ink: StyleRole| {
-            canvas.centred(row(inside, number), &fitting(variants, inside.width), ink);
+        let mut line = |number: u16, variants: Vec<String>, style: StyleRole| {
+            canvas.centred(row(inside, number), &fitting(variants, inside.width), style);
         };
         let (symbol, role) = member.role_label(labels, glyphs);
         let short =
@@ -220,7 +220,7 @@ impl<'a> Diagram<'a> {
         let Some(raft) = member.manager().filter(|_| member.up).map(|manager| &manager.raft) else {
             return line(1, variants, StyleRole::Bad);
         };
-        line(0, variants, member.ink());
+        line(0, variants, member.style());
 
         let (term, candidate) = (raft.term(), member_name(self.members, raft.vote()));
         let mut terms = vec![labels.render(&t!(ui_term, term)), format!("t{term}"), term.to_string()];

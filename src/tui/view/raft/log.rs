@@ -31,22 +31,22 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
     });
     let last =
         members.iter().filter_map(|member| entries::log(member.log_holder()?)).map(Log::last_index).max().unwrap_or(0);
-    let highest =
+    let max_term =
         members.iter().filter_map(|member| entries::log(member.log_holder()?)).map(Log::last_term).max().unwrap_or(0);
     let digits = |number: u64| u16::try_from(number.to_string().len()).unwrap_or(u16::MAX);
-    let cell = (digits(last) + 1).max(digits(highest) + 3);
-    let name = members.iter().map(|member| member.name.chars().count()).max().unwrap_or(0);
-    let indent = u16::try_from(name + 3).unwrap_or(u16::MAX).min(inside.width / 3);
+    let cell = (digits(last) + 1).max(digits(max_term) + 3);
+    let name_width = members.iter().map(|member| member.name.chars().count()).max().unwrap_or(0);
+    let indent = u16::try_from(name_width + 3).unwrap_or(u16::MAX).min(inside.width / 3);
     let has_leader = !cx.picture.raft.leader.is_empty();
     let progress_width =
         if has_leader && inside.width > indent + PROGRESS_WIDTH + 4 * cell { PROGRESS_WIDTH } else { 0 };
-    let room = u64::from(inside.width.saturating_sub(indent + progress_width) / cell).max(1);
-    let chosen = match cx.selected {
+    let max_entries = u64::from(inside.width.saturating_sub(indent + progress_width) / cell).max(1);
+    let selected = match cx.selected {
         Some(Subject::Entry(index)) => Some(*index),
         _ => None,
     };
-    let end = chosen.map_or(last, |index| (index + room / 2).min(last)).max(room.min(last));
-    let first = (end + 1).saturating_sub(room).max(1);
+    let end = selected.map_or(last, |index| (index + max_entries / 2).min(last)).max(max_entries.min(last));
+    let first = (end + 1).saturating_sub(max_entries).max(1);
     let progress = crate::observe::WorldView(cx.world).leader().map(|(_, manager)| &manager.raft);
     let column = |index: u64| inside.x + indent + u16::try_from(index - first).unwrap_or(0) * cell;
     for index in first..=end {
@@ -56,7 +56,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
             inside.y,
             x + cell,
             &number,
-            if Some(index) == chosen { StyleRole::Strong } else { StyleRole::Quiet },
+            if Some(index) == selected { StyleRole::Strong } else { StyleRole::Quiet },
         );
     }
     if progress_width > 0 {
@@ -71,28 +71,31 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
     let rows = inside.height.saturating_sub(2);
     for (number, member) in (1..=rows).zip(members) {
         let rect = row(inside, number);
-        let leads = member.is_named(&cx.picture.raft.leader);
+        let is_leader = member.is_named(&cx.picture.raft.leader);
         let glyphs = canvas.theme.glyphs;
-        let (mark, ink) = match (member.up, leads) {
+        let (mark, style) = match (member.up, is_leader) {
             (false, _) => (glyphs.down, StyleRole::Bad),
             (_, true) => (glyphs.leader, StyleRole::Leader),
             _ => (" ", StyleRole::Plain),
         };
-        let x = canvas.text(rect.x, rect.y, rect.x + indent, mark, ink);
+        let x = canvas.text(rect.x, rect.y, rect.x + indent, mark, style);
         canvas.text(x + 1, rect.y, rect.x + indent, &member.name, StyleRole::Plain);
         for index in first..=end {
-            let (text, ink) = match member.log_holder().and_then(|host| entry_state(host, index)) {
+            let (text, style) = match member.log_holder().and_then(|host| entry_state(host, index)) {
                 Some((term, EntryState::Applied)) => (format!("[{term}]"), StyleRole::Good),
                 Some((term, EntryState::Committed)) => (format!("({term})"), StyleRole::Busy),
                 Some((term, EntryState::Written)) => (format!(".{term}."), StyleRole::Waiting),
                 Some((_, EntryState::Compacted)) => (format!(" {} ", glyphs.none), StyleRole::Quiet),
                 None => continue,
             };
-            canvas.text(column(index), rect.y, column(index) + cell, &text, ink);
+            canvas.text(column(index), rect.y, column(index) + cell, &text, style);
         }
         if let (1.., Some(progress)) = (progress_width, progress.and_then(|raft| raft.progress_of(member.id()))) {
-            let text =
-                if leads { labels.leads.to_owned() } else { format!("{:>5} {:>5}", progress.matched, progress.next) };
+            let text = if is_leader {
+                labels.leads.to_owned()
+            } else {
+                format!("{:>5} {:>5}", progress.matched, progress.next)
+            };
             canvas.text(rect.right() - progress_width + 1, rect.y, rect.right(), &text, StyleRole::Plain);
         }
     }
@@ -100,7 +103,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         let rect = Rect { x: column(index), y: inside.y, width: cell - 1, height: inside.height.saturating_sub(1) };
         canvas.subject(rect, Subject::Entry(index));
     }
-    let described = chosen.unwrap_or(last);
+    let described = selected.unwrap_or(last);
     let holders = members.iter().filter_map(|member| entry_state(member.log_holder()?, described)).count();
     let entry =
         members.iter().filter_map(|member| entries::log(member.log_holder()?)).find_map(|log| log.entry(described));

@@ -22,7 +22,9 @@ fn assert_test_cases(sandbox: &Sandbox, file: &str) {
     let case = crate::support::compiled(r#"<testcase name="([^"]*)"[^>]*>(?:<(failure|error|skipped))?"#);
     let cases = |file: &str| -> Vec<String> {
         let text = sandbox.read(file);
-        case.captures_iter(&text).map(|it| format!("{}: {}", &it[1], it.get(2).map_or("", |it| it.as_str()))).collect()
+        case.captures_iter(&text)
+            .map(|found| format!("{}: {}", &found[1], found.get(2).map_or("", |found| found.as_str())))
+            .collect()
     };
     let (expected, actual) = (cases(&format!("expected/{file}")), cases(file));
     assert!(!expected.is_empty() && expected.iter().all(|case| actual.contains(case)), "{expected:#?}\n{actual:#?}");

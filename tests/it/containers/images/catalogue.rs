@@ -73,7 +73,11 @@ fn a_code_name_is_a_tag_but_a_typo_is_not() {
 fn only_an_unknown_image_is_an_assumption() {
     let lab = &mut Lab::new(1, 0);
     run(lab, "image shop/api listen=81; for i in redis shop/api shop/web:1 shop/web:2; do docker run -d $i; done");
-    assert!(matches!(&lab.assumptions()[..], [one] if one.contains("shop/web")), "{:?}", lab.assumptions());
+    assert!(
+        matches!(&lab.assumptions()[..], [assumption] if assumption.contains("shop/web")),
+        "{:?}",
+        lab.assumptions()
+    );
 }
 
 #[test]

@@ -51,13 +51,13 @@ fn a_policy_can_be_a_file_or_have_a_rebalancer() {
 fn merged_shards_give_the_same_reports_as_one_run() {
     let sandbox = sandbox("compare-shards");
     let compare = "compare s.toml --policy swarm --policy binpack --seeds 1..3";
-    let whole = sandbox.ok(&format!("{compare} --jobs 3 --json a.json --csv a.csv --report a.html"), "");
+    let unsharded = sandbox.ok(&format!("{compare} --jobs 3 --json a.json --csv a.csv --report a.html"), "");
     crate::support::snapshot_settings()
-        .bind(|| insta::assert_snapshot!("compare", format!("{whole}\n{}", sandbox.read("a.csv"))));
+        .bind(|| insta::assert_snapshot!("compare", format!("{unsharded}\n{}", sandbox.read("a.csv"))));
     let shard = |index| sandbox.ok(&format!("{compare} --jobs 1 --shard {index}/2 --json {index}.json"), "");
     shard(1);
     shard(2);
-    assert_eq!(sandbox.ok("merge 2.json 1.json --json b.json --csv b.csv --report b.html", ""), whole);
+    assert_eq!(sandbox.ok("merge 2.json 1.json --json b.json --csv b.csv --report b.html", ""), unsharded);
     for format in ["json", "csv", "html"] {
         assert_eq!(sandbox.read(&format!("a.{format}")), sandbox.read(&format!("b.{format}")));
     }

@@ -34,7 +34,7 @@ fn groups_are_numbered_and_take_zones_in_turn() {
 
 /// Fails if the platform, or an upgrade of `rand` or `rand_distr`, changes what a seed means.
 #[test]
-fn draws_have_known_values() {
+fn samples_have_known_values() {
     let few = commands(&format!("{EVERY_DISTRIBUTION}every = 'exponential(10s)'\ncount = 2"), "").unwrap();
     // Enough samples to reach the samplers' rare branches, which call `exp` and `ln`.
     let many = commands(&format!("{EVERY_DISTRIBUTION}every = 'exponential(20ms)'"), "").unwrap();
@@ -57,7 +57,7 @@ fn draws_have_known_values() {
 }
 
 #[test]
-fn editing_one_distribution_leaves_the_other_draws_unchanged() {
+fn editing_one_distribution_leaves_the_others_unchanged() {
     let keys = format!("{EVERY_DISTRIBUTION}every = 'exponential(10s)'");
     let without_memory = |keys: &str| -> Vec<String> {
         commands(keys, "").unwrap().iter().map(|line| line.split("--reserve-memory").take(1).collect()).collect()

@@ -198,10 +198,10 @@ fn a_concurrent_update_fails_as_out_of_sequence() {
     lab.begin("m2", "docker node update --label-add b=2 w1");
     let result =
         ["m1", "m2"].map(|host| lab.wait_for_exit(host, Duration::from_secs(5)).expect("the command finishes"));
-    let refused: Vec<_> = result.iter().filter(|result| result.status != 0).collect();
-    assert_eq!(refused.len(), 1, "{result:?}");
+    let rejected: Vec<_> = result.iter().filter(|result| result.status != 0).collect();
+    assert_eq!(rejected.len(), 1, "{result:?}");
     assert_eq!(
-        refused[0].stderr,
+        rejected[0].stderr,
         "Error response from daemon: rpc error: code = Unknown desc = update out of sequence\n"
     );
     let labels = lab.ok("m1", "docker node inspect w1 --format '{{len .Spec.Labels}}'");

@@ -5,12 +5,12 @@
 use super::super::super::amount::decimal;
 use super::super::words::Arg;
 use super::super::{ClockChange, Verb};
-use super::{Read, Reader};
+use super::{ParseResult, Reader};
 use crate::engine::Duration;
 use crate::swarm::world::Clock;
 
 impl Reader<'_> {
-    pub(super) fn clock(&mut self) -> Read<Verb> {
+    pub(super) fn clock(&mut self) -> ParseResult<Verb> {
         let host = self.host()?;
         let arg = self.require("`+DURATION`, `-DURATION` or `drift=Nppm`")?;
         let change = if let Some(value) = arg.text.strip_prefix("drift=") {
@@ -18,9 +18,9 @@ impl Reader<'_> {
                 Some(number) => (-1, number),
                 None => (1, value.strip_prefix('+').unwrap_or(value)),
             };
-            let parts = number.strip_suffix("ppm").and_then(|number| decimal(number, 3));
-            match parts.and_then(|parts| i64::try_from(parts).ok()).filter(|&parts| parts <= 100_000_000) {
-                Some(parts) => ClockChange::Drift(sign * parts),
+            let ppb = number.strip_suffix("ppm").and_then(|number| decimal(number, 3));
+            match ppb.and_then(|ppb| i64::try_from(ppb).ok()).filter(|&ppb| ppb <= 100_000_000) {
+                Some(ppb) => ClockChange::Drift(sign * ppb),
                 None => {
                     let message =
                         format!("invalid drift `{value}`: expected a value such as 50ppm or -12.5ppm, up to 100000ppm");
@@ -36,11 +36,11 @@ impl Reader<'_> {
     }
 
     /// Parses a clock offset. A value that overflows a duration is reported as too large rather than malformed.
-    fn jump(&self, arg: &Arg) -> Read<Duration> {
+    fn jump(&self, arg: &Arg) -> ParseResult<Duration> {
         let hours =
             arg.text[1..].strip_suffix('h').is_some_and(|n| n.len() > 5 && n.bytes().all(|b| b.is_ascii_digit()));
         match Duration::parse(&arg.text) {
-            Ok(by) if by <= Clock::FURTHEST && -by <= Clock::FURTHEST => Ok(by),
+            Ok(offset) if offset <= Clock::FURTHEST && -offset <= Clock::FURTHEST => Ok(offset),
             Err(_) if !hours => self.duration(&arg.text, arg.span, false),
             _ => {
                 let message = format!("`{}` exceeds the maximum clock offset of 876000h (100 years)", arg.text);

@@ -1,6 +1,6 @@
 //! Parses the `policy` and `rebalance` commands.
 
-use super::{Duration, Read, Reader, ShellError, Span, nearest, unquoted};
+use super::{Duration, ParseResult, Reader, ShellError, Span, nearest, unquoted};
 use crate::session::scheduling::{POLICIES, check_name, custom};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::Strategy;
@@ -13,7 +13,7 @@ pub(crate) enum SchedulingCommand {
 }
 
 impl Reader<'_> {
-    pub(super) fn scheduling(&mut self) -> Read<SchedulingCommand> {
+    pub(super) fn scheduling(&mut self) -> ParseResult<SchedulingCommand> {
         if self.verb == "rebalance" {
             self.rebalancing().map(SchedulingCommand::Rebalance)
         } else {
@@ -21,7 +21,7 @@ impl Reader<'_> {
         }
     }
 
-    fn strategy(&mut self) -> Read<Option<Strategy>> {
+    fn strategy(&mut self) -> ParseResult<Option<Strategy>> {
         let Some(arg) = self.take() else { return Ok(None) };
         if let Some((name, source)) = self.line[arg.span.start..].split_once('=') {
             check_name(name.trim_end()).map_err(|message| self.error(arg.span, message))?;
@@ -43,7 +43,7 @@ impl Reader<'_> {
         self.finish(Some(strategy))
     }
 
-    fn rebalancing(&mut self) -> Read<Option<Rebalancing>> {
+    fn rebalancing(&mut self) -> ParseResult<Option<Rebalancing>> {
         let mut config = Rebalancing::default();
         match self.peek() {
             None => return Ok(None),

@@ -151,9 +151,9 @@ impl Bench {
         let (at, _, timer) = self.timers.remove(next);
         assert!(at >= self.now, "an alarm was set for the past: {timer:?}");
         self.now = at;
-        if let EngineTimer::Health(id, stamp) = timer {
+        if let EngineTimer::Health(id, generation) = timer {
             self.health_timers +=
-                usize::from(self.engine.containers.get(&id).is_some_and(|c| c.health_generation == stamp));
+                usize::from(self.engine.containers.get(&id).is_some_and(|c| c.health_generation == generation));
         }
         self.act(|engine, cx, out| engine.alarm(timer, cx, out));
         true
@@ -281,17 +281,17 @@ impl Bench {
         assert!(self.act(|engine, cx, out| engine.make_unhealthy(id, cx, out)));
     }
 
-    pub fn daemon_dies(&mut self) {
+    pub fn kill_daemon(&mut self) {
         self.act(|engine, _, out| engine.spare_condemned(out));
         self.engine.forget_daemon();
     }
 
     /// Milliseconds since the container started.
-    pub fn up_for(&self) -> i64 {
+    pub fn uptime_millis(&self) -> i64 {
         (self.now - self.container().started_at.expect("it was started")).as_millis()
     }
 
-    pub fn ran_for(&self) -> i64 {
+    pub fn run_time_millis(&self) -> i64 {
         match self.container().state {
             ContainerState::Exited { at, .. } => {
                 (at - self.container().started_at.expect("it was started")).as_millis()

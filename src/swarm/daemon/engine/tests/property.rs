@@ -46,7 +46,7 @@ proptest! {
             exit: ends.map(|after| ImageExit { after: Duration::from_millis(after), code: 1 }),
             memory_growth: grows,
             unhealthy_after: unhealthy_after.map(Duration::from_millis),
-            ..plain()
+            ..default_image()
         };
         let spec = if checked { with_health_check("curl -f http://localhost/") } else { TaskSpec::default() };
         let grace = if checked { 1000 } else { 10_000 };
@@ -66,7 +66,7 @@ proptest! {
                 Operation::Unhealthy if bench.container().health.is_some() => bench.make_unhealthy(),
                 Operation::Cancel => bench.cancel(),
                 Operation::Wait => bench.wait(),
-                Operation::DaemonDies => bench.daemon_dies(),
+                Operation::DaemonDies => bench.kill_daemon(),
                 Operation::Registry(up) => bench.registry(if up { RegistryChange::Up } else { RegistryChange::Down }),
                 _ => {}
             }

@@ -62,9 +62,9 @@ pub(super) fn visible_records(cluster: &Cluster, host: u16) -> usize {
 pub(super) fn event_times(
     cluster: &mut Cluster,
     since: Time,
-    fits: impl Fn(u16, &GossipEvent<u64>) -> bool,
+    is_match: impl Fn(u16, &GossipEvent<u64>) -> bool,
 ) -> Vec<i64> {
-    let event = cluster.take_news().into_iter().filter(|(_, host, event)| fits(*host, event));
+    let event = cluster.take_news().into_iter().filter(|(_, host, event)| is_match(*host, event));
     event.map(|(at, ..)| (at - since).as_millis()).collect()
 }
 
@@ -73,11 +73,11 @@ pub(super) fn propagation_delays(cluster: &mut Cluster, hosts: u16, seed: u64) -
     cluster.run(Duration::from_millis((seed * 7_919 % 3_000) as i64 + 1));
     let since = cluster.now();
     cluster.put((seed % u64::from(hosts)) as u16, NET, Key(0, 7), 1);
-    let mut all = Vec::new();
-    while all.len() < usize::from(hosts) - 1 {
-        assert!(cluster.now() - since < secs(120), "seed {seed}: only {} of {hosts} know it", all.len());
+    let mut delays = Vec::new();
+    while delays.len() < usize::from(hosts) - 1 {
+        assert!(cluster.now() - since < secs(120), "seed {seed}: only {} of {hosts} know it", delays.len());
         cluster.run(Duration::from_millis(100));
-        all.extend(event_times(cluster, since, |_, event| matches!(event, GossipEvent::Appeared(..))));
+        delays.extend(event_times(cluster, since, |_, event| matches!(event, GossipEvent::Appeared(..))));
     }
-    all
+    delays
 }

@@ -20,8 +20,8 @@ enum Action {
     Kill(u16),
     Leave(u16),
     Start(u16),
-    Join(u16),
-    Part(u16),
+    JoinNetwork(u16),
+    LeaveNetwork(u16),
     /// Partitions the hosts whose bit is set from the others.
     Cut(u8),
     Loss(u32),
@@ -38,8 +38,8 @@ fn action() -> impl Strategy<Value = Action> {
         1 => host.clone().prop_map(Action::Kill),
         1 => host.clone().prop_map(Action::Leave),
         2 => host.clone().prop_map(Action::Start),
-        2 => host.clone().prop_map(Action::Join),
-        1 => host.clone().prop_map(Action::Part),
+        2 => host.clone().prop_map(Action::JoinNetwork),
+        1 => host.clone().prop_map(Action::LeaveNetwork),
         2 => any::<u8>().prop_map(Action::Cut),
         1 => (0u32..600_000).prop_map(Action::Loss),
         1 => (host.clone(), any::<bool>()).prop_map(|(host, on)| Action::NoDatagrams(host, on)),
@@ -63,10 +63,10 @@ impl Trial {
 
     fn act(&mut self, action: Action) {
         let cluster = &mut self.cluster;
-        let attends = |cluster: &Cluster, host| cluster.gossip(host).is_some_and(|gossip| gossip.attends(NET));
+        let is_member = |cluster: &Cluster, host| cluster.gossip(host).is_some_and(|gossip| gossip.attends(NET));
         match action {
             Action::Put(host, key) => {
-                if attends(cluster, host) {
+                if is_member(cluster, host) {
                     self.values += 1;
                     cluster.put(host, NET, Key(0, key.into()), self.values);
                     self.written.insert((host, key), self.values);
@@ -76,10 +76,10 @@ impl Trial {
                 cluster.delete(host, NET, Key(0, key.into()));
                 self.written.remove(&(host, key));
             }
-            Action::Kill(host) | Action::Leave(host) | Action::Part(host) => {
+            Action::Kill(host) | Action::Leave(host) | Action::LeaveNetwork(host) => {
                 match action {
                     Action::Kill(_) => cluster.kill(host),
-                    Action::Part(_) => cluster.part(host, NET),
+                    Action::LeaveNetwork(_) => cluster.part(host, NET),
                     _ => {
                         cluster.leave(host);
                         cluster.run(secs(2));
@@ -92,7 +92,7 @@ impl Trial {
                     self.cluster.start(host);
                 }
             }
-            Action::Join(host) => cluster.join(host, NET),
+            Action::JoinNetwork(host) => cluster.join(host, NET),
             Action::Cut(hosts) => cluster.wires(|network| {
                 network.island.iter_mut().enumerate().for_each(|(host, island)| *island = (hosts >> host & 1).into());
             }),

@@ -9,7 +9,7 @@ use crate::engine::{Duration, Time};
 const SEEDS: u64 = 200;
 
 fn vanished(cluster: &mut Cluster, since: Time, on: impl Fn(u16) -> bool) -> Vec<i64> {
-    event_times(cluster, since, |host, events| on(host) && matches!(events, GossipEvent::Vanished(..)))
+    event_times(cluster, since, |host, event| on(host) && matches!(event, GossipEvent::Vanished(..)))
 }
 
 /// Measured for a blocked port, a killed daemon, a killed manager and a link going down: the other nodes drop the
@@ -39,14 +39,14 @@ fn a_silent_node_is_dropped_after_six_seconds() {
 }
 
 /// The times within 50 s at which an isolated node drops the other nodes' records.
-fn isolated_drop_times(seed: u64, by_own_rules: bool) -> Vec<i64> {
+fn isolated_drop_times(seed: u64, local_firewall: bool) -> Vec<i64> {
     let mut cluster = with_records(seed, 4, Fidelity::Packets);
     let since = cluster.now();
     cluster.wires(|network| {
         network.island[3] = 1;
         // The rules are added in sequence: inbound traffic is dropped first, and outbound traffic is rejected a second
         // later.
-        network.refused[3] = by_own_rules.then_some(since + secs(1));
+        network.refused[3] = local_firewall.then_some(since + secs(1));
     });
     cluster.run(secs(50));
     vanished(&mut cluster, since, |host| host == 3)
@@ -86,12 +86,12 @@ fn recovery_delays(cut: impl Fn(u64) -> i64) -> Delays {
         cluster.wires(|network| network.island[3] = 0);
         cluster.run(secs(12));
         assert!(all_see(&cluster, 0..4, 4), "seed {seed}");
-        let back = event_times(&mut cluster, since, |host, events| match events {
+        let recovered = event_times(&mut cluster, since, |host, event| match event {
             GossipEvent::Appeared(_, owner, ..) => host != 3 && owner.host == 3,
             _ => false,
         });
-        assert_eq!(back.len(), 3, "seed {seed}");
-        delays.add(back);
+        assert_eq!(recovered.len(), 3, "seed {seed}");
+        delays.add(recovered);
     }
     delays
 }

@@ -97,8 +97,8 @@ fn failed_nodes_records_are_kept_for_30_minutes() {
         let incarnation = gossip.member(peer(3)).expect("it is remembered").incarnation;
         let alive = vec![MemberUpdate::Alive(peer(3), incarnation + 1)];
         let out = deliver(&mut gossip, cluster.now(), 3, alive, Body::Rumours);
-        let back = out.news.iter().filter(|event| matches!(event, GossipEvent::Appeared(..))).count();
-        assert_eq!((back, gossip.records(NET).count()), if remembered { (1, 4) } else { (0, 3) });
+        let restored = out.news.iter().filter(|event| matches!(event, GossipEvent::Appeared(..))).count();
+        assert_eq!((restored, gossip.records(NET).count()), if remembered { (1, 4) } else { (0, 3) });
         // A later sync restores the records in either case.
         cluster.wires(|network| network.island[3] = 0);
         cluster.run(secs(60));
@@ -202,14 +202,15 @@ fn packet_loss_causes_no_failures() {
 #[test]
 fn a_record_is_accepted_again_after_a_late_leave_event() {
     let mut gossip = machine();
-    let attends = |time, here| vec![MemberUpdate::Attends(NET, NetworkMembership { peer: peer(1), time, here })];
+    let network_event =
+        |time, joined| vec![MemberUpdate::Attends(NET, NetworkMembership { peer: peer(1), time, here: joined })];
     let entry = Entry { time: 5, value: Some(7.into()), until: Time::MAX };
     let record = || Body::Records(NET, vec![Record { owner: peer(1), key: Key(1, 1), entry: entry.clone() }]);
     // The owner left, rejoined and wrote the record, which overtakes both events.
     deliver(&mut gossip, Time::ZERO, 1, vec![], record());
-    deliver(&mut gossip, Time::ZERO, 2, attends(2, false), Body::Rumours);
+    deliver(&mut gossip, Time::ZERO, 2, network_event(2, false), Body::Rumours);
     assert_eq!(gossip.records(NET).count(), 0);
-    deliver(&mut gossip, Time::ZERO, 2, attends(3, true), record());
+    deliver(&mut gossip, Time::ZERO, 2, network_event(3, true), record());
     assert_eq!(gossip.records(NET).count(), 1);
 }
 

@@ -28,9 +28,9 @@ struct Form<'a> {
 
 impl Coverage {
     /// Adds one replay.
-    pub fn hear(&mut self, seen: &Observations) {
+    pub fn add_replay(&mut self, observations: &Observations) {
         self.seeds += 1;
-        for (label, forms) in &seen.checkpoints {
+        for (label, forms) in &observations.checkpoints {
             for (form, value) in forms {
                 let counts = self.forms.entry((label.clone(), form)).or_default();
                 *counts.entry(canonical(value)).or_default() += 1;
@@ -39,26 +39,26 @@ impl Coverage {
     }
 
     fn forms<'a>(&'a self, recording: &Recording) -> Vec<Form<'a>> {
-        let varies = |label: &str, form: &str| -> Option<Counts> {
+        let varying_counts = |label: &str, form: &str| -> Option<Counts> {
             let list = recording.varying[label].get(form)?.as_array()?;
             let counted = |entry: &Value| (canonical(&entry["value"]), entry["runs"].as_u64().unwrap_or_default());
             Some(list.iter().map(counted).collect())
         };
-        let always = |label: &str, form: &str, simulated: &Counts| -> Option<Counts> {
+        let invariant_counts = |label: &str, form: &str, simulated: &Counts| -> Option<Counts> {
             let value = canonical(recording.invariants[label].get(form)?);
             (simulated.len() > 1 || !simulated.contains_key(&value)).then(|| [(value, 10)].into())
         };
-        let both = |((label, form), simulated): (&'a (String, &'static str), &'a Counts)| {
-            let varying = varies(label, form);
+        let to_form = |((label, form), simulated): (&'a (String, &'static str), &'a Counts)| {
+            let varying = varying_counts(label, form);
             let invariant = varying.is_none();
-            let recorded = varying.or_else(|| always(label, form, simulated))?;
+            let recorded = varying.or_else(|| invariant_counts(label, form, simulated))?;
             Some(Form { invariant, label, form, recorded, simulated })
         };
-        self.forms.iter().filter_map(both).collect()
+        self.forms.iter().filter_map(to_form).collect()
     }
 
     /// Writes one line per varying form, followed by its significant deviations.
-    pub fn tell(&self, recording: &Recording, out: &mut String) {
+    pub fn write_report(&self, recording: &Recording, out: &mut String) {
         let forms = self.forms(recording);
         if forms.is_empty() {
             return;
@@ -66,7 +66,7 @@ impl Coverage {
         writeln!(out, "{}", recording.name).expect("a string takes all");
         for form in forms {
             let reached = form.recorded.keys().filter(|value| form.simulated.contains_key(*value)).count();
-            let new: u64 =
+            let unrecorded: u64 =
                 form.simulated.iter().filter(|(value, _)| !form.recorded.contains_key(*value)).map(|(_, n)| n).sum();
             let once = form.simulated.values().filter(|&&count| count == 1).count() as u64;
             writeln!(
@@ -77,7 +77,7 @@ impl Coverage {
                 if form.invariant { " (the same in all ten runs)" } else { "" },
                 form.recorded.len(),
                 form.simulated.len(),
-                new * 100 / self.seeds,
+                unrecorded * 100 / self.seeds,
                 if once == 0 { "- seed".to_owned() } else { format!("{}. seed", self.seeds.div_ceil(once)) },
             )
             .expect("a string takes all");

@@ -48,45 +48,48 @@ impl<'a> Judge<'a> {
     }
 
     /// Compares one replay with the recording.
-    pub fn hear(&mut self, seen: &Observations) {
+    pub fn hear(&mut self, observations: &Observations) {
         self.seeds += 1;
-        for (label, forms) in &seen.checkpoints {
+        for (label, forms) in &observations.checkpoints {
             for (form, found) in forms {
                 self.compare_form(label, form, found);
             }
         }
         let results = values(&self.recording.metrics["step_results"]);
-        let actual_results =
-            if seen.step_results.is_empty() { Value::Null } else { Value::from(seen.step_results.clone()) };
+        let actual_results = if observations.step_results.is_empty() {
+            Value::Null
+        } else {
+            Value::from(observations.step_results.clone())
+        };
         if !results.contains(&&actual_results) {
             self.record_difference(format!("step results: {actual_results}"));
         }
         for (key, list) in entries(&self.recording.metrics) {
-            self.compare_metric(key, &values(list), seen.metrics.get(key));
+            self.compare_metric(key, &values(list), observations.metrics.get(key));
         }
-        for key in seen.metrics.keys().filter(|key| key.contains("sequence of")) {
+        for key in observations.metrics.keys().filter(|key| key.contains("sequence of")) {
             if self.recording.metrics.get(key).is_none() {
-                self.record_difference(format!("{key}: never seen: {}", seen.metrics[key]));
+                self.record_difference(format!("{key}: never seen: {}", observations.metrics[key]));
             }
         }
         for (name, &(low, high)) in &self.recording.times {
             // The cost of a real step is known only on average, so allow a margin.
             let (low, high) = (low - low / 20 - 30, high + 100);
-            if let Some(found) = seen.times.get(name).filter(|found| !(low..=high).contains(*found)) {
+            if let Some(found) = observations.times.get(name).filter(|found| !(low..=high).contains(*found)) {
                 self.record_difference(format!("{name}: at {found} ms, expected {low} to {high}"));
             }
         }
-        self.listen(seen);
+        self.listen(observations);
     }
 
     /// Collects only the task timelines and messages of a replay.
-    pub fn listen(&mut self, seen: &Observations) {
-        self.timelines.extend(seen.timelines.iter().cloned());
-        self.messages.extend(seen.messages.iter().cloned());
+    pub fn listen(&mut self, observations: &Observations) {
+        self.timelines.extend(observations.timelines.iter().cloned());
+        self.messages.extend(observations.messages.iter().cloned());
     }
 
     /// Whether every timeline and message of the recording's first run has been reproduced by some seed.
-    pub fn has_met_the_printed_run(&self) -> bool {
+    pub fn has_reproduced_first_run(&self) -> bool {
         let (timelines, messages) = self.first_run();
         timelines.is_subset(&self.timelines) && messages.is_subset(&self.messages)
     }
@@ -173,21 +176,21 @@ impl<'a> Judge<'a> {
     /// message.
     pub fn conclude(&mut self) {
         let (timelines, messages) = self.first_run();
-        let mut different = Vec::new();
+        let mut differences = Vec::new();
         for (states, desired) in timelines.difference(&self.timelines) {
-            different.push(format!("no task went through {states}; desired {desired}"));
+            differences.push(format!("no task went through {states}; desired {desired}"));
         }
         for message in messages.difference(&self.messages) {
-            different.push(format!("never said: {message:?}"));
+            differences.push(format!("never said: {message:?}"));
         }
         let explained: Vec<_> = messages.iter().filter_map(|message| Explanation::parse(&message.2)).collect();
         // After a partial success the scheduler counts only the nodes checked since, in arbitrary order.
-        let in_part =
+        let is_partial =
             |err: &str| Explanation::parse(err).is_some_and(|part| explained.iter().any(|full| part.is_part_of(full)));
-        for message in self.messages.difference(&messages).filter(|message| !in_part(&message.2)) {
-            different.push(format!("said only here: {message:?}"));
+        for message in self.messages.difference(&messages).filter(|message| !is_partial(&message.2)) {
+            differences.push(format!("said only here: {message:?}"));
         }
-        self.differences.extend(different.into_iter().map(|text| (text, self.seeds)));
+        self.differences.extend(differences.into_iter().map(|text| (text, self.seeds)));
     }
 }
 

@@ -66,18 +66,19 @@ struct Timeline {
 
 impl<'a> Replay<'a> {
     pub fn run(recording: &'a Recording, seed: u64) -> Observations {
-        Self::run_at_pace(recording, seed, OPERATION_TIME)
+        Self::run_with_operation_time(recording, seed, OPERATION_TIME)
     }
 
-    /// Like `run`, with `pace` as the duration of each container operation.
-    pub fn run_at_pace(recording: &'a Recording, seed: u64, pace: Duration) -> Observations {
-        let mut world = World::new(0).by_chance(Seed(seed));
+    /// Like `run`, with `operation_time` as the duration of each container operation.
+    pub fn run_with_operation_time(recording: &'a Recording, seed: u64, operation_time: Duration) -> Observations {
+        let mut world = World::new(0).with_seed(Seed(seed));
         // A real write takes under a millisecond. The latency keeps the loops from running in lockstep.
         world.latency = WRITE_LATENCY;
         for image in &recording.images {
-            world = world.image(text(image, "image"), image_of(image, pace));
+            world = world.image(text(image, "image"), image_of(image, operation_time));
         }
-        world.plain = Image { prepare: pace, start: pace, stop: pace, ..Image::default() };
+        world.plain =
+            Image { prepare: operation_time, start: operation_time, stop: operation_time, ..Image::default() };
         let mut replay = Self {
             recording,
             world,
@@ -131,7 +132,7 @@ impl<'a> Replay<'a> {
             engine_labels: (*labels("engine_labels")).clone(),
             ..NodeDescription::default()
         };
-        let key = self.world.add_node_as(|node| {
+        let key = self.world.add_node_with(|node| {
             node.spec.labels = labels("labels");
             node.spec.availability = availability(text(def, "availability"));
             node.role = if text(def, "role") == "manager" { Role::Manager } else { Role::Worker };
@@ -249,7 +250,7 @@ impl<'a> Replay<'a> {
         match result {
             Ok(_) => {
                 self.world.commit(Writer::Api(0), changes);
-                self.world.grant();
+                self.world.grant_turns();
                 Ok(())
             }
             Err(error) => Err(error.message),
@@ -276,7 +277,7 @@ impl<'a> Replay<'a> {
         for line in &self.world.log[self.log_cursor..] {
             let (task, new, deleted) = match &line.what {
                 LoggedChange::Task { task, new, gone: deleted } => (task, *new, *deleted),
-                LoggedChange::Made => continue,
+                LoggedChange::ServiceCreated => continue,
                 LoggedChange::Service { version, state, message } => {
                     let text = format!("v{version} {state} ({message})");
                     let sequence = self.sequences.entry(line.name.clone()).or_default();
@@ -420,14 +421,14 @@ fn availability(text: &str) -> Availability {
     }
 }
 
-fn image_of(image: &Value, pace: Duration) -> Image {
+fn image_of(image: &Value, operation_time: Duration) -> Image {
     let exit =
         image["exit_after_ms"].as_i64().map(|after| (Duration::from_millis(after + 1), int(image, "exit_code") as i32));
     let slots = image["only_in_slots"].as_array();
     Image {
-        prepare: pace,
-        start: pace,
-        stop: pace,
+        prepare: operation_time,
+        start: operation_time,
+        stop: operation_time,
         slots: slots.map(|slots| slots.iter().filter_map(|slot| slot.as_u64().map(|slot| slot as u32)).collect()),
         first: image["only_first_n_tasks_of_slot"].as_u64().map_or(usize::MAX, |first| first as usize),
         of_image: true,
