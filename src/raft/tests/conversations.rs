@@ -354,7 +354,7 @@ macro_rules! conversations {
         $(
             #[test]
             fn $name() {
-                converse(include_str!(concat!("conversations/", stringify!($name), ".txt")));
+                check_script(include_str!(concat!("conversations/", stringify!($name), ".txt")));
             }
         )*
 
@@ -365,7 +365,7 @@ macro_rules! conversations {
             for name in [$(stringify!($name)),*] {
                 let path = format!("{}/src/raft/tests/conversations/{name}.txt", env!("CARGO_MANIFEST_DIR"));
                 let text = std::fs::read_to_string(&path).expect("a file for each test");
-                std::fs::write(&path, retell(&text)).expect("a writable file");
+                std::fs::write(&path, run_script(&text)).expect("a writable file");
             }
         }
 

@@ -122,14 +122,14 @@ fn an_old_snapshot_arrives(group: &mut Group) {
 }
 
 macro_rules! stories {
-    ($($test:ident: $mutant:ident breaks $rule:literal, $group:expr, $tale:expr;)*) => {
+    ($($test:ident: $mutant:ident breaks $rule:literal, $group:expr, $scenario:expr;)*) => {
         /// Which test catches which mutant, and by which rule.
         const TABLE: &[MutantCase] = &[$(MutantCase {
             test: stringify!($test),
             mutant: Mutant::$mutant,
             rule: $rule,
             group: $group,
-            tale: $tale,
+            scenario: $scenario,
         }),*];
 
         $(

@@ -43,7 +43,7 @@ macro_rules! older {
     };
     ($name:literal, $newer:literal, $hosts:expr, $seed:expr, $before:expr) => {
         RecordingPair {
-            topic: RecordedSession {
+            session: RecordedSession {
                 name: concat!("docker/", $name),
                 recording: include_str!(concat!("../../recordings/docker/", $name, ".jsonl")),
                 hosts: $hosts,
