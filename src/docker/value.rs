@@ -388,7 +388,7 @@ pub fn node_address(text: &str) -> Result<String, String> {
     Ok(if host.contains(':') && !host.starts_with('[') { format!("[{host}]:{port}") } else { format!("{host}:{port}") })
 }
 
-/// Parses `has_protocol=cfssl,has_url=URL[,cacert=FILE][,OPTION=VALUE...]`. Also returns the `cacert` path for the caller to
+/// Parses `protocol=cfssl,url=URL[,cacert=FILE][,OPTION=VALUE...]`. Also returns the `cacert` path for the caller to
 /// read.
 pub fn external_ca(text: &str) -> Result<(ExternalCa, Option<String>), String> {
     let (mut ca, mut file) = (ExternalCa::default(), None);
