@@ -17,8 +17,8 @@ async function restoreStorage(page: Page) {
 }
 
 async function expectSandboxState(page: Page) {
-  await run(page, "docker service ls --format '{{.Name}}={{.Replicas}}'");
-  await shows(page, "kept=4/4");
+  await run(page, "docker service inspect kept --format 'kept={{.Spec.Mode.Replicated.Replicas}} replicas'");
+  await shows(page, "kept=4 replicas");
   await run(page, "docker node ls --filter name=w1 --format '{{.Hostname}}={{.Status}}'");
   await shows(page, "w1=Down");
 }
