@@ -33,7 +33,8 @@ const wasm = process.argv[2];
 if (!wasm) throw new Error("usage: npm run bundle -- MODULE.wasm");
 
 rmSync("dist", { recursive: true, force: true });
-const catalogues = readdirSync("locales").map((name) => [name.replace(".ftl", ""), text(`locales/${name}`)]);
+const catalogue = (code: string) => readdirSync(`locales/${code}`).map((name) => text(`locales/${code}/${name}`));
+const catalogues = readdirSync("locales").map((code) => [code, catalogue(code).join("\n")]);
 await build({
   entryPoints: {
     main: "src/main.ts",

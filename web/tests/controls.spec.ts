@@ -1,6 +1,6 @@
 // The start page's cards, the keyboard and the toolbar.
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { choose, click, expect, inRepository, openSandbox, paused, run, screen, shows, test, type } from "./support";
 
 test("the start page opens the demonstrations", async ({ page }) => {
@@ -29,8 +29,11 @@ test("Russian can be typed, and chosen in the middle of a lesson", async ({ page
 });
 
 test("the page's messages are all translated", () => {
-  const ids = (code: string) => readFileSync(inRepository(`web/locales/${code}.ftl`), "utf8").match(/^\w+|\$\w+/gm);
-  expect(ids("ru")).toEqual(ids("en"));
+  for (const name of readdirSync(inRepository("web/locales/en"))) {
+    const text = (code: string) => readFileSync(inRepository(`web/locales/${code}/${name}`), "utf8");
+    const ids = (code: string) => new Set(text(code).match(/^\w+|\$\w+/gm));
+    expect(ids("ru"), name).toEqual(ids("en"));
+  }
 });
 
 test("Ctrl-C interrupts a long wait", async ({ page }) => {
