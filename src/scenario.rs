@@ -43,6 +43,7 @@ pub mod sweep;
 pub(crate) mod text;
 mod threshold;
 mod value;
+mod vars;
 mod warning;
 mod workload;
 pub mod write;

@@ -2,6 +2,7 @@
 
 use std::num::NonZeroU16;
 use std::path::PathBuf;
+use swarmlab::scenario::compare::Axis;
 use swarmlab::scenario::sweep::{Seeds, Shard};
 use swarmlab::session::scheduling::POLICIES;
 
@@ -11,9 +12,15 @@ use swarmlab::session::scheduling::POLICIES;
 pub struct CompareArgs {
     /// Scenario file, or the name of a built-in scenario.
     pub file: PathBuf,
-    /// A policy to compare; give at least two. The first is the baseline.
-    #[arg(long = "policy", value_name = "POLICY", required = true)]
+    /// A policy to compare; give at least two, or use --vary. The first is the baseline.
+    #[arg(long = "policy", value_name = "POLICY", required_unless_present = "vary")]
     pub policies: Vec<String>,
+    /// Run with each value of a key or a [vars] entry; repeat it for a grid. The first key is the horizontal axis.
+    #[arg(long, value_name = "KEY=A,B,C")]
+    pub vary: Vec<Axis>,
+    /// Chart only this metric or measure, such as latency_p99_ms; can be repeated. JSON and CSV have all of them.
+    #[arg(long = "metric", value_name = "KEY")]
+    pub metrics: Vec<String>,
     /// Inclusive range of seeds.
     #[arg(long, value_name = "A..B", value_parser = Seeds::parse, default_value = "1..30")]
     pub seeds: Seeds,
@@ -28,13 +35,13 @@ pub struct CompareArgs {
     /// Write the estimates and every run's metrics as JSON (`-` prints it instead of the charts).
     #[arg(long, value_name = "F|-")]
     pub json: Option<PathBuf>,
-    /// Write one CSV row per seed and policy (`-` prints it instead of the charts).
+    /// Write one CSV row per run (`-` prints it instead of the charts).
     #[arg(long, value_name = "F|-")]
     pub csv: Option<PathBuf>,
     /// Write a self-contained HTML report.
     #[arg(long, value_name = "F.html")]
     pub report: Option<PathBuf>,
-    /// Fail if part of a scenario did not happen, such as a step whose command was refused.
+    /// Fail if part of a scenario did not happen, such as a step whose command was refused, or a run lacks a measure.
     #[arg(long)]
     pub strict: bool,
     /// Do not print the progress bar or the charts.
@@ -47,7 +54,8 @@ fn policy_help() -> String {
         "POLICY is a file with a CEL score, `scenario` for the scenario's own policy, or one of:\n  {}\n\
          Add a rebalancer with `+`, as in swarm+on-join or binpack+every=30s+budget=2.\n\
          See `swarmlab docs policies`.\n\n\
-         Example:\n  swarmlab compare workload-packing --policy swarm --policy binpack",
+         Examples:\n  swarmlab compare workload-packing --policy swarm --policy binpack\n  \
+         swarmlab compare load-packing --policy spread --policy binpack --vary rate=20,40,60",
         POLICIES.join(", ")
     )
 }

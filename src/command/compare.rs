@@ -1,55 +1,75 @@
-//! `swarmlab compare`: runs a scenario under several scheduling policies and reports the differences.
+//! `swarmlab compare`: runs a scenario under several policies or parameter values, and reports the differences.
 
-use super::github;
 use super::merge::{Part, TOO_OLD_FOR_STRICT};
 use super::workers::{INTERRUPTED, Next, Workers};
+use super::{github, scenarios};
 use crate::args::{CompareArgs, MergeArgs};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use swarmlab::engine::limits::LINE_BYTES;
 use swarmlab::observe::nearest;
 use swarmlab::report::compare as report;
-use swarmlab::scenario::compare::{Candidate, Comparison};
-use swarmlab::scenario::{MAX_PROBLEMS_SHOWN, Plan, Problem, ScenarioErrors};
+use swarmlab::scenario::compare::{Candidate, Comparison, Grid};
+use swarmlab::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
 use swarmlab::session::scheduling::scheduling_changes;
 use swarmlab::session::scheduling::{POLICIES, score_line};
 
 /// The `--policy` that keeps the scenario's `[policy]` table.
 const OWN_POLICY: &str = "scenario";
 
-/// Exits with 1 only if a run stopped early, or on a warning in strict mode. Failed expectations are a metric.
+/// Exits as [`Comparison::exit_status`] says. Failed expectations are a metric.
 pub fn compare(args: &CompareArgs) -> u8 {
-    let Some(plan) = super::scenarios::load_with(&args.file, &args.overrides.with_strict(args.strict)) else {
-        return 2;
-    };
-    run(args, &plan).unwrap_or_else(|problem| {
+    run(args).unwrap_or_else(|problem| {
         errln!("{}", problem.trim_end());
         2
     })
 }
 
-fn run(args: &CompareArgs, plan: &Plan) -> Result<u8, String> {
-    let mut inputs = input_files(&args.file, plan);
-    let policies = candidates(&args.policies, &mut inputs)?;
-    if policies.len() < 2 {
-        return Err("a comparison needs at least two policies, as in --policy swarm --policy binpack".into());
+fn run(args: &CompareArgs) -> Result<u8, String> {
+    let grid = Grid::new(args.vary.clone(), &args.overrides.set)?;
+    let plans = plans(args, &grid)?;
+    let mut inputs: Vec<PathBuf> = plans.iter().flat_map(|plan| input_files(&args.file, plan)).collect();
+    let own = [OWN_POLICY.to_owned()];
+    let policies = candidates(if args.policies.is_empty() { &own } else { &args.policies }, &mut inputs)?;
+    let variants = plans.len() * policies.len();
+    if variants < 2 {
+        return Err("a comparison needs at least two policies, as in --policy swarm --policy binpack, or --vary".into());
+    }
+    let runs = args.seeds.count() * variants as u64;
+    if plans.len() > 1 && runs > MAX_GRID_RUNS {
+        return Err(format!(
+            "this grid needs {runs} runs; at most {MAX_GRID_RUNS} are allowed; use fewer values or seeds"
+        ));
     }
     let outputs = [&args.json, &args.csv, &args.report];
     if outputs.into_iter().flatten().filter(|path| is_stdout(path)).count() > 1 {
         return Err("only one report can be printed with `-`; give the others file names".into());
     }
+    let mut comparison = Comparison::new(&plans[0], &policies, args.seeds, args.shard);
+    comparison.vary(grid.clone(), &plans)?;
+    comparison.chart_only(&args.metrics)?;
     if !super::output::check_reports(&outputs, &inputs) {
         return Ok(2);
     }
-    warn_of_policy_steps(plan);
+    warn_of_policy_steps(&plans, &args.policies);
 
-    let mut comparison = Comparison::new(plan, &policies, args.seeds, args.shard);
-    let workers = Workers::new(args.jobs, args.quiet);
-    let work = |seed| policies.iter().map(|policy| policy.measure(plan, seed)).collect::<Result<Vec<_>, _>>();
-    workers.run(&plan.name, &args.seeds.of_shard(args.shard), &work, &mut |seed, result| {
+    // Each run is a job of its own, so that a large grid with few seeds still uses every core.
+    let seeds = args.seeds.of_shard(args.shard);
+    let locate = |job: u64| (seeds[job as usize / variants], job as usize % variants);
+    let work = |job| {
+        let (seed, variant) = locate(job);
+        policies[variant % policies.len()].measure(&plans[variant / policies.len()], seed)
+    };
+    let workers = Workers::new(args.jobs, args.quiet).counting_runs();
+    let (jobs, mut results) = (Vec::from_iter(0..(seeds.len() * variants) as u64), Vec::new());
+    workers.run(&plans[0].name, &jobs, &work, &mut |job, result| {
+        let (seed, variant) = locate(job);
         let result = result.map_err(|panic| format!("the simulator panicked; please report this: {panic}")).flatten();
-        let next = if result.is_ok() { Next::Passed } else { Next::Failed };
-        comparison.add(seed, result);
-        next
+        results.push(result.map_err(|error| context(&grid.overrides(variant / policies.len())) + &error));
+        if results.len() == variants {
+            comparison.add(seed, results.drain(..).collect());
+        }
+        Next::Passed
     })?;
     let status = publish(&comparison, outputs, args.quiet);
     if workers.interrupted() {
@@ -57,6 +77,28 @@ fn run(args: &CompareArgs, plan: &Plan) -> Result<u8, String> {
         return Ok(INTERRUPTED);
     }
     Ok(status)
+}
+
+/// The scenario at each point of the grid. All are checked before the first run.
+fn plans(args: &CompareArgs, grid: &Grid) -> Result<Vec<Plan>, String> {
+    let (source, fixed) = (scenarios::find(&args.file)?, args.overrides.with_strict(args.strict));
+    let plan = |point| {
+        let varied = grid.overrides(point);
+        scenarios::parse(&args.file, &source, &[&fixed[..], &varied].concat()).map_err(|problem| {
+            let is_undeclared = |key: &&str| problem.contains(&format!("unknown key `{key}` in the file"));
+            let help = args.vary.iter().map(|axis| axis.key.as_str()).find(is_undeclared);
+            let help = help.map(|key| format!("to vary a value that steps use as ${key}, declare it in [vars]"));
+            let heading = (!varied.is_empty()).then(|| context(&varied) + "the scenario is invalid\n");
+            format!("{}{problem}{}", heading.unwrap_or_default(), help.unwrap_or_default())
+        })
+    };
+    (0..grid.size()).map(plan).collect()
+}
+
+/// The prefix of an error at one point of the grid.
+fn context(varied: &[Override]) -> String {
+    let settings: Vec<String> = varied.iter().map(Override::to_string).collect();
+    if settings.is_empty() { String::new() } else { format!("with {}: ", settings.join(" ")) }
 }
 
 /// Combines shards that are known to be complete and to belong together.
@@ -153,11 +195,11 @@ fn score_file(path: &str, name: &str) -> Result<String, String> {
     })
 }
 
-fn warn_of_policy_steps(plan: &Plan) {
-    for step in &plan.steps {
-        for command in scheduling_changes(&step.run) {
-            errln!("warning: the step at {} runs `{command}`, which overrides --policy", step.at);
-        }
+fn warn_of_policy_steps(plans: &[Plan], policies: &[String]) {
+    let steps = plans.iter().flat_map(|plan| &plan.steps).filter(|_| !policies.is_empty());
+    let changes = steps.flat_map(|step| scheduling_changes(&step.run).into_iter().map(|command| (step.at, command)));
+    for (at, command) in changes.collect::<BTreeSet<_>>() {
+        errln!("warning: the step at {at} runs `{command}`, which overrides --policy");
     }
 }
 
@@ -170,6 +212,7 @@ fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool)
     let stdout_is_taken = outputs.into_iter().flatten().any(|path| is_stdout(path));
     github::annotate(&|| report::github_annotations(comparison), stdout_is_taken);
     if quiet || stdout_is_taken {
+        report::caveats(comparison).iter().for_each(|caveat| errln!("{caveat}"));
         err!("{}", report::warnings_text(comparison).trim_start());
     } else {
         out!("{}", report::text(comparison));
@@ -177,6 +220,9 @@ fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool)
     let mut status = comparison.exit_status();
     for (seed, error) in comparison.errors().take(MAX_PROBLEMS_SHOWN) {
         errln!("seed {seed} is left out: {error}");
+    }
+    for key in comparison.unused_keys() {
+        errln!("--vary {key}: every value gave the same events and results, so nothing in these runs uses this key");
     }
     let formats: [fn(&Comparison) -> String; 3] =
         [|comparison| format!("{}\n", report::json(comparison)), report::csv, report::html];

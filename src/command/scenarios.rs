@@ -93,8 +93,17 @@ impl Source {
 
 /// Reads and checks a scenario. The error is ready to print.
 pub fn read(path: &Path, overrides: &[Override]) -> Result<Plan, String> {
+    parse(path, &find(path)?, overrides)
+}
+
+/// Reads the text of a scenario. The error is ready to print.
+pub fn find(path: &Path) -> Result<Source, String> {
+    Source::find(path).map_err(|problem| format!("{}: {problem}\n", path.display()))
+}
+
+/// Checks the scenario that was found at `path`, and reads its files. The error is ready to print.
+pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Plan, String> {
     let shown = path.display().to_string();
-    let source = Source::find(path).map_err(|problem| format!("{shown}: {problem}\n"))?;
     let parsed = Plan::parse_with(&shown, &source.text, overrides, &|name| source.file(name));
     let mut plan = parsed.map_err(|errors| match Recording::parse(&source.text) {
         Ok(_) => {

@@ -1,5 +1,7 @@
-//! Reports of a policy comparison: bar charts for the terminal and in HTML, and the data as JSON and CSV.
+//! Reports of a comparison: bar charts and curves for the terminal and in HTML, and the data as JSON and CSV.
 
+mod chart;
+mod curves;
 mod data;
 
 pub use data::{csv, from_json, json};
@@ -7,7 +9,9 @@ pub use data::{csv, from_json, json};
 use super::warnings::WarningReport;
 use crate::i18n::{Locale, aligned};
 use crate::markup;
-use crate::scenario::compare::{Comparison, Estimate, Metric, Summary, Verdict};
+use crate::scenario::compare::{Column, Comparison, Estimate, Metric, Sample, Summary, Verdict};
+use chart::{Chart, difference, number, value, variant_name};
+use curves::Curves;
 use serde_json::Value;
 
 const BAR_COLUMNS: f64 = 12.0;
@@ -15,113 +19,90 @@ const PARTIAL_BLOCKS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊",
 /// With fewer seeds, intervals of skewed metrics are noticeably too narrow.
 const ADVISED_SEEDS: usize = 30;
 
-/// One metric for all policies.
-struct Chart<'a> {
-    metric: Metric,
-    rows: Vec<Summary<'a>>,
-    /// The number of seeds in the comparison. A metric may apply to fewer.
-    seeds: usize,
-}
-
-impl<'a> Chart<'a> {
-    fn all(comparison: &'a Comparison) -> [Self; Metric::ALL.len()] {
-        let seeds = comparison.samples().count();
-        Metric::ALL.map(|metric| Self { metric, rows: comparison.summarise(metric), seeds })
-    }
-
-    fn applies(&self) -> bool {
-        self.rows.iter().any(|row| row.value.is_some())
-    }
-
-    /// The value of all policies, if they agree in every seed.
-    fn shared_value(&self) -> Option<Estimate> {
-        let (baseline, others) = self.rows.split_first()?;
-        let shared = baseline.value?;
-        let same = |row: &Summary| {
-            row.value.is_some_and(|value| value.count == shared.count)
-                && row
-                    .difference
-                    .is_some_and(|pairs| pairs.count == shared.count && pairs.verdict() == Verdict::Identical)
-        };
-        others.iter().all(same).then_some(shared)
-    }
-
-    fn differs(&self) -> bool {
-        self.applies() && self.shared_value().is_none()
-    }
-
-    /// The largest `size` of any policy's value. It is positive, so that bars can be scaled by it.
-    fn largest(&self, size: fn(Estimate) -> f64) -> f64 {
-        self.rows.iter().filter_map(|row| row.value).map(size).fold(f64::MIN_POSITIVE, f64::max)
-    }
-
-    fn verdict(&self, row: &Summary) -> String {
-        let verdict = row.difference.map_or("", |difference| difference.verdict().key());
-        match row.difference.or(row.value).filter(|estimate| estimate.count < self.seeds) {
-            Some(estimate) => format!("{verdict} (n={})", estimate.count).trim().to_owned(),
-            None => verdict.into(),
-        }
-    }
-}
-
-/// Formats `mean ±margin` with enough decimals that a small value does not look like zero.
-fn number(estimate: Estimate) -> String {
-    let size = estimate.mean.abs().max(estimate.margin.unwrap_or(0.0));
-    let thresholds = [100.0, 10.0, 0.1, 0.001, 0.000_1, 0.000_01];
-    let decimals = thresholds.iter().filter(|threshold| size > 0.0 && size < **threshold).count();
-    let margin = estimate.margin.filter(|margin| *margin > 0.0);
-    format!(
-        "{:.decimals$}{}",
-        estimate.mean,
-        margin.map_or_else(String::new, |margin| format!(" ±{margin:.decimals$}"))
-    )
-}
-
-fn value(row: &Summary) -> String {
-    row.value.map_or_else(|| "-".into(), number)
-}
-
-fn difference(row: &Summary) -> String {
-    let signed = |estimate: Estimate| format!("{}{}", if estimate.mean > 0.0 { "+" } else { "" }, number(estimate));
-    row.difference.map(signed).unwrap_or_default()
-}
-
 fn title(comparison: &Comparison) -> String {
-    let Comparison { scenario, seeds, shard, policies, .. } = comparison;
+    let Comparison { scenario, seeds, shard, policies, grid, .. } = comparison;
     let shard = shard.map_or_else(String::new, |shard| format!(", shard {}/{}", shard.index, shard.count));
-    format!("{scenario}: {} policies, seeds {}..{}{shard}", policies.len(), seeds.first, seeds.last)
+    let mut factors: Vec<_> =
+        grid.axes.iter().map(|axis| format!("{} values of {}", axis.values.len(), axis.key)).collect();
+    if policies.len() > 1 || factors.is_empty() {
+        factors.push(format!("{} policies", policies.len()));
+    }
+    format!("{scenario}: {}, seeds {}..{}{shard}", factors.join(" × "), seeds.first, seeds.last)
 }
 
-fn baseline(comparison: &Comparison) -> &str {
-    comparison.policies.first().map_or("", |policy| &policy.name)
+/// What the differences are taken from.
+fn baseline(comparison: &Comparison) -> String {
+    match comparison.grid.axes.first() {
+        _ if comparison.policies.is_empty() => String::new(),
+        Some(axis) if comparison.series() > 1 => format!("{} at the same {}", variant_name(comparison, 0, 1), axis.key),
+        _ => variant_name(comparison, 0, 0),
+    }
 }
 
-fn warnings(comparison: &Comparison) -> WarningReport<'_> {
-    let warnings = comparison.warnings().map(|(seed, policy, warning)| (seed, Some(policy), warning));
-    let runs = comparison.samples().count() * comparison.policies.len();
-    WarningReport::new(warnings, &comparison.file, runs, comparison.strict)
+fn variant_names(comparison: &Comparison) -> Vec<String> {
+    (0..comparison.variants()).map(|variant| variant_name(comparison, variant, 0)).collect()
+}
+
+fn with_warnings<T>(comparison: &Comparison, render: impl FnOnce(&WarningReport) -> T) -> T {
+    let names = variant_names(comparison);
+    let name = |variant: usize| names.get(variant).map(String::as_str);
+    let warnings = comparison.warnings().map(|(seed, variant, warning)| (seed, name(variant), warning));
+    render(&WarningReport::new(warnings, &comparison.file, comparison.runs().count(), comparison.strict))
 }
 
 /// The warnings section of the text report, or an empty string.
 pub fn warnings_text(comparison: &Comparison) -> String {
-    warnings(comparison).to_text()
+    with_warnings(comparison, |warnings| warnings.to_text())
 }
 
 /// One GitHub Actions workflow command per warning.
 pub fn github_annotations(comparison: &Comparison) -> String {
-    super::ci::annotations(&comparison.scenario, &comparison.file, warnings(comparison).checks())
+    let checks = with_warnings(comparison, |warnings| warnings.checks());
+    super::ci::annotations(&comparison.scenario, &comparison.file, checks)
+}
+
+/// One sentence for each measure that some runs lack, and for checks that did not pass. Such runs still count in the
+/// other means.
+pub fn caveats(comparison: &Comparison) -> Vec<String> {
+    let runs = comparison.runs().count();
+    let mut caveats = Vec::new();
+    for (metric, outcome) in
+        [(Metric::FailedExpectations, "failed"), (Metric::InconclusiveExpectations, "was inconclusive")]
+    {
+        let value = |run: &&Sample| run.reading(Column::Metric(metric)).value > Some(0.0);
+        if let count @ 1.. = comparison.runs().filter(value).count() {
+            caveats.push(format!("An expectation {outcome} in {count} of {runs} runs. They count in every mean."));
+        }
+    }
+    for (index, measure) in comparison.measures.iter().enumerate() {
+        if let count @ 1.. = comparison.runs().filter(|run| run.reading(Column::Measure(index)).is_incomplete).count() {
+            let name = &measure.name;
+            caveats.push(format!(
+                "The measure {name:?} has no value in {count} of {runs} runs. Its means leave them out."
+            ));
+        }
+    }
+    caveats
 }
 
 /// How to read the charts, and how far to trust them.
-fn notes(comparison: &Comparison) -> Vec<String> {
+fn notes(comparison: &Comparison, charts: &[Chart]) -> Vec<String> {
     let mut notes = vec![
         format!("Differences are from {}, paired by seed. ± is a 95 % confidence interval.", baseline(comparison)),
         "\"noise\" means that the interval includes zero: these seeds show no difference.".into(),
     ];
+    let rows = || charts.iter().flat_map(|chart| &chart.rows);
+    if rows().any(|row| row.lower_bounds > 0) {
+        notes.push("≥ marks a lower bound: requests failed, or tasks, jobs or checks were unfinished.".into());
+    }
+    if rows().any(|row| row.verdict == Some(Verdict::Incomplete)) {
+        notes.push("\"incomplete\" means that missing values or lower bounds could change the verdict.".into());
+    }
     let (counted, wanted) = (comparison.samples().count(), comparison.seeds.of_shard(comparison.shard).len());
     if counted < wanted {
         notes.push(format!("Only {counted} of {wanted} seeds ran to the end; the others are left out."));
     }
+    notes.extend(caveats(comparison));
     if comparison.warnings().next().is_some() {
         notes.push("Part of the scenario did not happen. Read the warnings before you use these results.".into());
     }
@@ -131,34 +112,41 @@ fn notes(comparison: &Comparison) -> Vec<String> {
     notes
 }
 
-/// The report for a terminal: a bar chart of each metric in which the policies differ.
+fn bar(chart: &Chart, row: &Summary) -> String {
+    let share = row.value.map_or(0.0, |value| value.mean) / chart.largest(|value| value.mean.abs());
+    let eighths = (share * BAR_COLUMNS * 8.0).round() as usize;
+    "█".repeat(eighths / 8) + PARTIAL_BLOCKS[eighths % 8]
+}
+
+/// The report for a terminal: a chart of each column in which the variants differ.
 pub fn text(comparison: &Comparison) -> String {
-    let charts = Chart::all(comparison);
+    let (charts, names) = (Chart::all(comparison), variant_names(comparison));
     let differing = || charts.iter().filter(|chart| chart.differs());
     let mut cells = Vec::new();
     for chart in differing() {
-        for row in &chart.rows {
-            let share = row.value.map_or(0.0, |value| value.mean) / chart.largest(|value| value.mean);
-            let eighths = (share * BAR_COLUMNS * 8.0).round() as usize;
-            let bar = "█".repeat(eighths / 8) + PARTIAL_BLOCKS[eighths % 8];
-            cells.push(vec![format!("  {}", row.policy), bar, value(row), difference(row), chart.verdict(row)]);
+        for (name, row) in names.iter().zip(&chart.rows) {
+            let bar = comparison.grid.axes.is_empty().then(|| bar(chart, row));
+            let numbers = [value(row), difference(row), chart.verdict(row)];
+            cells.push([format!("  {name}")].into_iter().chain(bar).chain(numbers).collect());
         }
     }
     // All charts share their column widths.
     let table = aligned(&cells);
     let mut lines = table.split_inclusive('\n');
-    let mut out = format!("{}\n{}\n", title(comparison), notes(comparison).join("\n"));
+    let mut out = format!("{}\n{}\n", title(comparison), notes(comparison, &charts).join("\n"));
     for chart in differing() {
-        out += &format!("\n{}\n", chart.metric.label());
+        out += &format!("\n{}\n", chart.label());
+        out.extend(Curves::of(chart).and_then(|curves| curves.to_text()).map(|plot| plot + "\n"));
         out.extend(lines.by_ref().take(chart.rows.len()));
     }
     let mut rest = Vec::new();
     for chart in charts.iter().filter(|chart| !chart.differs()) {
         let value = chart.shared_value().map_or_else(|| "not applicable".into(), number);
-        rest.push(vec![format!("  {}", chart.metric.label()), value]);
+        rest.push(vec![format!("  {}", chart.label()), value]);
     }
     if !rest.is_empty() {
-        out += &format!("\nThe same for every policy\n{}", aligned(&rest));
+        let variant = if comparison.grid.axes.is_empty() { "policy" } else { "combination" };
+        out += &format!("\nThe same for every {variant}\n{}", aligned(&rest));
     }
     out + &warnings_text(comparison)
 }
@@ -175,19 +163,26 @@ fn marks(estimate: Estimate, (start, end): (f64, f64)) -> Value {
     serde_json::json!({"mean": position(estimate.mean), "low": position(low), "high": position(high)})
 }
 
-fn chart_context(chart: &Chart) -> Value {
+fn chart_context(chart: &Chart, names: &[String]) -> Value {
     let widest = chart.rows.iter().filter_map(|row| row.difference).map(extent).fold(f64::MIN_POSITIVE, f64::max);
-    let rows = chart.rows.iter().map(|row| {
+    let largest = chart.largest(extent);
+    let rows = names.iter().zip(&chart.rows).map(|(name, row)| {
         serde_json::json!({
-            "policy": row.policy, "value": value(row), "difference": difference(row), "verdict": chart.verdict(row),
-            "bar": row.value.map(|value| marks(value, (0.0, chart.largest(extent)))),
+            "name": name, "value": value(row), "difference": difference(row), "verdict": chart.verdict(row),
+            "bar": row.value.map(|value| marks(value, (0.0, largest))),
             "point": row.difference.map(|difference| marks(difference, (-widest, widest))),
-            "significant": matches!(row.difference.map(Estimate::verdict), Some(Verdict::Lower | Verdict::Higher)),
+            "significant": matches!(row.verdict, Some(Verdict::Lower | Verdict::Higher)),
+            "partial": row.missing > 0,
         })
     });
+    let anchor = match chart.column {
+        Column::Metric(metric) => metric.key().to_owned(),
+        Column::Measure(index) => format!("measure-{}", index + 1),
+    };
     serde_json::json!({
-        "key": chart.metric.key(), "label": chart.metric.label().to_string(), "definition": chart.metric.definition(),
+        "key": anchor, "label": chart.label(), "definition": chart.definition(),
         "applies": chart.applies(), "differs": chart.differs(), "rows": rows.collect::<Value>(),
+        "curves": Curves::of(chart).map(|curves| curves.to_context()),
     })
 }
 
@@ -195,11 +190,14 @@ fn chart_context(chart: &Chart) -> Value {
 pub fn html(comparison: &Comparison) -> String {
     let policies =
         comparison.policies.iter().map(|policy| Value::from([policy.name.clone(), policy.commands.join("; ")]));
+    let (charts, names) = (Chart::all(comparison), variant_names(comparison));
+    let warnings = with_warnings(comparison, |warnings| warnings.checks());
     let context = serde_json::json!({
-        "notes": notes(comparison),
-        "warnings": warnings(comparison).checks().iter().map(super::html::problem).collect::<Value>(),
+        "notes": notes(comparison, &charts),
+        "warnings": warnings.iter().map(super::html::problem).collect::<Value>(),
         "baseline": baseline(comparison),
-        "charts": Chart::all(comparison).iter().map(chart_context).collect::<Value>(),
+        "variant": if comparison.grid.axes.is_empty() { "Policy" } else { "Combination" },
+        "charts": charts.iter().map(|chart| chart_context(chart, &names)).collect::<Value>(),
         "policies": markup::table(vec!["Policy".into(), "Lab commands".into()], policies.collect()),
         "errors": comparison.errors().map(|(seed, error)| format!("Seed {seed}: {error}")).collect::<Value>(),
     });

@@ -8,7 +8,7 @@ use crate::scenario::Warning;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// Maximum number of groups in a text report.
+/// Maximum number of groups in a text report, and of policies in a group.
 const LISTED: usize = 20;
 
 /// The warnings of a sweep, a comparison or a single run.
@@ -61,7 +61,8 @@ impl<'a> WarningReport<'a> {
                 message += &format!(" in {runs} of {} runs", self.runs);
             }
             if !policies.is_empty() {
-                message += &format!(" ({})", policies.join(", "));
+                let more = if policies.len() > LISTED { ", ..." } else { "" };
+                message += &format!(" ({}{more})", policies[..policies.len().min(LISTED)].join(", "));
             }
             let first_of = if *count == 1 { "" } else { "first " };
             message += &format!(", {first_of}with seed {seed} at {}", Time::from_nanos(first.at));

@@ -11,7 +11,7 @@ use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
 use super::text::SpannedText;
 use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario, Step, Ties};
-use super::{Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, workload};
+use super::{Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, vars, workload};
 use crate::compat::shell::released_list;
 use crate::docker;
 use crate::engine::Duration;
@@ -47,6 +47,7 @@ pub(super) fn plan(
     for setting in &overrides {
         setting.apply(&file, parsed.get_mut());
     }
+    vars::expand(&file, parsed.get_mut());
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
     let mut plan = read_plan(path, &file, &top, read);
     plan.lines = SourceLines::read(&file, &top, text.len());
@@ -120,6 +121,8 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
             }
         },
     };
+    // The variables are already expanded. This makes the key a known one, for suggestions.
+    let _ = top.value(vars::TABLE);
     let strict = top.bool("strict").unwrap_or_default();
     if strict {
         top.plan_only("strict");

@@ -1,21 +1,29 @@
-//! Runs a scenario under several scheduling policies and estimates how they differ.
+//! Runs a scenario under several scheduling policies and parameter values, and estimates how they differ.
 //!
-//! Each seed gives every policy the same arrivals and faults. Differences are taken seed by seed, which removes the
-//! variation that the policies share.
+//! A *variant* is one policy at one point of the grid. Each seed gives every variant the same arrivals and faults.
+//! Differences are taken seed by seed, which removes the variation that the variants share.
 
 mod failures;
+mod grid;
+mod lifecycle;
 mod meter;
 mod metric;
 mod placement;
+mod sample;
 mod statistics;
+mod summary;
 
+pub use grid::{Axis, Grid};
 pub(crate) use meter::Meter;
 pub(crate) use metric::Metric;
+pub use sample::Sample;
+pub(crate) use sample::{Column, OwnMeasure, Reading};
 pub(crate) use statistics::{Estimate, Verdict};
+pub(crate) use summary::Summary;
 
-use super::run::Options;
 use super::sweep::{Seeds, Shard, digest, digest_of};
-use super::{ExpectationOutcome, Plan, Ties, Warning};
+use super::{Plan, Ties, Warning};
+use crate::observe::nearest;
 use crate::session::shell::{self, ShellError};
 use std::collections::BTreeMap;
 
@@ -54,44 +62,23 @@ impl Candidate {
         if !plan.document().contains_key("ties") {
             plan.ties = Ties::Shuffled;
         }
-        let mut meter = Meter::default();
-        let options = Options { seed: Some(seed), trace: false, ..Options::default() };
-        let run = plan.run_observed(&options, &mut |session| meter.observe(session.world()));
-        if let Some(reason) = &run.broken {
-            return Err(format!("{}: {reason}", self.name));
-        }
-        let mut sample = Sample { warnings: run.observations.warnings.clone(), ..Sample::default() };
-        for (metric, value) in meter.values(run.session.world()) {
-            sample.values[metric as usize] = value.map(rounded);
-        }
-        let failed =
-            run.judgements.iter().filter(|judgement| matches!(judgement, ExpectationOutcome::Failed { .. })).count()
-                + run.outputs.iter().filter(|mismatches| !mismatches.is_empty()).count();
-        let checks = run.judgements.len() + run.outputs.len();
-        sample.values[Metric::FailedExpectations as usize] = (checks > 0).then_some(failed as f64);
-        Ok(sample)
+        Sample::take(&plan, seed).map_err(|reason| format!("{}: {reason}", self.name))
+    }
+
+    /// Whether it replaces the setting that this key of `[policy]` makes.
+    fn replaces(&self, key: &str) -> bool {
+        let verb = match key {
+            "policy.placement" | "policy.score" => "policy ",
+            "policy.rebalance" => "rebalance ",
+            _ => return false,
+        };
+        self.commands.iter().any(|command| command.starts_with(verb))
     }
 }
 
 /// Rounds to six decimals, which survive a round trip through JSON exactly. Adding zero removes the sign of `-0`.
 pub(crate) fn rounded(value: f64) -> f64 {
     (value * 1e6).round() / 1e6 + 0.0
-}
-
-/// The metrics of one run.
-#[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
-pub struct Sample {
-    pub(crate) values: [Option<f64>; Metric::ALL.len()],
-    /// `None` in results from release 993ca13.
-    pub(crate) warnings: Option<Vec<Warning>>,
-}
-
-impl Sample {
-    /// The metric with this JSON key, such as `nodes_used`, if it applies to the run.
-    pub fn get(&self, key: &str) -> Option<f64> {
-        self.values[Metric::ALL.iter().position(|metric| metric.key() == key)?]
-    }
 }
 
 /// The results of several policies over a range of seeds. The first policy is the baseline.
@@ -105,16 +92,14 @@ pub struct Comparison {
     pub(crate) seeds: Seeds,
     pub(crate) shard: Option<Shard>,
     pub(crate) policies: Vec<Candidate>,
-    /// By seed: one sample per policy, or why the seed is left out.
+    pub(crate) grid: Grid,
+    /// All metrics, except in results from release 993ca13.
+    pub(crate) metrics: &'static [Metric],
+    pub(crate) measures: Vec<OwnMeasure>,
+    /// The columns that get a chart. If there are none, all do.
+    pub(crate) charted: Vec<Column>,
+    /// By seed: one sample per variant, or why the seed is left out. The policy changes fastest.
     pub(crate) results: BTreeMap<u64, Result<Vec<Sample>, String>>,
-}
-
-/// One metric of one policy.
-pub(crate) struct Summary<'a> {
-    pub(crate) policy: &'a str,
-    pub(crate) value: Option<Estimate>,
-    /// From the baseline, over the seeds in which both have a value. The baseline itself has none.
-    pub(crate) difference: Option<Estimate>,
 }
 
 impl Comparison {
@@ -131,11 +116,56 @@ impl Comparison {
             seeds,
             shard,
             policies: policies.to_vec(),
+            grid: Grid::default(),
+            metrics: &Metric::ALL,
+            measures: OwnMeasure::all(plan),
+            charted: Vec::new(),
             results: BTreeMap::new(),
         }
     }
 
+    /// Makes it run every policy at each point of a grid. `plans` has the scenario for each point, in order.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the points have different measures, or if every policy replaces a varied key.
+    pub fn vary(&mut self, grid: Grid, plans: &[Plan]) -> Result<(), String> {
+        if plans.len() != grid.size() || plans.iter().any(|plan| OwnMeasure::all(plan) != self.measures) {
+            return Err("--vary changes the names or kinds of the measures; they must be the same in every run".into());
+        }
+        if let Some(axis) = grid.axes.iter().find(|axis| self.policies.iter().all(|policy| policy.replaces(&axis.key)))
+        {
+            return Err(format!("`{}` cannot be varied: --policy replaces it; use only one of the two", axis.key));
+        }
+        if !grid.axes.is_empty() {
+            let settings = grid.axes.iter().map(|axis| format!("{}={}", axis.key, axis.values.join(",")));
+            let inputs: Vec<_> = settings.chain(plans.iter().map(digest_of)).chain([self.digest.clone()]).collect();
+            self.digest = digest(&inputs.iter().map(String::as_str).collect::<Vec<_>>());
+        }
+        self.grid = grid;
+        Ok(())
+    }
+
+    /// Limits the charts to some metrics and measures, named by their JSON keys. The data files keep all of them.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a key is unknown.
+    pub fn chart_only(&mut self, keys: &[String]) -> Result<(), String> {
+        let names = || self.columns().map(|column| self.name(column));
+        let find = |key: &String| {
+            let named = || self.columns().find(|column| self.name(*column) == key);
+            self.column(key).or_else(named).ok_or_else(|| match nearest(key, names()) {
+                Some(near) => format!("unknown metric `{key}`; did you mean `{near}`?"),
+                None => format!("unknown metric `{key}`; expected one of: {}", names().collect::<Vec<_>>().join(", ")),
+            })
+        };
+        self.charted = keys.iter().map(find).collect::<Result<_, _>>()?;
+        Ok(())
+    }
+
     /// Records a seed: one sample per policy in their order, or the error that excludes the seed for all of them.
+    /// With a grid, the samples of its points follow each other.
     pub fn add(&mut self, seed: u64, result: Result<Vec<Sample>, String>) {
         self.results.insert(seed, result);
     }
@@ -154,19 +184,37 @@ impl Comparison {
     /// Makes warnings fail the comparison. Returns false if the results are too old to record any.
     pub fn make_strict(&mut self) -> bool {
         self.strict = true;
-        self.samples().flat_map(|(_, samples)| samples).all(|sample| sample.warnings.is_some())
+        self.runs().all(|sample| sample.warnings.is_some())
     }
 
-    /// 1 if a seed is left out, or if there is a warning in strict mode; otherwise 0.
+    /// 2 if a varied key is [unused](Self::unused_keys). 1 if a seed is left out, or in strict mode if there is a
+    /// warning or a run lacks a measure. Otherwise 0.
     pub fn exit_status(&self) -> u8 {
-        u8::from(self.errors().next().is_some() || (self.strict && self.warnings().next().is_some()))
+        if !self.unused_keys().is_empty() {
+            return 2;
+        }
+        let is_flawed = || self.warnings().next().is_some() || self.runs().any(|run| run.measures.contains(&None));
+        u8::from(self.errors().next().is_some() || (self.strict && is_flawed()))
     }
 
-    /// Every warning with its seed and policy.
-    pub(crate) fn warnings(&self) -> impl Iterator<Item = (u64, &str, &Warning)> {
+    /// The varied keys whose values all gave the same events and results. A shard has too few seeds to tell.
+    pub fn unused_keys(&self) -> Vec<&str> {
+        if self.shard.is_some() || self.samples().next().is_none() {
+            return Vec::new();
+        }
+        let is_unused = |axis: usize| {
+            let step = self.grid.stride(axis) * self.policies.len();
+            let mut later = (0..self.variants()).filter(|index| self.grid.coordinate(self.point(*index), axis) > 0);
+            later.all(|index| self.samples().all(|(_, samples)| samples.get(index) == samples.get(index - step)))
+        };
+        self.grid.axes.iter().enumerate().filter(|(index, _)| is_unused(*index)).map(|(_, axis)| &*axis.key).collect()
+    }
+
+    /// Every warning with its seed and variant.
+    pub(crate) fn warnings(&self) -> impl Iterator<Item = (u64, usize, &Warning)> {
         self.samples().flat_map(|(seed, samples)| {
-            self.policies.iter().zip(samples).flat_map(move |(policy, sample)| {
-                sample.warnings.iter().flatten().map(move |warning| (seed, policy.name.as_str(), warning))
+            samples.iter().enumerate().flat_map(move |(variant, sample)| {
+                sample.warnings.iter().flatten().map(move |warning| (seed, variant, warning))
             })
         })
     }
@@ -175,18 +223,53 @@ impl Comparison {
         self.results.iter().filter_map(|(seed, result)| Some((*seed, result.as_deref().ok()?)))
     }
 
-    pub(crate) fn summarise(&self, metric: Metric) -> Vec<Summary<'_>> {
-        let mut summaries = Vec::new();
-        for (index, policy) in self.policies.iter().enumerate() {
-            let (mut values, mut differences) = (Vec::new(), Vec::new());
-            for (_, samples) in self.samples() {
-                let value = |index: usize| samples.get(index)?.values[metric as usize];
-                values.extend(value(index));
-                differences.extend(value(index).zip(value(0)).map(|(value, baseline)| value - baseline));
-            }
-            let difference = Estimate::of(&differences).filter(|_| index > 0);
-            summaries.push(Summary { policy: &policy.name, value: Estimate::of(&values), difference });
+    pub(crate) fn runs(&self) -> impl Iterator<Item = &Sample> {
+        self.samples().flat_map(|(_, samples)| samples)
+    }
+
+    /// The number of variants.
+    pub(crate) fn variants(&self) -> usize {
+        self.grid.size() * self.policies.len()
+    }
+
+    pub(crate) fn point(&self, variant: usize) -> usize {
+        variant / self.policies.len()
+    }
+
+    pub(crate) fn policy(&self, variant: usize) -> &str {
+        &self.policies[variant % self.policies.len()].name
+    }
+
+    /// The number of curves: the variants that share a value of the first varied key.
+    pub(crate) fn series(&self) -> usize {
+        self.variants() / self.grid.axes.first().map_or(1, |axis| axis.values.len())
+    }
+
+    /// The variant from which a variant's difference is taken: the first curve, or the start of the only one.
+    pub(crate) fn baseline(&self, variant: usize) -> usize {
+        if self.series() > 1 { variant - variant % self.series() } else { 0 }
+    }
+
+    /// The metrics, then the scenario's measures.
+    pub(crate) fn columns(&self) -> impl Iterator<Item = Column> {
+        self.metrics.iter().copied().map(Column::Metric).chain((0..self.measures.len()).map(Column::Measure))
+    }
+
+    /// The JSON key, which a metric and a measure may share.
+    pub(crate) fn name(&self, column: Column) -> &str {
+        match column {
+            Column::Metric(metric) => metric.key(),
+            Column::Measure(index) => &self.measures[index].name,
         }
-        summaries
+    }
+
+    /// The CSV column, which is unique.
+    pub(crate) fn key(&self, column: Column) -> String {
+        let prefix = if matches!(column, Column::Measure(_)) { "measure." } else { "" };
+        format!("{prefix}{}", self.name(column))
+    }
+
+    pub(crate) fn column(&self, key: &str) -> Option<Column> {
+        self.columns().find(|column| self.key(*column) == key)
     }
 }

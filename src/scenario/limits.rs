@@ -22,3 +22,9 @@ pub const MAX_FILES: usize = 1_000;
 pub const MAX_MANAGERS: usize = 99;
 /// Problems that one report shows.
 pub const MAX_PROBLEMS_SHOWN: usize = 20;
+/// Keys that one comparison varies.
+pub const MAX_GRID_KEYS: usize = 8;
+/// Combinations of their values.
+pub const MAX_GRID_POINTS: usize = 1_000;
+/// Runs in a comparison with a grid: seeds, times combinations, times policies.
+pub const MAX_GRID_RUNS: u64 = 100_000;

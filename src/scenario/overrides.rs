@@ -5,6 +5,7 @@
 
 use super::problem::Problem;
 use super::read::File;
+use super::vars;
 use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
@@ -17,12 +18,15 @@ const MAX_DEPTH: usize = 16;
 /// A new value for one key, such as `cluster.workers=5` or `step.deploy.at=30s`.
 ///
 /// An entry of a list is selected by its `name` or its number from 1. A value that is not valid TOML is a string.
+/// The name of an entry of `[vars]` stands for `vars.NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Override {
     key: String,
     path: Vec<String>,
     value: String,
+    /// The option that errors quote it with.
+    option: &'static str,
 }
 
 impl FromStr for Override {
@@ -39,7 +43,8 @@ impl FromStr for Override {
                     }
                     path.push(std::mem::take(&mut part).trim().to_owned());
                     if c == '=' {
-                        return Ok(Self { key: text[..at].into(), path, value: text[at + 1..].trim().into() });
+                        let (key, value) = (text[..at].into(), text[at + 1..].trim().into());
+                        return Ok(Self { key, path, value, option: "--set" });
                     }
                 }
                 _ => part.push(c),
@@ -64,8 +69,35 @@ pub(super) struct Appended<'a> {
 }
 
 impl Override {
+    pub(super) fn key(&self) -> &str {
+        &self.key
+    }
+
+    /// The parts of the key. There is at least one.
+    pub(super) fn path(&self) -> &[String] {
+        &self.path
+    }
+
+    pub(super) fn value(&self) -> &str {
+        &self.value
+    }
+
+    /// Marks it as one point of a grid.
+    pub(super) fn varied(self) -> Self {
+        Self { option: "--vary", ..self }
+    }
+
+    /// Whether both set the same key or variable.
+    pub(super) fn has_key_of(&self, other: &Self) -> bool {
+        let [own, other] = [self, other].map(|setting| match setting.path() {
+            [table, name] if table == vars::TABLE => std::slice::from_ref(name),
+            path => path,
+        });
+        own == other
+    }
+
     pub(super) fn append_to(&self, source: &mut String) -> Appended<'_> {
-        source.push_str("\n\n--set ");
+        source.extend(["\n\n", self.option, " "]);
         let key = source.len()..source.len() + self.key.len();
         source.push_str(&self.to_string());
         Appended { setting: self, document: format!("{}v={}", " ".repeat(key.end - 1), self.value), key }
@@ -79,7 +111,12 @@ impl Appended<'_> {
         let value = parsed.and_then(|table| table.get_ref().get("v").cloned()).unwrap_or_else(|| {
             Spanned::new(self.key.end + 1..self.document.len(), DeValue::String(self.setting.value.as_str().into()))
         });
-        let path = &self.setting.path;
+        let mut path = self.setting.path.clone();
+        if let [name] = &path[..]
+            && top.get(vars::TABLE).is_some_and(|table| table.get_ref().get(name.as_str()).is_some())
+        {
+            path.insert(0, vars::TABLE.into());
+        }
         let first = self.entry(top, &path[0]);
         match path.windows(2).try_fold(first, |parent, pair| self.child(parent.get_mut(), &pair[0], &pair[1])) {
             Ok(slot) => *slot = value,

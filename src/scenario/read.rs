@@ -3,6 +3,7 @@
 //! It is independent of the scenario schema.
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::BTreeMap;
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -21,6 +22,8 @@ pub(crate) struct File<'a> {
     is_valid_toml: Cell<bool>,
     /// Keys that are errors if the file is read as a `Scenario` instead of a `Plan`.
     pub(super) plan_only: RefCell<Vec<Problem>>,
+    /// The strings in which variables were replaced, by their spans.
+    pub(super) expanded: RefCell<BTreeMap<Range, SpannedText>>,
     /// The position of each newline, computed on first use.
     newlines: OnceCell<Vec<usize>>,
     /// The keys that each table accepts, which tests compare with the reference page and the schema.
@@ -38,6 +41,7 @@ impl<'a> File<'a> {
             problems: RefCell::default(),
             is_valid_toml: Cell::new(true),
             plan_only: RefCell::default(),
+            expanded: RefCell::default(),
             newlines: OnceCell::new(),
             #[cfg(test)]
             accepted_keys: RefCell::default(),
@@ -50,6 +54,12 @@ impl<'a> File<'a> {
             return;
         }
         self.problems.borrow_mut().push(problem);
+    }
+
+    /// A decoded string with the positions of its characters.
+    fn text(&self, span: Range, text: &str) -> SpannedText {
+        let expanded = self.expanded.borrow().get(&span).cloned();
+        expanded.unwrap_or_else(|| SpannedText::new(self.source, span, text))
     }
 
     /// The one-based line number of a byte offset.
@@ -200,7 +210,7 @@ impl<'t, 'a> Table<'t, 'a> {
     pub(crate) fn text(&self, key: &'static str) -> Option<SpannedText> {
         let value = self.value(key)?;
         match value.get_ref() {
-            DeValue::String(text) => Some(SpannedText::new(self.file.source, range(value), text)),
+            DeValue::String(text) => Some(self.file.text(range(value), text)),
             _ => {
                 self.report_wrong_type(key, value, "a string");
                 None
@@ -371,7 +381,7 @@ impl<'t, 'a> Table<'t, 'a> {
         let mut texts = Vec::new();
         for (name, _, value) in self.entries(key) {
             match value.get_ref() {
-                DeValue::String(text) => texts.push((name, SpannedText::new(self.file.source, range(value), text))),
+                DeValue::String(text) => texts.push((name, self.file.text(range(value), text))),
                 _ => self.report_wrong_type(&name, value, "a string"),
             }
         }
@@ -382,7 +392,7 @@ impl<'t, 'a> Table<'t, 'a> {
     pub(crate) fn list_of_texts(&self, key: &'static str) -> Vec<SpannedText> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let read_string = |value: &Spanned<DeValue<'a>>| match value.get_ref() {
-            DeValue::String(text) => Some(SpannedText::new(self.file.source, range(value), text)),
+            DeValue::String(text) => Some(self.file.text(range(value), text)),
             _ => {
                 self.report_wrong_type(key, value, "a string");
                 None

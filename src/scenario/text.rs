@@ -25,6 +25,20 @@ impl SpannedText {
         Self { text, span: self.span, offsets: Vec::new() }
     }
 
+    /// Replaces ranges of the text, which must be in order. A replacement maps to the start of what it replaces.
+    pub(super) fn replaced(&self, replacements: &[((usize, usize), String)]) -> Self {
+        let (mut result, mut copied) = (self.with_text(String::new()), 0);
+        for ((start, end), value) in replacements {
+            result.text.extend([&self.text[copied..*start], value]);
+            result.offsets.extend(self.offsets.get(copied..*start).unwrap_or_default());
+            result.offsets.extend(self.offsets.get(*start).into_iter().cycle().take(value.len()));
+            copied = *end;
+        }
+        result.text += &self.text[copied..];
+        result.offsets.extend(self.offsets.get(copied..).unwrap_or_default());
+        result
+    }
+
     /// Converts a range of the text to a byte range of the file.
     pub(crate) fn range(&self, start: usize, end: usize) -> (usize, usize) {
         match (self.offsets.get(start), self.offsets.get(end)) {

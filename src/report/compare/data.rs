@@ -1,12 +1,18 @@
-//! A policy comparison as JSON and CSV.
+//! A comparison as JSON and CSV.
 
-use crate::scenario::compare::{Candidate, Comparison, Estimate, Metric, Sample, Summary, rounded};
+use crate::scenario::compare::{Axis, Candidate, Column, Comparison, Estimate, Grid, Metric, Sample, Summary, rounded};
 use crate::scenario::sweep::{Seeds, Shard};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-fn by_metric(value: &dyn Fn(Metric) -> Value) -> Value {
-    Metric::ALL.into_iter().map(|metric| (metric.key(), value(metric))).collect()
+/// An object with an entry for each metric.
+fn by_metric(comparison: &Comparison, value: &dyn Fn(Column) -> Value) -> Value {
+    comparison.metrics.iter().map(|metric| (metric.key(), value(Column::Metric(*metric)))).collect()
+}
+
+/// An object with an entry for each of the scenario's measures.
+fn by_measure(comparison: &Comparison, value: &dyn Fn(Column) -> Value) -> Value {
+    (0..comparison.measures.len()).map(Column::Measure).map(|column| (comparison.name(column), value(column))).collect()
 }
 
 fn estimate(estimate: Estimate) -> Value {
@@ -14,26 +20,47 @@ fn estimate(estimate: Estimate) -> Value {
     json!({"seeds": estimate.count, "mean": rounded(estimate.mean), "low": low.map(rounded), "high": high.map(rounded)})
 }
 
-fn summary(summary: &Summary) -> Value {
+fn settings(comparison: &Comparison, variant: usize) -> Value {
+    comparison.grid.settings(comparison.point(variant)).collect()
+}
+
+fn summary(comparison: &Comparison, summary: &Summary) -> Value {
     json!({
-        "policy": summary.policy,
+        "policy": comparison.policy(summary.variant),
         "value": summary.value.map(estimate),
         "difference": summary.difference.map(estimate),
-        "verdict": summary.difference.map(|difference| difference.verdict().key()),
+        "verdict": summary.verdict.map(|verdict| verdict.key()),
+        "vary": settings(comparison, summary.variant),
+        "lower_bounds": summary.lower_bounds,
+        "missing": summary.missing,
     })
+}
+
+/// The CSV columns in which a run has a lower bound, or lacks a value that it should have.
+fn incomplete(comparison: &Comparison, sample: &Sample) -> Vec<String> {
+    let columns = comparison.columns().filter(|column| sample.reading(*column).is_incomplete);
+    columns.map(|column| comparison.key(column)).collect()
 }
 
 /// The estimates, and the values of every run.
 pub fn json(comparison: &Comparison) -> Value {
     let policies = comparison.policies.iter().map(|policy| json!({"name": policy.name, "commands": policy.commands}));
-    let sample = |sample: &Sample| by_metric(&|metric| sample.values[metric as usize].into());
     let results = comparison.results.iter().map(|(seed, result)| match result {
         Ok(samples) => {
-            let warnings: Vec<_> = samples.iter().map(|sample| &sample.warnings).collect();
-            json!({"seed": seed, "values": samples.iter().map(sample).collect::<Value>(), "warnings": warnings})
+            let each = |value: &dyn Fn(&Sample) -> Value| samples.iter().map(value).collect::<Value>();
+            json!({
+                "seed": seed,
+                "values": each(&|run| by_metric(comparison, &|column| run.reading(column).value.into())),
+                "warnings": each(&|run| json!(run.warnings)),
+                "measures": each(&|run| by_measure(comparison, &|column| run.reading(column).value.into())),
+                "incomplete": each(&|run| incomplete(comparison, run).into()),
+                "fingerprints": each(&|run| json!(run.fingerprint)),
+            })
         }
         Err(error) => json!({"seed": seed, "error": error}),
     });
+    let summaries = |column| comparison.summarise(column).iter().map(|row| summary(comparison, row)).collect();
+    let variant = |index| json!({"policy": comparison.policy(index), "vary": settings(comparison, index)});
     json!({
         "format": 1,
         "scenario": comparison.scenario,
@@ -43,12 +70,22 @@ pub fn json(comparison: &Comparison) -> Value {
         "shard": comparison.shard.map(|shard| format!("{}/{}", shard.index, shard.count)),
         "runs": comparison.results.len(),
         "policies": policies.collect::<Value>(),
-        "metrics": by_metric(&|metric| comparison.summarise(metric).iter().map(summary).collect()),
+        "metrics": by_metric(comparison, &summaries),
         "results": results.collect::<Value>(),
         "file": comparison.file,
         "strict": comparison.strict,
-        "warnings": super::warnings(comparison).to_json(),
+        "warnings": super::with_warnings(comparison, |warnings| warnings.to_json()),
+        "measures": by_measure(comparison, &summaries),
+        "measure_list": comparison.measures,
+        "vary": comparison.grid.axes,
+        "variants": (0..comparison.variants()).map(variant).collect::<Value>(),
+        "charts": comparison.charted.iter().map(|column| comparison.key(*column)).collect::<Value>(),
     })
+}
+
+/// A list that results from release 993ca13 lack.
+fn optional_list<'a, T: Deserialize<'a>>(json: &'a Value) -> Option<Vec<T>> {
+    Option::<Vec<T>>::deserialize(json).ok().map(Option::unwrap_or_default)
 }
 
 /// Reads what [`json()`] wrote. Returns `None` if anything is missing or inconsistent.
@@ -66,15 +103,19 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
         seeds: Seeds::parse(&format!("{}..{}", json["first_seed"], json["last_seed"])).ok()?,
         shard: json["shard"].as_str().map(Shard::parse).transpose().ok()?,
         policies: json["policies"].as_array()?.iter().map(policy).collect::<Option<_>>()?,
+        grid: Grid::new(optional_list::<Axis>(&json["vary"])?, &[]).ok()?,
+        metrics: if json["variants"].is_null() { &Metric::ALL[..Metric::RELEASED] } else { &Metric::ALL },
+        measures: optional_list(&json["measure_list"])?,
+        charted: Vec::new(),
         results: Default::default(),
     };
+    comparison.chart_only(&optional_list(&json["charts"])?).ok()?;
     for result in json["results"].as_array()? {
-        let values = result["values"].as_array().filter(|values| values.len() == comparison.policies.len());
+        let values = result["values"].as_array().filter(|values| values.len() == comparison.variants());
         let samples = match text(&result["error"]) {
             Some(error) => Err(error),
             None => {
-                let sample = |(index, values): (usize, &Value)| read_sample(values, &result["warnings"][index]);
-                Ok(values?.iter().enumerate().map(sample).collect::<Option<_>>()?)
+                Ok((0..values?.len()).map(|index| read_sample(&comparison, result, index)).collect::<Option<_>>()?)
             }
         };
         comparison.add(result["seed"].as_u64()?, samples);
@@ -83,26 +124,49 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
     finished.eq(comparison.results.keys().copied()).then_some(comparison)
 }
 
-fn read_sample(values: &Value, warnings: &Value) -> Option<Sample> {
-    let mut sample = Sample { warnings: Deserialize::deserialize(warnings).ok()?, ..Sample::default() };
-    for metric in Metric::ALL {
-        sample.values[metric as usize] = match values.get(metric.key())? {
-            Value::Null => None,
-            value => Some(value.as_f64()?),
-        };
+fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Option<Sample> {
+    let field = |name: &str| &result[name][variant];
+    let number = |name: &str, key: &str| Option::<f64>::deserialize(field(name).get(key)?).ok();
+    let incomplete: Vec<&str> = optional_list(field("incomplete"))?;
+    let mut sample = Sample {
+        warnings: Deserialize::deserialize(field("warnings")).ok()?,
+        fingerprint: Deserialize::deserialize(field("fingerprints")).ok()?,
+        measures: comparison.measures.iter().map(|measure| number("measures", &measure.name)).collect::<Option<_>>()?,
+        ..Sample::default()
+    };
+    for (metric, reading) in comparison.metrics.iter().zip(&mut sample.metrics) {
+        reading.value = number("values", metric.key())?;
+        reading.is_incomplete = incomplete.contains(&metric.key());
     }
     Some(sample)
 }
 
-/// One row per seed and policy. A metric that does not apply has an empty cell.
+/// Keeps a spreadsheet from treating text as a formula.
+fn text_cell(text: &str) -> String {
+    let is_formula = text.starts_with(['=', '+', '-', '@', '\t', '\r']) && text.parse::<f64>().is_err();
+    format!("{}{text}", if is_formula { "'" } else { "" })
+}
+
+/// One row per seed and variant. A metric that does not apply has an empty cell.
 pub fn csv(comparison: &Comparison) -> String {
     const IN_MEMORY: &str = "rows of equal length are written to memory";
+    const INCOMPLETE: &str = "incomplete";
+    let mut header = vec!["seed".to_owned(), "policy".to_owned()];
+    header.extend(comparison.columns().map(|column| comparison.key(column)));
+    header.push(INCOMPLETE.into());
+    for Axis { key, .. } in &comparison.grid.axes {
+        header.push(if header.contains(key) { format!("vary.{key}") } else { text_cell(key) });
+    }
     let mut writer = csv::Writer::from_writer(Vec::new());
-    writer.write_record(["seed", "policy"].into_iter().chain(Metric::ALL.map(Metric::key))).expect(IN_MEMORY);
+    writer.write_record(header).expect(IN_MEMORY);
     for (seed, samples) in comparison.samples() {
-        for (policy, sample) in comparison.policies.iter().zip(samples) {
-            let values = sample.values.map(|value| value.map_or_else(String::new, |value| value.to_string()));
-            writer.write_record([seed.to_string(), policy.name.clone()].into_iter().chain(values)).expect(IN_MEMORY);
+        for (variant, sample) in (0..comparison.variants()).zip(samples) {
+            let value = |column| sample.reading(column).value.map_or_else(String::new, |value| value.to_string());
+            let mut row = vec![seed.to_string(), text_cell(comparison.policy(variant))];
+            row.extend(comparison.columns().map(value));
+            row.push(incomplete(comparison, sample).join(";"));
+            row.extend(comparison.grid.settings(comparison.point(variant)).map(|(_, value)| text_cell(value)));
+            writer.write_record(row).expect(IN_MEMORY);
         }
     }
     String::from_utf8_lossy(&writer.into_inner().expect(IN_MEMORY)).into_owned()

@@ -17,11 +17,23 @@ pub(crate) enum Metric {
     Migrations,
     FailedRequests,
     FailedExpectations,
+    InconclusiveExpectations,
+    LatencyP50,
+    LatencyP95,
+    LatencyP99,
+    PendingP50,
+    PendingP95,
+    PendingP99,
+    UnplacedTasks,
+    JobTime,
+    JobP95,
+    UnfinishedJobs,
+    ReplicaHours,
 }
 
 impl Metric {
     /// In the order of declaration, so `metric as usize` is an index into it.
-    pub(crate) const ALL: [Self; 13] = [
+    pub(crate) const ALL: [Self; 25] = [
         Self::NodesUsed,
         Self::Utilisation,
         Self::MemoryUtilisation,
@@ -35,7 +47,26 @@ impl Metric {
         Self::Migrations,
         Self::FailedRequests,
         Self::FailedExpectations,
+        Self::InconclusiveExpectations,
+        Self::LatencyP50,
+        Self::LatencyP95,
+        Self::LatencyP99,
+        Self::PendingP50,
+        Self::PendingP95,
+        Self::PendingP99,
+        Self::UnplacedTasks,
+        Self::JobTime,
+        Self::JobP95,
+        Self::UnfinishedJobs,
+        Self::ReplicaHours,
     ];
+
+    /// How many of [`Self::ALL`] release 993ca13 has.
+    pub(crate) const RELEASED: usize = 13;
+
+    pub(crate) fn is_released(self) -> bool {
+        (self as usize) < Self::RELEASED
+    }
 
     /// The JSON key and CSV column.
     pub(crate) fn key(self) -> &'static str {
@@ -53,6 +84,18 @@ impl Metric {
             Self::Migrations => "migrations",
             Self::FailedRequests => "failed_requests",
             Self::FailedExpectations => "failed_expectations",
+            Self::InconclusiveExpectations => "inconclusive_expectations",
+            Self::LatencyP50 => "latency_p50_ms",
+            Self::LatencyP95 => "latency_p95_ms",
+            Self::LatencyP99 => "latency_p99_ms",
+            Self::PendingP50 => "pending_p50_seconds",
+            Self::PendingP95 => "pending_p95_seconds",
+            Self::PendingP99 => "pending_p99_seconds",
+            Self::UnplacedTasks => "unplaced_tasks",
+            Self::JobTime => "job_seconds",
+            Self::JobP95 => "job_p95_seconds",
+            Self::UnfinishedJobs => "unfinished_jobs",
+            Self::ReplicaHours => "replica_hours",
         }
     }
 
@@ -72,6 +115,18 @@ impl Metric {
             Self::Migrations => t!(metric_migrations),
             Self::FailedRequests => t!(metric_failed_requests),
             Self::FailedExpectations => t!(metric_failed_expectations),
+            Self::InconclusiveExpectations => t!(metric_inconclusive_expectations),
+            Self::LatencyP50 => t!(metric_latency_p50_ms),
+            Self::LatencyP95 => t!(metric_latency_p95_ms),
+            Self::LatencyP99 => t!(metric_latency_p99_ms),
+            Self::PendingP50 => t!(metric_pending_p50_seconds),
+            Self::PendingP95 => t!(metric_pending_p95_seconds),
+            Self::PendingP99 => t!(metric_pending_p99_seconds),
+            Self::UnplacedTasks => t!(metric_unplaced_tasks),
+            Self::JobTime => t!(metric_job_seconds),
+            Self::JobP95 => t!(metric_job_p95_seconds),
+            Self::UnfinishedJobs => t!(metric_unfinished_jobs),
+            Self::ReplicaHours => t!(metric_replica_hours),
         }
     }
 
@@ -92,6 +147,18 @@ impl Metric {
             Self::Migrations => "Tasks moved by the rebalancer.",
             Self::FailedRequests => "Requests sent by load commands that failed.",
             Self::FailedExpectations => "Expectations and output checks that failed.",
+            Self::InconclusiveExpectations => "Expectations that could not be decided.",
+            Self::UnplacedTasks => "Tasks that were removed while they waited for a node, or still waited at the end.",
+            Self::JobTime => "Mean time from the creation of a job until its last task completes.",
+            Self::JobP95 => "95th percentile of the completion times of a run's jobs.",
+            Self::UnfinishedJobs => "Jobs that were removed or updated before they completed, or still ran at the end.",
+            Self::ReplicaHours => "Total time for which tasks have a node, not counting global services.",
+            Self::LatencyP50 | Self::LatencyP95 | Self::LatencyP99 => {
+                "A percentile over the requests of a run. Failed and unanswered requests rank as the slowest."
+            }
+            Self::PendingP50 | Self::PendingP95 | Self::PendingP99 => {
+                "A percentile of the time that the tasks of a run wait for a node."
+            }
         }
     }
 

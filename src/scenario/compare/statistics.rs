@@ -30,6 +30,8 @@ pub(crate) enum Verdict {
     Higher,
     /// There is only one pair.
     Unknown,
+    /// Missing values or lower bounds could change the verdict.
+    Incomplete,
 }
 
 impl Verdict {
@@ -40,6 +42,7 @@ impl Verdict {
             Self::Lower => "lower",
             Self::Higher => "higher",
             Self::Unknown => "unknown",
+            Self::Incomplete => "incomplete",
         }
     }
 }

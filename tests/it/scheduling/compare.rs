@@ -1,6 +1,7 @@
 //! Workloads, the metrics of a scheduling policy, and `swarmlab compare`.
 
 mod command;
+mod experiments;
 mod metrics;
 mod workloads;
 

@@ -1,0 +1,138 @@
+//! One run of a comparison, and the values that are taken from it.
+
+use super::lifecycle::Lifecycles;
+use super::meter::seconds;
+use super::{Meter, Metric, rounded};
+use crate::scenario::run::Options;
+use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Outcome, Plan, Warning};
+use crate::swarm::world::World;
+use serde::{Deserialize, Serialize};
+
+/// A quantity that a comparison reports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Column {
+    Metric(Metric),
+    /// The index of one of the scenario's [`OwnMeasure`]s.
+    Measure(usize),
+}
+
+/// A `[[measure]]` of the scenario.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct OwnMeasure {
+    pub(crate) name: String,
+    /// Whether its values are durations in seconds.
+    pub(crate) duration: bool,
+}
+
+impl OwnMeasure {
+    /// The durations, then the numbers.
+    pub(super) fn all(plan: &Plan) -> Vec<Self> {
+        let durations = plan.measures.iter().filter(|measure| is_declared(measure));
+        let durations = durations.map(|measure| Self { name: measure.name.clone(), duration: true });
+        durations.chain(plan.values.iter().map(|value| Self { name: value.name.clone(), duration: false })).collect()
+    }
+}
+
+/// False for the measure that an `eventually` implies.
+fn is_declared(measure: &Measure) -> bool {
+    !matches!(measure.until, EndCondition::Expectation(_))
+}
+
+/// The value of a column in one run.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Reading {
+    pub(crate) value: Option<f64>,
+    /// The value is only a lower bound, or it is missing although the column applies to the run.
+    pub(crate) is_incomplete: bool,
+}
+
+impl From<Option<f64>> for Reading {
+    fn from(value: Option<f64>) -> Self {
+        Self { value, is_incomplete: false }
+    }
+}
+
+/// The metrics of one run.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Sample {
+    pub(crate) metrics: [Reading; Metric::ALL.len()],
+    /// The values of the scenario's [`OwnMeasure`]s.
+    pub(crate) measures: Vec<Option<f64>>,
+    /// `None` in results from release 993ca13, as is the fingerprint.
+    pub(crate) warnings: Option<Vec<Warning>>,
+    pub(crate) fingerprint: Option<String>,
+}
+
+impl Sample {
+    /// The metric with this JSON key, such as `nodes_used`, if it applies to the run.
+    pub fn get(&self, key: &str) -> Option<f64> {
+        self.metrics[Metric::ALL.iter().position(|metric| metric.key() == key)?].value
+    }
+
+    pub(crate) fn reading(&self, column: Column) -> Reading {
+        match column {
+            Column::Metric(metric) => self.metrics[metric as usize],
+            Column::Measure(index) => {
+                let value = self.measures.get(index).copied().flatten();
+                Reading { value, is_incomplete: value.is_none() }
+            }
+        }
+    }
+
+    /// Runs a plan. Fails with the limit or the invariant that stopped it early.
+    pub(super) fn take(plan: &Plan, seed: u64) -> Result<Self, String> {
+        let (mut meter, mut lifecycles) = (Meter::default(), Lifecycles::default());
+        let run = plan.run_observed(&Options::of_sweep(seed), &mut |session| {
+            meter.observe(session.world());
+            lifecycles.observe(session.world());
+        });
+        if let Some(reason) = &run.broken {
+            return Err(reason.clone());
+        }
+        let world = run.session.world();
+        let durations = plan.measures.iter().zip(&run.measured).filter(|(measure, _)| is_declared(measure));
+        let durations = durations.map(|(_, measured)| measured.took().map(|took| rounded(seconds(took))));
+        let mut sample = Self {
+            measures: durations.chain(run.observations.values.iter().copied()).collect(),
+            warnings: run.observations.warnings.clone(),
+            fingerprint: Some(run.session.fingerprint().to_string()),
+            ..Self::default()
+        };
+        let latencies = [(Metric::LatencyP50, 500), (Metric::LatencyP95, 950), (Metric::LatencyP99, 990)];
+        let readings = (meter.values(world).into_iter().map(|(metric, value)| (metric, value.into())))
+            .chain(lifecycles.finish(world.now()))
+            .chain(latencies.map(|(metric, permille)| (metric, latency(world, permille))))
+            .chain(checks(&run));
+        for (metric, reading) in readings {
+            sample.metrics[metric as usize] = Reading { value: reading.value.map(rounded), ..reading };
+        }
+        Ok(sample)
+    }
+}
+
+/// A percentile of all requests, in milliseconds.
+///
+/// Requests without a successful response rank as the slowest: leaving them out would reward a server for dropping
+/// them. If the percentile falls among those, the highest measured latency is its lower bound.
+fn latency(world: &World, permille: u64) -> Reading {
+    let stats = world.requests();
+    let in_flight: u64 = world.env.asking.loads.values().map(|load| load.sent.saturating_sub(load.stats.total)).sum();
+    let (sent, served) = (stats.total + in_flight, stats.total - stats.failed);
+    let among_served = (permille * sent + served / 2).checked_div(served).unwrap_or(0);
+    let value = stats.latency(among_served.min(1_000)).map(|latency| seconds(latency) * 1e3);
+    Reading { value, is_incomplete: permille * sent > 1_000 * served }
+}
+
+/// The numbers of failed and inconclusive checks. An inconclusive one might have failed.
+fn checks(run: &Outcome) -> [(Metric, Reading); 2] {
+    let count = |is_counted: fn(&&ExpectationOutcome) -> bool| run.judgements.iter().filter(is_counted).count();
+    let failed = count(|outcome| matches!(outcome, ExpectationOutcome::Failed { .. }))
+        + run.outputs.iter().filter(|mismatches| !mismatches.is_empty()).count();
+    let inconclusive = count(|outcome| matches!(outcome, ExpectationOutcome::Unknown { .. }));
+    let value = |count: usize| (run.judgements.len() + run.outputs.len() > 0).then_some(count as f64);
+    [
+        (Metric::FailedExpectations, Reading { value: value(failed), is_incomplete: inconclusive > 0 }),
+        (Metric::InconclusiveExpectations, value(inconclusive).into()),
+    ]
+}
