@@ -5,6 +5,7 @@
 //! unknown without a leader. `truth` and `raft` show the *actual* state.
 
 pub mod decision;
+pub(crate) mod diagram;
 pub mod entries;
 pub(crate) mod events;
 pub(crate) mod feed;
@@ -13,6 +14,7 @@ pub mod look;
 mod nearest;
 mod object;
 pub mod reach;
+pub(crate) mod topology;
 pub mod why;
 pub mod words;
 mod world;

@@ -17,6 +17,7 @@
 //!   editor and output buffer, and `scrollback` lays that output out. `pager` shows long output from its start.
 //! - `editor`: the pane behind `nano`. `captions`: a scenario's description and steps. `search`: text matching.
 //! - `scheduling`: the scores and the rerun that the Scheduler view shows. `policy_picker`: the dialog that starts a rerun.
+//! - `diagram`: the same state as data, for the web page's diagram, timeline and menus.
 //! - [`input`]: key and mouse events. `line`: the text being edited. `controls`: pacing and settings for front ends.
 //! - [`export`]: text, ANSI, SVG and asciinema output. [`terminal`]: the only user of the real terminal and clock.
 
@@ -28,6 +29,7 @@ pub mod config;
 mod console;
 mod controls;
 mod detail;
+mod diagram;
 mod editor;
 pub mod events;
 pub mod export;
@@ -67,6 +69,7 @@ pub use self::{
     MenuEntries as Shelf, TerminalAction as Wish, branch as other, history as chronicle, snapshot as picture,
 };
 pub use crate::compat::menu::Chosen;
+pub use diagram::{DiagramInput, DiagramSubject};
 pub use lab::{Lab, TerminalAction};
 pub use sandbox::Sandbox;
 pub use welcome::{Choice, MenuEntries, MenuItem, Welcome};

@@ -311,8 +311,8 @@ impl View for WorldView<'_> {
 pub(super) struct ContainerStatus {
     running: bool,
     exit_code: Option<i64>,
-    state: &'static str,
-    health: &'static str,
+    pub(super) state: &'static str,
+    pub(super) health: &'static str,
     oom_killed: bool,
 }
 

@@ -52,30 +52,34 @@ impl Lab {
         let about = scenario.about.split_whitespace().collect::<Vec<_>>().join(" ");
         (self.captions, self.changed) = (Some(Captions { about, inputs, steps }), true);
     }
+
+    /// The scenario's description, and the caption of its step at the viewed time.
+    pub(super) fn captions(&self) -> Option<(&str, Option<String>)> {
+        let (captions, session) = (self.captions.as_ref()?, self.timeline.session());
+        let is_typed = |entry: &Entry| matches!(entry.input, Input::Typed { .. });
+        let last = session.inputs().iter().rposition(is_typed);
+        // Once the user has typed something, the run is no longer the scenario's.
+        if last.is_some_and(|index| captions.inputs.get(index) != session.inputs().get(index)) {
+            return None;
+        }
+        let started = captions.steps.partition_point(|(terminal, _)| terminal.0 < session.terminals().len());
+        let step = captions.steps[..started].last().map(|(_, name)| {
+            self.labels.render(&t!(caption_step, number = started, total = captions.steps.len(), name))
+        });
+        Some((&captions.about, step))
+    }
 }
 
 /// Draws the captions, if any, and returns the area left for the view.
 pub(super) fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
-    let Some(captions) = &lab.captions else { return area };
-    let session = lab.timeline.session();
-    let is_typed = |entry: &Entry| matches!(entry.input, Input::Typed { .. });
-    let last = session.inputs().iter().rposition(is_typed);
-    // Once the user has typed something, the run is no longer the scenario's.
-    if last.is_some_and(|index| captions.inputs.get(index) != session.inputs().get(index)) {
-        return area;
-    }
+    let Some((description, step)) = lab.captions() else { return area };
     let width = usize::from(area.width.saturating_sub(2));
-    let started = captions.steps.partition_point(|(terminal, _)| terminal.0 < session.terminals().len());
-    let mut step = Vec::new();
-    if let Some((_, name)) = captions.steps[..started].last() {
-        let text = t!(caption_step, number = started, total = captions.steps.len(), name);
-        step = wrap_line(&lab.labels.render(&text), width);
-        step.truncate(2);
-    }
+    let mut step = step.map_or_else(Vec::new, |step| wrap_line(&step, width));
+    step.truncate(2);
     let room = usize::from(area.height.saturating_sub(MIN_VIEW_ROWS)).max(1);
     let mut about = Vec::new();
-    if !captions.about.is_empty() && (area.height >= TALL || lab.timeline.now() < Time::ZERO + INTRODUCTION) {
-        about = wrap_line(&captions.about, width);
+    if !description.is_empty() && (area.height >= TALL || lab.timeline.now() < Time::ZERO + INTRODUCTION) {
+        about = wrap_line(description, width);
         if about.len() + step.len() > room {
             about.truncate(room.saturating_sub(step.len()));
             about.last_mut().into_iter().for_each(|line| *line += canvas.theme.glyphs.more);

@@ -18,6 +18,8 @@ use poll::{Vote, histogram, tally};
 use ratatui::layout::Rect;
 use std::sync::Arc;
 
+pub(super) use poll::Poll;
+
 /// A lesson and its displayed text.
 #[derive(Debug)]
 pub struct Pane {
@@ -160,9 +162,7 @@ impl Lab {
     /// Starts a lesson in presenter mode, which counts votes and asks for confirmation before quitting.
     pub fn present(&mut self, presenter: LessonPresenter) {
         self.teach(presenter);
-        if let Some(pane) = &mut self.lesson {
-            pane.votes = Some(Vec::new());
-        }
+        self.set_presenting(true);
     }
 
     /// The presenter's notes with the current votes; `None` unless a lesson is being presented.
@@ -217,13 +217,7 @@ impl Lab {
             }
             KeyCode::Backspace => votes.truncate(votes.len().saturating_sub(1)),
             KeyCode::Enter | KeyCode::PageDown if tally(votes, options).iter().any(|count| *count > 0) => {
-                let counts = tally(&std::mem::take(votes), options);
-                let winner = counts.iter().position(|count| Some(count) == counts.iter().max()).unwrap_or(0);
-                let text = presenter.answer(&mut self.timeline, winner);
-                if let Some(pane) = &mut self.lesson {
-                    pane.polls.push(counts);
-                    pane.set_text(text);
-                }
+                self.close_poll();
                 return true;
             }
             _ => return false,

@@ -39,12 +39,15 @@ pub enum Lane {
 /// All lanes.
 pub const LANES: [Lane; 5] = [Lane::Faults, Lane::Leader, Lane::Running, Lane::Update, Lane::Requests];
 
-/// Builds the time axis. Its end is rounded up, so that the strip does not rescale continuously.
-fn ruler(end: Time, area: Rect) -> Ruler {
+/// The end of the time axis. It is rounded up, so that the axis does not rescale continuously.
+pub(super) fn axis_end(end: Time) -> Time {
     let seconds = (end - Time::ZERO).as_secs().max(9) + 1;
     let step = TICK_INTERVALS.iter().copied().find(|step| step * 6 >= seconds).unwrap_or(seconds / 6 + 1);
-    let end = Time::ZERO + Duration::from_secs((seconds + step - 1) / step * step);
-    Ruler { area, start: Time::ZERO, end }
+    Time::ZERO + Duration::from_secs((seconds + step - 1) / step * step)
+}
+
+fn ruler(end: Time, area: Rect) -> Ruler {
+    Ruler { area, start: Time::ZERO, end: axis_end(end) }
 }
 
 /// Formats seconds compactly.

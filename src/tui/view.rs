@@ -20,6 +20,8 @@ use crate::session::Timeline;
 use crate::swarm::world::World;
 use ratatui::layout::Rect;
 
+pub(super) use raft::election_summary;
+
 /// The read-only context from which a view is drawn.
 #[derive(Clone, Copy)]
 pub struct ViewContext<'a> {

@@ -1,11 +1,85 @@
-//! Counts of the latest requests at each container, for display. They never influence the simulation.
+//! The routes of the latest requests and their counts at each container, for display. They never influence the simulation.
 
+use super::table::{OpenRequest, Stage};
 use crate::engine::{Duration, Time};
+use crate::swarm::network::connection::{Connection, Outcome};
+use crate::swarm::network::path::{DropCause, RequestSource};
 use crate::swarm::network::record::Endpoint;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+use std::net::Ipv4Addr;
 
 /// After this long without a request, the counts start again.
 const IDLE: Duration = Duration::from_secs(30);
+
+/// Number of requests whose routes are kept.
+const MAX_LATEST: usize = 128;
+
+/// Where a request went, and how it ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Route {
+    pub(crate) from: RequestSource,
+    /// The address that the client connected to.
+    pub(crate) address: Ipv4Addr,
+    /// The container that answered, or that the load balancer chose.
+    pub(crate) backend: Option<Endpoint>,
+    pub(crate) ending: Ending,
+}
+
+/// How a request ended. A failure carries the name of its outcome.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Ending {
+    Served,
+    /// Its packets were dropped between two hosts.
+    Lost(&'static str),
+    Failed(&'static str),
+}
+
+impl Route {
+    pub(crate) fn served(connection: &Connection, backend: Endpoint) -> Self {
+        Self { from: connection.from, address: connection.to.0, backend: Some(backend), ending: Ending::Served }
+    }
+
+    pub(crate) fn finished(connection: &Connection, outcome: &Outcome) -> Self {
+        match outcome {
+            Outcome::Answered(page) if page.is_error() => {
+                Self { ending: Ending::Failed(outcome.word()), ..Self::served(connection, page.by) }
+            }
+            Outcome::Answered(page) => Self::served(connection, page.by),
+            _ => Self::failed(connection, outcome.word()),
+        }
+    }
+
+    fn failed(connection: &Connection, outcome: &'static str) -> Self {
+        let ending = match last_trouble(connection) {
+            Some(DropCause::Lost(from, to, _) | DropCause::Poor(from, to)) if from != to => Ending::Lost(outcome),
+            _ => Ending::Failed(outcome),
+        };
+        let backend = connection.entry.map(|entry| entry.backend);
+        Self { from: connection.from, address: connection.to.0, backend, ending }
+    }
+}
+
+/// Why the latest packet of a connection was dropped or delayed.
+fn last_trouble(connection: &Connection) -> Option<DropCause> {
+    connection.paths.last()?.iter().rev().find_map(|step| step.cause)
+}
+
+impl OpenRequest {
+    /// The route so far, if the client is still trying to connect because its latest packet was dropped.
+    pub(crate) fn dropped(&self) -> Option<Route> {
+        let is_dropped = matches!(self.stage, Stage::Opening | Stage::Done(Outcome::TimedOut | Outcome::GaveUp));
+        is_dropped.then(|| Route::failed(&self.connection, "no answer"))
+    }
+}
+
+/// A finished request.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Finished {
+    /// Counts up from the last idle period.
+    pub(crate) number: u64,
+    pub(crate) at: Time,
+    pub(crate) route: Route,
+}
 
 /// The numbers of successful and failed requests.
 #[derive(Clone, Copy, Debug, Default)]
@@ -32,6 +106,8 @@ pub(crate) struct Activity {
     pub(crate) clients: Counts,
     /// By the container that answered, or that the load balancer chose.
     pub(crate) backends: BTreeMap<Endpoint, Counts>,
+    /// The latest requests, oldest first.
+    pub(crate) latest: VecDeque<Finished>,
 }
 
 impl Activity {
@@ -39,15 +115,21 @@ impl Activity {
         self.last.is_some_and(|last| now - last < IDLE)
     }
 
-    pub(crate) fn record(&mut self, now: Time, backend: Option<Endpoint>, served: bool, is_subrequest: bool) {
+    pub(crate) fn record(&mut self, now: Time, route: Route, is_subrequest: bool) {
         if !self.is_current(now) {
             *self = Self::default();
         }
         self.last = Some(now);
+        let number = self.latest.back().map_or(0, |last| last.number + 1);
+        if self.latest.len() == MAX_LATEST {
+            self.latest.pop_front();
+        }
+        self.latest.push_back(Finished { number, at: now, route });
+        let served = route.ending == Ending::Served;
         if !is_subrequest {
             self.clients.record(served);
         }
-        if let Some(backend) = backend {
+        if let Some(backend) = route.backend {
             self.backends.entry(backend).or_default().record(served);
         }
     }

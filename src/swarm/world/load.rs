@@ -14,6 +14,7 @@ use crate::swarm::daemon::engine::access_log::{AccessLogEntry, HttpRequest, MAX_
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::PacketOutcome;
+use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::client::Network;
 use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
 use std::net::Ipv4Addr;
@@ -122,7 +123,7 @@ impl World {
                             load.access_log.push((now + latency, backend, source_address));
                         }
                     }
-                    self.env.asking.traffic.activity.record(now, Some(backend), true, false);
+                    self.env.asking.traffic.activity.record(now, Route::served(&connection, backend), false);
                     return self.finish_load_if_done(number);
                 }
             }

@@ -29,6 +29,7 @@ use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::{MtuBottleneck, PacketOutcome, RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::requests::programs::Url;
 use crate::swarm::requests::table::{OpenRequest, RequestOrigin, Stage};
@@ -462,11 +463,11 @@ impl World {
         let latency = now - started;
         if !open.connection.unlisted {
             let trace = open.trace(number, now, Some(outcome.clone()));
-            let (backend, served) = match &outcome {
-                Outcome::Answered(page) => (Some(page.by), !page.is_error()),
-                _ => (trace.entry.map(|entry| entry.backend), false),
-            };
-            self.env.asking.traffic.activity.record(now, backend, served, trace.for_another);
+            self.env.asking.traffic.activity.record(
+                now,
+                Route::finished(&open.connection, &outcome),
+                trace.for_another,
+            );
             self.env.asking.record_trace(trace, open.connection.paths);
         }
         match open.origin {

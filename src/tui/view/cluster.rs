@@ -7,6 +7,7 @@ mod overlay;
 
 use super::{ViewContext, without_digest};
 use crate::i18n::t;
+use crate::observe::diagram::{self, capitalised};
 use crate::observe::{Host, Node, Service, Text};
 use crate::swarm::object::Role;
 use crate::swarm::requests::activity::Counts;
@@ -77,7 +78,7 @@ fn display_name(task: &Text, service: &str, host: &Host) -> Text {
 
 /// The tag of an image, with its colon.
 fn tag(image: &str) -> String {
-    format!(":{}", image.rsplit_once(':').map(|(_, tag)| tag).filter(|tag| !tag.contains('/')).unwrap_or("latest"))
+    format!(":{}", diagram::tag(image))
 }
 
 fn service_style(cx: &ViewContext<'_>, canvas: &Canvas<'_>, service: &str) -> Style {
@@ -91,20 +92,8 @@ fn role(cx: &ViewContext<'_>, host: &Host) -> Option<Role> {
 
 /// Whether a host still has its node identity although the swarm no longer lists it.
 fn is_removed(cx: &ViewContext<'_>, host: &Host) -> bool {
-    let identity = cx.world.host_named(&host.name).and_then(|id| cx.world.host(id).disk.node.as_ref());
-    let Some(identity) = identity.filter(|_| cx.picture.nodes.is_some() && node_of(cx, host).is_none()) else {
-        return false;
-    };
-    // The view shows one swarm. A member of another is not listed either.
-    let mut managers = cx.world.hosts().iter().filter_map(|host| Some((host.id, host.manager.as_ref()?)));
-    !managers.any(|(id, manager)| {
-        manager.lineage == identity.lineage && cx.world.swarm_managers().all(|(shown, _)| shown != id)
-    })
-}
-
-/// A state as `docker node ls` spells it.
-fn capitalised(state: &str) -> String {
-    state.chars().take(1).flat_map(char::to_uppercase).chain(state.chars().skip(1)).collect()
+    let (id, is_listed) = (cx.world.host_named(&host.name), node_of(cx, host).is_some());
+    cx.picture.nodes.is_some() && id.is_some_and(|id| diagram::is_removed(cx.world, cx.world.host(id), is_listed))
 }
 
 /// Draws the Cluster view.

@@ -171,6 +171,12 @@ fn member_name(members: &[MemberRow<'_>], id: MemberId) -> String {
     member.map_or_else(|| "-".to_owned(), |member| member.name.to_string())
 }
 
+/// The [`summary`] in the UI's language. `None` without a swarm.
+pub(in crate::tui) fn election_summary(cx: &ViewContext<'_>) -> Option<String> {
+    let members = member_rows(cx);
+    (!members.is_empty()).then(|| cx.words.render(&summary(cx, &members)))
+}
+
 /// Explains how the leader was elected, or why there is none.
 fn summary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
     let (world, quorum) = (cx.world, cx.world.quorum());

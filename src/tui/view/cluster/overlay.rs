@@ -3,6 +3,7 @@
 use super::{Cell, ViewContext};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
+use crate::observe::topology::{Topology, side_name};
 use crate::swarm::requests::activity::Counts;
 use crate::tui::canvas::{Canvas, columns, fitting};
 use crate::tui::theme::{StyleRole, Theme};
@@ -66,55 +67,19 @@ pub(super) fn failures_elsewhere(cx: &ViewContext<'_>, theme: Theme, host: &str,
 }
 
 /// The network faults in force.
-pub(super) struct NetworkFaults {
-    /// The groups of hosts that cannot reach each other at all. Empty without a partition.
-    sides: Vec<Vec<HostId>>,
-    /// The links that are cut within a side, as (from, to).
-    cuts: Vec<(HostId, HostId)>,
-}
+pub(super) struct NetworkFaults(Topology);
 
 impl NetworkFaults {
     pub fn of(cx: &ViewContext<'_>) -> Self {
-        let net = &cx.world.env.net;
-        // Hosts of one class are cut from the same hosts, so one of them can stand for all.
-        let mut classes: BTreeMap<(usize, Option<HostId>), Vec<HostId>> = BTreeMap::new();
-        for (host, class) in cx.world.hosts().iter().map(|host| host.id).zip(net.sides()) {
-            classes.entry((class, net.interface(host).unplugged.then_some(host))).or_default().push(host);
-        }
-        let classes: Vec<Vec<HostId>> = classes.into_values().collect();
-        let linked =
-            |a: usize, b: usize| !net.is_cut(classes[a][0], classes[b][0]) || !net.is_cut(classes[b][0], classes[a][0]);
-        let mut groups: Vec<Vec<usize>> = Vec::new();
-        for class in 0..classes.len() {
-            let touching = groups.extract_if(.., |group| group.iter().any(|other| linked(class, *other)));
-            let joined = touching.flatten().chain([class]).collect();
-            groups.push(joined);
-        }
-        let mut cuts = Vec::new();
-        for group in &groups {
-            for (a, b) in group.iter().flat_map(|a| group.iter().map(|b| (&classes[*a], &classes[*b]))) {
-                if net.is_cut(a[0], b[0]) {
-                    cuts.extend(a.iter().flat_map(|from| b.iter().map(|to| (*from, *to))));
-                }
-            }
-        }
-        cuts.sort();
-        let hosts = |group: &Vec<usize>| group.iter().flat_map(|class| classes[*class].iter().copied()).collect();
-        let mut sides: Vec<Vec<HostId>> = groups.iter().map(hosts).collect();
-        sides.iter_mut().for_each(|side| side.sort());
-        sides.sort();
-        if sides.len() == 1 {
-            sides.clear();
-        }
-        Self { sides, cuts }
+        Self(Topology::of(cx.world))
     }
 
     /// A host's side of the partition, the hosts that it cannot send to, and its blocked ports. Empty if it has none.
     pub fn badge(&self, cx: &ViewContext<'_>, theme: Theme, host: &str) -> String {
         let Some(host) = cx.world.host_named(host) else { return String::new() };
         let (net, wall) = (&cx.world.env.net, theme.symbols().wall);
-        let side = self.sides.iter().position(|side| side.binary_search(&host).is_ok()).map(side_name);
-        let cuts = self.cuts[self.cuts.partition_point(|(from, _)| *from < host)..].iter();
+        let side = self.0.side_of(host).map(side_name);
+        let cuts = self.0.cuts[self.0.cuts.partition_point(|(from, _)| *from < host)..].iter();
         let cuts = cuts.take_while(|(from, _)| *from == host).take(MAX_NAMES);
         let cuts = cuts.map(|(_, to)| format!("{}{}", theme.glyphs.arrows[0], cx.world.env.name(*to)));
         let ports = net.blocked().chain(net.blocked_out()).filter(|(other, _)| *other == host);
@@ -137,13 +102,13 @@ impl NetworkFaults {
                 if more > 0 { format!(" +{more}") } else { String::new() }
             )
         };
-        let sides = self.sides.iter().enumerate().take(MAX_LINKS).map(side).collect::<Vec<_>>().join(" | ");
+        let sides = self.0.sides.iter().enumerate().take(MAX_LINKS).map(side).collect::<Vec<_>>().join(" | ");
         let [right, left] = theme.glyphs.arrows;
-        let link = |(from, to): &(HostId, HostId)| match self.cuts.binary_search(&(*to, *from)) {
+        let link = |(from, to): &(HostId, HostId)| match self.0.cuts.binary_search(&(*to, *from)) {
             Ok(_) => (from < to).then(|| format!("{}{left}{right}{}", name(from), name(to))),
             Err(_) => Some(format!("{}{right}{}", name(from), name(to))),
         };
-        let links = self.cuts.iter().filter_map(link).take(MAX_LINKS).collect::<Vec<_>>().join(", ");
+        let links = self.0.cuts.iter().filter_map(link).take(MAX_LINKS).collect::<Vec<_>>().join(", ");
         let ports = net.blocked().chain(net.blocked_out()).take(MAX_LINKS);
         let mut ports: Vec<String> = ports.map(|(host, port)| format!("{}:{port}", name(&host))).collect();
         ports.dedup();
@@ -161,11 +126,6 @@ impl NetworkFaults {
         let text = fitting([cx.words.render(&Text::join(long, "; ")), short.join("; ")], room.saturating_sub(2));
         (!short.is_empty()).then(|| vec![(format!("{} {text}", theme.symbols().wall), StyleRole::Bad)])
     }
-}
-
-/// `A`, `B` and so on, then numbers.
-fn side_name(number: usize) -> String {
-    ('A'..='Z').nth(number).map_or_else(|| (number + 1).to_string(), String::from)
 }
 
 /// The totals of the current requests, followed by the latest outcomes.

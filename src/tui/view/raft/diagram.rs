@@ -4,8 +4,8 @@
 //! Everything is derived from the state at the viewed time, so the diagram also works after a rewind.
 
 use super::{MemberRow, ViewContext, member_name};
-use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::diagram::VOTES_SHOWN;
 use crate::raft::{NONE, Role};
 use crate::swarm::world::SWARM_PORT;
 use crate::swarm::world::quorum::Quorum;
@@ -18,8 +18,6 @@ use ratatui::layout::Rect;
 const CARD_HEIGHT: u16 = 5;
 /// The minimum and maximum width of a card.
 const CARD_WIDTH: (u16, u16) = (4, 26);
-/// How long the links keep showing the votes after an election, which itself takes only milliseconds.
-const VOTES_SHOWN: Duration = Duration::from_secs(3);
 
 pub(super) struct Diagram<'a> {
     cx: &'a ViewContext<'a>,

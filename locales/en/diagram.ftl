@@ -1,0 +1,39 @@
+# The graphical diagram and its menus.
+
+diagram_reported = Reported { $status }
+diagram_blocked = Blocked: { $ports }
+diagram_disk_full = Disk full
+diagram_disk_slow = Slow disk
+diagram_clock_skew = Clock skew
+diagram_link_down = link down
+diagram_link_one_way = dropped one way
+
+diagram_managers = Managers
+diagram_network = Network
+diagram_link = Link between { $a } and { $b }
+diagram_image = Image: { $image }
+diagram_task_reported = Reported: { $state } (desired state: { $desired })
+diagram_container_runs = Actual: its container runs on { $host }
+diagram_container_absent = Actual: its container is not running
+
+diagram_why = Explain the current state
+diagram_why_quorum = Explain the quorum
+diagram_why_leader = Explain the latest election
+diagram_why_request = Trace the latest request
+diagram_why_failed = Trace the latest failed request
+diagram_look_net = Show links and firewall rules
+diagram_look_raft = Show the Raft state
+diagram_send_request = Send a request
+diagram_send_load = Send requests for two minutes
+
+diagram_start_daemon = Start dockerd
+diagram_heal_host = Restore the host's network links
+diagram_unblock = Unblock the host's ports
+diagram_repair_disk = Repair the disk
+diagram_link_up = Restore the link
+diagram_link_reset = Remove the added latency and loss
+
+diagram_isolate = Isolate the host from the network
+diagram_block_overlay = Block the overlay network port
+diagram_fail_health_check = Make the health check fail
+diagram_link_take_down = Take the link down

@@ -1,0 +1,259 @@
+//! The menus of the diagram. Every entry is a command for the prompt, so the recording is the same as if it were typed.
+
+use super::DiagramSubject;
+use crate::i18n::{Text, t};
+use crate::observe::diagram::SLOW_DISK;
+use crate::observe::look::quality_text;
+use crate::observe::topology::Topology;
+use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::image::without_digest;
+use crate::swarm::object::Task;
+use crate::swarm::world::{DaemonState, Host, World};
+use crate::tui::view::{ViewContext, election_summary};
+use EntryKind::{Explain, Fault, Repair};
+use serde::Serialize;
+
+#[derive(Default, Serialize)]
+pub(super) struct Menu {
+    title: String,
+    details: Vec<String>,
+    /// Explanations first, then repairs, then faults.
+    entries: Vec<Entry>,
+}
+
+#[derive(Serialize)]
+struct Entry {
+    kind: EntryKind,
+    text: String,
+    command: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "camelCase")]
+enum EntryKind {
+    Explain,
+    Repair,
+    Fault,
+}
+
+struct Builder<'a> {
+    cx: &'a ViewContext<'a>,
+    world: &'a World,
+    menu: Menu,
+}
+
+/// The menu of a subject. It is empty if the subject no longer exists.
+pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject) -> Menu {
+    let world = cx.world;
+    let mut builder = Builder { cx, world, menu: Menu::default() };
+    let host = |name: &str| world.host_named(name).map(|id| world.host(id));
+    match subject {
+        DiagramSubject::Host(name) => host(name).into_iter().for_each(|host| builder.host(host)),
+        DiagramSubject::Task(id) => builder.task(id),
+        DiagramSubject::Service(name) => builder.service(name),
+        DiagramSubject::Link(a, b) => host(a).zip(host(b)).into_iter().for_each(|(a, b)| builder.link(a, b)),
+        DiagramSubject::Quorum => builder.quorum(),
+        DiagramSubject::Network => builder.network(),
+        DiagramSubject::Requests => builder.requests(),
+    }
+    builder.menu.entries.sort_by_key(|entry| entry.kind);
+    builder.menu
+}
+
+impl<'a> Builder<'a> {
+    fn add(&mut self, kind: EntryKind, text: &Text, command: String) {
+        self.menu.entries.push(Entry { kind, text: self.cx.words.render(text), command });
+    }
+
+    fn detail(&mut self, text: &Text) {
+        self.menu.details.push(self.cx.words.render(text));
+    }
+
+    fn why(&mut self, subject: &str) {
+        self.add(Explain, &t!(diagram_why), format!("why {subject}"));
+    }
+
+    fn host(&mut self, host: &Host) {
+        let (name, net) = (&host.name, &self.world.env.net);
+        self.menu.title = name.to_string();
+        self.why(name);
+        match host.daemon {
+            DaemonState::Off => self.add(Repair, &t!(ui_fault_boot), format!("boot {name}")),
+            DaemonState::Killed | DaemonState::Stopped => {
+                self.add(Repair, &t!(diagram_start_daemon), format!("boot {name} daemon"));
+            }
+            _ if host.is_paused() => self.add(Repair, &t!(ui_fault_resume), format!("resume {name}")),
+            _ => {}
+        }
+        let others: Vec<&Host> =
+            self.world.hosts().iter().map(|other| &**other).filter(|other| other.id != host.id).collect();
+        let is_cut = |other: &&Host| net.is_cut(host.id, other.id) || net.is_cut(other.id, host.id);
+        if others.iter().any(is_cut) {
+            self.add(Repair, &t!(diagram_heal_host), format!("heal {name}"));
+        }
+        let is_blocked = net.blocked().chain(net.blocked_out()).any(|(blocked, _)| blocked == host.id);
+        if is_blocked {
+            self.add(Repair, &t!(diagram_unblock), format!("unblock {name}"));
+        }
+        let has_bad_disk = host.disk.full || host.disk.latency >= SLOW_DISK;
+        if has_bad_disk {
+            self.add(Repair, &t!(diagram_repair_disk), format!("disk {name} ok"));
+        }
+        if host.daemon == DaemonState::Off {
+            return;
+        }
+        self.add(Fault, &t!(ui_fault_kill), format!("kill {name}"));
+        if host.daemon == DaemonState::Running && !host.is_paused() {
+            self.add(Fault, &t!(ui_fault_stop), format!("stop {name}"));
+            self.add(Fault, &t!(ui_fault_kill_daemon), format!("kill {name} daemon"));
+            self.add(Fault, &t!(ui_fault_pause), format!("pause {name}"));
+        }
+        if !others.iter().all(is_cut) {
+            let rest: Vec<&str> = others.iter().map(|other| &*other.name).collect();
+            self.add(Fault, &t!(diagram_isolate), format!("partition {name} | {}", rest.join(" ")));
+        }
+        if !is_blocked && host.manager.is_some() {
+            self.add(Fault, &t!(ui_fault_block), format!("block {name} {}", self.world.env.swarm_port(host.id)));
+        }
+        if !is_blocked && host.disk.node.is_some() {
+            self.add(Fault, &t!(diagram_block_overlay), format!("block {name} 4789"));
+        }
+        if !has_bad_disk {
+            self.add(Fault, &t!(ui_fault_disk_full), format!("disk {name} full"));
+            self.add(Fault, &t!(ui_fault_disk_slow), format!("disk {name} slow=200ms"));
+        }
+        self.add(Fault, &t!(ui_fault_clock), format!("clock {name} +30s"));
+    }
+
+    fn running_containers(&self) -> impl Iterator<Item = (&'a Host, &'a Container)> + use<'a> {
+        let on_host = |host: &'a Host| host.engine.containers.values().map(move |container| (host, container));
+        self.world.hosts().iter().map(|host| &**host).flat_map(on_host).filter(|(_, container)| container.runs())
+    }
+
+    fn task(&mut self, id: &str) {
+        let has_id = |task: &Task| task.id.text() == id;
+        let found = self.running_containers().find(|(_, container)| match container.task() {
+            Some(task) => has_id(task),
+            None => container.id.text() == id,
+        });
+        let state = self.world.swarm_leader().map(|(_, leader)| &leader.state);
+        let reported = state.and_then(|state| state.tasks.values().find(|task| has_id(task)));
+        let Some(task) = reported.or_else(|| found?.1.task()) else {
+            if let Some((_, container)) = found {
+                self.menu.title = container.name.to_string();
+                self.detail(&t!(diagram_image, image = without_digest(&container.image)));
+                self.why(&container.name);
+            }
+            return;
+        };
+        let name = task.name();
+        self.menu.title.clone_from(&name);
+        self.detail(&t!(diagram_image, image = without_digest(&task.spec.image)));
+        if let Some(task) = reported {
+            self.detail(&t!(
+                diagram_task_reported,
+                state = task.status.state.as_str(),
+                desired = task.desired.as_str()
+            ));
+        }
+        self.detail(&match found {
+            Some((host, _)) => t!(diagram_container_runs, host = host.name),
+            None => t!(diagram_container_absent),
+        });
+        // A name means the newest task of a slot.
+        let is_newer = |other: &Task| other.key > task.key && other.name() == name;
+        let is_replaced = state.is_some_and(|state| state.tasks.values().any(|other| is_newer(other)));
+        let has_twin = self
+            .running_containers()
+            .filter_map(|(_, container)| container.task())
+            .any(|other| other.key != task.key && other.name() == name);
+        let reference = if is_replaced || has_twin { id } else { &name };
+        self.why(reference);
+        if let Some((_, container)) = found {
+            self.add(Fault, &t!(ui_fault_crash), format!("crash {reference} exit 1"));
+            if container.health.is_some() {
+                self.add(Fault, &t!(diagram_fail_health_check), format!("unhealthy {reference}"));
+            }
+        }
+    }
+
+    fn service(&mut self, name: &str) {
+        let picture = self.cx.picture;
+        let service = picture.services.iter().flat_map(|services| services.iter()).find(|found| *found.name == *name);
+        if service.is_none() && !picture.truly.contains_key(name) {
+            return;
+        }
+        self.menu.title = name.to_owned();
+        self.why(name);
+        let Some(service) = service else { return };
+        self.detail(&t!(diagram_image, image = without_digest(&service.image)));
+        let port = service.ports.iter().find(|port| &*port.protocol == "tcp" && port.published != 0);
+        let host = picture.hosts.iter().find(|host| host.up);
+        if let Some((port, host)) = port.zip(host) {
+            let url = format!("http://{}:{}/", host.name, port.published);
+            self.add(Explain, &t!(diagram_send_request), format!("open {url}"));
+            self.add(Explain, &t!(diagram_send_load), format!("load {url} rate=10/s for=2m"));
+        }
+    }
+
+    fn link(&mut self, first: &Host, second: &Host) {
+        let (net, a, b) = (&self.world.env.net, &first.name, &second.name);
+        self.menu.title = self.cx.words.render(&t!(diagram_link, a, b));
+        let spec = net.link(first.id, second.id);
+        self.detail(&quality_text(&spec));
+        self.add(Explain, &t!(diagram_look_net), "look net".into());
+        if first.manager.is_some() || second.manager.is_some() {
+            self.add(Explain, &t!(diagram_why_leader), "why leader".into());
+        }
+        let (forward, backward) = (net.is_cut(first.id, second.id), net.is_cut(second.id, first.id));
+        if forward || backward {
+            self.add(Repair, &t!(diagram_link_up), format!("link {a} {b} up"));
+        }
+        if spec != net.default_link() {
+            let default = net.default_link();
+            let loss = f64::from(default.loss_per_million) / 10_000.0;
+            let quality = format!("latency={} jitter={} loss={loss}%", default.latency, default.jitter);
+            self.add(Repair, &t!(diagram_link_reset), format!("link {a} {b} {quality}"));
+        }
+        if !(forward && backward) {
+            self.add(Fault, &t!(diagram_link_take_down), format!("link {a} {b} down"));
+            for (from, to, _) in [(a, b, forward), (b, a, backward)].into_iter().filter(|(.., is_cut)| !is_cut) {
+                self.add(Fault, &t!(ui_fault_cut), format!("cut {from} -> {to}"));
+            }
+            self.add(Fault, &t!(ui_fault_latency), format!("link {a} {b} latency=200ms"));
+            self.add(Fault, &t!(ui_fault_loss), format!("link {a} {b} loss=20%"));
+        }
+    }
+
+    fn quorum(&mut self) {
+        self.menu.title = self.cx.words.render(&t!(diagram_managers));
+        self.menu.details.extend(election_summary(self.cx));
+        self.add(Explain, &t!(diagram_why_quorum), "why quorum".into());
+        self.add(Explain, &t!(diagram_why_leader), "why leader".into());
+        self.add(Explain, &t!(diagram_look_raft), "look raft".into());
+    }
+
+    fn network(&mut self) {
+        self.menu.title = self.cx.words.render(&t!(diagram_network));
+        self.add(Explain, &t!(diagram_look_net), "look net".into());
+        let topology = Topology::of(self.world);
+        if !topology.sides.is_empty() || !topology.cuts.is_empty() {
+            self.add(Repair, &t!(ui_fault_heal), "heal".into());
+        }
+    }
+
+    fn requests(&mut self) {
+        self.menu.title = self.cx.words.requests.to_owned();
+        let table = &self.world.env.asking;
+        if table.stories().next().is_some() {
+            self.add(Explain, &t!(diagram_why_request), "why request".into());
+        }
+        let dropped = table.open.iter().rfind(|(_, open)| !open.connection.unlisted && open.dropped().is_some());
+        let failed =
+            table.stories().rfind(|trace| trace.outcome.as_ref().is_some_and(|outcome| outcome.word() != "ok"));
+        if let Some(number) = failed.map(|trace| trace.number).or(dropped.map(|(number, _)| *number)) {
+            self.add(Explain, &t!(diagram_why_failed), format!("why request {number}"));
+        }
+        self.add(Explain, &t!(diagram_look_net), "look net".into());
+    }
+}
