@@ -20,6 +20,8 @@ pub struct Attempt {
     pub number: usize,
     /// Whether this is the student's highest-scoring attempt at this lesson.
     pub best: bool,
+    /// The revision of the lesson that it was graded against.
+    pub revision: Option<u32>,
     /// What the student did in each step that they reached.
     pub(super) activity: Vec<Activity>,
 }
@@ -35,7 +37,15 @@ pub(super) struct Activity {
 
 impl From<Grade> for Attempt {
     fn from(grade: Grade) -> Self {
-        Self { file: grade.student.clone(), grade, remarks: Vec::new(), number: 1, best: true, activity: Vec::new() }
+        Self {
+            file: grade.student.clone(),
+            grade,
+            remarks: Vec::new(),
+            number: 1,
+            best: true,
+            revision: None,
+            activity: Vec::new(),
+        }
     }
 }
 
@@ -136,9 +146,6 @@ impl<'a> Grader<'a> {
         }
         let lesson = revision(entry, self.sources, claim.revision).unwrap_or_else(|| current.clone());
         let mut restored = Restored::replay(recording, &lesson)?;
-        if lesson.revision != current.revision {
-            restored.remarks.push(t!(grade_archived_revision, revision = lesson.revision));
-        }
         let mut grade = score(self.course, &lesson, &restored.flow);
         grade.fingerprint = Some(restored.session.fingerprint());
         grade.student = file.to_owned();
@@ -153,7 +160,7 @@ impl<'a> Grader<'a> {
             restored.remarks.push(t!(grade_below_pass_mark, percent = self.pass_mark));
         }
         let (remarks, activity) = (restored.remarks(self.locale), activity(&restored));
-        Ok(Attempt { file: file.to_owned(), remarks, activity, ..grade.into() })
+        Ok(Attempt { file: file.to_owned(), remarks, revision: Some(lesson.revision), activity, ..grade.into() })
     }
 }
 

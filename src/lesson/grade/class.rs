@@ -58,10 +58,6 @@ fn state(outcome: &Outcome) -> Text {
     }
 }
 
-fn remarks(attempt: &Attempt) -> String {
-    format!("{} {}", attempt.grade.outcome.reason(), attempt.remarks.join(" ")).trim().to_owned()
-}
-
 /// Totals of one step over a class. The order of the fields is the ranking.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Difficulty {
@@ -93,6 +89,13 @@ impl<'a> Report<'a> {
         text.render(self.locale)
     }
 
+    fn remarks(&self, attempt: &Attempt) -> String {
+        let current = self.course.find(&attempt.grade.lesson).and_then(|(_, entry)| entry.lesson.as_ref());
+        let archived = attempt.revision.filter(|revision| current.is_some_and(|lesson| lesson.revision > *revision));
+        let archived = archived.map(|revision| self.text(&t!(grade_archived_revision, revision))).unwrap_or_default();
+        format!("{} {} {archived}", attempt.grade.outcome.reason(), attempt.remarks.join(" ")).trim().to_owned()
+    }
+
     fn class(&self, attempts: &[Attempt]) -> String {
         let [passed, open, refused, unknown] = ["passed", "open", "refused", "unknown"]
             .map(|word| attempts.iter().filter(|attempt| attempt.grade.outcome.word() == word).count());
@@ -104,7 +107,7 @@ impl<'a> Report<'a> {
                 attempt.number.to_string(),
                 self.text(&state(&grade.outcome)),
                 format!("{}/{}", grade.points, grade.most),
-                remarks(attempt),
+                self.remarks(attempt),
             ])
         });
         let head = [
@@ -198,7 +201,7 @@ impl<'a> Report<'a> {
         let head = [t!(grade_step), t!(grade_state), t!(grade_failed_attempts), t!(grade_hints), t!(grade_commands)];
         let mut sections = vec![
             json!({"text": self.text(&t!(grade_summary, lesson, state, points = grade.points, most = grade.most))}),
-            json!({"text": remarks(attempt), "table": self.table(&head, rows)}),
+            json!({"text": self.remarks(attempt), "table": self.table(&head, rows)}),
         ];
         for (heading, key, items) in [
             (t!(grade_predictions), "predictions", self.predictions(grade)),

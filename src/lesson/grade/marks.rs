@@ -78,6 +78,7 @@ pub fn attempts_json(attempts: &[Attempt]) -> String {
                 "fingerprint": grade.fingerprint.map(|item| item.to_string()),
                 "steps": steps.collect::<Vec<_>>(),
                 "file": attempt.file, "attempt": attempt.number, "best": attempt.best, "remarks": attempt.remarks,
+                "revision": attempt.revision,
             })
         })
         .collect();

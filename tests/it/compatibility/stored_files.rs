@@ -70,7 +70,7 @@ fn fingerprints_change_only_with_the_model_version() {
 
 #[test]
 fn every_released_lesson_revision_is_kept() {
-    let released = [2, 4, 3, 3, 2, 3, 2, 2, 2, 3, 3, 2, 2, 3, 3, 2, 2, 2];
+    let released = [2, 4, 3, 3, 2, 3, 2, 2, 2, 3, 3, 2, 2, 3, 3, 2, 2, 2, 1];
     let sources = crate::lessons::sources();
     let (course, _) = swarmlab::lesson::Course::read("lessons", &sources);
     for (entry, first) in course.lessons.iter().zip(released) {
@@ -138,9 +138,9 @@ fn assert_grade_files(sandbox: &Sandbox, csv_files: &[&str]) {
 fn grades_survive_changed_timers_images_and_preludes() {
     let sandbox = Sandbox::with_fixtures("compat-changed");
     sandbox.copy_in(&root().join("lessons"), "lessons");
-    sandbox.edit("lessons/04-desired-state/lesson.toml", "--name web --replicas 4", "--replicas 4 --name web");
-    for lesson in ["02-init-join", "04-desired-state"] {
-        let file = format!("lessons/{lesson}/lesson.toml");
+    sandbox.edit("lessons/04-desired-state/revisions/3.toml", "--name web --replicas 4", "--replicas 4 --name web");
+    for (lesson, revision) in [("02-init-join", 4), ("04-desired-state", 3)] {
+        let file = format!("lessons/{lesson}/revisions/{revision}.toml");
         let slower = "\n[cluster.network]\nlatency = \"30ms\"\n[cluster.daemon]\nheartbeat_period = \"12s\"\n\
                       [images.\"nginx:1.25\"]\npull = \"9s\"\nstart = \"2s\"\nlisten = [80]\n";
         sandbox.write(&file, &(sandbox.read(&file) + slower));
