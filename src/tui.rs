@@ -18,6 +18,7 @@
 //! - `editor`: the pane behind `nano`. `captions`: a scenario's description and steps. `search`: text matching.
 //! - `scheduling`: the scores and the rerun that the Scheduler view shows. `policy_picker`: the dialog that starts a rerun.
 //! - `diagram`: the same state as data, for the web page's diagram, timeline and menus.
+//!   `panes`: the console, the lesson and the editor as data, for the rest of that page.
 //! - [`input`]: key and mouse events. `line`: the text being edited. `controls`: pacing and settings for front ends.
 //! - [`export`]: text, ANSI, SVG and asciinema output. [`terminal`]: the only user of the real terminal and clock.
 
@@ -44,6 +45,7 @@ mod lesson;
 mod line;
 pub mod messages;
 mod pager;
+mod panes;
 mod policy_picker;
 mod popup;
 mod prompt;
@@ -71,5 +73,6 @@ pub use self::{
 pub use crate::compat::menu::Chosen;
 pub use diagram::{DiagramInput, DiagramSubject};
 pub use lab::{Lab, TerminalAction};
+pub use panes::PaneInput;
 pub use sandbox::Sandbox;
 pub use welcome::{Choice, MenuEntries, MenuItem, Welcome};

@@ -234,15 +234,27 @@ impl Console {
             return EditResult::Changed;
         }
         let edited = self.handle_edit_key(key);
-        if let Some(menu) = &mut self.menu {
-            let typed = self.line.text();
-            menu.refilter(typed);
-            let left_word = typed.len() < menu.start || (!menu.is_history && self.line.cursor() != typed.len());
-            if left_word || menu.found.is_empty() || !matches!(edited, EditResult::Changed) {
-                self.menu = None;
-            }
-        }
+        self.update_menu(matches!(edited, EditResult::Changed));
         edited
+    }
+
+    /// Replaces the line after a front end has edited it.
+    pub(super) fn set_line(&mut self, line: LineBuffer) {
+        if line != self.line {
+            self.line = line;
+            self.update_menu(true);
+        }
+    }
+
+    /// Narrows the menu to the typed text, or closes it.
+    fn update_menu(&mut self, is_editing: bool) {
+        let Some(menu) = &mut self.menu else { return };
+        let typed = self.line.text();
+        menu.refilter(typed);
+        let left_word = typed.len() < menu.start || (!menu.is_history && self.line.cursor() != typed.len());
+        if left_word || menu.found.is_empty() || !is_editing {
+            self.menu = None;
+        }
     }
 
     fn handle_edit_key(&mut self, key: &KeyEvent) -> EditResult {
@@ -298,12 +310,17 @@ impl Console {
             return EditResult::Changed;
         }
         self.line.clear();
-        self.history_offset = 0;
-        if history::is_kept(&text) && self.history.last() != Some(&text) {
-            self.history.push(text.clone());
-            self.new_history.push(text.clone());
-        }
+        self.remember(&text);
         EditResult::Entered(text)
+    }
+
+    /// Adds an entered line to the history.
+    pub(super) fn remember(&mut self, text: &str) {
+        self.history_offset = 0;
+        if history::is_kept(text) && self.history.last().is_none_or(|last| last != text) {
+            self.history.push(text.to_owned());
+            self.new_history.push(text.to_owned());
+        }
     }
 
     /// Moves to the previous or next history entry.

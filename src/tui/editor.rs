@@ -2,6 +2,7 @@
 
 mod draw;
 mod encoding;
+mod pane;
 
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::keymap::latin;
@@ -16,6 +17,7 @@ use ratatui_textarea::{CursorMove, TextArea, WrapMode};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub(super) use draw::draw;
+pub(super) use pane::EditorView;
 
 /// The widget counts screen rows in 16 bits, and long lines take several.
 const MAX_LINES: usize = 20_000;
@@ -44,6 +46,8 @@ enum Request {
 
 pub(super) struct Editor {
     file: Arc<EditRequest>,
+    /// The number of session inputs when the file was opened, which identifies this use of the editor.
+    opened_at: usize,
     /// The widget is not `Sync`, and [`Lab`] must be.
     area: Mutex<TextArea<'static>>,
     encoding: Encoding,
@@ -62,6 +66,18 @@ pub(super) struct Editor {
     collecting: bool,
 }
 
+fn text_area(file: &EditRequest, lines: Vec<String>) -> TextArea<'static> {
+    let mut area = TextArea::new(lines);
+    area.set_wrap_mode(WrapMode::Glyph);
+    area.set_max_histories(UNDO_STEPS);
+    area.set_cursor_line_style(Style::new());
+    area.set_line_number_style(Style::new());
+    // YAML forbids tabs in indentation.
+    area.set_hard_tab_indent(!file.is_yaml());
+    area.set_tab_length(if file.is_yaml() { 2 } else { 4 });
+    area
+}
+
 fn jump(area: &mut TextArea<'_>, row: usize, column: usize) {
     let clamp = |number: usize| u16::try_from(number).unwrap_or(u16::MAX);
     area.move_cursor(CursorMove::Jump(clamp(row), clamp(column)));
@@ -78,16 +94,10 @@ impl Editor {
                 reason = t!(editor_too_many_lines, limit = MAX_LINES)
             ));
         }
-        let mut area = TextArea::new(lines);
-        area.set_wrap_mode(WrapMode::Glyph);
-        area.set_max_histories(UNDO_STEPS);
-        area.set_cursor_line_style(Style::new());
-        area.set_line_number_style(Style::new());
-        // YAML forbids tabs in indentation.
-        area.set_hard_tab_indent(!file.is_yaml());
-        area.set_tab_length(if file.is_yaml() { 2 } else { 4 });
+        let mut area = text_area(&file, lines);
         jump(&mut area, file.line.saturating_sub(1), 0);
         Ok(Self {
+            opened_at: session.inputs().len(),
             area: Mutex::new(area),
             encoding,
             check: file.check(session, &content),
@@ -303,6 +313,11 @@ impl Lab {
         let Some(editor) = &mut self.editor else { return };
         let request = editor.key(key, self.size.height.saturating_sub(draw::CHROME_ROWS).max(1));
         editor.update(self.timeline.present());
+        self.serve_editor(request);
+    }
+
+    fn serve_editor(&mut self, request: Option<Request>) {
+        let Some(editor) = &mut self.editor else { return };
         let exit = match request {
             None => false,
             Some(Request::Exit) => true,

@@ -13,6 +13,8 @@ const TAB: usize = 8;
 pub(super) struct Scrollback {
     /// Each row, and whether it scrolls sideways.
     pub rows: Vec<(String, bool)>,
+    /// Each line as it was printed, and whether it belongs to a table.
+    pub lines: Vec<(String, bool)>,
     /// The height of the table with which the output ends; 0 if it ends with other text.
     pub last_table: usize,
 }
@@ -59,6 +61,7 @@ impl Scrollback {
             let table: Vec<Vec<String>> = rest.iter().map_while(|line| cells(&line.concat(), &starts)).collect();
             let (block, after) = rest.split_at(table.len().max(1));
             let before = output.rows.len();
+            output.lines.extend(block.iter().map(|line| (line.concat().trim_end().to_owned(), !table.is_empty())));
             if !table.is_empty() && block.iter().any(|line| line.len() > 1) {
                 output.push_table(&table, usize::from(width));
             } else {

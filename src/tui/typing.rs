@@ -87,14 +87,8 @@ impl Lab {
             self.print_journal();
             return TerminalAction::Nothing;
         }
-        if self.handle_lesson_input(text) {
-            self.refresh();
-            // The caller opens the next lesson.
-            return if self.lesson().is_some_and(LessonPresenter::next_requested) {
-                TerminalAction::Quit
-            } else {
-                TerminalAction::Nothing
-            };
+        if let Some(action) = self.enter_for_lesson(text) {
+            return action;
         }
         if text.trim() == "fork" {
             self.fork();
@@ -116,6 +110,17 @@ impl Lab {
         self.console.type_ahead.push(text.to_owned());
         self.say(self.labels.waits_for_command.to_owned());
         TerminalAction::Nothing
+    }
+
+    /// Offers a line to the lesson. Returns `None` if the line is for the lab.
+    pub(super) fn enter_for_lesson(&mut self, text: &str) -> Option<TerminalAction> {
+        if !self.handle_lesson_input(text) {
+            return None;
+        }
+        self.refresh();
+        // The caller opens the next lesson.
+        let is_over = self.lesson().is_some_and(LessonPresenter::next_requested);
+        Some(if is_over { TerminalAction::Quit } else { TerminalAction::Nothing })
     }
 
     /// Whether the running command is waiting for a line of input, as a shell in a container does.

@@ -3,28 +3,27 @@
 import { createHash } from "node:crypto";
 import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { build, type Plugin } from "esbuild";
+import { type BuildOptions, build, type Plugin } from "esbuild";
 import subsetFont from "subset-font";
 
 /** Latin, Cyrillic, punctuation, arrows, mathematics, box drawing and symbols. */
-const TERMINAL_CHARACTERS = /[ -\u017f\u0400-\u0481\u0490-\u04ff\u2010-\u2027\u2116\u2190-\u2265\u2500-\u2717]/u;
-const LICENSED_PACKAGES = [
-  "@xterm/xterm",
-  "@xterm/addon-fit",
-  "@xterm/addon-unicode11",
-  "@fontsource-variable/inter",
-  "dejavu-fonts-ttf",
-];
+const CHARACTERS = /[ -\u017f\u0400-\u0481\u0490-\u04ff\u2010-\u2027\u2116\u2190-\u2265\u2500-\u2717]/u;
 
-const terminalFont: Plugin = {
-  name: "terminal-font",
+/** Keeps only the characters and weights that the page uses. */
+const fonts: Plugin = {
+  name: "fonts",
   setup(plugin) {
     const all = Array.from({ length: 0x2800 }, (_, code) => String.fromCodePoint(code));
-    const kept = all.filter((character) => TERMINAL_CHARACTERS.test(character)).join("");
-    plugin.onLoad({ filter: /\.ttf$/ }, async ({ path }) => ({
-      contents: await subsetFont(readFileSync(path), kept),
-      loader: "file",
-    }));
+    const kept = all.filter((character) => CHARACTERS.test(character)).join("");
+    plugin.onLoad({ filter: /\.(ttf|woff2)$/ }, async ({ path }) => {
+      const variationAxes = path.includes("wght") ? { wght: { min: 400, max: 700 } } : undefined;
+      const contents = await subsetFont(readFileSync(path), kept, {
+        targetFormat: "woff2",
+        noHinting: true,
+        variationAxes,
+      });
+      return { contents, loader: "file" };
+    });
   },
 };
 
@@ -35,23 +34,26 @@ if (!wasm) throw new Error("usage: npm run bundle -- MODULE.wasm");
 rmSync("dist", { recursive: true, force: true });
 const catalogue = (code: string) => readdirSync(`locales/${code}`).map((name) => text(`locales/${code}/${name}`));
 const catalogues = readdirSync("locales").map((code) => [code, catalogue(code).join("\n")]);
-await build({
-  entryPoints: {
-    main: "src/main.ts",
-    style: "src/style.css",
-    simulator: "src/workers/simulator.ts",
-    icon: "src/icon.svg",
-  },
+const options: BuildOptions = {
   outdir: "dist/assets",
   bundle: true,
   minify: true,
   format: "esm",
-  target: ["es2022", "safari16.4"],
+  target: ["es2022", "safari17.5"],
   charset: "utf8",
-  loader: { ".woff2": "file", ".svg": "copy" },
+};
+// xterm.js and CodeMirror become chunks that are loaded on demand.
+const { metafile } = await build({
+  ...options,
+  entryPoints: ["src/main.tsx"],
+  splitting: true,
+  metafile: true,
+  assetNames: "[name]",
+  loader: { ".svg": "file" },
   define: { CATALOGUES: JSON.stringify(Object.fromEntries(catalogues)) },
-  plugins: [terminalFont],
+  plugins: [fonts],
 });
+await build({ ...options, entryPoints: ["src/workers/simulator.ts"] });
 copyFileSync(wasm, "dist/assets/swarmlab.wasm");
 
 // The folder is named after its content, so that no cache can mix the files of two versions.
@@ -66,10 +68,15 @@ await build({
   bundle: true,
   define: { VERSION: JSON.stringify(assets), ASSETS: JSON.stringify(names.map((name) => `${assets}/${name}`)) },
 });
+const bundled = Object.keys(metafile.inputs).flatMap(
+  (path) => path.match(/(?<=node_modules\/)(@[^/]+\/)?[^/]+/g) ?? [],
+);
+// @fluent/bundle ships no licence file.
+const packages = [...new Set(bundled)].filter((name) => name !== "@fluent/bundle").sort();
 const licences = [
   `swarmlab\n\n${text("../LICENSE-MIT")}`,
   `swarmlab (alternatively), @fluent/bundle\n\n${text("../LICENSE-APACHE")}`,
-  ...LICENSED_PACKAGES.map((name) => `${name}\n\n${text(`node_modules/${name}/LICENSE`)}`),
+  ...packages.map((name) => `${name}\n\n${text(`node_modules/${name}/LICENSE`)}`),
 ];
 writeFileSync("dist/LICENSES.txt", licences.join("\n\n--------\n\n"));
 

@@ -1,22 +1,39 @@
-// Navigation: opens the start page, or the lab that the address, a file or a button asks for.
+// Navigation: opens the start page, the drill, or the lab that the address, a file or a button asks for.
 
-import { ask, byId, notify, report, setText } from "./dom";
-import { classify, type Picked } from "./files";
-import { showCatalogue, showSavedLabs } from "./home";
+import { signal } from "@preact/signals";
+import { DrillJob } from "./drill/job";
+import type { DrillResult, Finding } from "./drill/types";
+import { classify, isYaml, type Picked } from "./files";
 import { Lab, type Origin, type TabState } from "./lab";
 import { decompress, formatLink, type Link, parseLink } from "./link";
-import { language, t, translatePage } from "./messages";
-import { type Files, type Input, Problem, type Target } from "./protocol";
-import { Screen } from "./screen";
+import { chooseLanguage, language, t } from "./messages";
+import { notices, notify, report } from "./notices";
+import { type Catalogue, type Files, Problem, type Target } from "./protocol";
+import { chosenMode } from "./settings";
+import { type SharedLink, shareLink } from "./share";
 import { Simulator } from "./simulator";
 import * as storage from "./storage";
 
+export type Page = "loading" | "home" | "drill" | Lab;
+
 export class App {
-  lab?: Lab;
-  readonly screen = new Screen((input) => this.send(input));
-  private readonly simulator = new Simulator(() => this.recover());
+  readonly page = signal<Page>("loading");
+  /** Replaced whenever the start page is shown. */
+  readonly catalogue = signal<Catalogue | undefined>(undefined);
+  /** While the student dialog is open, takes the id, or `undefined` if the dialog is dismissed. */
+  readonly onStudent = signal<((id?: string) => void) | undefined>(undefined);
+  /** The content of the Share dialog while it is open. */
+  readonly shared = signal<SharedLink | undefined>(undefined);
+  readonly worksOffline = signal(false);
+  readonly simulator = new Simulator(() => this.recover());
+  readonly drill = new DrillJob();
   private queue = Promise.resolve();
   private configured = false;
+
+  get lab() {
+    const page = this.page.value;
+    return page instanceof Lab ? page : undefined;
+  }
 
   /** Runs tasks one at a time, because the simulator holds only one lab. */
   run(task: () => Promise<unknown> | undefined) {
@@ -27,14 +44,11 @@ export class App {
       .catch(report);
   }
 
-  send(input: Input) {
-    this.lab?.send(input).catch(report);
-  }
-
   /** Shows what the address bar names. */
   navigate() {
     this.closeLab();
-    for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+    this.onStudent.value?.();
+    this.shared.value = undefined;
     this.run(async () => {
       try {
         await this.route();
@@ -48,13 +62,17 @@ export class App {
   async setLanguage(code: string) {
     storage.write("language", code);
     await this.translate(code);
-    if (this.lab) this.screen.fit();
-    else await this.showHome();
+    if (this.page.value === "home") await this.showHome();
+    await this.lab?.setMode(this.lab.mode.value);
+  }
+
+  async share() {
+    if (this.lab) this.shared.value = await shareLink(this.lab);
   }
 
   /** Asks for the student id. An open lesson switches to that student's attempt, because the id determines the seed. */
   async identify() {
-    if (!(await askStudent())) return;
+    if (!(await this.askStudent())) return;
     const lesson = this.lab?.lesson;
     if (!lesson) await this.showHome();
     else if ((lesson.student ?? "") !== storage.student()) this.go({ lesson: lesson.id });
@@ -72,28 +90,46 @@ export class App {
     if (errors) notify(new Problem("course_errors", errors));
     history.pushState(null, "", "#");
     await this.showHome();
-    byId("course").scrollIntoView();
+    requestAnimationFrame(() => document.getElementById("course")?.scrollIntoView());
   }
 
   async import(picked: Picked) {
     const content = await classify(picked);
     if ("course" in content) return this.setCourse(content.course);
-    if ("source" in content) {
-      const lab = await this.open({ source: content.source }, { title: content.title }, {});
-      // No link can reopen a file.
-      lab.save(await lab.snapshot());
-      return history.replaceState(history.state, "", formatLink({ lab: lab.origin.saved?.id }));
-    }
+    if ("source" in content) return this.openUnlinked({ source: content.source }, content.title);
+    const { upload } = content;
+    if (this.page.value === "drill") return this.drill.load(upload);
     const lab = this.lab ?? (await this.open({ source: "sandbox" }, { title: t("title_sandbox") }, { sandbox: "" }));
-    await lab.send(content);
-    const paths = Object.keys(content.upload);
-    const stacks = paths.filter((path) => /\.ya?ml$/i.test(path));
+    await lab.apply(content);
+    const stacks = Object.keys(upload).filter(isYaml);
+    if (!stacks.length) return notify(new Problem("uploaded", Object.keys(upload).join("\n")), "status");
     const commands = stacks.map((path) => `docker stack deploy -c ${shellWord(path)} app`);
-    notify(
-      stacks.length ? new Problem("uploaded_stack", commands.join("\n")) : new Problem("uploaded", paths.join("\n")),
-      "status",
-    );
-    this.screen.focus();
+    const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
+    const drill = () =>
+      this.run(async () => {
+        this.drill.load(upload);
+        this.go({ drill: "" });
+      });
+    const actions = [...(stacks.length === 1 ? [deploy] : []), { message: "drill_stack", run: drill }];
+    notify(new Problem("uploaded_stack", commands.join("\n")), "status", actions);
+  }
+
+  /** Plays the run that showed a finding, from the start of its disruption. */
+  async showFinding({ scenarios, starts }: DrillResult, { experiment, seed }: Finding) {
+    await this.configure();
+    const source = { scenario: { name: `${experiment}.toml`, files: scenarios } };
+    const target = { source, seed: String(seed), at: starts[experiment] };
+    const lab = await this.openUnlinked(target, t("title_finding", { experiment, seed: String(seed) }));
+    await lab.apply("faster");
+    await lab.apply("pause");
+  }
+
+  /** Opens a lab that no link can describe, and saves it so that it survives a reload. */
+  private async openUnlinked(target: Target, title: string) {
+    const lab = await this.open(target, { title }, {});
+    lab.save(await lab.snapshot());
+    history.replaceState(history.state, "", formatLink({ lab: lab.origin.saved?.id }));
+    return lab;
   }
 
   private go(link: Link) {
@@ -115,8 +151,7 @@ export class App {
   }
 
   private async translate(code: string) {
-    translatePage([code, language()]);
-    byId<HTMLSelectElement>("language").value = language();
+    chooseLanguage([code, language()]);
     await this.simulator.call("locale", language());
   }
 
@@ -125,6 +160,7 @@ export class App {
     const tab: TabState | null = history.state;
     if (link.lang && !storage.read("language")) await this.translate(link.lang);
     if (!kind) return this.showHome();
+    if (kind === "drill") return this.show("drill");
     await this.configure();
     const value = link[kind] ?? "";
     const position = { at: link.at, view: link.view ? Number(link.view) - 1 : undefined };
@@ -149,8 +185,8 @@ export class App {
     }
     const lab = await this.reopen({ ...target, ...position, seed: link.seed }, origin, tab);
     if (kind === "scenario" && link.play !== undefined && !tab) {
-      await lab.send("faster");
-      await lab.send("pause");
+      await lab.apply("faster");
+      await lab.apply("pause");
     }
   }
 
@@ -158,7 +194,7 @@ export class App {
     const { lessons } = await this.simulator.call("catalogue", null);
     const id = lessons.find(({ id, number }) => id === name || number === Number.parseInt(name, 10))?.id;
     // The id cannot be added to a recording later, so the first lesson asks for it.
-    if (id && storage.read("student") === undefined) await askStudent();
+    if (id && storage.read("student") === undefined) await this.askStudent();
     const latest = storage.savedLabs().find((lab) => lab.lesson === (id ?? name) && lab.student === storage.student());
     return latest?.progress === "started" ? latest : undefined;
   }
@@ -176,37 +212,49 @@ export class App {
   /** Replaces the current lab, which stays open if this fails. `address` adds an entry to the browser's history. */
   private async open(target: Target, origin: Origin, address?: Link) {
     if (this.lab) this.lab.active = false;
-    const { lesson, warnings } = await this.simulator
+    const { lesson, warnings, needsTerminal } = await this.simulator
       .call("open", { target, history: storage.commandHistory() })
       .catch((error) => {
         if (this.lab) this.lab.active = true;
-        this.screen.fit();
+        // Restarts the clock.
+        this.lab?.send({ tick: 0 });
         throw error;
       });
     if (address) history.pushState(null, "", formatLink(address));
-    byId("notices").replaceChildren();
+    notices.value = [];
     for (const warning of warnings) notify(warning);
-    const lab = new Lab(this.simulator, this.screen, origin, lesson, (next) => this.go(next ? { lesson: next } : {}));
-    this.lab = lab;
-    document.body.dataset.page = "lab";
-    byId("lesson-tools").hidden = !lesson;
-    await this.screen.open();
+    const lab = new Lab(this.simulator, origin, lesson, (next) => this.go(next ? { lesson: next } : {}));
+    await lab.setMode(needsTerminal || chosenMode.get() === "terminal" ? "terminal" : "diagram");
+    this.show(lab);
     return lab;
   }
 
   private closeLab() {
-    if (this.lab) this.lab.active = false;
-    this.lab = undefined;
-    byId("lab").dataset.state = "closed";
+    if (!this.lab) return;
+    this.lab.active = false;
+    this.page.value = "loading";
+  }
+
+  private show(page: Page) {
+    if (page !== this.page.value) scrollTo(0, 0);
+    this.page.value = page;
   }
 
   private async showHome() {
     this.closeLab();
-    document.body.dataset.page = "home";
-    setText("page-title", "swarmlab");
-    showSavedLabs();
+    this.show("home");
     await this.configure();
-    showCatalogue(await this.simulator.call("catalogue", null));
+    this.catalogue.value = await this.simulator.call("catalogue", null);
+  }
+
+  /** Returns false if the dialog was dismissed. */
+  private async askStudent() {
+    const id = await new Promise<string | undefined>((resolve) => {
+      this.onStudent.value = resolve;
+    });
+    this.onStudent.value = undefined;
+    if (id !== undefined) storage.write("student", id);
+    return id !== undefined;
   }
 }
 
@@ -215,12 +263,3 @@ const newAttempt = (name: string): Target => ({
 });
 
 const shellWord = (text: string) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
-
-/** Returns false if the dialog was dismissed. */
-async function askStudent() {
-  const field = byId<HTMLInputElement>("student-id");
-  field.value = storage.student();
-  const answer = await ask("student-dialog");
-  if (answer) storage.write("student", answer === "ok" ? field.value.trim() : "");
-  return answer !== "";
-}

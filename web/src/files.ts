@@ -11,7 +11,9 @@ const RECORDING_HEAD = "# A recording of swarmlab";
 export type Picked = [path: string, file: File][];
 export type Import = { course: Files } | { source: Source; title: string } | { upload: Files };
 
-export const toBase64 = (bytes: ArrayBuffer) =>
+export const isYaml = (path: string) => /\.ya?ml$/i.test(path);
+
+export const toBase64 = (bytes: ArrayBuffer | Uint8Array) =>
   btoa(Array.from(new Uint8Array(bytes), (byte) => String.fromCharCode(byte)).join(""));
 export const fromBase64 = (text: string) => Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 

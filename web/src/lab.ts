@@ -1,12 +1,22 @@
-// An open lab: drives its clock, shows its state and saves it.
+// An open lab: drives its clock, publishes its state as signals and saves it.
 
-import { byId, copy, download, downloadRecording, notify, report, setText } from "./dom";
+import { batch, signal } from "@preact/signals";
+import type { Draft, EditorView, LessonView, Panes, PromptView } from "./lab/types";
 import type { Link } from "./link";
-import { t } from "./messages";
-import { type Input, type OpenedLesson, type Position, Problem, type Snapshot, type Update } from "./protocol";
-import type { Screen } from "./screen";
+import { notify, report } from "./notices";
+import {
+  type Frame,
+  type Input,
+  type OpenedLesson,
+  type Position,
+  Problem,
+  type Snapshot,
+  type Update,
+} from "./protocol";
+import type { Mode } from "./settings";
 import type { Simulator } from "./simulator";
 import { addToHistory, type SavedLab, savedLab, saveLab } from "./storage";
+import { copy, download, downloadRecording } from "./transfer";
 
 const FRAME_MS = 50;
 /** A longer gap, as in a background tab, is not made up for. */
@@ -27,6 +37,28 @@ export interface Origin {
 }
 
 export class Lab {
+  readonly mode = signal<Mode>("diagram");
+  readonly presenting = signal(false);
+  /** "busy" while the simulator has unanswered input. */
+  readonly state = signal<"busy" | "running" | "paused">("busy");
+  readonly running = signal(false);
+  readonly speed = signal(1);
+  readonly title = signal("");
+  readonly isStored = signal(true);
+
+  readonly output = signal<Panes["output"]>([]);
+  readonly prompt = signal<PromptView | undefined>(undefined);
+  readonly lessonView = signal<LessonView | null>(null);
+  readonly editor = signal<EditorView | null>(null);
+  /** Set when the simulator, not the user, has changed the prompt's line. */
+  readonly draft = signal<Draft | undefined>(undefined);
+  /** Inputs in flight that change the prompt's line. Until they are answered, the text field is out of date. */
+  pendingEdits = 0;
+
+  /** The terminal mode's screen, and its lesson text for screen readers. */
+  readonly frame = signal<Frame | undefined>(undefined);
+  readonly lessonText = signal("");
+
   /** False while the simulator may hold another lab. */
   active = true;
   private edited = false;
@@ -36,18 +68,32 @@ export class Lab {
   private checkpointTimer?: number;
 
   constructor(
-    private readonly simulator: Simulator,
-    private readonly screen: Screen,
+    readonly simulator: Simulator,
     readonly origin: Origin,
     readonly lesson: OpenedLesson | null,
     private readonly onQuit: (nextLesson?: string | null) => void,
   ) {}
 
-  async send(input: Input) {
+  /** For event handlers: sends input, and reports a failure to the user. */
+  readonly send = (input: Input) => void this.apply(input).catch(report);
+
+  async setMode(mode: Mode) {
+    await this.apply({ graphical: mode === "diagram" });
+    this.mode.value = mode;
+  }
+
+  async apply(input: Input) {
     if (!this.active) return;
+    const edits = Number(
+      typeof input === "object" && ["press", "type", "insert", "complete"].some((name) => name in input),
+    );
     this.pending++;
-    byId("lab").dataset.state = "busy";
-    const update = await this.simulator.call("input", input).finally(() => this.pending--);
+    this.pendingEdits += edits;
+    this.state.value = "busy";
+    const update = await this.simulator.call("input", input).finally(() => {
+      this.pending--;
+      this.pendingEdits -= edits;
+    });
     this.origin.title = update.title ?? this.origin.title;
     if (update.snapshot) this.save(update.snapshot);
     if (update.history.length) addToHistory(update.history);
@@ -57,7 +103,8 @@ export class Lab {
       this.active = false;
       return this.onQuit(update.next ? this.lesson?.next : null);
     }
-    this.show(update);
+    batch(() => this.show(update));
+    if (edits && !this.pendingEdits && this.prompt.value) this.draft.value = [...this.prompt.value.draft];
     if (update.running) this.scheduleTick();
     this.checkpointTimer ??= window.setTimeout(() => this.checkpoint().catch(report), CHECKPOINT_MS);
     if (update.copied && !(await copy(update.copied))) notify(new Problem("copy_failed", update.copied));
@@ -92,7 +139,7 @@ export class Lab {
     };
     this.origin.link = undefined;
     this.edited = true;
-    byId("unsaved").hidden = saveLab(this.origin.saved);
+    this.isStored.value = saveLab(this.origin.saved);
     this.remember({ at, view });
   }
 
@@ -128,21 +175,22 @@ export class Lab {
         const elapsed = now - (start - this.lastTick < MAX_TICK_MS ? this.lastTick : start);
         this.lastTick = now;
         // At the speed of commands, 10 ms is one slice of the simulation, so they end at the same time on any machine.
-        this.send({ tick: Math.min(Math.round(elapsed / 10) * 10, MAX_TICK_MS) }).catch(report);
+        this.send({ tick: Math.min(Math.round(elapsed / 10) * 10, MAX_TICK_MS) });
       },
       FRAME_MS - Math.min(start - this.lastTick, FRAME_MS),
     );
   }
 
-  private show({ screen, running, speed, lessonText }: Update) {
-    if (screen) this.screen.draw(screen);
-    if (!this.pending) byId("lab").dataset.state = running ? "running" : "paused";
-    byId("play").classList.toggle("running", running);
-    setText("play", t(running ? "pause" : "play"));
-    setText("speed", t("speed", { speed }));
-    setText("title", this.origin.title);
-    setText("page-title", `${this.origin.title} · swarmlab`);
-    setText("identify", this.lesson?.student ?? t("student_none"));
-    if (!running) setText("lesson-text", lessonText ?? "");
+  private show({ screen, panes, running, speed, lessonText }: Update) {
+    if (screen) this.frame.value = screen;
+    if (panes?.output) this.output.value = panes.output;
+    if (panes?.prompt) this.prompt.value = panes.prompt;
+    if (panes?.lesson !== undefined) this.lessonView.value = panes.lesson;
+    if (panes?.editor !== undefined) this.editor.value = panes.editor;
+    if (!this.pending) this.state.value = running ? "running" : "paused";
+    if (!running) this.lessonText.value = lessonText ?? "";
+    this.running.value = running;
+    this.speed.value = speed;
+    this.title.value = this.origin.title;
   }
 }

@@ -1,6 +1,7 @@
 // The page's own text, from the Fluent files in web/locales.
 
 import { FluentBundle, FluentResource, type FluentVariable } from "@fluent/bundle";
+import { signal } from "@preact/signals";
 
 declare const CATALOGUES: Record<string, string>;
 
@@ -15,7 +16,10 @@ const bundles = new Map(
   }),
 );
 
-export const language = () => document.documentElement.lang;
+const current = signal("en");
+
+/** A component that reads the language, also through `t`, is drawn again when it changes. */
+export const language = () => current.value;
 
 export function t(id: string, values?: Record<string, FluentVariable>, code = language()): string {
   const bundle = bundles.get(code);
@@ -24,13 +28,8 @@ export function t(id: string, values?: Record<string, FluentVariable>, code = la
   return bundle.formatPattern(pattern, values);
 }
 
-/** Translates the page into the first of the languages that it has. */
-export function translatePage(preferred: (string | null | undefined)[]) {
+/** Switches to the first of the languages that the page has. */
+export function chooseLanguage(preferred: (string | null | undefined)[]) {
   const codes = preferred.map((tag) => tag?.split("-")[0] ?? "");
-  document.documentElement.lang = codes.find((code) => bundles.has(code)) ?? "en";
-  for (const node of document.querySelectorAll<HTMLElement>("[data-text], [data-label]")) {
-    const { text, label } = node.dataset;
-    if (text) node.textContent = t(text);
-    if (label) node.title = node.ariaLabel = t(label);
-  }
+  current.value = document.documentElement.lang = codes.find((code) => bundles.has(code)) ?? "en";
 }

@@ -1,5 +1,8 @@
 // The requests and replies of the WebAssembly module. wasm/src/protocol.rs is the other side.
 
+import type { DrillProgress, DrillRequest, DrillResult } from "./drill/types";
+import type { PaneInput, Panes } from "./lab/types";
+
 /** File contents by relative path. */
 export type Files = Record<string, string>;
 
@@ -32,7 +35,9 @@ export type Input =
   | { click: [column: number, row: number] }
   | { resize: [columns: number, rows: number] }
   | { tick: number }
-  | { upload: Files };
+  | { upload: Files }
+  | { graphical: boolean }
+  | PaneInput;
 
 /** From least to most complete. */
 export const PROGRESS = ["new", "started", "assisted", "done"] as const;
@@ -53,7 +58,10 @@ export interface Frame {
 }
 
 export interface Update {
+  /** In terminal mode, present when there is something new to draw. */
   screen: Frame | null;
+  /** In graphical mode, the panes that have changed. */
+  panes: Partial<Panes> | null;
   /** Present when there is something new to save. */
   snapshot: Snapshot | null;
   running: boolean;
@@ -83,13 +91,21 @@ export interface Requests {
   locale(code: string): null;
   course(files: Files | null): string;
   catalogue(_: null): Catalogue;
-  open(_: { target: Target; history: string[] }): { lesson: OpenedLesson | null; warnings: Problem[] };
+  open(_: { target: Target; history: string[] }): {
+    lesson: OpenedLesson | null;
+    warnings: Problem[];
+    needsTerminal: boolean;
+  };
   input(input: Input): Update;
   snapshot(_: null): Snapshot;
+  drill(request: DrillRequest): DrillResult;
   fingerprint(_: { name: string; seed?: string }): string;
 }
 
 export type Reply = { Ok: unknown } | { Err: Problem };
+
+/** What the worker posts: any number of progress reports, and then the reply. */
+export type WorkerMessage = Reply | { progress: DrillProgress };
 
 /** An error or warning for the user: the id of a message in locales/, and text to show below it. */
 export class Problem {

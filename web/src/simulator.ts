@@ -1,19 +1,30 @@
-// The page's handle on the worker. It offers to stop a request that takes long.
+// The page's handle on a worker that runs the WebAssembly module.
 
-import { byId } from "./dom";
-import { Problem, type Reply, type Requests } from "./protocol";
+import { signal } from "@preact/signals";
+import type { DrillProgress } from "./drill/types";
+import { Problem, type Reply, type Requests, type WorkerMessage } from "./protocol";
 
 const BUSY_AFTER_MS = 1000;
+const WORKERS = { simulator: new URL("simulator.js", import.meta.url).href, offline: "offline.js" };
+
+declare const trustedTypes: { createPolicy<Rules>(name: string, rules: Rules): Rules } | undefined;
+
+const rules = { createScriptURL: (name: string) => WORKERS[name as keyof typeof WORKERS] };
+const policy = typeof trustedTypes === "undefined" ? rules : trustedTypes.createPolicy("workers", rules);
+
+/** The only script URLs that the Content Security Policy lets the page use. */
+export const workerUrl = (name: keyof typeof WORKERS) => policy.createScriptURL(name);
 
 export class Simulator {
+  /** True once a request has taken long enough for the page to offer `stop`. */
+  readonly busy = signal(false);
+  readonly progress = signal<DrillProgress | undefined>(undefined);
   private worker?: Worker;
   private pending: ((reply: Reply) => void)[] = [];
   private busyTimer?: number;
 
   /** `onLost` is called when the worker's state is gone. The next request starts a new worker. */
-  constructor(private readonly onLost: () => void) {
-    byId("stop").onclick = () => this.terminate(new Problem("stopped"));
-  }
+  constructor(private readonly onLost = () => {}) {}
 
   async call<Name extends keyof Requests>(name: Name, argument: Parameters<Requests[Name]>[0]) {
     this.worker ??= this.start();
@@ -25,20 +36,30 @@ export class Simulator {
     return reply.Ok as ReturnType<Requests[Name]>;
   }
 
+  /** Ends the worker. Pending requests fail with `stopped`. */
+  stop() {
+    this.terminate(new Problem("stopped"));
+  }
+
   private start() {
-    const worker = new Worker(new URL("simulator.js", import.meta.url));
+    const worker = new Worker(workerUrl("simulator"));
     worker.onerror = (event) => this.terminate(new Problem("load_failed", event.message));
-    worker.onmessage = ({ data }: MessageEvent<Reply>) => {
-      if ("Err" in data && data.Err.id === "crashed") return this.terminate(data.Err);
-      this.pending.shift()?.(data);
-      this.resetBusy();
+    worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
+      if ("progress" in data) {
+        this.progress.value = data.progress;
+      } else if ("Err" in data && data.Err.id === "crashed") {
+        this.terminate(data.Err);
+      } else {
+        this.pending.shift()?.(data);
+        this.resetBusy();
+      }
     };
     return worker;
   }
 
   private terminate(reason: Problem) {
     this.worker?.terminate();
-    this.worker = undefined;
+    this.worker = this.progress.value = undefined;
     for (const resolve of this.pending.splice(0)) resolve({ Err: reason });
     this.resetBusy();
     // Restarting after a failed download would loop.
@@ -47,8 +68,10 @@ export class Simulator {
 
   private resetBusy() {
     clearTimeout(this.busyTimer);
-    byId("busy").hidden = true;
-    if (this.pending.length)
-      this.busyTimer = window.setTimeout(() => byId("busy").removeAttribute("hidden"), BUSY_AFTER_MS);
+    this.busy.value = false;
+    if (!this.pending.length) return;
+    this.busyTimer = window.setTimeout(() => {
+      this.busy.value = true;
+    }, BUSY_AFTER_MS);
   }
 }

@@ -1,7 +1,7 @@
 // Settings, progress and saved labs. localStorage writes synchronously, so closing the tab cannot cancel a save.
 // Each lab and each lesson's progress has its own key, so tabs do not overwrite each other's work.
 
-import { notify } from "./dom";
+import { notify } from "./notices";
 import { type Position, PROGRESS, Problem, type Progress } from "./protocol";
 
 /** Other copies of the site may share this origin. */

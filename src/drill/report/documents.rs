@@ -106,6 +106,12 @@ impl Report<'_> {
 
     /// A self-contained page, in the order of the text report.
     pub fn to_html(&self) -> String {
+        let title = format!("Drill of {}", self.drill.stack.name);
+        page(&title, Locale::ENGLISH, include_str!("page.html"), &self.to_outline())
+    }
+
+    /// What [`Self::to_html`] shows, as data for a front end. Only the keys of [`Self::to_json`] are stable.
+    pub fn to_outline(&self) -> Value {
         let section = |(title, mut cells): (String, Vec<Vec<String>>)| {
             json!([title, table(cells.remove(0), cells.into_iter().map(Value::from).collect())])
         };
@@ -130,6 +136,6 @@ impl Report<'_> {
         context["revealed"] = self.revealed_note().into();
         context["change_table"] = table(head, self.changes.iter().map(change).collect());
         context["tables"] = self.tables().into_iter().map(section).collect();
-        page(&format!("Drill of {}", self.drill.stack.name), Locale::ENGLISH, include_str!("page.html"), &context)
+        context
     }
 }

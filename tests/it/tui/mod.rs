@@ -1,6 +1,7 @@
 //! The terminal UI: snapshots at several sizes, key bindings, random input and restoring the terminal.
 
 mod editor;
+mod panes;
 mod reading;
 mod views;
 mod walkthrough;

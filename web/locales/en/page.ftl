@@ -11,6 +11,10 @@ card_quorum = Watch quorum loss
 card_quorum_about = Two of three managers fail. See what stops and what keeps running.
 card_sandbox = Open a sandbox
 card_sandbox_about = Three managers, three workers and a prompt. Bring your own stack file.
+card_drill = Test your stack file
+card_drill_about = Rehearse failures and updates, and get fixes that were verified.
+card_incident = Handle an incident
+card_incident_about = Find and repair a hidden fault with the tools of a real cluster.
 card_policies = Compare policies
 card_policies_about = Run one workload under two scheduling policies, side by side.
 saved_labs = Saved labs
@@ -37,6 +41,13 @@ title_policies = Scheduling policies
 title_recording = Shared lab
 title_lesson = Lesson { $name }
 title_scenario = Scenario { $name }
+title_finding = Experiment { $experiment }, seed { $seed }
+menu = Menu
+mode_diagram = Diagram
+mode_terminal = Terminal
+present = Present
+theme_light = Light theme
+theme_dark = Dark theme
 play = Play
 pause = Pause
 slower = Slower
@@ -60,6 +71,7 @@ drop = Drop a stack file, scenario, recording or course folder
 ## Dialogs
 
 close = Close
+cancel = Cancel
 continue = Continue
 student_id = Student id
 student_is = Student: { $id }
@@ -80,6 +92,9 @@ copy_failed = The browser denied clipboard access. Select the text and copy it.
 
 ## Notices
 
+notices = Notices
+deploy_stack = Deploy it
+drill_stack = Test it in a drill
 uploaded = These files are now on every host:
 uploaded_stack = Your files are now on every host. To deploy the stack, run:
 upload_in_past = Files cannot be added while you view the past. Run `fork` or return to the present, then try again.

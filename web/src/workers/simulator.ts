@@ -1,6 +1,6 @@
 // The worker that runs the WebAssembly module. It answers every request, in order.
 
-import { Problem, type Reply } from "../protocol";
+import { Problem, type Reply, type WorkerMessage } from "../protocol";
 
 type Exports = { memory: WebAssembly.Memory; reserve(length: number): number; handle(): void };
 
@@ -10,6 +10,8 @@ async function load(): Promise<(request: unknown) => Reply> {
   const memory = (address: number, length: number) => new Uint8Array(exports.memory.buffer, address >>> 0, length);
   const host = {
     now: () => performance.now(),
+    progress: (verifying: number, done: number, total: number) =>
+      postMessage({ progress: { verifying: verifying !== 0, done, total } } satisfies WorkerMessage),
     output(address: number, length: number) {
       output = new TextDecoder().decode(memory(address, length));
     },

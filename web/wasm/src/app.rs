@@ -2,9 +2,9 @@
 
 use crate::content::list_scenarios;
 use crate::courses::Courses;
-use crate::open;
 use crate::protocol::{Problem, Request};
 use crate::running::Running;
+use crate::{drill, open};
 use serde_json::{Value, json};
 use swarmlab::i18n::Locale;
 use swarmlab::lesson::Claim;
@@ -36,11 +36,13 @@ impl App {
                     let next = self.courses.find(&claim.id, self.locale)?.next;
                     Some(json!({ "id": claim.id, "student": claim.student(&recording), "next": next }))
                 });
+                let needs_terminal = lab.needs_terminal() || lab.lesson().is_some();
                 self.running = Some(Running::new(lab));
-                json!({ "lesson": lesson, "warnings": warnings })
+                json!({ "lesson": lesson, "warnings": warnings, "needsTerminal": needs_terminal })
             }
             Request::Input(input) => self.running()?.handle(input)?,
             Request::Snapshot => self.running()?.snapshot(),
+            Request::Drill(request) => drill::run(request)?,
             Request::Fingerprint { name, seed } => {
                 open::run_scenario(&name, None, seed)?.fingerprint.map(|fingerprint| fingerprint.to_string()).into()
             }

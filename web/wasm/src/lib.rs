@@ -8,6 +8,7 @@
 mod app;
 mod content;
 mod courses;
+mod drill;
 mod open;
 mod protocol;
 mod running;
@@ -20,6 +21,8 @@ unsafe extern "C" {
     safe fn now() -> f64;
     /// Hands UTF-8 text to the host, which copies it: a reply, or the message of a panic.
     safe fn output(text: *const u8, length: usize);
+    /// Reports how many runs of a drill's current batch are done.
+    safe fn progress(verifying: bool, done: usize, total: usize);
 }
 
 thread_local! {

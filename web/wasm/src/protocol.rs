@@ -1,7 +1,9 @@
 //! The requests of the page, and the form of errors.
 
+use crate::drill::DrillRequest;
 use serde::{Deserialize, Serialize};
 use swarmlab::lesson::Sources;
+use swarmlab::tui::PaneInput;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -16,6 +18,7 @@ pub enum Request {
     },
     Input(Input),
     Snapshot,
+    Drill(DrillRequest),
     /// Runs a built-in scenario to its end.
     Fingerprint {
         name: String,
@@ -65,6 +68,10 @@ pub enum Input {
     Pause,
     Slower,
     Faster,
+    /// Switches between the page's own panes and the terminal UI.
+    Graphical(bool),
+    #[serde(untagged)]
+    Pane(PaneInput),
 }
 
 /// The id of a message in `web/locales`, and the library's own diagnostic.

@@ -5,7 +5,7 @@ use crate::protocol::{Input, Problem};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use swarmlab::docker::TERMINAL;
@@ -49,6 +49,8 @@ impl SaveMarker {
 pub struct Running {
     pub lab: Lab,
     area: Rect,
+    /// In graphical mode, the panes as they were last sent.
+    panes: Option<Map<String, Value>>,
     saved: SaveMarker,
     /// The files that `put` can read.
     uploads: BTreeMap<String, Vec<u8>>,
@@ -56,7 +58,7 @@ pub struct Running {
 
 impl Running {
     pub fn new(lab: Lab) -> Self {
-        Self { saved: SaveMarker::of(&lab), lab, area: Rect::default(), uploads: BTreeMap::new() }
+        Self { saved: SaveMarker::of(&lab), lab, area: Rect::default(), panes: None, uploads: BTreeMap::new() }
     }
 
     pub fn handle(&mut self, input: Input) -> Result<Value, Problem> {
@@ -64,10 +66,13 @@ impl Running {
         let quit = self.apply(input)? == TerminalAction::Quit || self.lab.is_over();
         self.serve_uploads();
         let downloads = self.downloads();
-        let screen = (typed || self.lab.is_changed()).then(|| self.screen());
+        let (redraw, graphical) = (typed || self.lab.is_changed(), self.panes.is_some());
+        let screen = (redraw && !graphical).then(|| self.screen());
+        let panes = (redraw && graphical).then(|| self.changed_panes());
         let edited = std::mem::replace(&mut self.saved, SaveMarker::of(&self.lab)) != self.saved;
         Ok(json!({
             "screen": screen,
+            "panes": panes,
             "snapshot": edited.then(|| self.snapshot()),
             "running": self.lab.speed() > 0,
             "speed": f64::from(self.lab.chosen_speed()) / 1000.0,
@@ -113,6 +118,11 @@ impl Running {
                     self.uploads.insert(path, content);
                 }
             }
+            Input::Graphical(on) => {
+                self.panes = on.then(Map::new);
+                lab.use_panes(on);
+            }
+            Input::Pane(input) => return Ok(lab.pane_input(input)),
             Input::Pause => return Ok(lab.act(Action::Pause)),
             Input::Slower => return Ok(lab.act(Action::Slower)),
             Input::Faster => return Ok(lab.act(Action::Faster)),
@@ -126,8 +136,15 @@ impl Running {
         json!({ "rows": Value::from_iter(export::ansi(&buffer).lines()), "cursor": cursor })
     }
 
+    fn changed_panes(&mut self) -> Map<String, Value> {
+        let Value::Object(mut panes) = json!(self.lab.panes()) else { return Map::new() };
+        let sent = self.panes.replace(panes.clone()).unwrap_or_default();
+        panes.retain(|name, pane| sent.get(name) != Some(pane));
+        panes
+    }
+
     fn lesson_text(&self) -> Option<String> {
-        let teller = self.lab.lesson()?;
+        let teller = self.lab.lesson().filter(|_| self.panes.is_none())?;
         Some(format!("{}\n{}\n{}", teller.heading(), self.lab.lesson_text()?, teller.footing()))
     }
 

@@ -3,24 +3,37 @@
 import { FitAddon } from "@xterm/addon-fit";
 import { Unicode11Addon } from "@xterm/addon-unicode11";
 import { Terminal } from "@xterm/xterm";
-import { byId } from "./dom";
+import type { Frame, Input } from "../protocol";
 import { decodeInput } from "./keys";
-import type { Frame, Input } from "./protocol";
-import { read, write } from "./storage";
 
 const FONT = '"Lab Mono", monospace';
-const THEME = {
-  background: "#0c121d",
-  foreground: "#dbe4f3",
-  cursor: "#5fd7e5",
-  selectionBackground: "#33507c",
-  brightBlack: "#4d6186",
-  red: "#ff7b86",
-  green: "#63dba1",
-  yellow: "#f5c866",
-  blue: "#72b0ff",
-  magenta: "#cd9dff",
-  cyan: "#5fd7e5",
+const THEMES = {
+  dark: {
+    background: "#0c121d",
+    foreground: "#dbe4f3",
+    cursor: "#5fd7e5",
+    selectionBackground: "#33507c",
+    brightBlack: "#4d6186",
+    red: "#ff8590",
+    green: "#63dba1",
+    yellow: "#f5c866",
+    blue: "#72b0ff",
+    magenta: "#cd9dff",
+    cyan: "#5fd7e5",
+  },
+  light: {
+    background: "#f4f6fa",
+    foreground: "#152033",
+    cursor: "#1259c3",
+    selectionBackground: "#bcd3f5",
+    brightBlack: "#93a2bb",
+    red: "#b81f33",
+    green: "#0b6e40",
+    yellow: "#835400",
+    blue: "#1259c3",
+    magenta: "#7337c4",
+    cyan: "#06687a",
+  },
 };
 /** Wheel movement that counts as one key. */
 const WHEEL_STEP = 100;
@@ -36,7 +49,6 @@ function softenBorders(row: string) {
 export class Screen {
   private readonly terminal = new Terminal({
     fontFamily: FONT,
-    theme: THEME,
     scrollback: 0,
     allowProposedApi: true,
     wordSeparator: " ()[]{},'\"`│║",
@@ -44,15 +56,19 @@ export class Screen {
     altClickMovesCursor: false,
   });
   private readonly fitter = new FitAddon();
-  private readonly container = byId("terminal");
-  /** xterm.js measures the font once, so it must have loaded by then. */
-  private readonly fonts = Promise.allSettled(
-    ["400", "700"].map((weight) => document.fonts.load(`${weight} 1em ${FONT}`)),
-  );
+  private readonly observer = new ResizeObserver(() => this.fit());
+  private chosenFontSize = 0;
   private shown?: Frame;
   private wheel = 0;
 
-  constructor(private readonly send: (input: Input) => void) {
+  /** xterm.js measures the font once, so it must have loaded before a screen is created. */
+  static loadFonts = () =>
+    Promise.allSettled(["400", "700"].map((weight) => document.fonts.load(`${weight} 1em ${FONT}`)));
+
+  constructor(
+    private readonly container: HTMLElement,
+    private readonly send: (input: Input) => void,
+  ) {
     this.terminal.loadAddon(this.fitter);
     // The lab counts an emoji as two columns, and the default tables as one.
     this.terminal.loadAddon(new Unicode11Addon());
@@ -64,35 +80,29 @@ export class Screen {
     this.terminal.attachCustomKeyEventHandler((event) => this.isForLab(event));
     this.container.addEventListener("click", (event) => this.click(event));
     this.container.addEventListener("wheel", (event) => this.scroll(event), { capture: true, passive: true });
-    new ResizeObserver(() => this.fit()).observe(this.container);
-  }
-
-  /** Prepares for a new lab. The container must be visible. */
-  async open() {
-    await this.fonts;
-    if (!this.terminal.element) this.terminal.open(this.container);
-    // Clears the screen, turns line wrapping off and turns bracketed paste on.
-    this.terminal.write("\x1b[2J\x1b[?7l\x1b[?2004h");
-    this.fit();
-    this.focus();
-  }
-
-  focus() {
+    this.terminal.open(container);
+    // Turns line wrapping off and bracketed paste on.
+    this.terminal.write("\x1b[?7l\x1b[?2004h");
     this.terminal.focus();
+    this.observer.observe(container);
   }
 
-  setScreenReader(enabled: boolean) {
-    this.terminal.options.screenReaderMode = enabled;
+  dispose() {
+    this.observer.disconnect();
+    this.terminal.dispose();
   }
 
-  changeFontSize(step: number) {
-    write("font-size", String(this.fontSize() + step));
+  /** With a font size of 0, the size follows the window. */
+  configure(theme: keyof typeof THEMES, fontSize: number, screenReader: boolean) {
+    this.terminal.options.theme = THEMES[theme];
+    this.terminal.options.screenReaderMode = screenReader;
+    this.chosenFontSize = fontSize;
     this.fit();
   }
 
   /** Requests a whole frame at the current size. */
-  fit() {
-    if (!this.terminal.element || !this.container.clientWidth) return;
+  private fit() {
+    if (!this.container.clientWidth) return;
     this.terminal.options.fontSize = this.fontSize();
     this.fitter.fit();
     this.shown = undefined;
@@ -109,18 +119,13 @@ export class Screen {
   }
 
   /** Unless the user has chosen a size, aims at 100 columns and 40 rows. */
-  private fontSize() {
+  fontSize() {
     const fitting = Math.floor(Math.min(this.container.clientWidth / 60, this.container.clientHeight / 46));
-    return clamp(Number(read("font-size")) || clamp(fitting, 13, 18), 8, 40);
+    return clamp(this.chosenFontSize || clamp(fitting, 13, 18), 8, 40);
   }
 
   /** Leaves copy, paste, zoom and the function keys to the browser. */
   private isForLab(event: KeyboardEvent) {
-    if (event.key === "F6" && event.type === "keydown") {
-      // The lab needs Tab, so keyboard users need another way out.
-      event.preventDefault();
-      byId("play").focus();
-    }
     if (/^F\d+$/.test(event.key)) return event.key === "F1";
     if (!event.ctrlKey || event.altKey) return true;
     if (event.code === "KeyC" && this.terminal.hasSelection()) {
@@ -138,7 +143,7 @@ export class Screen {
     const cell = (share: number, count: number) => clamp(Math.floor(share * count), 0, count - 1);
     const { cols, rows } = this.terminal;
     this.send({ click: [cell((clientX - box.x) / box.width, cols), cell((clientY - box.y) / box.height, rows)] });
-    this.focus();
+    this.terminal.focus();
   }
 
   private scroll(event: WheelEvent) {

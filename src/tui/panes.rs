@@ -1,0 +1,195 @@
+//! The console, the lesson and the editor for a graphical front end, which draws them itself.
+//!
+//! The results serialise to the types in `web/src/lab/types.ts`. That format follows the web page, and is not stable.
+
+use super::editor::EditorView;
+use super::input::{KeyCode, KeyEvent, KeyModifiers};
+use super::keymap::{self, Action};
+use super::lab::{Focus, Lab, TerminalAction};
+use super::layout::SMALLEST;
+use super::line::LineBuffer;
+use super::popup::Popup;
+use serde::{Deserialize, Serialize};
+
+/// The keys of the line editor. Other keys would be commands of the terminal UI.
+const PROMPT_KEYS: [&str; 14] = [
+    "enter",
+    "tab",
+    "shift-tab",
+    "up",
+    "down",
+    "right",
+    "esc",
+    "backspace",
+    "ctrl-c",
+    "ctrl-d",
+    "ctrl-e",
+    "ctrl-k",
+    "ctrl-r",
+    "ctrl-u",
+];
+
+/// Commands format their output for at most this many columns.
+const MAX_COLUMNS: u16 = 160;
+
+/// The Cluster and Raft views come first. A diagram shows what they show.
+const DIAGRAM_VIEWS: usize = 2;
+
+/// An input from the console, the lesson panel or the editor. It has the effect of the equivalent keys in the terminal
+/// UI, and is recorded in the same way.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum PaneInput {
+    /// Sets the width of the console.
+    Columns(u16),
+    /// Sets the text before and after the cursor of the prompt.
+    Draft(String, String),
+    /// Types text at the cursor.
+    Type(String),
+    /// Presses a key of the line editor, such as `enter` or `ctrl-r`.
+    Press(String),
+    /// Chooses an item of the completion menu.
+    Complete(usize),
+    /// Replaces the text of the prompt.
+    Insert(String),
+    /// Enters a line, and keeps the text of the prompt.
+    Run(String),
+    /// Gives a line to the lesson, even while a command reads the terminal.
+    Lesson(String),
+    /// Answers whether a line that was typed in the past may start a branch.
+    Fork(bool),
+    /// Returns to the present.
+    Now,
+    /// Replaces the text in the editor.
+    Edit(String),
+    /// Replaces the text in the editor, and saves it.
+    Save {
+        /// The whole text.
+        text: String,
+        /// Closes the editor if the file was saved.
+        close: bool,
+    },
+    /// Closes the editor without saving.
+    CloseEditor,
+}
+
+#[derive(Serialize)]
+struct Panes<'a> {
+    output: &'a [(String, bool)],
+    prompt: PromptView<'a>,
+    lesson: Option<()>,
+    editor: Option<EditorView<'a>>,
+}
+
+#[derive(Serialize)]
+struct PromptView<'a> {
+    label: String,
+    draft: (&'a str, &'a str),
+    suggestion: Option<&'a str>,
+    menu: Option<MenuView<'a>>,
+    busy: bool,
+    queued: &'a [String],
+    status: Option<&'a str>,
+    fork: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct MenuView<'a> {
+    items: &'a [(String, String)],
+    chosen: Option<usize>,
+}
+
+impl Lab {
+    /// Whether the current view exists only in the terminal UI.
+    pub fn needs_terminal(&self) -> bool {
+        self.view >= DIAGRAM_VIEWS
+    }
+
+    /// Switches between a graphical front end, which calls [`Lab::panes`], and the terminal UI.
+    pub fn use_panes(&mut self, on: bool) {
+        if on {
+            (self.focus, self.popup) = (Focus::Prompt, None);
+            self.view = if self.needs_terminal() { 0 } else { self.view };
+        }
+        self.changed = true;
+    }
+
+    /// The console, the lesson and the editor. Like [`Lab::show`], it clears the redraw flag.
+    pub fn panes(&mut self) -> impl Serialize + use<'_> {
+        self.catch_up();
+        self.changed = false;
+        let console = &self.console;
+        let is_running = self.is_command_running();
+        let prompt = PromptView {
+            label: if is_running { String::new() } else { self.timeline.prompt(self.terminal).to_string() },
+            draft: console.line.text().split_at(console.line.cursor()),
+            suggestion: console.suggestion(),
+            menu: console.menu.as_ref().map(|menu| MenuView { items: &menu.found, chosen: menu.chosen }),
+            busy: is_running,
+            queued: &console.type_ahead,
+            status: self.status_message.as_deref(),
+            fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
+        };
+        let editor = self.editor.as_ref().map(|editor| editor.view(self.labels.locale()));
+        Panes { output: &console.scrollback().lines, prompt, lesson: None, editor }
+    }
+
+    /// Applies an input of a graphical front end.
+    pub fn pane_input(&mut self, input: PaneInput) -> TerminalAction {
+        self.catch_up();
+        // The front end scrolls long output itself.
+        (self.focus, self.console.pager, self.changed) = (Focus::Prompt, None, true);
+        if !matches!(input, PaneInput::Columns(_)) {
+            self.status_message = None;
+        }
+        match input {
+            PaneInput::Columns(columns) => self.resize(columns.clamp(SMALLEST.0, MAX_COLUMNS) + 2, SMALLEST.1),
+            PaneInput::Draft(before, after) => {
+                let mut line = LineBuffer::from(format!("{before}{after}").as_str());
+                line.move_to(before.len());
+                self.console.set_line(line);
+            }
+            PaneInput::Type(text) => {
+                let mut line = self.console.line.clone();
+                line.insert_str(&text);
+                self.console.set_line(line);
+            }
+            PaneInput::Insert(text) => (self.console.line, self.console.menu) = (text.as_str().into(), None),
+            PaneInput::Press(name) => return self.press(&name),
+            PaneInput::Complete(index) => {
+                if let Some(menu) = &mut self.console.menu {
+                    menu.chosen = Some(index);
+                    return self.press("enter");
+                }
+            }
+            PaneInput::Run(line) => {
+                self.console.remember(&line);
+                return self.enter(&line);
+            }
+            PaneInput::Lesson(line) if self.wants_line() => {
+                return self.enter_for_lesson(&line).unwrap_or(TerminalAction::Nothing);
+            }
+            PaneInput::Lesson(line) => return self.enter(&line),
+            PaneInput::Fork(accepted) => {
+                if let (Some(Popup::Fork(line)), true) = (self.popup.take(), accepted) {
+                    self.fork();
+                    return self.enter(&line);
+                }
+            }
+            PaneInput::Now => return self.act(Action::Now),
+            PaneInput::Edit(text) => _ = self.replace_edited_text(&text),
+            PaneInput::Save { text, close } => self.save_edited_text(&text, close),
+            PaneInput::CloseEditor => self.close_editor(),
+        }
+        TerminalAction::Nothing
+    }
+
+    fn press(&mut self, name: &str) -> TerminalAction {
+        if !PROMPT_KEYS.contains(&name) || self.editor.is_some() || self.popup.is_some() {
+            return TerminalAction::Nothing;
+        }
+        // Backspace is the only one of them that a keymap cannot name.
+        self.key(&keymap::key(name).unwrap_or(KeyEvent::new(KeyCode::Backspace, KeyModifiers::NONE)))
+    }
+}

@@ -1,0 +1,51 @@
+## Console
+
+console = Console
+console_output = Command output
+console_enlarge = Enlarge the console
+prompt = Command
+prompt_placeholder = Type a command, or help
+prompt_busy = A command is running. Ctrl-C interrupts it.
+prompt_help = Enter runs the command, Tab completes it, and Up recalls earlier commands. F6 moves to the toolbar.
+prompt_run = Run
+prompt_interrupt = Interrupt
+completions = Completions
+fork_title = Change the past?
+fork_about = You are viewing an earlier moment. This command starts a new branch from here, and the old branch is kept.
+fork_confirm = Start a branch
+
+## Lesson panel
+
+lesson_progress = Completed steps
+return_to_lesson = Return to the present
+run_command = Run this command
+insert_command = Copy to the prompt
+confidence = How confident are you?
+confidence_1 = Guessing
+confidence_2 = Fairly sure
+confidence_3 = Certain
+goals = Goals
+goal_met = Done
+goal_open = To do
+action_start = Start
+action_trigger = Trigger the event
+action_continue = Continue
+action_next = Next lesson
+action_wait = Wait 10 s
+action_hint = Hint
+action_solution = Solution
+action_again = Restart step
+action_undo = Undo
+
+## Editor
+
+editor = Editor
+editor_modified = Modified
+editor_save = Save
+editor_save_close = Save and close
+editor_close = Close the editor
+editor_ask = Save the changes to { $path }?
+editor_discard = Discard
+editor_passed = No Compose errors found
+editor_error_at = Line { $line }: { $message }
+editor_keys = Ctrl-S saves · Ctrl-X closes · Esc, Tab leaves the text

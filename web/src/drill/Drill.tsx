@@ -1,0 +1,165 @@
+// The drill page: a stack file on one side, and its report on the other.
+
+import { useMemo, useRef } from "preact/hooks";
+import type { App } from "../app";
+import { t } from "../messages";
+import { Problem } from "../protocol";
+import { Button } from "../ui/Button";
+import { CodeEditor } from "../ui/CodeEditor";
+import type { Code } from "../ui/code";
+import { Icon } from "../ui/Icon";
+import type { DrillJob } from "./job";
+import { ReportView } from "./Report";
+
+const EXAMPLE = `services:
+  web:
+    image: nginx:1.27
+    ports:
+      - "8080:80"
+  db:
+    image: postgres:17
+    environment:
+      POSTGRES_PASSWORD: example
+    volumes:
+      - data:/var/lib/postgresql/data
+
+volumes:
+  data:
+`;
+
+export function Drill({ app }: { app: App }) {
+  const job = app.drill;
+  const code = useRef<Code | undefined>(undefined);
+  const [source, outcome, running] = [job.source.value, job.outcome.value, job.running.value];
+  const result = outcome?.result;
+  const isCurrent = outcome?.input === job.input;
+  const error = useMemo(() => {
+    const position = `${source.path}:`;
+    if (!isCurrent || !(result instanceof Problem) || !result.detail.startsWith(position)) return undefined;
+    const [, line, message] = /^(?:(\d+): |.*?\bline (?=\d))(.*)/s.exec(result.detail.slice(position.length)) ?? [];
+    return message ? { line: Number.parseInt(line ?? message, 10), message: message.replace(/^\d+: /, "") } : undefined;
+  }, [result, isCurrent, source]);
+
+  return (
+    <main id="drill">
+      <div class="drill-intro">
+        <h1>{t("card_drill")}</h1>
+        <p>{t("drill_about")}</p>
+      </div>
+      <section class="drill-input" aria-labelledby="drill-file">
+        <div class="editor">
+          <div class="editor-bar">
+            <h2 id="drill-file">{source.path}</h2>
+            <small />
+            {!job.text.value && (
+              <Button label={t("drill_example")} onClick={() => job.setStack("stack.yml", EXAMPLE)} />
+            )}
+            {running ? (
+              <Button icon="stop" label={t("cancel")} onClick={() => job.simulator.stop()} />
+            ) : (
+              <Button
+                class="primary"
+                icon="play"
+                label={t("drill_run")}
+                disabled={!job.text.value.trim()}
+                onClick={() => job.run()}
+              />
+            )}
+          </div>
+          <CodeEditor
+            key={source}
+            text={job.text.value}
+            label={t("drill_file")}
+            placeholder={t("drill_placeholder")}
+            yaml
+            error={error}
+            onReady={(ready) => (code.current = ready)}
+            onChange={(text) => (job.text.value = text)}
+          />
+        </div>
+        <Options job={job} />
+      </section>
+      <section class="drill-output" aria-label={t("drill_report")}>
+        {running && <Progress job={job} />}
+        {!running && !result && <Introduction />}
+        {result instanceof Problem ? (
+          <div class="notice" role="alert">
+            <p>{t(result.id)}</p>
+            {result.detail && <pre>{result.detail}</pre>}
+          </div>
+        ) : (
+          result && (
+            <>
+              {!isCurrent && <p class="warning">{t("drill_outdated")}</p>}
+              <ReportView
+                result={result}
+                onLine={(line) => code.current?.goTo(line)}
+                onShow={(finding) => app.run(() => app.showFinding(result, finding))}
+              />
+            </>
+          )
+        )}
+      </section>
+    </main>
+  );
+}
+
+const Options = ({ job }: { job: DrillJob }) => (
+  <details class="drill-options">
+    <summary>
+      {t("drill_options")}
+      {Object.keys(job.files.value).length > 0 && (
+        <small>{t("drill_other_files", { files: Object.keys(job.files.value).join(", ") })}</small>
+      )}
+    </summary>
+    <label>
+      {t("drill_variables")}
+      <textarea
+        rows={3}
+        placeholder="TAG=1.27"
+        spellcheck={false}
+        autocapitalize="off"
+        value={job.variables.value}
+        onInput={(event) => (job.variables.value = event.currentTarget.value)}
+      />
+    </label>
+    <label>
+      {t("drill_seeds")}
+      <select value={job.seeds.value} onChange={(event) => (job.seeds.value = Number(event.currentTarget.value))}>
+        {[1, 3, 10].map((count) => (
+          <option key={count}>{count}</option>
+        ))}
+      </select>
+    </label>
+  </details>
+);
+
+const Introduction = () => (
+  <div class="drill-empty">
+    <Icon name="drill" />
+    <h2>{t("drill_experiments")}</h2>
+    <ul>
+      {["nodes", "quorum", "updates", "fixes"].map((name) => (
+        <li key={name}>{t(`drill_tries_${name}`)}</li>
+      ))}
+    </ul>
+  </div>
+);
+
+function Progress({ job }: { job: DrillJob }) {
+  const progress = job.simulator.progress.value;
+  const stage = !progress ? "drill_preparing" : progress.verifying ? "drill_verifying" : "drill_running";
+  return (
+    <div class="drill-empty">
+      <h2 id="drill-stage" aria-live="polite">
+        {t(stage)}
+      </h2>
+      <progress
+        key={stage}
+        aria-labelledby="drill-stage"
+        {...(progress && { value: progress.done, max: progress.total })}
+      />
+      <small>{progress && t("drill_runs", { done: progress.done, total: progress.total })}</small>
+    </div>
+  );
+}

@@ -1,0 +1,113 @@
+// The report of a drill. Its findings are in English in every language, as on the command line.
+
+import { t } from "../messages";
+import { download } from "../transfer";
+import { Button } from "../ui/Button";
+import { Icon } from "../ui/Icon";
+import type { DrillResult, Finding } from "./types";
+
+interface Actions {
+  onLine(line: number): void;
+  onShow(finding: Finding): void;
+}
+
+/** Sets the text between backticks as code. */
+const Prose = ({ text }: { text: string }) => (
+  <>{text.split("`").map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}</>
+);
+
+export function ReportView({ result: { report, json, patch }, ...actions }: { result: DrillResult } & Actions) {
+  const tone = !report.passed ? "failure" : report.groups.length || report.caveats.length ? "hint" : "success";
+  return (
+    <>
+      <div class={`callout ${tone}`} role="status" lang="en">
+        <h2 id="verdict">
+          <Icon name={tone === "success" ? "check" : "alert"} />
+          {report.verdict}
+        </h2>
+        {[report.scope, ...report.caveats].map((text) => (
+          <p key={text}>
+            <Prose text={text} />
+          </p>
+        ))}
+      </div>
+      <div class="buttons">
+        {patch && <Button icon="download" label={t("drill_patch")} onClick={() => download("drill.patch", patch)} />}
+        <Button icon="download" label={t("drill_json")} onClick={() => download("drill.json", json)} />
+      </div>
+      {report.groups.map(({ id, level, summary, parts }) => (
+        <article key={id} class="finding-group">
+          <h3>
+            <span class={`finding-level level-${level}`}>{t(`drill_${level}`)}</span>
+            <span lang="en">{summary}</span>
+            <code>{id}</code>
+          </h3>
+          {parts
+            .flatMap((part) => part.findings)
+            .map((finding, index) => (
+              <FindingView key={index} finding={finding} {...actions} />
+            ))}
+        </article>
+      ))}
+      {report.revealed && <p lang="en">{report.revealed}</p>}
+      <List title={t("drill_ignored")} items={report.ignored.map((it) => `${it.message} (${it.id}): ${it.reason}`)} />
+      {report.tables.length > 0 && (
+        <details>
+          <summary>{t("drill_measurements")}</summary>
+          {report.tables.map(([title, { head, rows }]) => (
+            <table key={title} lang="en">
+              <caption>{title}</caption>
+              {[head, ...rows].map((row, index) => (
+                <tr key={index}>
+                  {row.map((cell, column) => (index ? <td key={column}>{cell}</td> : <th key={column}>{cell}</th>))}
+                </tr>
+              ))}
+            </table>
+          ))}
+        </details>
+      )}
+      <List title={t("drill_assumptions")} items={report.assumptions} />
+    </>
+  );
+}
+
+function FindingView({ finding, onLine, onShow }: { finding: Finding } & Actions) {
+  const label = finding.verified ? "drill_fix_verified" : finding.yaml ? "drill_fix_unverified" : "drill_advice";
+  return (
+    <div class="finding">
+      <p lang="en">
+        <Prose text={finding.message} />
+      </p>
+      <p class="finding-fix">
+        <strong class={finding.verified ? "verified" : undefined}>{t(label)}</strong>{" "}
+        <span lang="en">
+          <Prose text={finding.fix} />
+        </span>
+      </p>
+      {finding.manual && <p class="warning">{t("drill_manual", { reason: finding.manual })}</p>}
+      {finding.yaml && <pre>{finding.yaml.trimEnd()}</pre>}
+      <div class="buttons">
+        {finding.experiment && <Button icon="play" label={t("drill_show")} onClick={() => onShow(finding)} />}
+        <Button class="quiet" label={`${finding.file}:${finding.line}`} onClick={() => onLine(finding.line)} />
+      </div>
+    </div>
+  );
+}
+
+function List({ title, items }: { title: string; items: string[] }) {
+  if (!items.length) return null;
+  return (
+    <details>
+      <summary>
+        {title} ({items.length})
+      </summary>
+      <ul lang="en">
+        {items.map((text) => (
+          <li key={text}>
+            <Prose text={text} />
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}

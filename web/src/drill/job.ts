@@ -1,0 +1,65 @@
+// The drill's input and result. They outlive the page, so that the user can come back from a finding's run.
+// A stack file may hold secrets, so it is never stored.
+
+import { signal } from "@preact/signals";
+import { fromBase64, isYaml, toBase64 } from "../files";
+import { type Files, Problem } from "../protocol";
+import { Simulator } from "../simulator";
+import type { DrillResult } from "./types";
+
+export class DrillJob {
+  /** The file that was last put into the editor. */
+  readonly source = signal({ path: "stack.yml" });
+  readonly text = signal("");
+  /** The files that the stack may refer to, in Base64. */
+  readonly files = signal<Files>({});
+  readonly variables = signal("");
+  /** As many as `swarmlab drill` uses. */
+  readonly seeds = signal(10);
+  readonly running = signal(false);
+  /** The outcome of the last drill, and its input. */
+  readonly outcome = signal<{ input: string; result: DrillResult | Problem } | undefined>(undefined);
+  /** A worker of its own, so that cancelling loses nothing else. */
+  readonly simulator = new Simulator();
+
+  /** Changes whenever a drill could give another result. */
+  get input() {
+    return JSON.stringify([this.source.value.path, this.text, this.files, this.variables, this.seeds]);
+  }
+
+  setStack(path: string, text: string) {
+    this.text.value = text;
+    this.source.value = { path };
+  }
+
+  /** Puts the stack among dropped files into the editor, and keeps the others. */
+  load(dropped: Files) {
+    const texts = Object.entries(dropped)
+      .filter(([path]) => isYaml(path))
+      .map(([path, content]) => ({ path, text: new TextDecoder().decode(fromBase64(content)) }));
+    const stacks = texts.filter(({ text }) => texts.length === 1 || /^services:/m.test(text));
+    if (stacks.length > 1) throw new Problem("several_stacks", stacks.map(({ path }) => path).join("\n"));
+    const [stack] = stacks;
+    if (stack?.text.includes("\ufffd")) throw new Problem("not_utf8", stack.path);
+    // A YAML file without services that arrives later is a configuration file of the stack.
+    const isNew = stack && (!this.text.value || /^services:/m.test(stack.text));
+    const others = Object.entries(dropped).filter(([path]) => !isNew || path !== stack.path);
+    this.files.value = { ...(isNew ? {} : this.files.value), ...Object.fromEntries(others) };
+    if (isNew) this.setStack(stack.path, stack.text);
+  }
+
+  async run() {
+    if (this.running.value) return;
+    const [{ path }, input] = [this.source.value, this.input];
+    const files = { ...this.files.value, [path]: toBase64(new TextEncoder().encode(this.text.value)) };
+    this.running.value = true;
+    this.outcome.value = undefined;
+    const result = await this.simulator
+      .call("drill", { path, files, variables: this.variables.value, seeds: this.seeds.value })
+      .catch((problem: Problem) => (problem.id === "stopped" ? new Problem("drill_cancelled") : problem));
+    // WebAssembly memory never shrinks.
+    this.simulator.stop();
+    this.outcome.value = { input, result };
+    this.running.value = false;
+  }
+}

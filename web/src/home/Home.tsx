@@ -1,0 +1,130 @@
+// The start page.
+
+import { useEffect, useState } from "preact/hooks";
+import type { App } from "../app";
+import { formatLink } from "../link";
+import { language, t } from "../messages";
+import type { Catalogue } from "../protocol";
+import { deleteLab, progress, type SavedLab, savedLabs, student } from "../storage";
+import { downloadRecording } from "../transfer";
+import { Button } from "../ui/Button";
+import { Icon, type IconName } from "../ui/Icon";
+import { Hero } from "./Hero";
+
+export function Home({ app }: { app: App }) {
+  const catalogue = app.catalogue.value;
+  const first = (state: string) => catalogue?.lessons.find(({ id }) => progress(id) === state)?.id;
+  return (
+    <main id="home">
+      <Hero />
+      <nav class="cards">
+        <Card name="course" icon="course" href={formatLink({ lesson: first("started") ?? first("new") ?? "1" })} />
+        <Card name="quorum" icon="fault" href="#scenario=lose-quorum&at=20s&view=2&play" />
+        <Card name="sandbox" icon="terminal" href="#sandbox" />
+        <Card name="drill" icon="drill" href="#drill" />
+        <Card name="policies" icon="chart" href="#policies" />
+      </nav>
+      <SavedLabs />
+      {catalogue && <Course app={app} catalogue={catalogue} />}
+      <details>
+        <summary>
+          <h2>{t("scenarios")}</h2>
+        </summary>
+        <ul class="tiles" lang="en">
+          {catalogue?.scenarios.map(({ name, about }) => (
+            <li key={name}>
+              <a href={formatLink({ scenario: name, play: "1" })} title={about}>
+                <Caption title={name} note={about} />
+              </a>
+            </li>
+          ))}
+        </ul>
+      </details>
+      <footer>
+        {t("footer")} {app.worksOffline.value && <span id="offline">{t("offline")}</span>}{" "}
+        <a href="LICENSES.txt">{t("licences")}</a>
+      </footer>
+    </main>
+  );
+}
+
+const Card = ({ name, icon, href }: { name: string; icon: IconName; href: string }) => (
+  <a class={`card card-${name}`} href={href}>
+    <Icon name={icon} />
+    <strong>{t(`card_${name}`)}</strong>
+    <span>{t(`card_${name}_about`)}</span>
+  </a>
+);
+
+const Caption = ({ title, note }: { title: string; note: string }) => (
+  <span class="tile-caption">
+    <strong>{title}</strong>
+    <small>{note}</small>
+  </span>
+);
+
+function Course({ app, catalogue: { lessons, custom } }: { app: App; catalogue: Catalogue }) {
+  const done = lessons.filter(({ id }) => ["assisted", "done"].includes(progress(id))).length;
+  return (
+    <section id="course">
+      <div class="heading">
+        <h2>{t("course")}</h2>
+        <small>{t("course_progress", { done, count: lessons.length })}</small>
+        {custom && <Button label={t("remove_course")} onClick={() => app.run(() => app.setCourse(null))} />}
+        <Button label={t("open_folder")} onClick={() => document.getElementById("folder")?.click()} />
+        <Button
+          label={student() ? t("student_is", { id: student() }) : t("student_enter")}
+          onClick={() => app.run(() => app.identify())}
+        />
+      </div>
+      <ol id="lessons" class="tiles">
+        {lessons.map(({ id, number, title, minutes }) => (
+          <li key={id}>
+            <a href={formatLink({ lesson: id })}>
+              <span class={`tile-badge ${progress(id)}`}>{number}</span>
+              <Caption title={title} note={t(`lesson_${progress(id)}`, { minutes })} />
+            </a>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+function SavedLabs() {
+  const [labs, setLabs] = useState(savedLabs);
+  useEffect(() => {
+    // Another tab has saved or deleted a lab.
+    const reload = () => setLabs(savedLabs());
+    addEventListener("storage", reload);
+    return () => removeEventListener("storage", reload);
+  }, []);
+  const remove = ({ id, title }: SavedLab) => {
+    if (confirm(t("delete_confirm", { title }))) deleteLab(id);
+    setLabs(savedLabs());
+  };
+  if (!labs.length) return null;
+  return (
+    <section>
+      <h2>{t("saved_labs")}</h2>
+      <ul id="saved" class="tiles">
+        {labs.map((lab) => {
+          const date = new Date(lab.savedAt).toLocaleString(language(), { dateStyle: "medium", timeStyle: "short" });
+          return (
+            <li key={lab.id}>
+              <a href={formatLink({ lab: lab.id })}>
+                <Caption title={lab.title} note={lab.student ? `${date} · ${lab.student}` : date} />
+              </a>
+              <Button
+                class="quiet"
+                label={t("download")}
+                onClick={() => downloadRecording(lab.recording, lab.lesson, lab.student)}
+              />
+              <Button class="quiet" label={t("delete")} onClick={() => remove(lab)} />
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,183 @@
+// The lesson panel. Every control sends the line that a student would type in the terminal UI.
+
+import { useLayoutEffect, useRef } from "preact/hooks";
+import type { Lab } from "../lab";
+import { t } from "../messages";
+import { Button } from "../ui/Button";
+import { Icon, type IconName } from "../ui/Icon";
+import type { Block, Span, Tone } from "./types";
+
+const ICONS: Record<Tone, IconName> = { info: "info", hint: "hint", success: "check", failure: "alert" };
+
+export function Lesson({ lab }: { lab: Lab }) {
+  const view = lab.lessonView.value;
+  const body = useRef<HTMLDivElement>(null);
+  const page = `${view?.position} ${view?.phase}`;
+  const previous = useRef({ page, blocks: view?.blocks.length });
+  useLayoutEffect(() => {
+    const { current } = previous;
+    previous.current = { page, blocks: view?.blocks.length };
+    if (current.page !== page) {
+      body.current?.scrollTo(0, 0);
+      // In the stacked layout the whole page scrolls.
+      body.current?.parentElement?.firstElementChild?.scrollIntoView({ block: "nearest" });
+    } else if ((view?.blocks.length ?? 0) > (current.blocks ?? 0)) {
+      body.current?.lastElementChild?.scrollIntoView({ block: "nearest" });
+    }
+  }, [page, view?.blocks.length]);
+  if (!view) return null;
+
+  const [done, total] = view.progress;
+  return (
+    <section class="lesson" aria-labelledby="lesson-title" data-phase={view.phase}>
+      <div class="lesson-head">
+        <small>{view.position}</small>
+        <h2 id="lesson-title">{view.title}</h2>
+        {total > 1 && <progress value={done} max={total} aria-label={t("lesson_progress")} />}
+      </div>
+      {/* A countdown among the goals would be read out at every change. */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+      <div class="lesson-body" ref={body} aria-live="polite" aria-busy={lab.running} tabIndex={0}>
+        <Blocks blocks={view.blocks} lab={lab} disabled={view.past} />
+      </div>
+      <div class="lesson-actions">
+        {view.past && <Button class="primary" label={t("return_to_lesson")} onClick={() => lab.send("now")} />}
+        {view.actions.map(({ kind, line, primary }) => (
+          <Button
+            key={primary || kind}
+            class={primary ? "primary" : ""}
+            label={t(`action_${kind}`)}
+            onClick={() => lab.send({ lesson: line })}
+          />
+        ))}
+      </div>
+    </section>
+  );
+}
+
+interface Context {
+  lab: Lab;
+  /** The lesson is viewed in the past, where it takes no input. */
+  disabled: boolean;
+}
+
+const Blocks = ({ blocks, ...context }: { blocks: Block[] } & Context) => (
+  <>
+    {blocks.map((block, index) => (
+      <BlockView key={index} block={block} {...context} />
+    ))}
+  </>
+);
+
+function BlockView({ block, lab, disabled }: { block: Block } & Context) {
+  const answer = (line: string) => lab.send({ lesson: line });
+  const text = (spans: Span[]) => <Spans spans={spans} onCommand={(insert) => lab.send({ insert })} />;
+  if (block === "confidence") {
+    return (
+      <fieldset class="lesson-confidence" disabled={disabled}>
+        <legend>{t("confidence")}</legend>
+        {["1", "2", "3"].map((level) => (
+          <Button key={level} label={t(`confidence_${level}`)} onClick={() => answer(level)} />
+        ))}
+      </fieldset>
+    );
+  }
+  if ("paragraph" in block) return <p>{text(block.paragraph)}</p>;
+  if ("list" in block) {
+    return (
+      <ul>
+        {block.list.map((item, index) => (
+          <li key={index}>{text(item)}</li>
+        ))}
+      </ul>
+    );
+  }
+  if ("commands" in block) {
+    return (
+      <div class="lesson-commands" translate={false}>
+        {block.commands.map(({ line, next }, index) => (
+          <button
+            key={index}
+            type="button"
+            class={next ? "next" : undefined}
+            title={t("run_command")}
+            disabled={disabled}
+            onClick={() => lab.send({ run: line })}
+          >
+            <code>{line}</code>
+            <Icon name="play" />
+          </button>
+        ))}
+      </div>
+    );
+  }
+  if ("options" in block) {
+    return (
+      <div class="lesson-options">
+        {block.options.map(({ label, text, chosen }) => (
+          <button key={label} type="button" aria-pressed={chosen} disabled={disabled} onClick={() => answer(label)}>
+            <kbd>{label}</kbd>
+            <span>
+              <Spans spans={text} />
+            </span>
+          </button>
+        ))}
+      </div>
+    );
+  }
+  if ("goals" in block) {
+    return (
+      <div class="lesson-goals">
+        <h3>{t("goals")}</h3>
+        <ul>
+          {block.goals.map((goal, index) => (
+            <li key={index} class={goal.met ? "met" : undefined}>
+              <span class="lesson-tick" role="img" aria-label={t(goal.met ? "goal_met" : "goal_open")}>
+                {goal.met && <Icon name="check" />}
+              </span>
+              <span>{text(goal.text)}</span>
+            </li>
+          ))}
+        </ul>
+      </div>
+    );
+  }
+  const { tone, title, blocks } = block.note;
+  return (
+    <div class={`callout ${tone}`}>
+      {title && (
+        <h3>
+          <Icon name={ICONS[tone]} />
+          {title}
+        </h3>
+      )}
+      <Blocks blocks={blocks} lab={lab} disabled={disabled} />
+    </div>
+  );
+}
+
+/** Without `onCommand`, as inside a button, nothing in the text can be clicked. */
+const Spans = ({ spans, onCommand }: { spans: Span[]; onCommand?(line: string): void }) => (
+  <>
+    {spans.map((span, index) => {
+      if ("text" in span) return span.text;
+      if ("link" in span) {
+        if (!onCommand) return span.link;
+        return (
+          <a key={index} href={span.link} target="_blank" rel="noopener noreferrer">
+            {span.link}
+          </a>
+        );
+      }
+      const code = "code" in span ? span.code : span.command;
+      if ("code" in span || !onCommand) return <code key={index}>{code}</code>;
+      // A button element could not be broken across lines. From the keyboard, typing is quicker than tabbing here.
+      return (
+        // biome-ignore lint/a11y/useKeyWithClickEvents: see above
+        <code key={index} class="insertable" title={t("insert_command")} onClick={() => onCommand(code)}>
+          {code}
+        </code>
+      );
+    })}
+  </>
+);

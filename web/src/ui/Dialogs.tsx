@@ -1,0 +1,85 @@
+// The modal dialogs. Each is open for as long as it is rendered.
+
+import type { ComponentChildren } from "preact";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { t } from "../messages";
+import type { SharedLink } from "../share";
+import { student } from "../storage";
+import { copy } from "../transfer";
+import { Button } from "./Button";
+
+interface Props {
+  title: string;
+  /** Receives the value of the submit button, which is empty for Esc. */
+  onClose(value: string): void;
+  children: ComponentChildren;
+}
+
+export function Dialog({ title, onClose, children }: Props) {
+  const [dialog, id] = [useRef<HTMLDialogElement>(null), useId()];
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} aria-labelledby={id} onClose={(event) => onClose(event.currentTarget.returnValue)}>
+      <form method="dialog">
+        <h2 id={id}>{title}</h2>
+        {children}
+      </form>
+    </dialog>
+  );
+}
+
+export const Submit = ({ value, primary }: { value: string; primary?: boolean }) => (
+  <button type="submit" class={primary ? "button primary" : "button"} value={value}>
+    {t(value)}
+  </button>
+);
+
+export function StudentDialog({ onClose }: { onClose(id?: string): void }) {
+  const field = useRef<HTMLInputElement>(null);
+  const answers: Record<string, () => string | undefined> = {
+    continue: () => field.current?.value.trim(),
+    student_skip: () => "",
+  };
+  return (
+    <Dialog title={t("student_id")} onClose={(answer) => onClose(answers[answer]?.())}>
+      <p>{t("student_about")}</p>
+      <input
+        ref={field}
+        aria-label={t("student_id")}
+        defaultValue={student()}
+        maxLength={64}
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+      />
+      <div class="buttons">
+        <Submit value="continue" primary />
+        <Submit value="student_skip" />
+      </div>
+    </Dialog>
+  );
+}
+
+export function ShareDialog({ link: { url, warnings }, onClose }: { link: SharedLink; onClose(): void }) {
+  const [status, setStatus] = useState("share_length");
+  return (
+    <Dialog title={t("share_title")} onClose={onClose}>
+      <p>{t("share_about")}</p>
+      {warnings.map((text) => (
+        <p key={text} class="warning">
+          {text}
+        </p>
+      ))}
+      <input aria-label={t("share_link")} value={url} readOnly onFocus={(event) => event.currentTarget.select()} />
+      <div class="buttons">
+        <Button
+          class="primary"
+          label={t("share_copy")}
+          onClick={async () => setStatus((await copy(url)) ? "copied" : "copy_failed")}
+        />
+        <Submit value="close" />
+        <small aria-live="polite">{t(status, { count: url.length })}</small>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,94 @@
+// What surrounds every page: the toolbar, notices, dialogs and file input.
+
+import { useEffect, useState } from "preact/hooks";
+import type { App } from "../app";
+import { Drill } from "../drill/Drill";
+import { chosen, dropped } from "../files";
+import { Home } from "../home/Home";
+import { LabPage } from "../lab/LabPage";
+import { t } from "../messages";
+import { dismiss, notices, report } from "../notices";
+import { Button } from "./Button";
+import { ShareDialog, StudentDialog } from "./Dialogs";
+import { Toolbar } from "./Toolbar";
+
+const MAX_DETAIL_LENGTH = 4000;
+
+export function Shell({ app }: { app: App }) {
+  const [page, lab] = [app.page.value, app.lab];
+  const [onStudent, shared] = [app.onStudent.value, app.shared.value];
+  const pick = ({ currentTarget: picker }: { currentTarget: HTMLInputElement }) => {
+    const files = picker.files ? chosen(picker.files) : [];
+    // The same file can be chosen again after it has been edited.
+    picker.value = "";
+    app.run(() => app.import(files));
+  };
+  return (
+    <div class="shell" data-page={lab ? "lab" : String(page)}>
+      {!lab?.presenting.value && <Toolbar app={app} />}
+      {page === "loading" && <p class="loading">{t("loading")}</p>}
+      {page === "home" && <Home app={app} />}
+      {page === "drill" && <Drill app={app} />}
+      {lab && <LabPage key={lab} lab={lab} />}
+      <Notices app={app} />
+      <DropZone app={app} />
+      <input id="files" type="file" multiple hidden onChange={pick} />
+      <input id="folder" type="file" {...{ webkitdirectory: true }} hidden onChange={pick} />
+      {onStudent && <StudentDialog onClose={onStudent} />}
+      {shared && <ShareDialog link={shared} onClose={() => (app.shared.value = undefined)} />}
+    </div>
+  );
+}
+
+const Notices = ({ app }: { app: App }) => (
+  <aside id="notices" aria-label={t("notices")}>
+    {notices.value.map(({ id, detail, role, actions }) => (
+      <div key={id} class="notice" role={role}>
+        <p>{t(id)}</p>
+        <Button class="quiet compact" icon="close" label={t("close")} onClick={() => dismiss(id)} />
+        {detail && <pre>{detail.slice(0, MAX_DETAIL_LENGTH)}</pre>}
+        {actions.length > 0 && (
+          <div class="buttons">
+            {actions.map(({ message, run }, index) => (
+              <Button
+                key={message}
+                class={index ? "" : "primary"}
+                label={t(message)}
+                onClick={() => {
+                  dismiss(id);
+                  run();
+                }}
+              />
+            ))}
+          </div>
+        )}
+      </div>
+    ))}
+    {app.simulator.busy.value && (
+      <div class="notice" aria-live="polite">
+        <p>{t("busy")}</p>
+        <Button label={t("stop")} onClick={() => app.simulator.stop()} />
+      </div>
+    )}
+  </aside>
+);
+
+function DropZone({ app }: { app: App }) {
+  const [visible, setVisible] = useState(false);
+  useEffect(() => {
+    const handle = (event: DragEvent) => {
+      if (!event.dataTransfer?.types.includes("Files")) return;
+      event.preventDefault();
+      // The editor would paste the file's text.
+      event.stopPropagation();
+      setVisible(event.type !== "drop");
+      if (event.type === "drop") dropped(event.dataTransfer).then((files) => app.run(() => app.import(files)), report);
+    };
+    for (const type of ["dragenter", "dragover", "drop"] as const) addEventListener(type, handle, true);
+  }, [app]);
+  return (
+    <div class="drop" hidden={!visible} aria-hidden="true" onDragLeave={() => setVisible(false)}>
+      {t("drop")}
+    </div>
+  );
+}
