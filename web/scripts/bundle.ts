@@ -17,12 +17,8 @@ const fonts: Plugin = {
     const kept = all.filter((character) => CHARACTERS.test(character)).join("");
     plugin.onLoad({ filter: /\.(ttf|woff2)$/ }, async ({ path }) => {
       const variationAxes = path.includes("wght") ? { wght: { min: 400, max: 700 } } : undefined;
-      const contents = await subsetFont(readFileSync(path), kept, {
-        targetFormat: "woff2",
-        noHinting: true,
-        variationAxes,
-      });
-      return { contents, loader: "file" };
+      const options = { targetFormat: "woff2", noHinting: true, variationAxes } as const;
+      return { contents: await subsetFont(readFileSync(path), kept, options), loader: "file" };
     });
   },
 };
