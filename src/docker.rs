@@ -160,6 +160,24 @@ pub fn command_named(args: &[String]) -> Option<(&'static str, usize)> {
     shortest.map(|name| (name, count))
 }
 
+/// The flags and arguments of a valid command line that starts with `docker`, in a form that ignores how they were spelled:
+/// `-dp 80:80` becomes `--detach` and `--publish 80:80`.
+pub(crate) fn canonical_arguments(words: &[String]) -> Option<Vec<String>> {
+    let (_, args) = words.split_first().filter(|(program, _)| *program == "docker")?;
+    let Resolved::Run(invocation) = invocation::resolve(args) else { return None };
+    let mut names: Vec<&str> = invocation.flags.given().collect();
+    names.sort_unstable();
+    names.dedup();
+    let flags = names.into_iter().flat_map(|name| {
+        invocation.flags.all(name).map(move |value| match value {
+            "true" => format!("--{name}"),
+            "false" => format!("--{name}=false"),
+            _ => format!("--{name} {value}"),
+        })
+    });
+    Some(flags.chain(invocation.flags.arguments.iter().cloned()).collect())
+}
+
 /// One `docker ...` process.
 #[derive(Clone, Debug)]
 pub struct Client {

@@ -13,11 +13,13 @@ mod flow;
 pub mod grade;
 mod guide;
 mod input;
+mod keep;
 mod line;
 mod notice;
 mod presenter;
 pub mod progress;
 mod read;
+mod rehearsal;
 mod replay;
 mod restore;
 mod seat;
@@ -166,6 +168,14 @@ pub struct Choice {
 /// Returns all problems found in the file.
 pub fn parse_lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
     read::lesson(path, text)
+}
+
+impl Prediction {
+    /// Whether the outcome is the one that the solution produces. Any other means that the student did something else than
+    /// the experiment in the question.
+    fn took_place(&self, outcome: &PredictionOutcome) -> bool {
+        matches!(outcome.right[..], [only] if self.options[only].misconception.is_none())
+    }
 }
 
 impl Lesson {

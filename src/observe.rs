@@ -308,6 +308,14 @@ pub trait View {
     fn typed(&self, _words: &str, _printed: Option<&str>, _success: Option<bool>) -> Result<bool, String> {
         Err("no step of a lesson has begun".into())
     }
+    /// Whether the comma-separated `items`, apart from those in `except`, are preserved in the current lesson step.
+    ///
+    /// # Errors
+    ///
+    /// Fails outside a lesson step, or if an item is invalid.
+    fn kept(&self, _items: &str, _except: &str) -> Result<bool, String> {
+        Err("no step of a lesson has begun".into())
+    }
     /// The world, if this view shows all of it unchanged. Watched conditions are then evaluated incrementally.
     fn as_world(&self) -> Option<&World> {
         None

@@ -1,5 +1,7 @@
 //! `swarmlab check`: validates scenarios without running them, and validates lessons by playing them.
 
+pub mod lessons;
+
 use crate::command::{lesson, load};
 use std::path::PathBuf;
 

@@ -1,11 +1,11 @@
 //! Finds and reads courses on disk, and validates them for `swarmlab check`.
 
+use super::check::lessons::Loaded;
 use super::read_text;
 use include_dir::{Dir, include_dir};
 use std::path::{Path, PathBuf};
 use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::lesson::trial::validate;
-use swarmlab::lesson::{Course, FileErrors, Sources};
+use swarmlab::lesson::{Course, FileErrors, Sources, TranslatedCourse};
 
 /// The file that makes a folder a course.
 pub const COURSE: &str = "course.toml";
@@ -107,36 +107,19 @@ pub fn check(folder: &Path, only: Option<&str>) -> u8 {
         unreadable.iter().for_each(|(path, problem)| errln!("{display_path}/{path}: {problem}"));
         return 2;
     }
-    let (course, errors) = Course::read(&display_path, &sources);
+    let (course, errors) = TranslatedCourse::read(&display_path, &sources);
     let is_relevant = |errors: &&FileErrors| match only {
         Some(only) => !errors.path.contains('/') || !is_of_other_lesson(&errors.path, &display_path, only),
         None => true,
     };
     let errors: Vec<&FileErrors> = errors.iter().filter(is_relevant).collect();
     errors.iter().for_each(|errors| err!("{}", errors.render()));
-    let mut status = if errors.is_empty() { 0 } else { 2 };
-    let mut missing = Vec::new();
-    for entry in course.lessons.iter().filter(|entry| only.is_none_or(|only| entry.folder == only)) {
-        let path = format!("{}/lesson.toml", entry.folder);
-        let Some(lesson) = &entry.lesson else {
-            if !sources.contains_key(&path) {
-                missing.push(entry.folder.as_str());
-            }
-            continue;
-        };
-        let problems = validate(lesson);
-        if problems.is_empty() {
-            if errors.iter().any(|errors| errors.path.contains(&format!("{}/", entry.folder))) {
-                continue;
-            }
-            let predictions: usize = lesson.steps.iter().map(|step| step.predictions.len()).sum();
-            outln!("{display_path}/{}: ok ({} steps, {predictions} predictions)", entry.folder, lesson.steps.len());
-            continue;
-        }
-        status = status.max(1);
-        let text = sources.get(&path).map_or("", String::as_str);
-        err!("{}", FileErrors::of(&format!("{display_path}/{path}"), text, problems).render());
-    }
+    let chosen = course.lessons.iter().filter(|entry| only.is_none_or(|only| entry.folder == only));
+    let (loaded, absent): (Vec<_>, Vec<_>) = chosen.partition(|entry| entry.lesson.is_some());
+    let played = Loaded { course: &course, path: &display_path, sources: &sources, errors: &errors }.play(&loaded);
+    let status = played.max(if errors.is_empty() { 0 } else { 2 });
+    let folders = absent.iter().map(|entry| entry.folder.as_str());
+    let missing: Vec<&str> = folders.filter(|folder| !sources.contains_key(&format!("{folder}/lesson.toml"))).collect();
     if let Some(only) = only
         && !course.lessons.iter().any(|entry| entry.folder == only)
     {

@@ -117,7 +117,8 @@ impl TranslatedCourse {
         let folder = folder.trim_end_matches('/');
         let mut reader =
             Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), texts: BTreeMap::new() };
-        let mut course = reader.file("course.toml", course).unwrap_or_default();
+        let index = reader.file("course.toml", |file, top| (course(file, top), fails_on_detours(file, top)));
+        let (mut course, fails_on_detours) = index.unwrap_or_default();
         let beliefs = reader.optional_file("misconceptions.toml", |_, top| tables_by_name(top, languages));
         course.misconceptions =
             beliefs.iter().map(|(id, texts)| (id.clone(), Misconception { belief: by_language(texts) })).collect();
@@ -126,7 +127,7 @@ impl TranslatedCourse {
         for index in 0..course.lessons.len() {
             reader.lesson(&mut course, index);
         }
-        (Self { course, words: reader.texts, misconception_texts: beliefs }, reader.errors)
+        (Self { course, words: reader.texts, misconception_texts: beliefs, fails_on_detours }, reader.errors)
     }
 }
 
@@ -375,6 +376,16 @@ fn course(file: &File, top: &Table) -> Course {
         table.done();
     }
     course
+}
+
+/// Reads `detours = "error"` or `"warning"`.
+fn fails_on_detours(file: &File, top: &Table) -> bool {
+    let Some(level) = top.text("detours") else { return false };
+    if !["error", "warning"].contains(&level.text.as_str()) {
+        let problem = Problem::new(level.span, format!("invalid value {:?} for `detours`", level.text));
+        file.problem(problem.help("use \"error\" or \"warning\""));
+    }
+    level.text == "error"
 }
 
 /// Reads a text in one or more languages: `en = "..", ru = ".."`.

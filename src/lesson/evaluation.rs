@@ -5,10 +5,12 @@
 //! not complete a step.
 
 use super::Step;
+use super::keep::{Inventory, Keep, Loss};
 use crate::engine::Time;
+use crate::i18n::{self, Locale};
 use crate::observe::{Container, Host, Network, Node, Raft, Root, Service, Task, Text, View, WorldView};
-use crate::predicate::{UnmetCondition, Verdict, Watcher};
-use crate::session::{Session, is_read_only_line};
+use crate::predicate::{Subject, UnmetCondition, Verdict, Watcher};
+use crate::session::{Session, TerminalId, is_read_only_line};
 use crate::swarm::world::load::RequestStats;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,6 +24,8 @@ pub struct StepView<'a> {
     commands_before: usize,
     /// If set, the indices of the read-only commands that count.
     counted: Option<&'a BTreeSet<usize>>,
+    /// What `kept` compares with, instead of the start of the step.
+    baseline: Option<&'a Inventory>,
 }
 
 /// Whether a command is read-only. `load` is excluded, because it takes too long to make the student repeat it.
@@ -38,6 +42,7 @@ impl<'a> StepView<'a> {
             session,
             commands_before: start.done(),
             counted: None,
+            baseline: None,
         }
     }
 }
@@ -89,6 +94,13 @@ impl View for StepView<'_> {
                 && printed.is_none_or(|text| record.printed(text))
         }))
     }
+    fn kept(&self, items: &str, except: &str) -> Result<bool, String> {
+        let (keep, now) = (Keep::parse(items, except)?, Inventory::of(self.now.0));
+        Ok(match self.baseline {
+            Some(baseline) => keep.losses(baseline, &now).is_empty(),
+            None => keep.losses(&Inventory::of(self.before.0), &now).is_empty(),
+        })
+    }
     fn stamp(&self, root: Root) -> u64 {
         match root {
             Root::Typed => self.session.done() as u64,
@@ -113,6 +125,19 @@ pub struct PredictionOutcome {
 pub struct StepEvaluator {
     step: Arc<Step>,
     start_session: Arc<Session>,
+    /// The session when the step was completed or failed.
+    end_session: Option<Arc<Session>>,
+    /// The lesson's terminal, if the step is part of a lesson.
+    teacher: Option<TerminalId>,
+    /// The cluster that the step must preserve.
+    baseline: Arc<Inventory>,
+    /// The step's fault has not finished. Its changes are not losses, and become part of the baseline.
+    awaits_fault: bool,
+    /// What was lost at the time of the violation.
+    losses: Vec<Loss>,
+    has_failed_at_start: bool,
+    /// The check has passed while the student's command was attached to a container.
+    was_held: bool,
     check: Watcher,
     /// Number of finished commands processed.
     commands_seen: usize,
@@ -138,6 +163,13 @@ impl StepEvaluator {
         let watcher = |condition: &crate::predicate::Condition| Watcher::new(condition.clone());
         Self {
             start_session: Arc::new(session.clone()),
+            end_session: None,
+            teacher: None,
+            baseline: Arc::new(Inventory::of(session.world())),
+            awaits_fault: false,
+            losses: Vec::new(),
+            has_failed_at_start: false,
+            was_held: false,
             check: watcher(&step.check),
             commands_seen: session.done(),
             counted: BTreeSet::new(),
@@ -150,6 +182,79 @@ impl StepEvaluator {
             done: None,
             step,
         }
+    }
+
+    /// Like [`Self::begin`], for a step that must preserve `baseline`. It fails at once if something is already lost.
+    pub(super) fn begin_in_lesson(
+        step: Arc<Step>,
+        session: &Session,
+        baseline: Arc<Inventory>,
+        teacher: TerminalId,
+    ) -> Self {
+        let awaits_fault = step.fault.is_some();
+        let mut evaluator = Self { teacher: Some(teacher), baseline, awaits_fault, ..Self::begin(step, session) };
+        evaluator.losses = evaluator.losses_in(session);
+        if evaluator.losses.is_empty() {
+            // The student may have created objects since the previous step.
+            evaluator.renew_baseline(session);
+        } else {
+            evaluator.broken = Some((session.world().now(), evaluator.rules.len() - 1, evaluator.losses_in_english()));
+            (evaluator.has_failed_at_start, evaluator.awaits_fault) = (true, false);
+        }
+        evaluator
+    }
+
+    fn renew_baseline(&mut self, session: &Session) {
+        self.baseline = Arc::new(Inventory::of(session.world()).or(&self.baseline));
+    }
+
+    pub(super) fn baseline(&self) -> &Inventory {
+        &self.baseline
+    }
+
+    pub(super) fn awaits_fault(&self) -> bool {
+        self.awaits_fault
+    }
+
+    /// Takes the state after the step's fault as the one to preserve.
+    pub(super) fn accept_fault(&mut self, session: &Session) {
+        self.awaits_fault = false;
+        self.renew_baseline(session);
+    }
+
+    /// What the step must preserve and `session` lacks.
+    pub(super) fn losses_in(&self, session: &Session) -> Vec<Loss> {
+        let keep = self.step.rules.last().and_then(Keep::of_rule);
+        keep.map(|keep| keep.losses(&self.baseline, &Inventory::of(session.world()))).unwrap_or_default()
+    }
+
+    /// What a failed attempt lost, one sentence each.
+    pub(super) fn losses(&self) -> Vec<i18n::Text> {
+        self.baseline.describe(&self.losses)
+    }
+
+    fn losses_in_english(&self) -> String {
+        i18n::Text::join(self.losses(), " ").render(Locale::ENGLISH)
+    }
+
+    /// Whether something was lost before the step began.
+    pub(super) fn has_failed_at_start(&self) -> bool {
+        self.has_failed_at_start
+    }
+
+    pub(super) fn was_held(&self) -> bool {
+        self.was_held
+    }
+
+    /// Whether a command of the student is attached to a container. Ctrl-C would stop the container, so the step waits.
+    pub(super) fn is_attached(&self, session: &Session) -> bool {
+        let mut terminals = session.terminals().iter().map(|terminal| terminal.id);
+        self.teacher.is_some_and(|teacher| terminals.any(|id| id != teacher && session.is_attached(id)))
+    }
+
+    /// The session when the step was completed or failed.
+    pub(super) fn end(&self) -> Option<&Session> {
+        self.end_session.as_deref()
     }
 
     /// When the step began.
@@ -171,7 +276,8 @@ impl StepEvaluator {
     pub fn look(&mut self, session: &Session) {
         let now = session.world().now();
         let start = self.start_session.clone();
-        let view = StepView::new(session, &start);
+        let baseline = self.baseline.clone();
+        let view = StepView { baseline: Some(&baseline), ..StepView::new(session, &start) };
         if self.is_over() {
             return;
         }
@@ -183,7 +289,7 @@ impl StepEvaluator {
         }
         // A violation from an earlier instant counts, even if it has just ended.
         if self.violation.as_ref().is_some_and(|(since, ..)| *since < now) {
-            self.broken = self.violation.take();
+            (self.broken, self.end_session) = (self.violation.take(), Some(Arc::new(session.clone())));
             return;
         }
         let held = |since: Option<Time>, stable| since.is_some_and(|since| now >= since && now - since >= stable);
@@ -194,21 +300,39 @@ impl StepEvaluator {
             }
             self.commands_seen = session.done();
         }
-        let check_view = StepView { counted: Some(&self.counted), ..StepView::new(session, &start) };
+        let check_view = StepView { counted: Some(&self.counted), ..view };
         let holds = *self.check.judge(&check_view).0 == Verdict::True;
         self.holds_since = if holds { self.holds_since.or(Some(now)) } else { None };
-        self.violation =
-            self.rules.iter_mut().zip(&self.step.rules).enumerate().find_map(|(index, (watcher, rule))| {
-                let wrong = if rule.holds { Verdict::False } else { Verdict::True };
-                let violated = *watcher.judge(&view).0 == wrong;
-                violated.then(|| (now, index, rule.condition.explain(&view)))
-            });
+        self.find_violation(session, &view);
         if (was_stable || held(self.holds_since, self.step.stable)) && self.violation.is_none() {
-            self.done = Some(now);
-            for index in 0..self.resolved.len() {
-                if self.resolved[index].is_none() {
-                    self.resolve(index, &view);
-                }
+            if self.is_attached(session) {
+                (self.was_held, self.holds_since) = (true, None);
+            } else {
+                self.complete(session);
+            }
+        }
+    }
+
+    fn find_violation(&mut self, session: &Session, view: &StepView) {
+        let mut rules = self.rules.iter_mut().zip(&self.step.rules);
+        let violated = rules.position(|(watcher, rule)| {
+            let wrong = if rule.holds { Verdict::False } else { Verdict::True };
+            !(self.awaits_fault && Keep::of_rule(rule).is_some()) && *watcher.judge(view).0 == wrong
+        });
+        self.losses = if violated.is_some() && !self.awaits_fault { self.losses_in(session) } else { Vec::new() };
+        self.violation = violated.map(|index| match self.losses.is_empty() {
+            true => (view.now(), index, self.step.rules[index].condition.explain(view)),
+            false => (view.now(), index, self.losses_in_english()),
+        });
+    }
+
+    /// Completes the step, and resolves the remaining predictions.
+    pub(super) fn complete(&mut self, session: &Session) {
+        let start = self.start_session.clone();
+        (self.done, self.end_session) = (Some(session.world().now()), Some(Arc::new(session.clone())));
+        for index in 0..self.resolved.len() {
+            if self.resolved[index].is_none() {
+                self.resolve(index, &StepView::new(session, &start));
             }
         }
     }
@@ -245,6 +369,11 @@ impl StepEvaluator {
     /// The unmet parts of the check, for display to the student.
     pub fn lacks(&self, session: &Session) -> Vec<UnmetCondition> {
         self.step.check.lacks(&self.view(session), self.step.challenge)
+    }
+
+    /// The objects that the unmet parts of the check are about.
+    pub(super) fn subjects(&self, session: &Session) -> Vec<Subject> {
+        self.step.check.subjects(&self.view(session))
     }
 
     /// Whether a matching command was run during the step, even if too early to count.

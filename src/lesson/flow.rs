@@ -4,6 +4,7 @@
 //! lesson's own terminal. Replaying a recording therefore reproduces the student's progress. A flow only reads the
 //! session; [`Guide`](super::Guide) types the notes.
 
+use super::keep::Inventory;
 use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::Time;
 use crate::observe::WorldView;
@@ -46,7 +47,7 @@ pub struct Answer {
 pub struct StepRecord {
     /// The answer to each prediction.
     pub answers: Vec<Option<Answer>>,
-    /// The outcome of each prediction.
+    /// The outcome of each prediction, or `None` if its experiment has not taken place.
     pub resolved: Vec<Option<PredictionOutcome>>,
     /// Hints that were opened before the step was done.
     pub hints: usize,
@@ -77,6 +78,10 @@ pub struct Flow {
     step_index: usize,
     phase: Phase,
     evaluator: Option<StepEvaluator>,
+    /// The cluster when the previous step was completed, or when the lesson began.
+    baseline: Arc<Inventory>,
+    /// Number of session inputs at that moment.
+    inputs_before_step: usize,
     /// The fault that the lesson must type next.
     pending_fault: Option<String>,
     /// The first unexpected input at the lesson's terminal, which indicates tampering.
@@ -102,6 +107,8 @@ impl Flow {
             step_index: 0,
             phase: Phase::Intro,
             evaluator: None,
+            baseline: Arc::new(Inventory::of(session.world())),
+            inputs_before_step: read,
             pending_fault: None,
             foul: None,
             records,
@@ -130,6 +137,31 @@ impl Flow {
 
     pub(super) fn inputs_read(&self) -> usize {
         self.inputs_read
+    }
+
+    pub(super) fn inputs_before_step(&self) -> usize {
+        self.inputs_before_step
+    }
+
+    /// The cluster when a step was last completed, or when the lesson began.
+    pub(super) fn baseline(&self) -> &Inventory {
+        &self.baseline
+    }
+
+    /// Whether `session` lacks something that the current step must preserve.
+    pub(super) fn has_lost_anything(&self, session: &Session) -> bool {
+        self.evaluator.as_ref().is_some_and(|evaluator| !evaluator.losses_in(session).is_empty())
+    }
+
+    /// Whether a recorded `next` would be accepted.
+    pub(super) fn accepts_next(&self) -> bool {
+        matches!(self.phase, Phase::Intro | Phase::Done) || self.was_held()
+    }
+
+    /// Whether the step's check passed while the student's command was attached to a container. Earlier releases completed
+    /// the step then, so their recordings continue with `next`.
+    fn was_held(&self) -> bool {
+        self.phase == Phase::Works && self.evaluator.as_ref().is_some_and(StepEvaluator::was_held)
     }
 
     /// The current step's index, or `None` when all are done.
@@ -183,8 +215,20 @@ impl Flow {
         let (Some(evaluator), Some(record)) = (&mut self.evaluator, self.records.get_mut(self.step_index)) else {
             return;
         };
+        let teacher = self.lesson_terminal;
+        if evaluator.awaits_fault()
+            && self.pending_fault.is_none()
+            && (session.is_idle(teacher) || session.is_loading(teacher))
+        {
+            evaluator.accept_fault(session);
+        }
         evaluator.look(session);
-        record.resolved.clone_from(&evaluator.resolved);
+        let predictions = self.lesson.steps[self.step_index].predictions.iter().zip(&evaluator.resolved);
+        for (scored, (prediction, outcome)) in record.resolved.iter_mut().zip(predictions) {
+            if scored.is_none() {
+                *scored = outcome.as_ref().filter(|outcome| prediction.took_place(outcome)).cloned();
+            }
+        }
         if evaluator.broken.is_some() {
             record.broken += 1;
             self.phase = Phase::Broken;
@@ -194,6 +238,8 @@ impl Flow {
             let docker_commands =
                 commands.filter(|command| command.terminal != self.lesson_terminal && command.words[0] == "docker");
             record.commands = docker_commands.count();
+            self.baseline = Arc::new(Inventory::of(session.world()).or(evaluator.baseline()));
+            self.inputs_before_step = session.inputs().len();
             self.phase = Phase::Done;
         }
     }
@@ -202,6 +248,17 @@ impl Flow {
         match (words, self.phase) {
             (["next", ..], Phase::Intro) => self.enter(0, session),
             (["next", ..], Phase::Done) => self.enter(self.step_index + 1, session),
+            (["next", ..], Phase::Works) if self.was_held() => {
+                self.evaluator.iter_mut().for_each(|evaluator| evaluator.complete(session));
+                self.evaluate(session);
+                self.enter(self.step_index + 1, session);
+            }
+            (["help", id, hints, assisted], _) => {
+                if let Some(record) = self.lesson.step(id).and_then(|(index, _)| self.records.get_mut(index)) {
+                    record.hints = record.hints.max(hints.parse::<u16>().map_or(0, usize::from));
+                    record.assisted |= *assisted == "true";
+                }
+            }
             (["answer", id, option, sure], Phase::Asks(index)) => self.answer(index, id, option, sure, session),
             (["release", ..], Phase::Ready) => {
                 self.pending_fault = self.lesson.steps[self.step_index]
@@ -250,7 +307,8 @@ impl Flow {
     }
 
     fn begin(&mut self, session: &Session) {
-        self.evaluator = Some(StepEvaluator::begin(self.lesson.steps[self.step_index].clone(), session));
+        let (step, baseline) = (self.lesson.steps[self.step_index].clone(), self.baseline.clone());
+        self.evaluator = Some(StepEvaluator::begin_in_lesson(step, session, baseline, self.lesson_terminal));
         self.phase = Phase::Works;
     }
 }

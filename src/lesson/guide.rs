@@ -2,6 +2,8 @@
 //!
 //! The lesson has its own terminal. The guide does no I/O: both plain mode and the terminal UI are built on it.
 
+mod rewind;
+
 use super::evaluation::StepView;
 use super::flow::NOTE_PREFIX;
 use super::{Flow, Follower, Lesson, Line, Phase};
@@ -277,28 +279,18 @@ impl Guide {
         self.record_note(timeline, "solution");
     }
 
-    /// Restarts the step. Its commands are undone, but hints and a shown solution still count.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the earlier state cannot be rebuilt, which is a simulator bug.
-    pub fn reset(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
-        let (hints, assisted) = self.flow.record().map_or((0, false), |record| (record.hints, record.assisted));
-        timeline.seek_position(self.restart_position)?;
-        if timeline.is_past() {
-            timeline.fork();
+    /// A guide for a new timeline that starts at the present of this one.
+    pub(super) fn without_history(&self) -> Self {
+        let (flow, position) = (self.flow.clone(), self.last_position);
+        Self { snapshots: vec![(position, flow.clone())], flow, restart_position: position, ..*self }
+    }
+
+    /// Renders a text about the end of the step, with the values that its expressions had then.
+    pub(super) fn result_text(&self, timeline: &Timeline, line: &Line) -> String {
+        match self.flow.judging().and_then(|evaluator| Some((evaluator.end()?, evaluator.start()))) {
+            Some((end, start)) => line.filled(&StepView::new(end, start)),
+            None => self.text(timeline, line),
         }
-        self.look(timeline);
-        let recorded = self.flow.record().map_or(0, |record| record.hints);
-        for _ in recorded..hints {
-            self.record_note(timeline, "hint");
-        }
-        if assisted && !self.flow.record().is_some_and(|record| record.assisted) {
-            self.record_note(timeline, "solution");
-        }
-        // The class report counts restarts.
-        self.record_restart_point(timeline, "again");
-        Ok(())
     }
 
     /// Renders a lesson text with the current values of its expressions.

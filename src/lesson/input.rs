@@ -9,6 +9,7 @@ pub(super) fn command_alias(typed: &str) -> Option<&'static str> {
         ("next", t!(lesson_alias_next)),
         ("task", t!(lesson_alias_task)),
         ("again", t!(lesson_alias_again)),
+        ("back", t!(lesson_alias_back)),
         ("hint", t!(lesson_alias_hint)),
         ("?", t!(lesson_alias_help)),
         ("solution", t!(lesson_alias_solution)),

@@ -56,6 +56,20 @@ impl Line {
         self.parts.iter().map(part).collect()
     }
 
+    /// Like [`Self::filled`], but fails with the reason if a value cannot be evaluated.
+    pub(super) fn try_filled(&self, view: &dyn View) -> Result<String, String> {
+        let part = |part: &Part| match part {
+            Part::Text(text) => Ok(text.clone()),
+            Part::Value(value) => value.text(view),
+        };
+        self.parts.iter().map(part).collect()
+    }
+
+    /// Whether the template contains an expression.
+    pub(super) fn has_values(&self) -> bool {
+        self.parts.iter().any(|part| matches!(part, Part::Value(_)))
+    }
+
     /// Renders the template with `value` in place of every expression.
     pub(super) fn filled_with(&self, value: &str) -> String {
         let part = |part: &Part| match part {

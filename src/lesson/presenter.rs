@@ -4,15 +4,18 @@
 
 use super::evaluation::{StepEvaluator, StepView};
 use super::input::{command_alias, other_layout};
-use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionOutcome, PredictionText, StepText, seat};
+use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText, StepText, seat};
 use crate::engine::Duration;
 use crate::i18n::{Locale, Text, t};
 use crate::session::{Input, Timeline, is_known_line, is_read_only_line};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
+mod miss;
 mod missing;
 mod predictions;
+mod results;
+mod waiting;
 
 pub(crate) use missing::field_labels;
 
@@ -57,6 +60,8 @@ pub struct LessonPresenter {
     answer: Option<usize>,
     /// The step and phase that were last presented.
     presented: (Option<usize>, Phase),
+    /// Number of finished commands that have been responded to.
+    commands_seen: usize,
     /// Text width, in columns.
     width: usize,
     /// Running in the terminal UI, where time advances continuously.
@@ -82,6 +87,7 @@ impl LessonPresenter {
             number,
             answer: None,
             presented,
+            commands_seen: usize::MAX,
             width: DEFAULT_WIDTH,
             live: false,
             changed: false,
@@ -153,14 +159,7 @@ impl LessonPresenter {
 
     /// Renders a step's commands, preceded by `on HOST` if the student is on the wrong host.
     fn render_commands(&self, timeline: &Timeline, lines: &[Line]) -> Vec<String> {
-        let flow = &self.guide.flow;
-        let session = timeline.present();
-        let current_host =
-            session.terminals().get(self.guide.learner.0).map(|terminal| &session.world().host(terminal.host).name);
-        let host = flow.place().and_then(|index| seat::expected_host(&flow.lesson, index, lines));
-        let switch_host = host
-            .filter(|host| current_host.is_some_and(|current_host| **current_host != **host))
-            .map(|host| format!("on {host}"));
+        let switch_host = seat::switch_host(&self.guide, timeline, lines);
         switch_host.into_iter().chain(lines.iter().map(|line| self.interpolate(timeline, line))).collect()
     }
 
@@ -254,7 +253,7 @@ impl LessonPresenter {
 
     fn render_phase(&mut self, timeline: &Timeline, full: bool) -> String {
         let new = full || self.presented.0 != self.guide.flow.place() || self.presented.1 == Phase::Intro;
-        self.presented = self.stands();
+        (self.presented, self.commands_seen) = (self.stands(), timeline.present().done());
         let title = if new && !self.is_framed() { self.title() } else { String::new() };
         let flow = &self.guide.flow;
         match flow.phase() {
@@ -276,6 +275,7 @@ impl LessonPresenter {
         let typed = line.trim();
         let latin = other_layout(typed);
         let word = command_alias(typed).unwrap_or_else(|| latin.as_deref().unwrap_or(typed)).to_lowercase();
+        self.commands_seen = timeline.present().done();
         if timeline.is_past() {
             return if typed.is_empty() {
                 InputResult::Told(format!("{}\n", self.message(t!(lesson_past))))
@@ -319,6 +319,15 @@ impl LessonPresenter {
                 Ok(()) => format!("{}\n\n{}", t!(lesson_restarted).render(self.locale), self.standing(timeline)),
                 Err(error) => format!("{error}\n"),
             },
+            "back" if matches!(self.guide.flow.phase(), Phase::Intro | Phase::Over) => self.standing(timeline),
+            "back" => match self.guide.back(timeline) {
+                Ok(()) if self.is_framed() => self.standing(timeline),
+                Ok(()) => {
+                    let number = self.guide.flow.place().map_or(1, |at| at + 1);
+                    format!("{}\n\n{}", self.message(t!(lesson_went_back, number)), self.standing(timeline))
+                }
+                Err(error) => format!("{error}\n"),
+            },
             "?" => format!("{}\n", self.message(t!(lesson_help))),
             _ => match latin.filter(|latin| is_known_line(latin)) {
                 Some(latin) => {
@@ -351,10 +360,10 @@ impl LessonPresenter {
         output.into_iter().map(|chunk| chunk.text).filter(|text| !is_error_output(text)).collect()
     }
 
-    /// Renders the current step and phase if they changed since they were last presented.
+    /// Renders the current step and phase if they changed since they were last presented, or else responds to a command
+    /// that missed the goal.
     pub fn news(&mut self, timeline: &Timeline) -> Option<String> {
-        let current = self.stands();
-        (current != self.presented).then(|| self.render_phase(timeline, false))
+        if self.stands() == self.presented { self.miss(timeline) } else { Some(self.render_phase(timeline, false)) }
     }
 
     /// Answers the current prediction with a classroom's vote and returns the next text.
@@ -406,8 +415,10 @@ impl LessonPresenter {
             Phase::Intro | Phase::Done => self.guide.next(timeline),
             Phase::Ready => {
                 self.guide.release(timeline);
-                self.presented = self.stands();
-                return self.task(timeline);
+                if self.guide.flow.phase() != Phase::Broken {
+                    self.presented = self.stands();
+                    return self.task(timeline);
+                }
             }
             // In the terminal UI, time already advances.
             Phase::Works if self.live => {}
@@ -458,55 +469,6 @@ impl LessonPresenter {
         text
     }
 
-    fn hint(&mut self, timeline: &mut Timeline) -> String {
-        let opened = self.guide.flow.record().map_or(0, |record| record.hints + record.late);
-        let hints = self.step().map_or(&[][..], |step| &step.hints);
-        let hint = match hints.get(opened) {
-            Some(hint) => {
-                let head = t!(lesson_hint, number = opened + 1, count = hints.len()).render(self.locale);
-                let text = self.wrapped(&format!("{head}: {}", self.interpolate(timeline, hint)));
-                self.guide.hint(timeline);
-                text
-            }
-            None => self.message(t!(lesson_no_hint)),
-        };
-        // The pane shows one text at a time, so it repeats the instructions. The hint must be on its first page.
-        if !self.live || self.guide.flow.phase() != Phase::Works {
-            return format!("{hint}\n");
-        }
-        format!("{hint}\n\n{}", self.task(timeline))
-    }
-
-    fn solution(&mut self, timeline: &mut Timeline) -> String {
-        let Some(step) = self.guide.flow.step().cloned() else { return String::new() };
-        self.guide.solution(timeline);
-        // After the step is done, the solution is shown as an alternative.
-        let head =
-            if self.guide.flow.phase() == Phase::Done { t!(lesson_solution) } else { t!(lesson_solution_assisted) };
-        format!("{}\n{}", self.message(head), self.commands(timeline, &step.solution))
-    }
-
-    fn violation_text(&self, timeline: &Timeline) -> String {
-        let details = self.guide.flow.judging().and_then(|evaluator| evaluator.broken.as_ref());
-        let details = details.map_or_else(String::new, |(at, rule, details)| {
-            let message = self.step().and_then(|step| step.broken.get(*rule).or(step.broken.first()));
-            let message = message.map_or_else(String::new, |message| self.interpolate(timeline, message));
-            self.item("  ", &format!("{at}: {}", if message.is_empty() { details } else { &message }))
-        });
-        format!("{}\n{details}", self.message(t!(lesson_failed)))
-    }
-
-    /// The completion text and the results of the predictions.
-    fn completion_text(&self, timeline: &Timeline) -> String {
-        let done = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.done));
-        let mut text = format!("{}\n", self.wrapped(&format!("{} {done}", t!(lesson_done).render(self.locale))));
-        text.extend(
-            outcomes(&self.guide.flow, &self.lesson_text)
-                .map(|(prediction, chosen, right)| self.outcome(&prediction, chosen, right)),
-        );
-        text + &self.plain_footer(t!(lesson_continue))
-    }
-
     fn recap(&self) -> String {
         let facts: String = self.lesson_text.recap.iter().map(|fact| self.item("- ", fact)).collect();
         let number = self.number;
@@ -525,22 +487,19 @@ pub fn is_error_output(text: &str) -> bool {
     text.starts_with("swarmlab: ")
 }
 
-/// The step's answered and resolved predictions, as (text, chosen option, correct option).
+/// The step's answered and resolved predictions, as (text, chosen option, correct option). There is no correct option if
+/// the experiment did not take place.
 pub fn outcomes<'a>(
     flow: &'a Flow,
     words: &'a LessonText,
 ) -> impl Iterator<Item = (PredictionText, &'a str, Option<&'a str>)> + 'a {
-    let (step, record) = (flow.step(), flow.record());
-    let all = step
+    let current = flow.step().zip(flow.record()).zip(flow.judging());
+    let all = current
         .into_iter()
-        .zip(record)
-        .flat_map(|(step, record)| step.predictions.iter().zip(&record.answers).zip(&record.resolved));
-    all.filter_map(|((prediction, answer), resolved): (_, &Option<PredictionOutcome>)| {
-        let (answer, resolved) = (answer.as_ref()?, resolved.as_ref()?);
-        let right = match resolved.right.as_slice() {
-            [only] => Some(prediction.options[*only].id.as_str()),
-            _ => None,
-        };
+        .flat_map(|((step, record), evaluator)| step.predictions.iter().zip(&record.answers).zip(&evaluator.resolved));
+    all.filter_map(|((prediction, answer), outcome)| {
+        let (answer, outcome) = (answer.as_ref()?, outcome.as_ref()?);
+        let right = prediction.took_place(outcome).then(|| prediction.options[outcome.right[0]].id.as_str());
         let words = words.predictions.get(&prediction.id)?.clone();
         Some((words, prediction.options.get(answer.option)?.id.as_str(), right))
     })

@@ -1,5 +1,6 @@
 //! Parses and statically validates `lesson.toml`, collecting all problems.
 
+use super::keep::{Item, Keep};
 use super::{Choice, FORMAT, FileErrors, Lesson, Line, MAX_STEPS, Prediction, Problem, Rule, Step};
 use crate::docker;
 use crate::engine::Duration;
@@ -34,7 +35,7 @@ pub(super) fn parse_file<T>(path: &str, text: &str, read: impl FnOnce(&File, &Ta
 }
 
 pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
-    parse_file(path, text, |file, top| Reader { file, cluster: Cluster::default() }.lesson(path, top))
+    parse_file(path, text, |file, top| Reader { file, cluster: Cluster::default(), keep: Vec::new() }.lesson(path, top))
 }
 
 /// Checks that the `format` key is present and its version is supported.
@@ -79,6 +80,8 @@ pub(super) fn condition_problem(text: &SpannedText, error: ConditionError) -> Pr
 struct Reader<'f, 'a> {
     file: &'f File<'a>,
     cluster: Cluster,
+    /// What every step must preserve.
+    keep: Vec<String>,
 }
 
 impl Reader<'_, '_> {
@@ -87,6 +90,7 @@ impl Reader<'_, '_> {
         let id = id(self.file, top, "id = \"node-failure\"").map(|id| id.text).unwrap_or_default();
         let start = check::initial_state(path, self.file, top);
         self.cluster = start.cluster.clone();
+        self.keep = self.items(top, "keep");
         let first = start.cluster.hosts.first().map(|host| host.name.clone());
         let on = top.text("on");
         if let Some(on) = &on
@@ -160,6 +164,35 @@ impl Reader<'_, '_> {
         Condition::of_step(&text.text).map_err(|error| self.file.problem(condition_problem(text, error))).ok()
     }
 
+    /// Reads a `keep` or `changes` list.
+    fn items(&self, table: &Table, key: &'static str) -> Vec<String> {
+        let is_valid = |text: &SpannedText| {
+            let problem = match Item::parse(&text.text).map(|item| item.host()) {
+                Ok(Some(host)) if self.cluster.host(host).is_none() => {
+                    check::unknown_host(&self.cluster.hosts, host, text.span)
+                }
+                Ok(_) => return true,
+                Err(help) => Problem::new(text.span, format!("invalid entry {:?} in `{key}`", text.text)).help(help),
+            };
+            self.file.problem(problem);
+            false
+        };
+        let items = table.list_of_texts(key).into_iter().filter(is_valid);
+        items.map(|item| item.text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+    }
+
+    /// The rule for the lesson's and the step's `keep`, if they list anything.
+    fn keep_rule(&self, table: &Table) -> Option<Rule> {
+        let (keep, changes) = ([self.keep.clone(), self.items(table, "keep")].concat(), self.items(table, "changes"));
+        let rule = Keep::rule(&keep, &changes);
+        if rule.is_none() {
+            let problem = Problem::new(table.span, "`keep` and `changes` are too long");
+            self.file
+                .problem(problem.help("an entry without a name, such as \"service\", covers all objects of its kind"));
+        }
+        rule.filter(|_| !keep.is_empty())
+    }
+
     fn steps(&self, top: &Table) -> Vec<Arc<Step>> {
         let tables = top.tables("step");
         if tables.is_empty() && !top.has("step") {
@@ -196,6 +229,7 @@ impl Reader<'_, '_> {
                 rules.extend(self.condition(&text).map(|condition| Rule { condition, holds }));
             }
         }
+        rules.extend(self.keep_rule(&table));
         let fault = table.text("fault").and_then(|text| self.line(&text));
         let predictions =
             table.tables("predict").into_iter().filter_map(|table| self.prediction(table, prediction_ids)).collect();
@@ -233,6 +267,15 @@ impl Reader<'_, '_> {
         Some(step)
     }
 
+    /// The condition of an option. No option holds unless the prediction's experiment took place.
+    fn option_condition(&self, text: &SpannedText, experiment: Option<&Condition>) -> Option<Condition> {
+        let holds = self.condition(text)?;
+        let Some(experiment) = experiment else { return Some(holds) };
+        let both = Condition::of_step(&format!("({}\n) && ({}\n)", experiment.source(), holds.source()));
+        let problem = |error: ConditionError| Problem::new(text.span, format!("with `experiment`: {}", error.message));
+        both.map_err(|error| self.file.problem(problem(error))).ok()
+    }
+
     fn prediction(&self, table: Table, prediction_ids: &mut Vec<String>) -> Option<Prediction> {
         let id = id(self.file, &table, "id = \"after-return\"");
         if let Some(id) = &id {
@@ -243,6 +286,7 @@ impl Reader<'_, '_> {
             prediction_ids.push(id.text.clone());
         }
         let when = table.text("when").and_then(|text| self.condition(&text));
+        let experiment = table.text("experiment").and_then(|text| self.condition(&text));
         let mut options: Vec<Choice> = Vec::new();
         for option in table.tables("options") {
             let id = self::id(self.file, &option, "id = \"stay\"");
@@ -258,7 +302,9 @@ impl Reader<'_, '_> {
             if holds.is_none() && !option.has("holds") {
                 option.missing("holds", "holds = 'nodes[\"w2\"].status == \"ready\"'");
             }
-            if let (Some(id), Some(holds)) = (id, holds.and_then(|text| self.condition(&text))) {
+            if let (Some(id), Some(holds)) =
+                (id, holds.and_then(|text| self.option_condition(&text, experiment.as_ref())))
+            {
                 let misconception = option.text("misconception").map(|text| text.text);
                 options.push(Choice { id: id.text, holds, misconception });
             }

@@ -180,7 +180,7 @@ impl Restored {
             }
         }
         pacer.align(session, next.at.at);
-        let finished = matches!(flow.phase(), Phase::Intro | Phase::Done);
+        let finished = flow.accepts_next();
         if !finished {
             remarks.push(t!(replay_step_not_reproduced, step = step.id));
         }

@@ -1,6 +1,7 @@
 //! Finds the host on which a lesson step's commands must run, so that a student on another host can be directed back.
 
-use super::{Lesson, Line};
+use super::{Guide, Lesson, Line};
+use crate::session::Timeline;
 use crate::session::shell::{Verb, lab_verb, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::sync::Arc;
@@ -10,6 +11,26 @@ const UNKNOWN_HOST: &str = "somewhere";
 
 fn parse_line(line: &Line) -> Option<Arc<List>> {
     parse_script(&line.filled_with(UNKNOWN_HOST)).ok()
+}
+
+/// Whether a line is a single `on HOST`.
+pub(super) fn only_switches_host(line: &Line) -> bool {
+    parse_line(line)
+        .is_some_and(|list| matches!(list.commands()[..], [only] if matches!(lab_verb(only), Some(Verb::On { .. }))))
+}
+
+/// The host of the student's terminal.
+pub(super) fn current_host(guide: &Guide, timeline: &Timeline) -> String {
+    let session = timeline.present();
+    let terminal = session.terminals().get(guide.learner.0);
+    terminal
+        .map_or_else(|| guide.flow.lesson.on.clone(), |terminal| session.world().host(terminal.host).name.to_string())
+}
+
+/// The `on HOST` that the student must type before `lines`, if any.
+pub(super) fn switch_host(guide: &Guide, timeline: &Timeline, lines: &[Line]) -> Option<String> {
+    let host = expected_host(&guide.flow.lesson, guide.flow.place()?, lines)?;
+    (host != current_host(guide, timeline)).then(|| format!("on {host}"))
 }
 
 /// The host that a student is on at this step after following the earlier steps' solutions.

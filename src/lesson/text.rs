@@ -1,6 +1,7 @@
 //! The text of a lesson in one language (`en.toml`, `ru.toml`). It is validated against the lesson for missing and
 //! unused entries, and must fit an 80-column screen.
 
+use super::keep::Keep;
 use super::read::{condition_problem, parse_file};
 use super::{FileErrors, Lesson, Line, Prediction, Problem, Step};
 use crate::i18n::Locale;
@@ -168,7 +169,9 @@ impl Reader<'_, '_> {
             let problem = Problem::new(section.span_of("fault"), format!("step `{}` has no fault", step.id));
             self.file.problem(problem.label("not needed"));
         }
-        let (count, rules) = (step_text.broken.len(), step.rules.len());
+        // A loss is described automatically.
+        let rules = step.rules.iter().filter(|rule| Keep::of_rule(rule).is_none()).count();
+        let count = step_text.broken.len();
         if rules > 0 && !section.has("broken") {
             section.missing("broken", "broken = \"..\"");
         } else if count > 1 && count != rules {

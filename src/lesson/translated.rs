@@ -16,12 +16,18 @@ pub struct TranslatedCourse {
     pub(super) words: BTreeMap<String, Translations<Arc<LessonText>>>,
     /// By misconception id.
     pub(super) misconception_texts: BTreeMap<String, Translations<String>>,
+    pub(super) fails_on_detours: bool,
 }
 
 impl TranslatedCourse {
     /// The text of a lesson.
     pub fn words(&self, entry: &Entry, locale: Locale) -> Option<&Arc<LessonText>> {
         closest(self.words.get(&entry.id)?, locale)
+    }
+
+    /// Whether `swarmlab check` reports the findings of detours as errors instead of warnings.
+    pub fn fails_on_detours(&self) -> bool {
+        self.fails_on_detours
     }
 
     /// The text of a misconception.
@@ -48,6 +54,7 @@ impl From<&Course> for TranslatedCourse {
                 .map(|(id, misconception)| (id.clone(), by_locale(&misconception.belief)))
                 .collect(),
             course: course.clone(),
+            fails_on_detours: false,
         }
     }
 }

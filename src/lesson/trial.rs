@@ -1,5 +1,9 @@
 //! Validates a lesson by playing it with several seeds. Each step must start incomplete, be completed by its solution
-//! and not by its `wrong` commands, and each prediction must have exactly one true option.
+//! and not by its `wrong` commands, and each prediction must have exactly one true option. [`try_detours`] then plays it
+//! as a student who strays.
+
+mod detour;
+mod stray;
 
 #[doc(hidden)]
 pub use self::validate as prove;
@@ -7,12 +11,16 @@ use super::{Guide, Lesson, Line, Phase, Problem, Step};
 use crate::engine::{Duration, Time};
 use crate::session::{EnterOutcome, Stop, Timeline};
 use std::sync::Arc;
+pub use stray::{DetourReport, Finding, Flaw, try_detours};
 
 /// Number of additional seeds that a lesson must pass with.
 pub const SEEDS: u64 = 5;
 
 /// Timeout for each command.
 const COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);
+
+/// Number of output lines quoted when a solution fails.
+const QUOTED_LINES: usize = 8;
 
 /// Plays a lesson and returns its problems.
 pub fn validate(lesson: &Arc<Lesson>) -> Vec<Problem> {
@@ -70,7 +78,11 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem
                 let broken = guide.flow.judging().and_then(|evaluator| evaluator.broken.clone());
                 let (at, _, observed) = broken.unwrap_or((timeline.now(), 0, String::new()));
                 let message = format!("the solution of `{}` violates a rule at {at}: {observed}", step.id);
-                problems.push(problem(step.span, message, "fix the solution, or relax `always` or `never`"));
+                problems.push(problem(
+                    step.span,
+                    message,
+                    "fix the solution, relax `always` or `never`, or add to `changes`",
+                ));
                 return problems;
             }
             _ => {
@@ -78,8 +90,9 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem
                     guide.flow.judging().map_or_else(String::new, |evaluator| evaluator.missing(timeline.present()));
                 let message =
                     format!("the solution of `{}` does not pass the check within {}: {missing}", step.id, step.within);
-                let printed = printed.trim();
-                let help = if printed.is_empty() { String::new() } else { format!("command output:\n{printed}") };
+                let lines: Vec<&str> = printed.trim().lines().collect();
+                let last = lines[lines.len().saturating_sub(QUOTED_LINES)..].join("\n");
+                let help = if last.is_empty() { String::new() } else { format!("end of the command output:\n{last}") };
                 problems.push(problem(step.span, message, &help));
                 return problems;
             }
@@ -147,10 +160,10 @@ fn check_wrong_command(step: &Step, line: &Line, mut timeline: Timeline, mut gui
 
 /// Reports predictions for which the expected option is not the only true one.
 fn check_predictions(step: &Step, guide: &Guide) -> Vec<Problem> {
-    let record = guide.flow.record();
+    let evaluator = guide.flow.judging();
     let mut problems = Vec::new();
     for (index, prediction) in step.predictions.iter().enumerate() {
-        let Some(resolved) = record.and_then(|record| record.resolved[index].as_ref()) else { continue };
+        let Some(resolved) = evaluator.and_then(|evaluator| evaluator.resolved[index].as_ref()) else { continue };
         let names: Vec<&str> = resolved.right.iter().map(|right| prediction.options[*right].id.as_str()).collect();
         let message = match resolved.right.as_slice() {
             [only] if prediction.options[*only].misconception.is_none() => continue,

@@ -521,6 +521,7 @@ impl Checker<'_> {
             "load" => (Function::Requests, !method && types.len() == 1 && all_text(&types), Type::Object(&REQUESTS)),
             "ran" => (Function::Ran, !method && types.len() == 1 && all_text(&types), Type::Bool),
             "refused" => (Function::Refused, !method && types.len() == 2 && all_text(&types), Type::Bool),
+            "kept" => (Function::Kept, !method && types.len() == 2 && all_text(&types), Type::Bool),
             "printed" => (Function::Printed, !method && types.len() == 2 && all_text(&types), Type::Bool),
             _ => return Err(error_at(span, format!("`{name}` is called in the wrong form"), form())),
         };

@@ -467,6 +467,7 @@ impl<'a> Evaluator<'a> {
             Function::Requests => traffic::object(self.requests(args.first())?),
             Function::Ran => Value::Bool(self.view()?.typed(text(0)?, None, Some(true))?),
             Function::Refused => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), Some(false))?),
+            Function::Kept => Value::Bool(self.view()?.kept(text(0)?, text(1)?)?),
             Function::Printed => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), None)?),
         })
     }

@@ -113,6 +113,7 @@ pub(super) enum Function {
     Ran,
     Refused,
     Printed,
+    Kept,
 }
 
 impl Function {
@@ -199,6 +200,11 @@ pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
         "printed(COMMAND, TEXT)",
         "whether a matching command has printed TEXT during the step, whatever its exit status",
     ),
+    doc(
+        "kept",
+        "kept(ITEMS, EXCEPT)",
+        "the rule behind a step's `keep` and `changes`, each given as one comma-separated string",
+    ),
 ];
 
 /// The functions as a table in Markdown.
@@ -224,6 +230,9 @@ pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
     }
     if let Kind::Call(Function::Ran | Function::Refused | Function::Printed, _) = node.kind {
         out.insert(Root::Typed);
+    }
+    if let Kind::Call(Function::Kept, _) = node.kind {
+        out.extend([Root::Services, Root::Hosts, Root::Containers, Root::Typed]);
     }
     visit_children(node, &mut |child| collect_roots(child, out));
 }

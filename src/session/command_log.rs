@@ -130,6 +130,13 @@ impl Session {
             .is_some_and(|command| command.words.first().is_some_and(|word| word == "load"))
     }
 
+    /// Whether a terminal is running a `docker run` or `docker attach`, which passes Ctrl-C on to its container.
+    pub(crate) fn is_attached(&self, id: TerminalId) -> bool {
+        let terminal = self.terminal(id);
+        let attaches = |command: &CompletedCommand| command.is("docker run") || command.is("docker attach");
+        terminal.follows() && terminal.running.as_deref().is_some_and(attaches)
+    }
+
     /// Records the start of a command.
     pub(super) fn log_start(&mut self, id: TerminalId, words: Vec<String>) {
         let running = self.new_entry(id, self.terminals[id.0].host, words);

@@ -14,16 +14,33 @@ impl LessonPresenter {
             Phase::Done => return self.completion_text(timeline),
             _ => {}
         }
-        let Some(evaluator) = self.guide.flow.judging().filter(|_| self.guide.flow.phase() == Phase::Works) else {
+        if self.guide.flow.phase() != Phase::Works {
             return format!("{}\n", self.wrapped(&self.lesson_text.goal));
-        };
-        let unmet = evaluator.lacks(timeline.present());
-        if unmet.is_empty() {
-            return format!("{}\n", self.message(t!(lesson_todo_stable)));
         }
-        let missing: String =
-            unmet.iter().map(|condition| self.item("- ", &self.describe_unmet(timeline, condition))).collect();
-        format!("{}\n{missing}\n{}\n", t!(lesson_todo).render(self.locale), self.message(t!(lesson_todo_footer)))
+        match self.todo_list(timeline) {
+            list if list.is_empty() => format!("{}\n", self.message(t!(lesson_todo_stable))),
+            list => format!("{list}\n{}\n", self.message(t!(lesson_todo_footer))),
+        }
+    }
+
+    /// The unmet conditions as a list, followed by what the cluster is still doing. Empty if all are met.
+    pub(super) fn todo_list(&self, timeline: &Timeline) -> String {
+        if self.guide.flow.judging().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
+            return format!("{}\n", self.message(t!(lesson_todo_detach)));
+        }
+        let items: String = self.todo_items(timeline).iter().map(|item| self.item("- ", item)).collect();
+        if items.is_empty() {
+            return items;
+        }
+        let waiting = self.waiting_for(timeline).join(" ");
+        let waiting = if waiting.is_empty() { waiting } else { format!("\n{}\n", self.wrapped(&waiting)) };
+        format!("{}\n{items}{waiting}", t!(lesson_todo).render(self.locale))
+    }
+
+    /// Describes each unmet condition.
+    pub(super) fn todo_items(&self, timeline: &Timeline) -> Vec<String> {
+        let unmet = self.guide.flow.judging().map(|evaluator| evaluator.lacks(timeline.present()));
+        unmet.iter().flatten().map(|condition| self.describe_unmet(timeline, condition)).collect()
     }
 
     /// Describes one unmet condition.

@@ -68,8 +68,8 @@ impl LessonPresenter {
                 explained(t!(lesson_prediction_incorrect), chosen) + "\n" + &explained(t!(lesson_result), actual)
             }
             None => {
-                let result = self.labelled(t!(lesson_result), &t!(lesson_inconclusive).render(self.locale));
-                explained(t!(lesson_prediction), chosen) + "\n" + &result
+                let chosen = prediction_text.options.get(chosen).map_or("", |option| option.text.as_str());
+                format!("{}{}\n", self.labelled(t!(lesson_prediction), chosen), self.message(t!(lesson_not_scored)))
             }
         };
         format!("\n{}\n{feedback}", self.wrapped(&prediction_text.ask))

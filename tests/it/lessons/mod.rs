@@ -305,13 +305,13 @@ fn run_with_input(home: &Path, args: &[&str], lines: &str) -> String {
 fn a_lesson_resumes_where_it_was_left() {
     let home = scratch_folder("lesson");
     let first = run_with_input(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");
-    assert!(first.contains("Step 2 of 8"), "{first}");
+    assert!(first.contains("Step 2 of 9"), "{first}");
     let second = run_with_input(
         &home,
         &["learn", "node-failure", "--lang", "en"],
         "b\n2\nc\n2\n\nwait 30s; docker service ls\n",
     );
-    assert!(second.starts_with("\nStep 2 of 8") && second.contains("8/6") && second.contains("Done."), "{second}");
+    assert!(second.starts_with("\nStep 2 of 9") && second.contains("8/6") && second.contains("Done."), "{second}");
     let list = run_with_input(&home, &["learn", "--lang", "en"], "");
     assert!(list.contains("Node failure") && list.contains("in progress"), "{list}");
     let saved = std::fs::read_to_string(home.join("swarmlab/lessons/progress.toml")).expect("the file exists");
@@ -374,11 +374,11 @@ fn recordings_are_resumed_and_never_overwritten() {
     learn("ann", &[], "\ndocker service ps web\n\n");
     learn("bob", &[], "\n");
     let ann = learn("ann", &[], "");
-    assert!(ann.contains("Step 2 of 8"), "{ann}");
+    assert!(ann.contains("Step 2 of 9"), "{ann}");
     let saved = std::fs::read_to_string(recording_path("ann")).expect("the item exists");
     let restarted = learn("ann", &["--anew"], "\n");
     assert!(
-        restarted.contains("ann.rec. This attempt is recorded in") && restarted.contains("Step 1 of 8"),
+        restarted.contains("ann.rec. This attempt is recorded in") && restarted.contains("Step 1 of 9"),
         "{restarted}"
     );
     assert_eq!(std::fs::read_to_string(recording_path("ann")).expect("the item exists"), saved);

@@ -1,0 +1,42 @@
+## What a failed attempt lost
+
+lesson_lost_member = { $name } left the swarm.
+lesson_lost_swarm = No running manager has the swarm's state any more.
+lesson_lost_swarm_and_services = No running manager has the swarm's state any more, so these services are lost: { $services }.
+lesson_lost_node = Node { $name } was removed from the swarm.
+lesson_lost_power = { $name } or its Docker daemon was shut down.
+lesson_lost_role = The role of { $name } was changed from { $was } to { $now }.
+lesson_lost_availability = The availability of { $name } was changed from { $was } to { $now }.
+lesson_lost_service = Service `{ $name }` was removed.
+lesson_lost_replicas = The replica count of `{ $name }` was changed from { $was } to { $now }.
+lesson_lost_image = The image of `{ $name }` was changed from { $was } to { $now }.
+lesson_lost_network = Network `{ $name }` was removed.
+lesson_lost_container = Container `{ $name }` was removed.
+
+## After a command that misses the goal
+
+lesson_miss_lacks = Your command lacks `{ $missing }`.
+lesson_miss_adds = Your command has `{ $extra }`, which the suggested one does not.
+lesson_miss_replaces = Your command has `{ $extra }` where the suggested one has `{ $missing }`.
+lesson_miss_host = You ran this on { $host }, but the step expects it on { $wanted }. Switch with `on { $wanted }`.
+lesson_miss_stuck = The lesson's solution does not work from this state. Type `again` to restart the step, or continue your own way.
+
+## Why the cluster has not converged yet
+
+lesson_waiting_election = The managers have a quorum but no leader yet. An election can take half a minute.
+lesson_waiting_role = Still reconnecting to the managers: { $nodes }. A node takes its new role only after it reconnects, which can take two minutes after a manager failure.
+lesson_waiting_reconnect = { $name } is running but has not reconnected to a manager yet.
+lesson_waiting_down = { $name } is down, but the managers notice that only after about 15 seconds without a heartbeat.
+lesson_waiting_update = A rolling update of `{ $name }` is still in progress.
+lesson_waiting_tasks = Tasks of `{ $name }` that are still starting: { $count }.
+lesson_todo_detach = `docker run` is attached to its container, so the step cannot complete. Press Ctrl-C, which also stops the container. `--detach` runs a container in the background.
+
+## The solution, going back, and unexpected results
+
+lesson_solution_wait = No more commands are needed. Press Enter to advance time. This step now counts as assisted.
+lesson_solution_again = The solution does not work from this state. Type `again` first, then run these commands (this step now counts as assisted):
+lesson_solution_back = The solution does not work here, even after `again`, because of an earlier change. Type `back` to return to the previous step.
+lesson_went_back = Returned to the start of step { $number }.
+lesson_alias_back = back
+lesson_done_differently = You met the goal, but this run differed from the experiment that the step describes. Type `again` to repeat it.
+lesson_not_scored = Not scored, because the experiment in the question did not take place.

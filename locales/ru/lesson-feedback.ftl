@@ -1,0 +1,42 @@
+## What a failed attempt lost
+
+lesson_lost_member = Узел { $name } вышел из кластера.
+lesson_lost_swarm = Состояния кластера больше нет ни на одном работающем менеджере.
+lesson_lost_swarm_and_services = Состояния кластера больше нет ни на одном работающем менеджере, поэтому потеряны сервисы: { $services }.
+lesson_lost_node = Узел { $name } удалён из кластера.
+lesson_lost_power = Хост { $name } или его демон Docker выключен.
+lesson_lost_role = Роль узла { $name } изменена с { $was } на { $now }.
+lesson_lost_availability = Доступность узла { $name } изменена с { $was } на { $now }.
+lesson_lost_service = Сервис `{ $name }` удалён.
+lesson_lost_replicas = Число реплик `{ $name }` изменено с { $was } на { $now }.
+lesson_lost_image = Образ `{ $name }` изменён с { $was } на { $now }.
+lesson_lost_network = Сеть `{ $name }` удалена.
+lesson_lost_container = Контейнер `{ $name }` удалён.
+
+## After a command that misses the goal
+
+lesson_miss_lacks = В вашей команде не хватает `{ $missing }`.
+lesson_miss_adds = В вашей команде есть `{ $extra }`, а в предложенной — нет.
+lesson_miss_replaces = В вашей команде указано `{ $extra }`, а в предложенной — `{ $missing }`.
+lesson_miss_host = Команда выполнена на { $host }, а в этом шаге нужен { $wanted }. Переключитесь: `on { $wanted }`.
+lesson_miss_stuck = В этом состоянии решение из урока не сработает. Введите `again`, чтобы начать шаг заново, или продолжайте своим способом.
+
+## Why the cluster has not converged yet
+
+lesson_waiting_election = Кворум есть, но лидер ещё не выбран. Выборы могут занять полминуты.
+lesson_waiting_role = Ещё переподключаются к менеджерам: { $nodes }. Узел получает новую роль только после переподключения, а после отказа менеджера оно может занять две минуты.
+lesson_waiting_reconnect = Узел { $name } работает, но ещё не переподключился к менеджеру.
+lesson_waiting_down = Узел { $name } не работает, но менеджеры обнаружат это лишь примерно через 15 секунд без heartbeat.
+lesson_waiting_update = Обновление `{ $name }` ещё идёт.
+lesson_waiting_tasks = Задач `{ $name }`, которые ещё запускаются: { $count }.
+lesson_todo_detach = Команда `docker run` подключена к контейнеру, поэтому шаг не может завершиться. Нажмите Ctrl-C; контейнер при этом остановится. Флаг `--detach` запускает контейнер в фоне.
+
+## The solution, going back, and unexpected results
+
+lesson_solution_wait = Больше команд не нужно. Нажмите Enter, чтобы продвинуть время. Шаг будет засчитан как выполненный с помощью.
+lesson_solution_again = В этом состоянии решение не сработает. Сначала введите `again`, затем выполните эти команды (шаг будет засчитан как выполненный с помощью):
+lesson_solution_back = Из-за более раннего изменения решение не сработает даже после `again`. Введите `back`, чтобы вернуться к предыдущему шагу.
+lesson_went_back = Вы вернулись к началу шага { $number }.
+lesson_alias_back = назад
+lesson_done_differently = Цель достигнута, но эксперимент прошёл не так, как описано в шаге. Введите `again`, чтобы повторить его.
+lesson_not_scored = Прогноз не оценивается: эксперимент из вопроса не состоялся.

@@ -1,0 +1,122 @@
+//! Takes a student back: `again` restarts the step, and `back` restarts the previous one.
+
+use super::Guide;
+use crate::engine::{Duration, Time};
+use crate::lesson::{Flow, NOTE_PREFIX, Phase, StepEvaluator};
+use crate::session::{Input, Session, Timeline, TravelError};
+
+/// Time that a command gets to end after each Ctrl-C.
+const INTERRUPT_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// Number of times that Ctrl-C is pressed. `docker run` gives up after the third.
+const INTERRUPTS: usize = 3;
+
+/// A position of the timeline and, if it lies just before an input, the time of that input.
+type Target = (u64, Option<Time>);
+
+impl Guide {
+    /// Restarts the step. Its commands are undone, but answers, hints and a shown solution still count. If something that
+    /// the step needs was lost before it began, that is undone too.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the earlier state cannot be rebuilt, which is a simulator bug.
+    pub fn reset(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
+        if !self.flow.judging().is_some_and(StepEvaluator::has_failed_at_start) {
+            return self.return_to(timeline, (self.restart_position, None), self.flow.place());
+        }
+        if let Some(target) = self.before_input_since_last_step(timeline.present()) {
+            timeline.seek_position(target.0)?;
+            if !self.flow.has_lost_anything(timeline.session()) {
+                return self.return_to(timeline, target, self.flow.place());
+            }
+        }
+        // The line that completed the previous step went on to cause the loss.
+        self.back(timeline)
+    }
+
+    /// Restarts the previous step, or from the first step the lesson. Answers, hints and shown solutions still count.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::reset`].
+    pub fn back(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
+        let previous = self.flow.place().unwrap_or(self.flow.lesson.steps.len()).checked_sub(1);
+        let target = match previous {
+            Some(index) => {
+                let note = format!("{NOTE_PREFIX} next {}", self.flow.lesson.steps[index].id);
+                let inputs = timeline.present().inputs();
+                let entered = inputs.iter().rposition(|entry| {
+                    matches!(&entry.input, Input::Typed { terminal, text } if *terminal == self.teacher && *text == note)
+                });
+                entered.map(|index| (inputs[index].at.event + index as u64 + 1, None))
+            }
+            None => self.before_input_since_last_step(timeline.present()),
+        };
+        match target {
+            Some(target) => self.return_to(timeline, target, Some(previous.unwrap_or(0))),
+            None => self.return_to(timeline, (self.restart_position, None), self.flow.place()),
+        }
+    }
+
+    /// The moment before the student's first line since the previous step was completed, or since the lesson began.
+    fn before_input_since_last_step(&self, session: &Session) -> Option<Target> {
+        let mut inputs = session.inputs().iter().enumerate().skip(self.flow.inputs_before_step());
+        let (index, entry) = inputs
+            .find(|(_, entry)| matches!(&entry.input, Input::Typed { terminal, .. } if *terminal != self.teacher))?;
+        Some((entry.at.event + index as u64, Some(entry.at.at)))
+    }
+
+    /// Discards the history after `target`, and continues from there into the step with this index.
+    fn return_to(&mut self, timeline: &mut Timeline, target: Target, step: Option<usize>) -> Result<(), TravelError> {
+        let abandoned = self.flow.clone();
+        timeline.seek_position(target.0)?;
+        if timeline.is_past() {
+            timeline.fork();
+        }
+        self.look(timeline);
+        // Time may have passed between the last event and the input, and the previous step may have ended in it.
+        if let Some(time) = target.1 {
+            self.run(timeline, time);
+        }
+        self.return_to_prompt(timeline);
+        if abandoned.phase() != Phase::Intro && (self.flow.phase() == Phase::Intro || self.flow.place() != step) {
+            self.next(timeline);
+        }
+        self.repeat_answers(timeline, &abandoned);
+        self.carry_help(timeline, &abandoned);
+        // The class report counts restarts.
+        self.record_restart_point(timeline, "again");
+        Ok(())
+    }
+
+    fn repeat_answers(&mut self, timeline: &mut Timeline, abandoned: &Flow) {
+        let Some(record) = self.flow.place().and_then(|index| abandoned.records.get(index)) else { return };
+        for (index, answer) in record.answers.iter().enumerate() {
+            if let Some(answer) = answer.filter(|_| self.flow.phase() == Phase::Asks(index)) {
+                self.answer(timeline, answer.option, answer.sure);
+            }
+        }
+    }
+
+    /// Records the hints and solutions that the student saw in the discarded history.
+    fn carry_help(&mut self, timeline: &mut Timeline, abandoned: &Flow) {
+        for (index, (step, seen)) in abandoned.lesson.steps.iter().zip(&abandoned.records).enumerate() {
+            let kept = &self.flow.records[index];
+            if seen.hints > kept.hints || (seen.assisted && !kept.assisted) {
+                self.record_note(timeline, &format!("help {} {} {}", step.id, seen.hints, seen.assisted));
+            }
+        }
+    }
+
+    /// Presses Ctrl-C if the student's terminal is running a command.
+    pub(in crate::lesson) fn return_to_prompt(&mut self, timeline: &mut Timeline) {
+        for _ in 0..INTERRUPTS {
+            if !timeline.present().is_idle(self.learner) {
+                timeline.interrupt(self.learner);
+                let until = timeline.now() + INTERRUPT_TIMEOUT;
+                self.run_terminal(timeline, self.learner, until);
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! Shows how a step ended, and the help on the way there: hints and the solution.
+
+use super::{LessonPresenter, outcomes};
+use crate::i18n::t;
+use crate::lesson::Phase;
+use crate::lesson::rehearsal::Player;
+use crate::session::Timeline;
+
+impl LessonPresenter {
+    pub(super) fn hint(&mut self, timeline: &mut Timeline) -> String {
+        let opened = self.guide.flow.record().map_or(0, |record| record.hints + record.late);
+        let hints = self.step().map_or(&[][..], |step| &step.hints);
+        let hint = match hints.get(opened) {
+            Some(hint) => {
+                let head = t!(lesson_hint, number = opened + 1, count = hints.len()).render(self.locale);
+                let text = self.wrapped(&format!("{head}: {}", self.interpolate(timeline, hint)));
+                self.guide.hint(timeline);
+                text
+            }
+            None => self.message(t!(lesson_no_hint)),
+        };
+        // The pane shows one text at a time, so it repeats the instructions. The hint must be on its first page.
+        if !self.live || self.guide.flow.phase() != Phase::Works {
+            return format!("{hint}\n");
+        }
+        format!("{hint}\n\n{}", self.task(timeline))
+    }
+
+    /// Shows the commands that complete the step from the current state, or says how far the student must go back.
+    pub(super) fn solution(&mut self, timeline: &mut Timeline) -> String {
+        let Some(step) = self.guide.flow.step().cloned() else { return String::new() };
+        let (head, commands) = match self.guide.flow.phase() {
+            // After the step is done, the solution is shown as an alternative.
+            Phase::Done => (t!(lesson_solution), self.commands(timeline, &step.solution)),
+            Phase::Works | Phase::Broken => match Player::branch(&self.guide, timeline).find_route() {
+                Some(route) if route.lines.is_empty() => (t!(lesson_solution_wait), String::new()),
+                Some(route) => (t!(lesson_solution_assisted), self.commands(timeline, &route.lines)),
+                None => {
+                    let mut player = Player { timeline: timeline.clone(), guide: self.guide.clone() };
+                    match player.restart_and_find_route() {
+                        Some(route) => {
+                            let restarted = Self { guide: player.guide, ..self.clone() };
+                            (t!(lesson_solution_again), restarted.commands(&player.timeline, &route.lines))
+                        }
+                        None => return format!("{}\n", self.message(t!(lesson_solution_back))),
+                    }
+                }
+            },
+            _ => (t!(lesson_solution_assisted), self.commands(timeline, &step.solution)),
+        };
+        self.guide.solution(timeline);
+        format!("{}\n{commands}", self.message(head))
+    }
+
+    /// Says that the attempt failed, and names what was lost or the rule that was violated.
+    pub(super) fn violation_text(&self, timeline: &Timeline) -> String {
+        let mut text = format!("{}\n", self.message(t!(lesson_failed)));
+        let Some(evaluator) = self.guide.flow.judging() else { return text };
+        let Some((at, rule, observed)) = &evaluator.broken else { return text };
+        let mut reasons: Vec<String> = evaluator.losses().iter().map(|loss| loss.render(self.locale)).collect();
+        if reasons.is_empty() {
+            let message = self.step().and_then(|step| step.broken.get(*rule).or(step.broken.first()));
+            let message = message.map(|message| self.guide.result_text(timeline, message));
+            reasons.push(message.filter(|message| !message.is_empty()).unwrap_or_else(|| observed.clone()));
+        }
+        text += &self.item("  ", &format!("{at}: {}", reasons.join(" ")));
+        text
+    }
+
+    /// The explanation of a completed step, with the values that it had on completion. If a prediction came out otherwise
+    /// than the author expected, the explanation would be false, so the student is told that instead.
+    pub(super) fn done_text(&self, timeline: &Timeline) -> String {
+        let flow = &self.guide.flow;
+        let (Some(step), Some(text), Some(evaluator)) = (flow.step(), self.step(), flow.judging()) else {
+            return String::new();
+        };
+        let is_unforeseen = step.predictions.iter().zip(&evaluator.resolved).any(|(prediction, outcome)| {
+            outcome.as_ref().is_some_and(|outcome| match outcome.right.is_empty() {
+                true => !text.done.has_values(),
+                false => !prediction.took_place(outcome),
+            })
+        });
+        if is_unforeseen {
+            t!(lesson_done_differently).render(self.locale)
+        } else {
+            self.guide.result_text(timeline, &text.done)
+        }
+    }
+
+    /// The completion text and the results of the predictions.
+    pub(super) fn completion_text(&self, timeline: &Timeline) -> String {
+        let done = format!("{} {}", t!(lesson_done).render(self.locale), self.done_text(timeline));
+        let mut text = format!("{}\n", self.wrapped(&done));
+        text.extend(
+            outcomes(&self.guide.flow, &self.lesson_text)
+                .map(|(prediction, chosen, right)| self.outcome(&prediction, chosen, right)),
+        );
+        text + &self.plain_footer(t!(lesson_continue))
+    }
+}

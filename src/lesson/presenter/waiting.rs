@@ -1,0 +1,58 @@
+//! Explains why a step is not complete yet when the cluster is still converging.
+
+use super::LessonPresenter;
+use crate::i18n::{Text, t};
+use crate::observe::{View, WorldView};
+use crate::predicate::Subject;
+use crate::session::Timeline;
+use crate::swarm::object::NodeState;
+use crate::swarm::world::{DaemonState, World};
+
+/// The states of a task between its assignment and Running.
+const STARTING: [&str; 5] = ["assigned", "accepted", "preparing", "ready", "starting"];
+
+impl LessonPresenter {
+    /// The changes under way in the objects that the unmet conditions are about, one sentence each.
+    pub(super) fn waiting_for(&self, timeline: &Timeline) -> Vec<String> {
+        let Some(evaluator) = self.guide.flow.judging() else { return Vec::new() };
+        let (world, subjects) = (timeline.present().world(), evaluator.subjects(timeline.present()));
+        let is_about = |name: &str| subjects.iter().any(|it| matches!(it, Subject::Named(named) if named == name));
+        let view = WorldView(world);
+        let mut texts = Vec::new();
+        if view.leader().is_none() && view.raft().quorum && !subjects.is_empty() {
+            texts.push(t!(lesson_waiting_election));
+        }
+        texts.extend(node_changes(world, subjects.contains(&Subject::Leader), &is_about));
+        let tasks = view.tasks().unwrap_or_default();
+        for service in view.services().unwrap_or_default().iter().filter(|service| is_about(&service.name)) {
+            let own = tasks.iter().filter(|task| task.service == service.name && &*task.desired != "shutdown");
+            let (name, count) = (service.name.to_string(), own.filter(|task| STARTING.contains(&&*task.state)).count());
+            if ["updating", "rollback_started"].contains(&&*service.update.state) {
+                texts.push(t!(lesson_waiting_update, name));
+            } else if count > 0 {
+                texts.push(t!(lesson_waiting_tasks, name, count));
+            }
+        }
+        texts.iter().map(|text| text.render(self.locale)).collect()
+    }
+}
+
+/// The nodes whose reported status or role lags behind.
+fn node_changes(world: &World, is_about_managers: bool, is_about: &dyn Fn(&str) -> bool) -> Vec<Text> {
+    let Some((_, leader)) = WorldView(world).leader() else { return Vec::new() };
+    let (mut changing, mut texts) = (Vec::new(), Vec::new());
+    for node in leader.state.nodes.values() {
+        let host = world.host(node.host);
+        let Some(identity) = host.disk.node.as_ref().filter(|identity| identity.id == node.id) else { continue };
+        let (name, is_ready) = (host.name.to_string(), node.status.state == NodeState::Ready);
+        let is_up = matches!(host.daemon, DaemonState::Starting | DaemonState::Running);
+        if is_up && !is_ready && identity.role != node.spec.role && (is_about_managers || is_about(&name)) {
+            changing.push(name);
+        } else if is_up != is_ready && is_about(&name) {
+            texts.push(if is_up { t!(lesson_waiting_reconnect, name) } else { t!(lesson_waiting_down, name) });
+        }
+    }
+    changing.sort();
+    texts.extend((!changing.is_empty()).then(|| t!(lesson_waiting_role, nodes = changing.join(", "))));
+    texts
+}

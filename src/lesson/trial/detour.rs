@@ -1,0 +1,125 @@
+//! Generates the detours of a step: things that students do instead of, or before, following its solution.
+
+use crate::lesson::keep::{Inventory, Kind};
+use crate::lesson::rehearsal::{Player, changes_something};
+use crate::lesson::{Line, Step, seat};
+use crate::observe::{View, WorldView};
+
+/// Maximum number of services that the detours of one step remove or rescale.
+const MAX_SERVICES: usize = 4;
+
+/// How many replicas a detour adds to a service.
+const EXTRA_REPLICAS: u64 = 3;
+
+/// Lines that a simulated student types before following the solution.
+pub(super) struct Detour {
+    pub lines: Vec<Line>,
+    pub cause: Cause,
+    /// The lines are typed before the step is entered.
+    pub is_early: bool,
+}
+
+/// Why a student takes a detour, which determines what the lesson owes them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cause {
+    /// They are slow.
+    Delay,
+    /// They try to type the solution. The lesson says what differs, and whether they must restart.
+    Slip,
+    /// They change something that the step is not about.
+    Damage,
+}
+
+impl Detour {
+    fn new(cause: Cause, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+        let lines = lines.into_iter().filter_map(|line| Line::parse(line.as_ref()).ok()).collect();
+        Self { lines, cause, is_early: false }
+    }
+}
+
+/// The detours of a step that `player` has begun. `before` is the state in which the previous step ended.
+pub(super) fn detours(step: &Step, before: &Player, player: &Player) -> Vec<Detour> {
+    let solution: Vec<&str> = step.solution.iter().map(Line::source).collect();
+    let mut all = vec![Detour::new(Cause::Delay, ["wait 10s"]), Detour::new(Cause::Delay, ["wait 2m"])];
+    if solution.len() > 1 {
+        all.push(Detour::new(Cause::Delay, solution.iter().flat_map(|line| ["wait 30s", *line]).skip(1)));
+    }
+    let attached: Vec<String> = solution.iter().map(|line| without_detach(line)).collect();
+    if attached != solution {
+        all.push(Detour::new(Cause::Slip, attached));
+    }
+    all.extend(with_typo(&step.solution).map(|lines| Detour::new(Cause::Slip, lines)));
+    all.extend(on_another_host(step, player).map(|lines| Detour::new(Cause::Slip, lines)));
+    all.extend(damage(player, MAX_SERVICES));
+    all.extend(damage(before, 1).into_iter().map(|detour| Detour { is_early: true, ..detour }));
+    all
+}
+
+/// Removes and rescales up to `services` services, and replaces the swarm.
+fn damage(player: &Player, services: usize) -> Vec<Detour> {
+    let session = player.timeline.present();
+    let (view, here) = (WorldView(session.world()), seat::current_host(&player.guide, &player.timeline));
+    let raft = view.raft();
+    let Some(manager) = raft.members.iter().filter(|member| member.up).max_by_key(|member| member.name == raft.leader)
+    else {
+        return Vec::new();
+    };
+    let on_manager = |lines: &[String]| match *manager.name == *here {
+        true => Detour::new(Cause::Damage, lines),
+        false => {
+            let (go, come_back) = ([format!("on {}", manager.name)], [format!("on {here}")]);
+            Detour::new(Cause::Damage, go.iter().chain(lines).chain(&come_back))
+        }
+    };
+    let mut all = vec![on_manager(&["docker swarm leave --force".into(), "docker swarm init".into()])];
+    if !raft.quorum {
+        return all;
+    }
+    for service in view.services().unwrap_or_default().iter().take(services) {
+        let scale = |replicas: u64| format!("docker service scale --detach {}={replicas}", service.name);
+        all.push(on_manager(&[format!("docker service rm {}", service.name)]));
+        if &*service.mode == "replicated" {
+            let more = scale(service.replicas + EXTRA_REPLICAS);
+            all.push(on_manager(std::slice::from_ref(&more)));
+            all.push(on_manager(&[more, "wait 20s".into(), scale(service.replicas)]));
+        }
+    }
+    all
+}
+
+fn without_detach(line: &str) -> String {
+    match line.starts_with("docker ") {
+        true => line.split(' ').filter(|word| !["-d", "--detach"].contains(word)).collect::<Vec<_>>().join(" "),
+        false => line.to_owned(),
+    }
+}
+
+/// The solution with two characters swapped in the last word of its main command: `nginx:1.52`, `wbe`.
+fn with_typo(solution: &[Line]) -> Option<Vec<String>> {
+    let has_plain_end = |line: &Line| line.source().ends_with(|c: char| c.is_ascii_alphanumeric());
+    let is_command =
+        |line: &Line| has_plain_end(line) && !line.source().contains('\n') && !seat::only_switches_host(line);
+    let main = solution.iter().position(|line| is_command(line) && changes_something(line));
+    let main = main.or_else(|| solution.iter().rposition(is_command))?;
+    let mut lines: Vec<String> = solution.iter().map(|line| line.source().to_owned()).collect();
+    let mut characters: Vec<char> = lines[main].chars().collect();
+    let can_swap = |pair: &[char]| pair[0] != pair[1] && pair.iter().all(char::is_ascii_alphanumeric);
+    let at = characters.windows(2).rposition(can_swap)?;
+    characters.swap(at, at + 1);
+    lines[main] = characters.into_iter().collect();
+    Some(lines)
+}
+
+/// The solution without its `on` lines, on a running host that it does not use.
+fn on_another_host(step: &Step, player: &Player) -> Option<Vec<String>> {
+    let here = seat::current_host(&player.guide, &player.timeline);
+    let (switches, commands): (Vec<&Line>, Vec<&Line>) =
+        step.solution.iter().partition(|line| seat::only_switches_host(line));
+    let used: Vec<String> = switches.iter().map(|line| player.guide.text(&player.timeline, line)).collect();
+    let inventory = Inventory::of(player.timeline.present().world());
+    let others = inventory.all(Kind::Power).map(|(host, _)| format!("on {host}"));
+    let come_back = format!("on {here}");
+    let other = others.filter(|switch| !used.contains(switch) && *switch != come_back).last()?;
+    let commands = commands.into_iter().map(|line| line.source().to_owned());
+    Some([other].into_iter().chain(commands).chain([come_back]).collect())
+}
