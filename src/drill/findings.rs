@@ -8,6 +8,9 @@ use super::measure::{Measurement, ServiceResult};
 use super::stack::Service;
 use crate::engine::Duration;
 
+/// The most unset variables that the advice for a failed deployment lists.
+const MAX_VARIABLES_NAMED: usize = 4;
+
 /// A kind of finding.
 pub(super) struct Rule {
     pub id: &'static str,
@@ -177,19 +180,26 @@ fn event(drill: &Drill, experiment: &Experiment) -> String {
 
 fn deploy_failed(drill: &Drill, error: &str) -> Finding {
     let named = drill.stack.services.iter().find(|it| error.contains(&format!("service {}:", it.spec.name)));
-    let fix = match error.contains("only updates to Labels are allowed") {
-        true => "give the secret or config a new name, because its content cannot change",
-        false if !drill.stack.source.unset.is_empty() => {
-            "export the variables that are not set, or correct the setting that the error names"
-        }
-        false => "correct the setting that the error names",
+    let service = named.map(|service| service.name.clone()).unwrap_or_default();
+    let empty = drill.stack.source.empty_settings.iter().filter(|it| it.service == service);
+    let mut empty: Vec<String> = empty.map(|it| format!("{} ({}:{})", it.name, it.file, it.line)).collect();
+    empty.truncate(MAX_VARIABLES_NAMED);
+    let fix = if error.contains("only updates to Labels are allowed") {
+        "give the secret or config a new name, because its content cannot change".into()
+    } else if empty.is_empty() {
+        "correct the setting that the error names".into()
+    } else {
+        format!(
+            "export {}; `docker stack deploy` leaves an unset variable empty and does not read .env",
+            empty.join(", ")
+        )
     };
     let subject = if named.is_some() { "" } else { "the stack " };
     Finding {
         id: "deploy-failed",
-        service: named.map(|service| service.name.clone()).unwrap_or_default(),
+        service,
         message: format!("{subject}cannot be deployed: {error}"),
-        hint: Some(("", fix.into())),
+        hint: Some(("", fix)),
     }
 }
 

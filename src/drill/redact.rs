@@ -98,6 +98,7 @@ pub(super) fn conceal_in_error(error: &str, file: &[u8]) -> String {
 }
 
 /// One use of a variable.
+#[derive(Clone)]
 pub(super) struct Reference {
     pub name: String,
     pub file: String,
@@ -110,7 +111,7 @@ pub(super) struct Reference {
     /// It looks like the rest of a password, a hash or a script, and not like a variable for Docker.
     pub is_stray: bool,
     /// It shapes the deployment, as an image tag or a replica count does.
-    is_structural: bool,
+    pub is_structural: bool,
     /// It is certainly meant as a variable.
     is_deliberate: bool,
 }

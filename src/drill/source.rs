@@ -1,7 +1,7 @@
 //! Reads stack files as the user wrote them.
 
 use super::ignore::{self, Ignore};
-use super::redact::{self, References};
+use super::redact::{self, Reference, References};
 use super::stack::Loader;
 use crate::docker::compose::syntax::{ROOT, Tree};
 use crate::docker::compose::{self, LoadContext, LoadError, Project};
@@ -48,6 +48,8 @@ pub(super) struct Source {
     pub ignores: Vec<Ignore>,
     /// The variables without a value or a default: their names, or their positions if a name may be confidential.
     pub unset: BTreeSet<String>,
+    /// Where those variables shape the deployment, so that Docker may reject the result.
+    pub empty_settings: Vec<Reference>,
     pub stray_dollars: Vec<StrayDollar>,
 }
 
@@ -106,6 +108,7 @@ impl Loader<'_> {
             } else if !unset.has_default && references.may_show(&unset.name) {
                 self.assume(format!("variable {} is not set, so it is empty", unset.name));
                 source.unset.insert(unset.name.clone());
+                source.empty_settings.extend(unset.is_structural.then(|| unset.clone()));
             } else if !unset.has_default {
                 source.unset.insert(format!("one in {file}:{line}"));
                 self.assume(format!("a variable in {file}:{line} is not set, so it is empty"));

@@ -92,6 +92,13 @@ impl Entry {
         join([location].into_iter().chain(self.advice_lines(Layout::Block)).chain(self.replay_line()))
     }
 
+    /// Whether `other` is the downtime that a second replica, which fixes this finding, would also prevent.
+    fn accounts_for(&self, other: &Self) -> bool {
+        (self.finding.id, other.finding.id) == ("single-point-of-failure", "update-downtime")
+            && self.finding.service == other.finding.service
+            && self.advice.verified().is_some_and(|fix| fix.edits.iter().any(|edit| edit.key() == "deploy.replicas"))
+    }
+
     /// Equal for entries that one example of their advice can stand for.
     fn advice_kind(&self) -> (Option<&str>, String) {
         match self.advice.fixes.first() {
@@ -115,12 +122,20 @@ pub(super) fn by_advice<'a>(group: &[&'a Entry]) -> Vec<Vec<&'a Entry>> {
     parts
 }
 
-fn group_blocks(group: &[&Entry], layout: Layout) -> Vec<Block> {
-    let others = match &services(group)[1..] {
-        [] => String::new(),
-        others => format!(" (also {})", some_of(others, MAX_LIST_CHARS)),
-    };
-    let (parts, mut blocks) = (by_advice(group), vec![(Priority::Always, vec![group[0].headline() + &others])]);
+fn group_headline(group: &[&Entry]) -> String {
+    match &services(group)[1..] {
+        [] => group[0].headline(),
+        others => format!("{} (also {})", group[0].headline(), some_of(others, MAX_LIST_CHARS)),
+    }
+}
+
+/// `others` are all the reported findings.
+fn group_blocks(group: &[&Entry], others: &[&Entry], layout: Layout) -> Vec<Block> {
+    let same_cause: Vec<&Entry> =
+        others.iter().copied().filter(|other| group.iter().any(|entry| entry.accounts_for(other))).collect();
+    let mut headlines = vec![group_headline(group)];
+    headlines.extend((!same_cause.is_empty()).then(|| format!("  same cause: {}", group_headline(&same_cause))));
+    let (parts, mut blocks) = (by_advice(group), vec![(Priority::Always, headlines)]);
     blocks.insert(0, (Priority::FirstFix, vec![String::new()]));
     for (index, part) in parts.iter().enumerate() {
         let location = match &services(part)[..] {
@@ -169,6 +184,12 @@ impl Report<'_> {
         }
         if self.experiments.values().any(|kind| *kind == Kind::Deploy) {
             notes.push("No failure or update was rehearsed, because the stack does not start.".into());
+        }
+        let needs_nodes = |it: &&Entry| ["volume-left-behind", "single-point-of-failure"].contains(&it.finding.id);
+        if self.drill.cluster.is_generated && self.findings().iter().any(needs_nodes) {
+            notes.push(
+                "The cluster is a guess. Give yours with --cluster, or one host with --managers 1 --workers 0.".into(),
+            );
         }
         let unused: Vec<String> = self
             .unused_ignores()
@@ -227,8 +248,12 @@ impl Report<'_> {
                 .push(format!("--patch FILE writes the verified fixes for {} as a diff.", counted(patched, "finding")));
         }
         let space = MAX_LINES - lines.len() - footer.len() - 1;
+        let ranked = self.ranked();
+        let mut groups = self.groups();
+        groups.iter_mut().for_each(|group| group.retain(|entry| !ranked.iter().any(|it| it.accounts_for(entry))));
+        groups.retain(|group| !group.is_empty());
         let body = |layout| {
-            let findings = self.groups().into_iter().flat_map(|group| group_blocks(&group, layout));
+            let findings = groups.iter().flat_map(|group| group_blocks(group, &ranked, layout));
             fit(&findings.chain(self.change_blocks()).collect::<Vec<_>>(), space)
         };
         let (body, is_whole) = Some(body(Layout::Block)).filter(|it| it.1).unwrap_or_else(|| body(Layout::OneLine));

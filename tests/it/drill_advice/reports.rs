@@ -1,6 +1,6 @@
 //! The order, size and confidentiality of the reports, and the formats for CI.
 
-use super::{ONE_NODE, drill, finding, findings, options, reader};
+use super::{ONE_NODE, drill, finding, findings, options, reader, two_workers};
 use crate::support::sandbox::Sandbox;
 use crate::support::{program, root};
 use serde_json::{Value, json};
@@ -170,4 +170,35 @@ fn a_stack_can_come_from_standard_input_and_files_can_be_separate_stacks() {
     sandbox.write("whole.yml", WEAK_STACK);
     let result = sandbox.run(&format!("drill --each broken.yml whole.yml {ONE_NODE}"), "");
     assert!(result.status == Some(2) && result.stdout.contains("no-rollback"), "{}{}", result.stdout, result.stderr);
+}
+
+#[test]
+fn the_downtime_of_a_single_replica_is_listed_under_one_fix_and_stays_a_finding() {
+    let stack = "services:\n  web: { image: nginx, ports: ['80:80'] }\n";
+    drill(&two_workers(), &[("stack.yml", stack)], "", true, |report| {
+        let (brief, json) = (report.to_brief_text(), report.to_json());
+        finding(&json, "web", "update-downtime");
+        let lines: Vec<&str> = brief.lines().collect();
+        let cause = lines.iter().position(|line| line.starts_with("warning[single-point-of-failure]")).unwrap();
+        assert!(lines[cause + 1].contains("[update-downtime]"), "{brief}");
+        assert_eq!((brief.matches("[update-downtime]").count(), brief.contains("start-first")), (1, false));
+    });
+    drill(&two_workers(), &[("stack.yml", stack)], "update", true, |report| {
+        assert!(report.to_brief_text().contains("order: start-first"));
+    });
+}
+
+#[test]
+fn a_rejected_stack_points_at_the_unset_variables_that_shape_the_service() {
+    let stack = "services:
+  web:
+    image: nginx
+    environment: { GREETING: '${GREETING}' }
+    deploy:
+      placement: { constraints: ['node.labels.type == ${TYPE}'] }
+";
+    drill(&options(&["stack.yml"]), &[("stack.yml", stack)], "", false, |report| {
+        let fix = finding(&report.to_json(), "web", "deploy-failed")["fix"].to_string();
+        assert!(fix.contains("TYPE (stack.yml:6)") && !fix.contains("GREETING"), "{fix}");
+    });
 }
