@@ -32,6 +32,7 @@
 //! ```
 
 mod checkpoint;
+mod distribution;
 mod fingerprint;
 mod heap;
 mod kernel;
@@ -45,6 +46,7 @@ mod wheel;
 #[doc(hidden)]
 pub use self::FiredEvent as Happening;
 pub use checkpoint::{Checkpoints, Replay};
+pub(crate) use distribution::Distribution;
 pub use fingerprint::{Fingerprint, ParseFingerprintError};
 pub use heap::Heap;
 pub use kernel::{EventId, FiredEvent, Kernel, Origin};

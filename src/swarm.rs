@@ -3,7 +3,8 @@
 //! Modules have SwarmKit's names where they can. `object` and `store` hold the cluster's state. `allocator`, `scheduler`,
 //! `orchestrator`, `dispatcher`, `logbroker` and `ca` are the leader's loops, which a `manager` runs on top of Raft. `agent`
 //! is a node's side of the session, and `daemon` is the engine of one host, which serves `api`. `network` and `requests`
-//! describe traffic between programs. `world` holds all hosts and routes events between these components.
+//! describe traffic between programs, and `cpu` what it costs.
+//! `world` holds all hosts and routes events between these components.
 //!
 //! docs/architecture.md §2 lists the modules in dependency order.
 
@@ -16,6 +17,7 @@ mod clock;
 pub mod component;
 pub mod control;
 pub(crate) mod controlapi;
+pub(crate) mod cpu;
 pub mod daemon;
 pub mod dispatcher;
 mod filesystem;

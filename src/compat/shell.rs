@@ -87,7 +87,7 @@ pub fn parse_verb(line: &str) -> Result<Verb, ShellError> {
 /// [`Verb`] cannot gain variants, so a scheduling command that it cannot express becomes `Policy(None)`.
 fn released_verb(command: LabCommand) -> Verb {
     match command {
-        LabCommand::Verb(verb) | LabCommand::Request(verb, _) => verb,
+        LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => verb,
         LabCommand::Ssh(host) => Verb::On { host },
         LabCommand::Scheduling(SchedulingCommand::Policy(Some(Strategy::Docker(policy)))) => Verb::Policy(Some(policy)),
         LabCommand::Scheduling(_) => Verb::Policy(None),

@@ -10,6 +10,7 @@ use std::hash::{Hash, Hasher};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
 
+use super::distribution::Distribution;
 use super::fingerprint::Fingerprint;
 use super::time::Duration;
 
@@ -170,6 +171,11 @@ impl Stream {
     /// If `den` is 0.
     pub fn chance(&mut self, num: u64, den: u64) -> bool {
         self.below(den) < num
+    }
+
+    /// Draws from a distribution.
+    pub(crate) fn sample(&mut self, distribution: &Distribution) -> i64 {
+        distribution.draw(&mut self.0)
     }
 
     /// Shuffles the items uniformly (Fisher-Yates).

@@ -171,6 +171,13 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
         let at = |permille: u64| Duration::from_micros(i64::try_from(load.within(permille)).unwrap_or(i64::MAX));
         lines.push(t!(load_latency, p50 = at(500), p90 = at(900), p99 = at(990), max = at(1_000)));
     }
+    if let Some(times) = load.mean_service_times() {
+        let [queued, stalled, cpu] = [times.queued, times.stalled, times.cpu].map(readable);
+        lines.push(t!(load_server_times, queued, stalled, cpu));
+    }
+    if load.stats.retries > 0 {
+        lines.push(t!(load_retries, retries = load.stats.retries, attempts = load.stats.total + load.stats.retries));
+    }
     let backend_name = |endpoint: Endpoint| {
         let name = container_name(world, endpoint).unwrap_or_else(|| t!(load_removed_task));
         t!(request_backend, name, host = world.env.name(endpoint.host))
@@ -193,7 +200,7 @@ pub(crate) fn load_text(world: &World, load: &Load) -> Text {
         let (at, target) = (change.at, host.map_or_else(|| change.address.to_text(), |host| host.name.to_text()));
         lines.push(if change.healthy { t!(traffic_restored, at, target) } else { t!(traffic_removed, at, target) });
     }
-    lines.extend(load.last_failed().map(|request| t!(load_explain, request)));
+    lines.extend(load.last_failed().filter(|_| failed > 0).map(|request| t!(load_explain, request)));
     Text::lines(lines)
 }
 

@@ -13,6 +13,7 @@ use crate::swarm::api::HealthConfig;
 use crate::swarm::daemon::image::schema::{DEFAULT_TEST, Definition, Field, HUB_KEYS, bytes, health_durations};
 use crate::swarm::daemon::image::{Catalogue, Contents, Hosts, ImageBehaviour, ImageExit, built_in};
 use std::collections::BTreeMap;
+use toml::de::DeValue;
 
 /// The built-in image catalogue.
 ///
@@ -79,6 +80,10 @@ pub(super) fn read(
                 let (behaviour, described) = definition(file, table, cluster).finish();
                 match (described, &mut contents) {
                     (Some(described), Some(contents)) => contents.push((name.clone(), described)),
+                    (Some(described), None) if described.server.cpu != Default::default() => file.problem(
+                        Problem::new(at, "a lesson cannot have CPU keys in an [images] table")
+                            .help(format!("set them in the prelude, as in `image {name} cpu=10ms`")),
+                    ),
                     (Some(_), None) => file.problem(
                         Problem::new(at, "a lesson can describe an image's behaviour, but not its contents")
                             .help("use a built-in image, or `docker build`; see `swarmlab docs images`"),
@@ -149,6 +154,19 @@ fn read_field(file: &File, table: &Table, key: &'static str, field: Field, clust
         Field::Hosts(field) => *field = named_hosts(file, table.list_of_texts(key), cluster),
         Field::Exit(field) => *field = exit(table),
         Field::Healthcheck(field) => *field = Some(healthcheck(file, table.table(key)?)),
+        Field::Cpu(mut field) => {
+            let text = match table.value(key)?.get_ref() {
+                DeValue::String(text) => text.to_string(),
+                DeValue::Integer(number) => number.to_string(),
+                DeValue::Float(number) => number.to_string(),
+                other => other.type_str().to_owned(),
+            };
+            if let Err(reason) = field.set(&text) {
+                file.problem(
+                    Problem::new(table.span_of(key), format!("invalid `{key}`: {reason}")).label("invalid value"),
+                );
+            }
+        }
     }
     Some(())
 }

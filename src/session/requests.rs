@@ -4,7 +4,7 @@
 //! Source: docs/architecture.md §4; networking.md §5.
 
 use super::shell::amount::Rate;
-use super::shell::verb::RequestOptions;
+use super::shell::verb::{LoadOptions, RequestOptions};
 use super::shell::{NETWORK_CLIENTS, Verb};
 use super::terminal::Process;
 use super::{Session, TerminalId};
@@ -15,6 +15,7 @@ use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::client::{JournalEntry, Pending, PendingOperation};
+use crate::swarm::requests::load::{Arrivals, Retries};
 use crate::swarm::requests::{HttpRequest, RequestDetails, programs};
 use crate::swarm::world::dataplane::NetworkAccess;
 use crate::swarm::world::event::ClientId;
@@ -27,7 +28,7 @@ use std::sync::Arc;
 const BROWSER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The `User-Agent` of `open`.
 const USER_AGENT: &str = "Mozilla/5.0";
-/// The timeout of each request of a `load`.
+/// The default timeout of each request of a `load`.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum number of requests of one `open`.
 const MAX_OPEN_REQUESTS: u32 = 1_000;
@@ -57,7 +58,7 @@ impl Session {
             Verb::Load { host, port, path, rate, length, .. } => {
                 let details =
                     RequestDetails { native: true, proxy_path: Some(path.clone()), ..details(host, *port, None) };
-                self.start_load(id, (options.from.as_deref(), host), (*port, details), *rate, *length)
+                self.start_load(id, (options.from.as_deref(), host), (*port, details), (*rate, *length), options.load)
             }
             _ => Ok(()),
         }
@@ -92,12 +93,20 @@ impl Session {
         self.world.env.asking.describe(number, request.clone(), details.clone());
     }
 
+    /// Applies the CPU keys of an `image` command, which the parser has validated.
+    pub(super) fn set_cpu_keys(&mut self, verb: &Verb, keys: &[(String, String)]) {
+        if let Verb::Image { image, .. } = verb {
+            let catalogue = Arc::make_mut(&mut self.world.env.catalogue);
+            catalogue.edit_cpu(image, |profile| keys.iter().for_each(|(key, value)| _ = profile.set(key, value)));
+        }
+    }
+
     /// Counts the requests of a terminal's loads under a step name, for `load(STEP)` in conditions.
     pub(crate) fn track_loads(&mut self, id: TerminalId, step: &str) {
         self.world.env.asking.traffic.track(id.0, step);
     }
 
-    /// Starts sending requests at a fixed rate to a comma-separated list of hosts, or `from` a container to a name.
+    /// Starts sending requests to a comma-separated list of hosts, or `from` a container to a name.
     ///
     /// Fails if a host is unknown or the load would exceed the request limit.
     fn start_load(
@@ -105,18 +114,29 @@ impl Session {
         id: TerminalId,
         (from, hosts): (Option<&str>, &str),
         (port, details): (u16, RequestDetails),
-        rate: Rate,
-        duration: Duration,
+        (rate, duration): (Rate, Duration),
+        options: LoadOptions,
     ) -> Result<(), Text> {
         let source = from.map(|name| self.container(name)).transpose()?.map(|(host, id)| Endpoint::new(host, id));
         let targets: Vec<Ipv4Addr> = match source {
             Some(_) => vec![Ipv4Addr::UNSPECIFIED],
             None => hosts.split(',').map(|host| self.address(host)).collect::<Result<_, _>>()?,
         };
-        let interval = rate.per.as_nanos() / i64::from(rate.count);
-        let count = if interval > 0 { duration.as_nanos() / interval } else { i64::MAX };
-        if count > MAX_LOAD_REQUESTS {
+        let arrivals = (options.poisson || options.ramp.is_some()).then(|| {
+            // The key has no time, so that runs with different policies get the same traffic.
+            let owner = (hosts, port, self.world.env.asking.loads_started);
+            let rng = options.poisson.then(|| self.world.env.seed.stream("load.arrivals", &owner));
+            Arrivals::new(options.ramp.unwrap_or((rate.count, rate.count)), rate.per, duration, rng)
+        });
+        let mut interval = rate.per.as_nanos() / i64::from(rate.count);
+        let fixed_count = if interval > 0 { duration.as_nanos() / interval } else { i64::MAX };
+        let mut count = arrivals.as_ref().map_or(fixed_count, Arrivals::expected);
+        if count > MAX_LOAD_REQUESTS || interval == 0 {
             return Err(t!(load_limit, limit = MAX_LOAD_REQUESTS));
+        }
+        if let Some(arrivals) = &arrivals {
+            count = arrivals.clone().count() as i64;
+            interval = duration.as_nanos() / count;
         }
         let client = self.new_client(id);
         let parameters = LoadParameters {
@@ -124,16 +144,14 @@ impl Session {
             to: (targets[0], port),
             every: Duration::from_nanos(interval),
             count: u64::try_from(count).unwrap_or(0).max(1),
-            patience: LOAD_TIMEOUT,
+            patience: options.timeout.unwrap_or(LOAD_TIMEOUT),
         };
         let load = self.world.start_load(parameters, &targets, Some(id.0), client);
-        let name = source.map(|_| hosts.into());
-        self.world
-            .env
-            .asking
-            .loads
-            .entry(load)
-            .and_modify(|load| (load.details, load.name) = (Arc::new(details), name));
+        if let Some(load) = self.world.env.asking.loads.get_mut(&load) {
+            (load.details, load.name) = (Arc::new(details), source.map(|_| hosts.into()));
+            load.retries = Retries::new(options.retries, options.backoff);
+            arrivals.into_iter().for_each(|arrivals| load.follow(arrivals));
+        }
         self.terminals[id.0].process = Some(Process::Load { client, load });
         Ok(())
     }

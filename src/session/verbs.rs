@@ -28,6 +28,9 @@ impl Session {
         let result = match parse_command(text) {
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
+            Ok(LabCommand::Image(verb, keys)) => {
+                self.verb(id, &verb, text).inspect(|_| self.set_cpu_keys(&verb, &keys))
+            }
             Ok(LabCommand::Ssh(destination)) => return self.ssh(id, &[&destination], None),
             Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
             Err(error) => Err(format!("{error}: {text}").into()),

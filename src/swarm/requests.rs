@@ -11,6 +11,7 @@ pub mod nc;
 pub mod options;
 pub mod ping;
 pub mod programs;
+pub(crate) mod servers;
 pub mod table;
 pub mod trace;
 

@@ -11,6 +11,7 @@ mod docker;
 mod drill;
 mod drill_advice;
 mod lessons;
+mod load;
 mod network;
 mod replay;
 mod scenarios;

@@ -1,9 +1,9 @@
 //! Draws the arrivals of a `[[workload]]` from distributions.
 
-use super::distribution::{Distribution, Unit};
+use super::distribution::Unit;
 use super::{Arrival, Kind, MIN_GAP, check_name};
-use crate::engine::Seed;
 use crate::engine::limits::STEPS;
+use crate::engine::{Distribution, Seed};
 use crate::scenario::problem::Problem;
 use crate::scenario::read::{File, Table};
 use rand::SeedableRng;
@@ -28,7 +28,7 @@ impl Generator {
         let invalid = |key: &str, message: String| {
             file.problem(Problem::new(table.span_of(key), format!("invalid `{key}`: {message}")));
         };
-        let distribution = |key: &str, unit| {
+        let distribution = |key: &str, unit: Unit| {
             let value = table.value(key)?;
             let text = match value.get_ref() {
                 DeValue::String(text) => text.to_string(),
@@ -36,7 +36,7 @@ impl Generator {
                 DeValue::Float(number) => number.to_string(),
                 other => other.type_str().to_owned(),
             };
-            Distribution::parse(&text, unit).map_err(|message| invalid(key, message)).ok()
+            unit.distribution(&text).map_err(|message| invalid(key, message)).ok()
         };
         let name =
             table.text("name").and_then(|name| check_name(&name.text).map_err(|error| invalid("name", error)).ok());

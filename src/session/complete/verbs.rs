@@ -70,7 +70,10 @@ impl Session {
                 std::iter::once(Completion::new("now", "the present")).chain(marks).collect()
             }
             "VERB" => verb::table().iter().map(|doc| Completion::new(doc.name, doc.about)).collect(),
-            "KEY[=VALUE" => verb::IMAGE_KEYS.iter().map(|key| Completion::new(*key, "")).collect(),
+            "KEY[=VALUE" => {
+                let cpu_keys = crate::swarm::cpu::CpuProfile::default().fields().map(|(key, _)| key);
+                verb::IMAGE_KEYS.into_iter().chain(cpu_keys).map(|key| Completion::new(key, "")).collect()
+            }
             "PORT" => fixed(&[
                 ("2377", "cluster management and Raft"),
                 ("4789", "overlay network traffic (VXLAN)"),

@@ -35,7 +35,7 @@ pub(crate) fn lab_verb(command: &Command) -> Option<Verb> {
     match lab_command(command)? {
         // The host in its URL is not one of the cluster.
         LabCommand::Request(_, options) if options.from.is_some() => None,
-        LabCommand::Verb(verb) | LabCommand::Request(verb, _) => Some(verb),
+        LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => Some(verb),
         LabCommand::Ssh(host) => Some(Verb::On { host }),
         LabCommand::Scheduling(_) => None,
     }

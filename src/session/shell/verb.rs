@@ -32,6 +32,18 @@ pub(crate) struct RequestOptions {
     pub header: Option<String>,
     /// The container that sends a load. The URL's host is then a name in its DNS.
     pub from: Option<String>,
+    pub load: LoadOptions,
+}
+
+/// How the clients of a `load` behave.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct LoadOptions {
+    /// The first and the last count of a rate that changes linearly.
+    pub ramp: Option<(u32, u32)>,
+    pub poisson: bool,
+    pub timeout: Option<Duration>,
+    pub retries: u32,
+    pub backoff: Duration,
 }
 
 /// A parsed lab command.
@@ -40,6 +52,8 @@ pub(crate) enum LabCommand {
     Verb(Verb),
     /// `open` or `load` with options that [`Verb`] lacks.
     Request(Verb, RequestOptions),
+    /// `image` with CPU keys and their valid values, which [`ImageChange`] lacks.
+    Image(Verb, Vec<(String, String)>),
     /// `ssh HOST` without options or a command.
     Ssh(String),
     /// `policy` or `rebalance`.

@@ -12,6 +12,7 @@ pub(crate) use contents::Contents;
 use super::official;
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
+use crate::swarm::cpu::CpuProfile;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -269,6 +270,33 @@ impl Catalogue {
         self.contents.insert(reference.to_owned(), [Arc::new(contents), Arc::new(resolved)]);
     }
 
+    /// The described contents of an image's tag, or else of its repository, as written and resolved.
+    fn described_contents(&self, reference: &str) -> Option<&[Arc<Contents>; 2]> {
+        if self.contents.is_empty() {
+            return None;
+        }
+        [familiar(reference), familiar(without_registry(reference))].map(repository).into_iter().find_map(|name| {
+            self.contents.get(&format!("{name}:{}", tag(reference))).or_else(|| self.contents.get(name))
+        })
+    }
+
+    /// Changes the CPU keys of an image's future containers.
+    pub(crate) fn edit_cpu(&mut self, reference: &str, edit: impl FnOnce(&mut CpuProfile)) {
+        let described = self.described_contents(reference);
+        let mut contents = described.map(|[written, _]| Contents::clone(written)).unwrap_or_default();
+        edit(&mut contents.server.cpu);
+        self.add_contents(familiar(without_digest(reference)), contents);
+    }
+
+    /// The CPU keys that a scenario or the `image` command has set for an image.
+    pub(crate) fn cpu_profile(&self, reference: &str) -> Option<&CpuProfile> {
+        Some(&self.described_contents(reference)?[0].server.cpu).filter(|profile| profile.is_modelled())
+    }
+
+    pub(crate) fn has_cpu_profiles(&self) -> bool {
+        self.contents.values().any(|[written, _]| written.server.cpu.is_modelled())
+    }
+
     /// Everything that was added for exactly this reference.
     pub(crate) fn definition(&self, reference: &str) -> Option<schema::Definition> {
         let contents = self.contents.get(reference).map(|[written, _]| &**written);
@@ -288,16 +316,11 @@ impl Catalogue {
             let entry = names.into_iter().find_map(|name| self.described(name));
             Contents::built_in(reference, entry.is_none_or(|entry| !entry.official))
         };
-        for name in names.map(repository).into_iter().filter(|_| !self.contents.is_empty()) {
-            let tagged = self.contents.get(&format!("{name}:{}", tag(reference)));
-            if let Some([written, resolved]) = tagged.or_else(|| self.contents.get(name)) {
-                return match written.has_only_traits() {
-                    true => Arc::new(built_in().with_traits(&written.server)),
-                    false => resolved.clone(),
-                };
-            }
+        match self.described_contents(reference) {
+            Some([written, _]) if written.has_only_traits() => Arc::new(built_in().with_traits(&written.server)),
+            Some([_, resolved]) => resolved.clone(),
+            None => built_in(),
         }
-        built_in()
     }
 
     /// Every entry, by reference.

@@ -1,11 +1,14 @@
-//! The state and the results of a `load`: requests sent at a fixed rate.
+//! The state and the results of a `load`: requests sent on a schedule, regardless of the responses.
 
+mod arrivals;
 pub(crate) mod balancer;
+mod retries;
 mod stats;
 
 use super::RequestDetails;
 use crate::engine::{Duration, Time};
 use crate::swarm::client::ClientId;
+use crate::swarm::cpu::ServiceTimes;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use balancer::{Balancer, HealthChange};
@@ -14,11 +17,15 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+pub(crate) use arrivals::Arrivals;
+pub(crate) use retries::{Attempt, Retries};
 pub use stats::RequestStats;
 pub(crate) use stats::Traffic;
 
 /// Failures within this interval of each other belong to the same outage.
 const OUTAGE_GAP: Duration = Duration::from_secs(2);
+/// The least time between two traces of failed requests whose hops were not recorded.
+const FAILURE_TRACE_GAP: Duration = Duration::from_millis(100);
 /// Upper bound of the latency histogram, in microseconds.
 const MAX_LATENCY_MICROS: u64 = 1_000_000_000;
 
@@ -58,6 +65,12 @@ pub struct Load {
     started: Time,
     /// Requests sent so far.
     pub(crate) sent: u64,
+    /// Replaces the fixed interval: when the next request is due, and the times of those after it.
+    schedule: Option<(Time, Arrivals)>,
+    pub(crate) retries: Retries,
+    /// How many successful requests a queueing server has answered, and the sums of their times in it.
+    service_times: (i64, ServiceTimes),
+    next_failure_trace: Time,
     pub(crate) client: ClientId,
     /// The number of the terminal that started it.
     terminal: Option<usize>,
@@ -88,6 +101,10 @@ impl Load {
             name: None,
             started: now,
             sent: 0,
+            schedule: None,
+            retries: Retries::default(),
+            service_times: Default::default(),
+            next_failure_trace: now,
             client,
             terminal,
             balancer: (targets.len() > 1).then(|| Balancer::new(targets, now)),
@@ -99,9 +116,54 @@ impl Load {
         }
     }
 
+    /// Sends the requests at these times. `parameters` must have their number and their mean interval.
+    pub(crate) fn follow(&mut self, mut arrivals: Arrivals) {
+        self.schedule = arrivals.next().map(|first| (self.started + first, arrivals));
+    }
+
+    /// Counts a request as sent.
+    pub(crate) fn advance(&mut self) {
+        self.sent += 1;
+        if let Some((next, arrivals)) = &mut self.schedule {
+            *next = self.started + arrivals.next().unwrap_or(arrivals.length());
+        }
+    }
+
     /// The period covered by the requests sent so far.
     pub fn span(&self) -> (Time, Time) {
-        (self.started, self.started + self.parameters.every * i64::try_from(self.sent).unwrap_or(i64::MAX))
+        let fixed = || self.started + self.parameters.every * i64::try_from(self.sent).unwrap_or(i64::MAX);
+        (self.started, self.schedule.as_ref().map_or_else(fixed, |(next, _)| *next))
+    }
+
+    /// Whether to keep the trace of a failed request whose hops were not recorded.
+    pub(crate) fn samples_failure(&mut self, now: Time) -> bool {
+        let is_due = now >= self.next_failure_trace;
+        if is_due {
+            self.next_failure_trace = now + FAILURE_TRACE_GAP;
+        }
+        is_due
+    }
+
+    /// The mean times in the server, over the successful requests that a queueing server has answered.
+    pub(crate) fn mean_service_times(&self) -> Option<ServiceTimes> {
+        let (count, sum) = self.service_times;
+        (count > 0).then(|| ServiceTimes {
+            queued: sum.queued / count,
+            stalled: sum.stalled / count,
+            cpu: sum.cpu / count,
+        })
+    }
+
+    pub(crate) fn record_service_times(&mut self, times: ServiceTimes) {
+        let (count, sum) = &mut self.service_times;
+        *count += 1;
+        sum.queued += times.queued;
+        sum.stalled += times.stalled;
+        sum.cpu += times.cpu;
+    }
+
+    pub(crate) fn record_retry(&mut self, traffic: &mut Traffic) {
+        traffic.totals(self.terminal).chain([&mut self.stats]).for_each(|stats| stats.retries += 1);
     }
 
     /// The number of successful requests.
@@ -140,8 +202,7 @@ impl Load {
     }
 
     fn record(&mut self, result: RequestResult, traffic: &mut Traffic) {
-        self.stats.record(result);
-        traffic.record(self.terminal, result);
+        traffic.totals(self.terminal).chain([&mut self.stats]).for_each(|stats| stats.record(result));
     }
 
     pub(crate) fn record_success(&mut self, endpoint: Endpoint, latency: Duration, traffic: &mut Traffic) {

@@ -1,11 +1,13 @@
 //! The table of requests in flight, with the traces of recent ones.
 
-use super::load::{Load, Traffic};
+use super::load::{Attempt, Load, Traffic};
+use super::servers::Servers;
 use super::trace::RequestTrace;
 use super::{HttpRequest, RequestDetails};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::swarm::client::ClientId;
+use crate::swarm::cpu::ServiceTimes;
 use crate::swarm::network::connection::{ARP_TIMEOUT, Connection, Outcome};
 use crate::swarm::network::path::{RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
@@ -35,8 +37,10 @@ pub struct RequestTable {
     pub(crate) last_id: u64,
     /// The running loads, by ID.
     pub loads: BTreeMap<u32, Load>,
+    pub(crate) loads_started: u64,
     pub(crate) traffic: Traffic,
     pub(crate) open: BTreeMap<u64, OpenRequest>,
+    pub(crate) servers: Servers,
     /// Traces of recently finished requests, oldest first.
     pub(super) traces: VecDeque<Arc<RequestTrace>>,
     /// The localisable packet paths of `traces`, by request ID.
@@ -58,13 +62,22 @@ pub(crate) struct OpenRequest {
     /// The request as it appears in the server's log.
     pub(crate) request: Arc<HttpRequest>,
     pub(crate) details: Arc<RequestDetails>,
+    /// Whether its hops are recorded. That costs more than the request itself, so a load to a queueing server omits them.
+    pub(crate) traced: bool,
+    /// The queueing server that it has reached.
+    pub(crate) server: Option<Endpoint>,
+    /// Set once that server has done its own work on it.
+    pub(crate) served: Option<ServiceTimes>,
+    /// For a request of a load.
+    pub(crate) attempt: Attempt,
 }
 
 impl OpenRequest {
     /// A request for `/` that is about to connect.
     pub(crate) fn new(connection: Connection, origin: RequestOrigin) -> Self {
-        let (subrequests, request, details) = Default::default();
-        Self { connection, origin, stage: Stage::Opening, subrequests, request, details }
+        let (subrequests, request, details, server, served, attempt) = Default::default();
+        let (stage, traced) = (Stage::Opening, true);
+        Self { connection, origin, stage, subrequests, request, details, traced, server, served, attempt }
     }
 }
 
@@ -75,7 +88,7 @@ pub(crate) enum Stage {
     Opening,
     /// In transit to the server.
     InTransit { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration },
-    /// The server is waiting for its subrequests, one at a time.
+    /// The server is computing, or waiting for its subrequests, one at a time.
     Working { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration, responses: Vec<Outcome>, calls: u32 },
     /// The result is on its way to the client.
     Done(Outcome),

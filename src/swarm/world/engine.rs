@@ -46,6 +46,9 @@ impl Host {
             self.on_sandbox_event(container, step, env);
         }
         let events = std::mem::take(&mut out.events);
+        if !events.is_empty() {
+            env.sync_cpu(self);
+        }
         self.events_happened(events, env);
         for (task, operation, outcome) in out.outcomes.drain(..) {
             self.agent_do(env, |agent, now, out| agent.outcome(task, operation, outcome, now, out));

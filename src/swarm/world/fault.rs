@@ -468,6 +468,7 @@ impl World {
         self.env.boots[host.index()] += 1;
         self.env.net.host_vanished(host);
         self.env.net.set_host(host, HostState::Off);
+        self.env.sync_cpu(&self.hosts[host.index()]);
         self.fail_requests(host);
     }
 

@@ -1,7 +1,7 @@
-//! Sends the requests of a `load` at a fixed rate, regardless of the responses.
+//! Sends the requests of a `load` on schedule, regardless of the responses.
 //!
 //! A successful request costs one event: its path and latency are computed when it is sent. Only a request that needs a
-//! retransmission, passes a proxy or calls other services enters the request table.
+//! retransmission, passes a proxy, calls other services or can queue enters the request table.
 //!
 //! Source: docs/architecture.md §4 (`load`).
 
@@ -9,14 +9,18 @@ use super::dataplane::NetworkAccess;
 use super::event::{ClientId, Event};
 use super::requests::{default_response_body, processing_time, response_fits_mtu};
 use super::{ClientEvent, RequestOrigin, World};
+use crate::engine::limits::MAX_REQUESTS_IN_FLIGHT;
 use crate::engine::{Duration, Time};
+use crate::i18n::t;
 use crate::swarm::daemon::engine::access_log::{AccessLogEntry, HttpRequest, MAX_ACCESS_LOG_ENTRIES};
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::PacketOutcome;
 use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::client::Network;
+use crate::swarm::requests::load::Attempt;
 use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
+use crate::swarm::requests::table::OpenRequest;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -46,6 +50,7 @@ impl World {
         let load = Load::new(parameters, targets, terminal, client, self.now());
         let number = client.0;
         self.env.asking.loads.insert(number, load);
+        self.env.asking.loads_started += 1;
         self.env.kernel.schedule_in(Duration::ZERO, Event::Client(number));
         number
     }
@@ -73,83 +78,117 @@ impl World {
         self.env.asking.loads.entry(number).and_modify(|load| load.balancer = Some(balancer));
     }
 
-    /// Handles a load's timer, which fires for each request and each round of health checks.
+    /// Handles a load's timer, which fires for each request, each retry and each round of health checks.
     pub(super) fn on_load_timer(&mut self, number: u32) {
         self.check_targets(number);
         let now = self.env.kernel.now();
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        if let Some(attempt) = load.retries.pop_due(now) {
+            load.record_retry(&mut self.env.asking.traffic);
+            return self.send_attempt(number, attempt);
+        }
         let request_due = load.span().1 <= now;
-        load.sent += u64::from(request_due);
-        let (sent_count, LoadParameters { from, mut to, count, patience: timeout, .. }) = (load.sent, load.parameters);
-        if sent_count < count {
+        if request_due {
+            load.advance();
+        }
+        if load.sent < load.parameters.count {
             let next_check = load.balancer.as_ref().map_or(Time::MAX, |balancer| balancer.next_check);
             self.env.kernel.schedule(load.span().1.min(next_check), Event::Client(number));
         }
-        if !request_due {
-            return;
+        if request_due {
+            let attempt = Attempt { index: load.sent, ..Attempt::default() };
+            self.send_attempt(number, attempt);
         }
+    }
+
+    fn send_attempt(&mut self, number: u32, attempt: Attempt) {
+        let now = self.env.kernel.now();
+        if self.env.asking.open.len() >= MAX_REQUESTS_IN_FLIGHT && !self.env.asking.servers.is_empty() {
+            self.env.assume(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
+            return self.record_load_failure(number, now - attempt.delay, "not sent", None);
+        }
+        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let LoadParameters { from, mut to, count, patience: timeout, .. } = load.parameters;
         if let Some(balancer) = &mut load.balancer {
             to.0 = balancer.pick();
         }
-        let rng = self.env.seed.key("load", &(number, sent_count));
+        let rng = match attempt.retry {
+            0 => self.env.seed.key("load", &(number, attempt.index)),
+            retry => self.env.seed.key("load.retry", &(number, attempt.index, retry)),
+        };
         if let Some(name) = load.name.clone() {
             let network = NetworkAccess { hosts: &self.hosts, env: &self.env, source: from };
             match network.lookup(&name, true, rng) {
                 Answer::Addresses(addresses) if !addresses.is_empty() => to.0 = addresses[0],
                 _ => {
                     let request = self.nameless(from, &name, false);
-                    return self.record_load_outcome(number, request, now, Outcome::NoName, Duration::ZERO);
+                    return self.record_load_outcome(number, (attempt, now), Some(request), &Outcome::NoName);
                 }
             }
         }
         let connection = Connection::new(from, to, now, Some(timeout));
         // The last request is always traced, so that `why` has one to explain.
-        let last = sent_count == count;
+        let last = attempt.index == count;
         let sent = self.send(&connection, rng, 0, last);
+        let mut queues = false;
         if let PacketOutcome::Taken { by: backend, seen: source_address, .. } = sent.outcome
             && !last
+            && let Some(container) = self.hosts[backend.host.index()].engine.containers.get(&backend.container)
         {
-            let container = self.hosts[backend.host.index()].engine.containers.get(&backend.container);
-            if let Some(container) = container.filter(|container| {
-                container.behaviour.asks().next().is_none()
-                    && container.proxy().is_none()
-                    && response_fits_mtu(&container.behaviour, sent.bottleneck)
-            }) {
-                let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
-                if latency <= timeout {
-                    if let Some(load) = self.env.asking.loads.get_mut(&number) {
-                        load.record_success(backend, latency, &mut self.env.asking.traffic);
-                        if count - sent_count < MAX_ACCESS_LOG_ENTRIES as u64 {
-                            load.access_log.push((now + latency, backend, source_address));
-                        }
+            queues = container.contents.server.cpu.queues();
+            let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
+            if !queues
+                && container.behaviour.asks().next().is_none()
+                && container.proxy().is_none()
+                && response_fits_mtu(&container.behaviour, sent.bottleneck)
+                && latency <= timeout
+            {
+                if let Some(load) = self.env.asking.loads.get_mut(&number) {
+                    load.record_success(backend, attempt.delay + latency, &mut self.env.asking.traffic);
+                    if count - attempt.index < MAX_ACCESS_LOG_ENTRIES as u64 {
+                        load.access_log.push((now + latency, backend, source_address));
                     }
-                    self.env.asking.traffic.activity.record(now, Route::served(&connection, backend), false);
-                    return self.finish_load_if_done(number);
                 }
+                self.env.asking.traffic.activity.record(now, Route::served(&connection, backend), false);
+                return self.finish_load_if_done(number);
             }
         }
-        self.track_sent_request(connection, sent, RequestOrigin::Load(number));
+        let Some(details) = self.env.asking.loads.get(&number).map(|load| load.details.clone()) else { return };
+        let open = OpenRequest::new(connection, RequestOrigin::Load(number));
+        self.track_sent_request(OpenRequest { details, attempt, traced: !queues, ..open }, sent);
     }
 
-    /// Records the outcome of a request that went through the request table.
+    /// Records the outcome of an attempt that was `sent` through the request table, or plans its retry. `trace` is the
+    /// number under which `why` can find it.
     pub(super) fn record_load_outcome(
         &mut self,
         number: u32,
-        request: u64,
-        started: Time,
-        outcome: Outcome,
-        latency: Duration,
+        (attempt, sent): (Attempt, Time),
+        trace: Option<u64>,
+        outcome: &Outcome,
     ) {
+        let (now, seed, first_sent) = (self.now(), self.env.seed, sent - attempt.delay);
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        match &outcome {
-            Outcome::Answered(response) if !response.is_error() => {
-                load.record_success(response.by, latency, &mut self.env.asking.traffic)
-            }
-            failed => {
-                load.record_failure(started, failed.word(), &mut self.env.asking.traffic);
-                load.last_failed = load.last_failed.max(Some(request));
-            }
+        if let Outcome::Answered(response) = outcome
+            && !response.is_error()
+        {
+            load.record_success(response.by, now - first_sent, &mut self.env.asking.traffic);
+            return self.finish_load_if_done(number);
         }
+        let rng = || seed.key("load.backoff", &(number, attempt.index, attempt.retry));
+        match load.retries.plan(attempt, sent, now, rng) {
+            Some(at) => {
+                load.last_failed = load.last_failed.max(trace);
+                self.env.kernel.schedule(at, Event::Client(number));
+            }
+            None => self.record_load_failure(number, first_sent, outcome.word(), trace),
+        }
+    }
+
+    fn record_load_failure(&mut self, number: u32, sent: Time, kind: &'static str, trace: Option<u64>) {
+        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        load.record_failure(sent, kind, &mut self.env.asking.traffic);
+        load.last_failed = load.last_failed.max(trace);
         self.finish_load_if_done(number);
     }
 

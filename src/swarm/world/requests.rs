@@ -6,15 +6,17 @@
 //!
 //! Source: networking.md §5.3, §7.
 
+mod cpu;
 mod datagram;
 mod exec;
 mod keep_alive;
 mod proxy;
+mod serve;
 
 use super::dataplane::transit::{SentPacket, send_first_packet};
 use super::dataplane::{dns, follow};
 use super::event::Event;
-use super::{ClientEvent, World};
+use super::{ClientEvent, Env, World};
 use crate::engine::limits::MAX_CALLS_PER_REQUEST;
 use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
@@ -61,6 +63,22 @@ pub(super) fn processing_time(image: &ImageBehaviour, rng: Key) -> Duration {
     Duration::from_nanos((base - base / 5 + rng.below(u64::MAX, base * 2 / 5)) as i64)
 }
 
+impl Env {
+    /// Enters `stage` until the given time, or until the client times out.
+    fn wait_in_stage(&mut self, number: u64, until: Time, stage: Stage) {
+        let Some(open) = self.asking.open.get_mut(&number) else { return };
+        let (until, stage) = match open.connection.limit {
+            Some(limit) if limit < until => (limit, Stage::Done(Outcome::NoAnswer)),
+            _ => (until, stage),
+        };
+        open.stage = stage;
+        self.kernel.schedule(until, Event::Asking(number));
+        if let Some(server) = open.server.filter(|_| open.served.is_some()) {
+            self.release_worker(server, number);
+        }
+    }
+}
+
 impl World {
     /// Starts a request and returns its number. `reply_to` gets the outcome.
     pub fn ask(
@@ -84,21 +102,20 @@ impl World {
     }
 
     /// Adds a request to the table whose first packet has already been sent.
-    pub(super) fn track_sent_request(&mut self, connection: Connection, mut sent: SentPacket, reply_to: RequestOrigin) {
-        if sent.hops.is_empty() {
-            // The hops were not recorded while the request was expected to succeed.
-            let (_, path) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
-            sent.hops = path.steps.unwrap_or_default();
+    pub(super) fn track_sent_request(&mut self, open: OpenRequest, mut sent: SentPacket) {
+        let connection = open.connection.clone();
+        if sent.hops.is_empty() && open.traced {
+            self.explain(&connection, &mut sent);
         }
         let number = self.env.asking.next_id();
-        let mut open = OpenRequest::new(connection.clone(), reply_to);
-        if let RequestOrigin::Load(load) = reply_to
-            && let Some(load) = self.env.asking.loads.get(&load)
-        {
-            open.details = load.details.clone();
-        }
         self.env.asking.open.insert(number, open);
         self.after_first_packet(number, connection, sent, self.env.kernel.now());
+    }
+
+    /// Adds the hops to a packet that was sent without them, because its request was expected to succeed.
+    fn explain(&self, connection: &Connection, sent: &mut SentPacket) {
+        let (_, path) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
+        sent.hops = path.steps.unwrap_or_default();
     }
 
     /// Records a failed DNS lookup as a request, so that `why` can explain it. Returns its number. `is_subrequest` marks
@@ -140,8 +157,11 @@ impl World {
 
     /// Handles a request's timer.
     pub(super) fn on_request_timer(&mut self, number: u64) {
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let now = self.env.kernel.now();
+        if let Some(host) = self.env.asking.servers.take_timer(number, now) {
+            return self.on_cpu_timer(host);
+        }
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let timed_out = open.connection.limit.is_some_and(|limit| now >= limit);
         match std::mem::replace(&mut open.stage, Stage::Opening) {
             Stage::Opening => self.send_first(number),
@@ -154,17 +174,6 @@ impl World {
             working @ Stage::Working { .. } => open.stage = working,
             Stage::Done(outcome) => self.finish_request(number, outcome),
         }
-    }
-
-    /// Enters `stage` until the given time, or until the client times out.
-    fn wait_in_stage(&mut self, number: u64, until: Time, stage: Stage) {
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
-        let (until, stage) = match open.connection.limit {
-            Some(limit) if limit < until => (limit, Stage::Done(Outcome::NoAnswer)),
-            _ => (until, stage),
-        };
-        open.stage = stage;
-        self.env.kernel.schedule(until, Event::Asking(number));
     }
 
     /// Sends attempt number `attempt` of a connection's first packet, and commits the load balancer's choice.
@@ -182,9 +191,13 @@ impl World {
     fn send_first(&mut self, number: u64) {
         let now = self.env.kernel.now();
         let Some(open) = self.env.asking.open.get(&number) else { return };
-        let connection = open.connection.clone();
+        let (connection, traced) = (open.connection.clone(), open.traced);
         let rng = self.request_rng(&connection);
-        let sent = self.send(&connection, rng, connection.tries.len() as u64, true);
+        let mut sent = self.send(&connection, rng, connection.tries.len() as u64, traced);
+        if !traced && !matches!(sent.outcome, PacketOutcome::Taken { .. }) {
+            self.explain(&connection, &mut sent);
+            self.env.asking.open.entry(number).and_modify(|open| open.traced = true);
+        }
         self.after_first_packet(number, connection, sent, now);
     }
 
@@ -215,7 +228,7 @@ impl World {
                 }
                 _ => {
                     let return_time = request_rtt / 2;
-                    self.wait_in_stage(
+                    self.env.wait_in_stage(
                         number,
                         now + handshake_rtt + (request_rtt - return_time),
                         Stage::InTransit { endpoint: server, source, return_latency: return_time },
@@ -236,14 +249,18 @@ impl World {
     fn request_arrived(&mut self, number: u64, server: Endpoint, source: Ipv4Addr, return_time: Duration) {
         let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         let Some(container) = container.filter(|container| container.runs()) else {
-            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
+            return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
         let (is_proxy, calls_others) = (container.proxy().is_some(), container.behaviour.asks().next().is_some());
+        let queues = container.contents.server.cpu.queues();
         let port = self.env.asking.open.get(&number).map_or(0, |open| open.connection.accepted_port);
         if container.has_unknown_ports() && !container.listens(port.into()) {
             let image = familiar(without_digest(&container.image));
             let assumption = t!(proxy_port_assumed, image, port = port.to_string());
             self.env.assume(assumption);
+        }
+        if queues {
+            return self.enqueue(number, server, source, return_time);
         }
         if !is_proxy && (!calls_others || self.depth(number) >= MAX_CALL_DEPTH) {
             return self.build_response(number, server, source, return_time, &[]);
@@ -274,10 +291,13 @@ impl World {
             return;
         };
         let (server, source, return_time, results) = (*server, *source, *return_time, results.clone());
+        if self.defer_if_frozen(number, server) {
+            return;
+        }
         let host = &self.hosts[server.host.index()];
         let container = host.engine.containers.get(&server.container).filter(|container| container.runs());
         let Some(container) = container else {
-            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
+            return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
         let Some(url) = container.behaviour.asks().nth(results.len()).cloned() else {
             return self.build_response(number, server, source, return_time, &results);
@@ -286,7 +306,7 @@ impl World {
             self.env.assume(t!(traffic_call_limit, limit = MAX_CALLS_PER_REQUEST));
             let text = format!("more than {MAX_CALLS_PER_REQUEST} calls for one request");
             let page = Arc::new(HttpPage { status: 500, text, file: None, by: server, seen: source });
-            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Answered(page)));
+            return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Answered(page)));
         }
         let (name, port) = host_and_port(&url);
         let rng =
@@ -334,7 +354,7 @@ impl World {
         let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         let breaks = container.is_some_and(|c| c.behaviour.breaks && at < c.behaviour.calls.len());
         if failed && breaks {
-            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Empty));
+            return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Empty));
         }
         self.call_next_dependency(number);
     }
@@ -350,14 +370,19 @@ impl World {
     ) {
         let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         let Some(container) = container.filter(|container| container.runs()) else {
-            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
+            return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
         let (behaviour, mut text) = (container.behaviour.clone(), default_page_text(container));
         if !self.env.asking.open.contains_key(&number) || self.exceeds_mtu(number, server, server) {
             return;
         }
         let Some(container) = self.running_container(server) else { return };
-        let processing = processing_time(&behaviour, self.request_rng(&self.env.asking.open[&number].connection));
+        let open = &self.env.asking.open[&number];
+        let processing = match open.served.is_some() && container.proxy().is_none() {
+            // It has already passed in the CPU model.
+            true => Duration::ZERO,
+            false => processing_time(&behaviour, self.request_rng(&open.connection)),
+        };
         let mut status = 200;
         for (at, (url, result)) in behaviour.asks().zip(results).enumerate() {
             let (name, _) = host_and_port(url);
@@ -423,7 +448,7 @@ impl World {
             open.connection.record_step(Step::new(t!(why_hop_response, task = server_name), description));
         }
         // The server retransmits until its kernel gives up.
-        self.wait_in_stage(number, self.now() + RETRANSMISSION_LIMIT, Stage::Done(Outcome::NoAnswer));
+        self.env.wait_in_stage(number, self.now() + RETRANSMISSION_LIMIT, Stage::Done(Outcome::NoAnswer));
         true
     }
 
@@ -441,8 +466,8 @@ impl World {
             let asked = open.request.clone();
             self.log_access(server, AccessLogEntry { at, from: source, asked, status, bytes });
         }
-        if !self.expires_before(number, at) {
-            self.wait_in_stage(number, at + return_time, Stage::Done(Outcome::Answered(page)));
+        if !self.expires_before(number, at) && !self.loses_response(number, server) {
+            self.env.wait_in_stage(number, at + return_time, Stage::Done(Outcome::Answered(page)));
         }
     }
 
@@ -457,17 +482,26 @@ impl World {
 
     /// Removes a request from the table and delivers its outcome.
     fn finish_request(&mut self, number: u64, outcome: Outcome) {
-        let Some(open) = self.env.asking.open.remove(&number) else { return };
+        let Some(mut open) = self.env.asking.open.remove(&number) else { return };
         self.env.forwards.remove(&number);
         let (started, now) = (open.connection.begun, self.now());
         let latency = now - started;
+        let served = matches!(&outcome, Outcome::Answered(page) if !page.is_error());
+        let keeps_trace = match open.origin {
+            RequestOrigin::Load(load) if !open.traced => {
+                !served && self.env.asking.loads.get_mut(&load).is_some_and(|load| load.samples_failure(now))
+            }
+            _ => !open.connection.unlisted,
+        };
         if !open.connection.unlisted {
+            let is_subrequest = matches!(open.origin, RequestOrigin::Program(..));
+            self.env.asking.traffic.activity.record(now, Route::finished(&open.connection, &outcome), is_subrequest);
+        }
+        if keeps_trace {
+            self.unrecorded_steps(number, &open, &outcome)
+                .into_iter()
+                .for_each(|step| open.connection.record_step(step));
             let trace = open.trace(number, now, Some(outcome.clone()));
-            self.env.asking.traffic.activity.record(
-                now,
-                Route::finished(&open.connection, &outcome),
-                trace.for_another,
-            );
             self.env.asking.record_trace(trace, open.connection.paths);
         }
         match open.origin {
@@ -478,8 +512,19 @@ impl World {
                 self.host_mut(host).0.engine.told(exec, [JournalEntry::Page(outcome, latency, number)]);
                 self.step_exec(host, exec);
             }
-            RequestOrigin::Program(parent, _) => self.subrequest_ended(parent, outcome),
-            RequestOrigin::Load(load) => self.record_load_outcome(load, number, started, outcome, latency),
+            RequestOrigin::Program(parent, _) => match open.connection.from {
+                // The caller's own client has given up.
+                RequestSource::Container(caller) if !self.env.asking.open.contains_key(&parent) => {
+                    self.env.release_worker(caller, parent);
+                }
+                _ => self.subrequest_ended(parent, outcome),
+            },
+            RequestOrigin::Load(load) => {
+                if let Some((load, times)) = self.env.asking.loads.get_mut(&load).zip(open.served.filter(|_| served)) {
+                    load.record_service_times(times);
+                }
+                self.record_load_outcome(load, (open.attempt, started), keeps_trace.then_some(number), &outcome);
+            }
         }
     }
 }

@@ -100,7 +100,10 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
         ),
         doc(
             "load",
-            &["http://HOST[,HOST..][:PORT][/PATH] rate=N/s for=DURATION [host=NAME] [from=CONTAINER]"],
+            &[
+                "http://HOST[,HOST..][:PORT][/PATH] rate=N/s for=DURATION [host=NAME] [from=CONTAINER]",
+                "http://HOST[:PORT] rate=N..N/s for=DURATION [arrivals=poisson] [timeout=DURATION] [retries=N] [backoff=DURATION]",
+            ],
             t!(help_load),
             "load http://w1:8080/ rate=200/s for=1m",
         ),
@@ -210,6 +213,7 @@ fn details(verb: &str) -> Option<Text> {
         }
         "rebalance" => t!(rebalance_help_details),
         "image" => t!(help_image_details),
+        "load" => t!(help_load_details),
         "why" => t!(help_why_details),
         _ => return None,
     })

@@ -1,9 +1,10 @@
 //! The `image` verb, which changes an image's behaviour. It uses the same keys as a scenario's `[images]` table.
 
 use super::read::{ParseResult, Reader};
-use super::{Span, Verb};
+use super::{LabCommand, Span, Verb};
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
+use crate::swarm::cpu::CpuProfile;
 use crate::swarm::daemon::image::schema::{DEFAULT_TEST, Definition, Field, bytes};
 use crate::swarm::daemon::image::{Hosts, ImageBehaviour, ImageExit};
 use std::sync::Arc;
@@ -178,9 +179,9 @@ const FLAGS: [(&str, ImageChange); 7] = [
 ];
 
 impl Reader<'_> {
-    pub(super) fn image(&mut self) -> ParseResult<Verb> {
+    pub(super) fn image(&mut self) -> ParseResult<LabCommand> {
         let image = self.task("an image")?;
-        let mut changes = Vec::new();
+        let (mut changes, mut cpu_keys) = (Vec::new(), Vec::new());
         let (mut exits, mut after): (Option<Option<u8>>, Option<Duration>) = (None, None);
         let mut keys = KEYS.to_vec();
         keys.extend(Definition::default().fields().iter().map(|(key, _)| *key));
@@ -192,6 +193,14 @@ impl Reader<'_> {
                 continue;
             }
             let Some((key, value, span)) = self.setting(&keys)? else { break };
+            if let Some(result) = CpuProfile::default().set(&key, &value) {
+                result.map_err(|reason| {
+                    let help = "write it like `cpu=10ms`, `cpu=uniform(5ms,15ms)`, `cpu_idle=0.5` or `concurrency=8`";
+                    self.error(span, format!("invalid `{key}`: {reason}")).help(help)
+                })?;
+                cpu_keys.push((key, value));
+                continue;
+            }
             match key.as_str() {
                 "exits" if value == "never" => exits = Some(None),
                 "exits" => exits = Some(Some(self.status(&value, span)?)),
@@ -212,7 +221,8 @@ impl Reader<'_> {
             (_, Some(_)) => return Err(self.error(self.head(), "`after` needs `exits=STATUS`")),
             (None, None) => {}
         }
-        Ok(Verb::Image { image, changes })
+        let verb = Verb::Image { image, changes };
+        Ok(if cpu_keys.is_empty() { LabCommand::Verb(verb) } else { LabCommand::Image(verb, cpu_keys) })
     }
 
     /// Parses a value according to its type in the schema.

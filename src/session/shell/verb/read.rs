@@ -191,6 +191,7 @@ impl<'a> Reader<'a> {
             "policy" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
             "open" => self.open()?,
             "load" => self.load()?,
+            "image" => self.image()?,
             _ => LabCommand::Verb(self.body()?),
         };
         self.finish(command)
@@ -293,7 +294,6 @@ impl<'a> Reader<'a> {
                 };
                 Verb::Registry { state, hosts: self.for_hosts(state)? }
             }
-            "image" => self.image()?,
             "put" => {
                 let local = self.task("a local file")?;
                 let arg = self.require("`as PATH`")?;

@@ -56,6 +56,8 @@ pub(crate) struct Runtime {
     pub(super) main: Option<u32>,
     /// The health check's result comes from running its command.
     pub(super) runs_check: bool,
+    /// The request that stands in for a health check whose result the image describes, so that it feels the load.
+    pub(super) stand_in_check: Option<Arc<[String]>>,
     /// The exec number of the health check that is running or scheduled.
     pub(super) check: Option<u32>,
     /// The distinct gaps that its commands have met.

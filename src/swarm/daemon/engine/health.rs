@@ -10,6 +10,7 @@ use super::{
 };
 use crate::i18n::t;
 use crate::swarm::api::{ExecRequest, HealthConfig};
+use crate::swarm::daemon::exec::programs::ProgramLookup;
 use crate::swarm::daemon::exec::{Role, environment};
 use crate::swarm::daemon::health::{Health, HealthCheck, HealthStatus, ProbeBehaviour};
 use crate::swarm::daemon::image::{familiar, without_digest};
@@ -17,6 +18,7 @@ use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::program;
 use crate::swarm::network::SandboxEvent;
 use crate::swarm::object::ContainerId;
+use std::sync::Arc;
 
 /// A century in nanoseconds, used as an endless start period.
 const CENTURY: i64 = 3_153_600_000_000_000_000;
@@ -52,6 +54,15 @@ impl Container {
         Some(health)
     }
 
+    /// A command that requests a page from its server, if it has a program for that.
+    fn page_request(&self, disk: &HostFileSystem) -> Option<Arc<[String]>> {
+        let port =
+            self.ports.as_deref().map_or_else(|| self.exposed().first().copied(), |ports| ports.first().copied())?;
+        let has = |command: &&str| self.find_program(&self.layer, disk, &command[..4]) != ProgramLookup::Missing;
+        let command = ["curl -s -o /dev/null", "wget -q -O /dev/null"].into_iter().find(has)?;
+        Some(command.split(' ').map(str::to_owned).chain([format!("http://127.0.0.1:{port}/")]).collect())
+    }
+
     /// The effective health check.
     fn check(&self) -> Option<HealthCheck> {
         let service = self.spec().healthcheck.as_ref();
@@ -70,7 +81,15 @@ impl Engine {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health = container.check().map(|check| {
             let (health, runs_check) = initial_health(container, &self.paths, check, cx.now);
-            container.runtime.runs_check = runs_check;
+            let asks_server = health.answers.good_from.is_some() && health_check_path(&health.check().test).is_some();
+            if !runs_check && asks_server && container.contents.server.cpu.queues() {
+                container.runtime.stand_in_check = container.page_request(&self.paths);
+                if container.runtime.stand_in_check.is_none() {
+                    self.assumptions
+                        .push(t!(load_check_not_loaded, image = familiar(without_digest(&container.image))));
+                }
+            }
+            container.runtime.runs_check = runs_check || container.runtime.stand_in_check.is_some();
             Box::new(health)
         });
         if !self.recheck(id, cx.now, out) {
@@ -91,7 +110,9 @@ impl Engine {
         }
         let Some(health) = &mut container.health else { return false };
         let Some(start) = health.expire(now) else { return false };
-        let request = ExecRequest { command: program::test_command(&health.check().test), ..ExecRequest::default() };
+        let stand_in = container.runtime.stand_in_check.as_deref();
+        let command = stand_in.map_or_else(|| program::test_command(&health.check().test), <[String]>::to_vec);
+        let request = ExecRequest { command, ..ExecRequest::default() };
         let number = self.spawn(id, request, Role::HealthCheck, start, out);
         self.containers.entry(id).and_modify(|container| container.runtime.check = Some(number));
         self.arm_health(id, out);
@@ -117,6 +138,9 @@ impl Engine {
         let container = self.containers.get_mut(&id)?;
         container.runtime.sockets.retain(|(owner, _)| *owner != number);
         let warming_up = container.is_warming_up(exec.started);
+        let healthy_from = container.started_at.map(|at| at + container.behaviour.healthy_after);
+        let is_early = container.runtime.stand_in_check.is_some() && Some(exec.started) < healthy_from;
+        let may_change = process.volatile || warming_up || container.contents.server.cpu.queues();
         let health = container.health.as_mut().filter(|health| health.is_watched())?;
         let test = health.check().test[1..].join(" ");
         let inspects_page = process.read_placeholder && status != Some(0) && test.contains("grep");
@@ -130,6 +154,7 @@ impl Engine {
         }
         let (code, duration) = match status {
             _ if assumed => (i32::from(warming_up), now - exec.started),
+            Some(_) if is_early => (1, now - exec.started),
             Some(code) => (code, now - exec.started),
             None => (-1, Duration::MAX),
         };
@@ -142,7 +167,7 @@ impl Engine {
                 subject: EventSubject::Probed { of: event, health: Box::new(previous), until },
             });
         }
-        if !((process.volatile || warming_up) && self.recheck(id, now + Duration::from_nanos(1), out)) {
+        if !(may_change && self.recheck(id, now + Duration::from_nanos(1), out)) {
             self.arm_health(id, out);
         }
         Some(())

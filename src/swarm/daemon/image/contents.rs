@@ -4,6 +4,7 @@ use super::built_in::{self, is_listed, text};
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
 use crate::engine::{Duration, Time};
 use crate::memo::Memo;
+use crate::swarm::cpu::CpuProfile;
 use crate::swarm::daemon::official::{DEFAULT_PAGE_MARKER, PATH, ROOT_DIRECTORIES};
 use crate::swarm::daemon::tree::{Change, Tree, parent_dir};
 use std::sync::{Arc, LazyLock};
@@ -67,6 +68,7 @@ pub(crate) struct ServerTraits {
     pub stateful: bool,
     /// Several replicas of a stateful server can use the same files.
     pub replicable: bool,
+    pub cpu: CpuProfile,
 }
 
 pub(super) fn basename(path: &str) -> &str {

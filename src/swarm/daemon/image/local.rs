@@ -69,7 +69,7 @@ impl Engine {
         reference: &str,
         catalogue: &Catalogue,
     ) -> (Arc<ImageBehaviour>, Arc<Contents>) {
-        let (behaviour, contents) = match self.custom_image(reference) {
+        let (behaviour, mut contents) = match self.custom_image(reference) {
             None => (catalogue.behaviour(reference), catalogue.contents(reference)),
             // A scenario or the `image` command may describe an image that is built later, or was built before.
             Some(image) => match catalogue.described(reference).filter(|entry| !entry.official) {
@@ -77,6 +77,9 @@ impl Engine {
                 None => (image.behaviour.clone(), image.contents.clone()),
             },
         };
+        if let Some(profile) = catalogue.cpu_profile(reference).filter(|profile| **profile != contents.server.cpu) {
+            Arc::make_mut(&mut contents).server.cpu = profile.clone();
+        }
         let names = [reference, without_registry(reference)];
         let unknown = contents.name.is_empty() && !contents.built && *behaviour == ImageBehaviour::default();
         if unknown && names.iter().all(|name| catalogue.described(name).is_none()) {

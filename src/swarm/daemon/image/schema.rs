@@ -4,6 +4,7 @@
 use super::{Contents, Hosts, ImageBehaviour, ImageExit};
 use crate::engine::{Duration, limits::MAX_DURATION};
 use crate::swarm::api::HealthConfig;
+use crate::swarm::cpu::{CORE, CpuProfile, CpuTime, MAX_BACKLOG, MAX_CONCURRENCY, parse_cores};
 use std::sync::Arc;
 use toml::{Table, Value};
 
@@ -31,6 +32,54 @@ pub(crate) enum Field<'a> {
     Hosts(&'a mut Hosts),
     Exit(&'a mut Option<ImageExit>),
     Healthcheck(&'a mut Option<HealthConfig>),
+    Cpu(CpuField<'a>),
+}
+
+/// A key of a [`CpuProfile`]. Every parser reads its value as text.
+#[derive(PartialEq)]
+pub(crate) enum CpuField<'a> {
+    Time(&'a mut Option<CpuTime>),
+    Cores(&'a mut i64),
+    /// With the smallest and the largest value.
+    Count(&'a mut Option<u32>, u32, u32),
+}
+
+impl CpuField<'_> {
+    pub(crate) fn set(&mut self, text: &str) -> Result<(), String> {
+        match self {
+            Self::Time(field) => **field = CpuTime::parse(text)?,
+            Self::Cores(field) => **field = parse_cores(text)?,
+            Self::Count(field, min, max) => {
+                let count = text.parse().ok().filter(|count| (*min..=*max).contains(count));
+                **field = Some(count.ok_or_else(|| format!("expected a whole number from {min} to {max}"))?);
+            }
+        }
+        Ok(())
+    }
+
+    fn write(self) -> Option<Value> {
+        Some(match self {
+            Self::Time(time) => Value::from(&*time.as_ref()?.text),
+            Self::Cores(nanocores) => (*nanocores as f64 / CORE as f64).into(),
+            Self::Count(count, ..) => (*count)?.into(),
+        })
+    }
+}
+
+impl CpuProfile {
+    pub(crate) fn fields(&mut self) -> [(&'static str, CpuField<'_>); 4] {
+        [
+            ("cpu", CpuField::Time(&mut self.per_request)),
+            ("cpu_idle", CpuField::Cores(&mut self.idle)),
+            ("concurrency", CpuField::Count(&mut self.concurrency, 1, MAX_CONCURRENCY)),
+            ("backlog", CpuField::Count(&mut self.backlog, 0, MAX_BACKLOG)),
+        ]
+    }
+
+    /// Sets a key from text. Returns `None` if it is not a CPU key.
+    pub(crate) fn set(&mut self, key: &str, text: &str) -> Option<Result<(), String>> {
+        self.fields().into_iter().find(|(name, _)| *name == key).map(|(_, mut field)| field.set(text))
+    }
 }
 
 /// An image definition being parsed or serialised. The extra fields hold keys that [`ImageBehaviour`] stores in
@@ -150,7 +199,7 @@ impl Definition {
 impl Contents {
     /// The keys that describe what is inside an image.
     pub(crate) fn fields(&mut self) -> Vec<(&'static str, Field<'_>)> {
-        vec![
+        let mut fields = vec![
             ("protocol", Field::Text(&mut self.protocol)),
             ("base", Field::Choice(&mut self.base, &["scratch", "busybox", "alpine", "debian", "buildpack"])),
             ("programs", Field::Words(&mut self.programs)),
@@ -178,7 +227,9 @@ impl Contents {
             ("min_memory", Field::Size(&mut self.server.min_memory)),
             ("stateful", Field::Flag(&mut self.server.stateful)),
             ("replicable", Field::Flag(&mut self.server.replicable)),
-        ]
+        ];
+        fields.extend(self.server.cpu.fields().map(|(key, field)| (key, Field::Cpu(field))));
+        fields
     }
 }
 
@@ -269,6 +320,7 @@ impl Field<'_> {
                 **field = Some(ImageExit { after, code: value.get("code")?.as_integer()?.try_into().ok()? });
             }
             Self::Healthcheck(field) => **field = Some(healthcheck(value.as_table()?)?),
+            Self::Cpu(field) => field.set(&value.as_str().map_or_else(|| value.to_string(), str::to_owned)).ok()?,
         }
         Some(())
     }
@@ -277,6 +329,9 @@ impl Field<'_> {
         match self {
             Self::Duration(_) | Self::OptionalDuration(_) => return format!("a duration from 0s to {MAX_DURATION}"),
             Self::Choice(_, choices) => return format!("one of: {}", choices.join(", ")),
+            Self::Cpu(CpuField::Count(_, min, max)) => return format!("an integer from {min} to {max}"),
+            Self::Cpu(CpuField::Time(_)) => "a duration or a distribution",
+            Self::Cpu(CpuField::Cores(_)) => "a number of cores",
             Self::Flag(_) => "true or false",
             Self::Number(_) => "an integer",
             Self::Size(_) => "a size such as \"64MiB\"",
@@ -293,6 +348,7 @@ impl Field<'_> {
         let list = |lines: &[Arc<str>]| Value::Array(lines.iter().map(|line| Value::from(&**line)).collect());
         let mut table = Table::new();
         Some(match self {
+            Self::Cpu(field) => field.write()?,
             Self::Flag(flag) => (*flag).into(),
             Self::Duration(duration) => duration.to_string().into(),
             Self::OptionalDuration(duration) => (*duration)?.to_string().into(),

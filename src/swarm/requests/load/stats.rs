@@ -20,6 +20,10 @@ pub struct RequestStats {
     /// Periods in which requests failed, in order. A failure covers the time from its request to the next one of its
     /// load, and periods less than two seconds apart are joined.
     pub outages: Vec<(Time, Time)>,
+    /// Attempts after the first. A request counts once in the other fields, with the latency of all its attempts.
+    pub retries: u64,
+    /// The sum of the latencies of successful requests, in nanoseconds.
+    latency_sum: i128,
     /// Latencies of successful requests in microseconds, shared between checkpoints.
     latencies: Option<Arc<Histogram<u64>>>,
 }
@@ -31,10 +35,16 @@ impl RequestStats {
         Some(Duration::from_micros(micros as i64))
     }
 
+    /// The mean latency of the successful requests.
+    pub fn mean_latency(&self) -> Option<Duration> {
+        Some(Duration::from_nanos(self.latency_sum.checked_div((self.total - self.failed).into())? as i64))
+    }
+
     pub(super) fn record(&mut self, result: RequestResult) {
         self.total += 1;
         match result {
             RequestResult::Served(latency) => {
+                self.latency_sum += i128::from(latency.as_nanos());
                 let empty =
                     || Arc::new(Histogram::new_with_bounds(1, MAX_LATENCY_MICROS, 2).expect("the bounds are valid"));
                 let micros = (latency.as_nanos().unsigned_abs() / 1_000).clamp(1, MAX_LATENCY_MICROS);
@@ -84,11 +94,10 @@ impl Traffic {
         self.steps.values().find(|(name, stats)| &**name == step && stats.total > 0).map(|(_, stats)| stats)
     }
 
-    pub(super) fn record(&mut self, terminal: Option<usize>, result: RequestResult) {
-        self.overall.record(result);
-        if let Some((_, stats)) = terminal.and_then(|terminal| self.steps.get_mut(&terminal)) {
-            stats.record(result);
-        }
+    /// The totals that a terminal's requests count towards.
+    pub(super) fn totals(&mut self, terminal: Option<usize>) -> impl Iterator<Item = &mut RequestStats> {
+        let step = terminal.and_then(|terminal| self.steps.get_mut(&terminal));
+        std::iter::once(&mut self.overall).chain(step.map(|(_, stats)| stats))
     }
 }
 

@@ -154,7 +154,7 @@ impl World {
             // A response without a body signals to `nc` that the server's reply is not modelled.
             response(200, "", path.trim().is_empty().then_some(""))
         };
-        self.wait_in_stage(number, self.now() + return_delay, Stage::Done(outcome));
+        self.env.wait_in_stage(number, self.now() + return_delay, Stage::Done(outcome));
         true
     }
 }

@@ -30,7 +30,7 @@ impl World {
         connection
             .record_step(Step::new(t!(why_hop_node_balancer, node = self.env.names[entry.host.index()]), description));
         let until = connection.limit.unwrap_or(at + RETRANSMISSION_LIMIT);
-        self.wait_in_stage(number, until, Stage::Done(Outcome::NoAnswer));
+        self.env.wait_in_stage(number, until, Stage::Done(Outcome::NoAnswer));
         true
     }
 
@@ -64,7 +64,7 @@ impl World {
         if expired_entry.is_none() && same_backend {
             // No handshake is needed.
             packet.handshake_rtt = Duration::ZERO;
-            self.track_sent_request(connection, packet, reply_to);
+            self.track_sent_request(OpenRequest::new(connection, reply_to), packet);
             return Some(self.env.asking.last_id);
         }
         let (description, reset) = match expired_entry {

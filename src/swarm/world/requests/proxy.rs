@@ -179,7 +179,7 @@ impl World {
     }
 
     /// The proxy, the client's address and the latency back to the client, for a request that a proxy is working on.
-    fn working(&self, number: u64) -> Option<(Endpoint, Ipv4Addr, Duration)> {
+    pub(super) fn working(&self, number: u64) -> Option<(Endpoint, Ipv4Addr, Duration)> {
         match self.env.asking.open.get(&number)?.stage {
             Stage::Working { endpoint, source, return_latency, .. } => Some((endpoint, source, return_latency)),
             _ => None,
@@ -189,13 +189,13 @@ impl World {
     fn carry_out(&mut self, number: u64, decision: Decision) {
         let Some((at, client, return_time)) = self.working(number) else { return };
         let Some(container) = self.running_container(at) else {
-            return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
+            return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
         let image = container.image.clone();
         let page = match decision {
             Decision::Forward(forward) => return self.forward(number, at, forward),
             Decision::Close => {
-                return self.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Empty));
+                return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Empty));
             }
             Decision::Serve => None,
             Decision::Placeholder => {

@@ -1,8 +1,22 @@
 //! Parses `open` and `load`.
 
 use super::{Arg, LabCommand, ParseResult, Reader, Span, Verb};
+use crate::engine::Duration;
 use crate::session::shell::amount::Rate;
-use crate::session::shell::verb::RequestOptions;
+use crate::session::shell::verb::{LoadOptions, RequestOptions};
+
+const LOAD_KEYS: [&str; 8] = ["rate", "for", "host", "from", "arrivals", "timeout", "retries", "backoff"];
+const MAX_RETRIES: u32 = 10;
+/// The longest `timeout` and `backoff`.
+const MAX_CLIENT_WAIT: Duration = Duration::from_minutes(10);
+
+/// Reads `200/s` or `10..200/s`: the highest rate, and the ends of a ramp.
+fn rate_or_ramp(text: &str) -> Option<(Rate, Option<(u32, u32)>)> {
+    let Some((first, rest)) = text.split_once("..") else { return Some((Rate::parse(text)?, None)) };
+    let (last, per) = rest.split_once('/')?;
+    let (first, last): (u32, u32) = (first.parse().ok()?, last.parse().ok()?);
+    Some((Rate::parse(&format!("{}/{per}", first.max(last)))?, Some((first, last))))
+}
 
 fn with_options(verb: Verb, options: RequestOptions) -> LabCommand {
     if options == RequestOptions::default() { LabCommand::Verb(verb) } else { LabCommand::Request(verb, options) }
@@ -31,32 +45,47 @@ impl Reader<'_> {
             }
         }
         let verb = Verb::Open { url: url.text, host: url.host, port: url.port, path: url.path, times };
-        Ok(with_options(verb, RequestOptions { header, from: None }))
+        Ok(with_options(verb, RequestOptions { header, ..RequestOptions::default() }))
     }
 
     pub(super) fn load(&mut self) -> ParseResult<LabCommand> {
         let url = self.url(usize::MAX)?;
         let (mut rate, mut length, mut header, mut from) = (None, None, None, None);
-        while let Some((key, value, span)) = self.setting(&["rate", "for", "host", "from"])? {
-            if key == "rate" {
-                let invalid = || self.error(span, format!("invalid rate `{value}`: expected a value such as 200/s"));
-                rate = Some(Rate::parse(&value).ok_or_else(invalid)?);
-            } else if key == "from" {
-                if url.host.contains(',') {
+        let mut load = LoadOptions::default();
+        while let Some((key, value, span)) = self.setting(&LOAD_KEYS)? {
+            let invalid = |expected: &str| self.error(span, format!("invalid {key} `{value}`: expected {expected}"));
+            let wait = |min: Duration| match self.duration(&value, span, true)? {
+                time if (min..=MAX_CLIENT_WAIT).contains(&time) => Ok(time),
+                _ => Err(invalid(&format!("a duration from {min} to {MAX_CLIENT_WAIT}"))),
+            };
+            match key.as_str() {
+                "rate" => {
+                    let expected =
+                        if value.contains("..") { "a ramp such as 10..200/s" } else { "a value such as 200/s" };
+                    let (highest, ramp) = rate_or_ramp(&value).ok_or_else(|| invalid(expected))?;
+                    (rate, load.ramp) = (Some(highest), ramp);
+                }
+                "from" if url.host.contains(',') => {
                     return Err(self.error(span, "with `from`, the URL must have one host, such as a service name"));
                 }
-                from = Some(self.host_word(&value, span)?);
-            } else if key == "host" {
-                header = Some(self.host_word(&value, span)?);
-            } else {
-                length = Some(self.duration(&value, span, true)?);
+                "from" => from = Some(self.host_word(&value, span)?),
+                "host" => header = Some(self.host_word(&value, span)?),
+                "arrivals" if matches!(&*value, "fixed" | "poisson") => load.poisson = value == "poisson",
+                "arrivals" => return Err(invalid("`fixed` or `poisson`")),
+                "timeout" => load.timeout = Some(wait(Duration::from_millis(1))?),
+                "backoff" => load.backoff = wait(Duration::ZERO)?,
+                "retries" => {
+                    let retries = value.parse().ok().filter(|retries| *retries <= MAX_RETRIES);
+                    load.retries = retries.ok_or_else(|| invalid(&format!("a number from 0 to {MAX_RETRIES}")))?;
+                }
+                _ => length = Some(self.duration(&value, span, true)?),
             }
         }
         let end = Span::new(self.line.trim_end().len(), self.line.trim_end().len());
         let Some(rate) = rate else { return Err(self.error(end, "`rate=N/s` is missing")) };
         let Some(length) = length else { return Err(self.error(end, "`for=DURATION` is missing")) };
         let verb = Verb::Load { url: url.text, host: url.host, port: url.port, path: url.path, rate, length };
-        Ok(with_options(verb, RequestOptions { header, from }))
+        Ok(with_options(verb, RequestOptions { header, from, load }))
     }
 
     fn url(&mut self, max_hosts: usize) -> ParseResult<Url> {

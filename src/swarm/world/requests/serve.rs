@@ -1,0 +1,197 @@
+//! Requests to a server whose image has a `cpu` or `concurrency` key. They stay in [`Stage::Working`] while its CPU model
+//! holds them. A server does not notice that a client has given up, so it finishes that request too.
+//!
+//! Source: docs/load.md.
+
+use super::{MAX_CALL_DEPTH, OpenRequest, RETRANSMISSION_LIMIT, Stage, processing_time};
+use crate::engine::Duration;
+use crate::i18n::{Text, ToText, t};
+use crate::net::{EPHEMERAL, HostId, HostState};
+use crate::swarm::cpu::{Server, ServiceTimes};
+use crate::swarm::network::connection::{ConnectStep, Outcome};
+use crate::swarm::network::path::{DropCause, PacketOutcome, Step};
+use crate::swarm::network::record::Endpoint;
+use crate::swarm::world::event::Event;
+use crate::swarm::world::{Env, Host, World};
+use std::net::Ipv4Addr;
+
+/// A hop in a container.
+fn server_step(host: &Host, server: &Server, description: Text) -> Step {
+    let name = match host.engine.containers.get(&server.container) {
+        Some(container) => container.task().map_or_else(|| container.name.to_text(), |task| task.name().into()),
+        None => t!(why_hop_removed_container),
+    };
+    Step::new(t!(why_located, name, node = host.name), description)
+}
+
+fn rounded(time: Duration) -> Duration {
+    Duration::from_micros((time.as_nanos() + 5_000) / 10_000 * 10)
+}
+
+/// The hops that separate a request's waiting time from its service time.
+fn timing_steps(host: &Host, server: &Server, times: ServiceTimes, left: Duration) -> [Step; 2] {
+    let (in_progress, backlog) = server.occupancy();
+    let [queued, stalled, cpu, needed] = [times.queued, times.stalled, times.cpu, times.cpu + left].map(rounded);
+    let waiting = t!(load_hop_waiting, total = queued + stalled, queued, stalled);
+    let service = match left > Duration::ZERO {
+        true => t!(load_hop_unfinished, cpu, needed, in_progress, backlog),
+        false => t!(load_hop_service, cpu, in_progress, backlog),
+    };
+    [waiting, service].map(|description| server_step(host, server, description))
+}
+
+impl Env {
+    /// Fails the requests of a server that has ended. The kernel resets their connections, unless it has ended too.
+    pub(super) fn abort_requests(&mut self, host: &Host, server: &Server) {
+        let (now, is_off) = (self.kernel.now(), self.net.host(host.id) == HostState::Off);
+        let task = host.engine.containers.get(&server.container).and_then(|container| container.task());
+        let step = match is_off {
+            true => Step { cause: Some(DropCause::Off(host.id)), ..server_step(host, server, t!(load_hop_host_lost)) },
+            false => {
+                let cause = task.map(|task| DropCause::Ended(task.id));
+                Step { cause, ..server_step(host, server, t!(load_hop_server_ended)) }
+            }
+        };
+        for number in server.requests() {
+            let Some(open) = self.asking.open.get_mut(&number) else { continue };
+            let Stage::Working { return_latency, .. } = open.stage else { continue };
+            open.connection.record_step(step.clone());
+            let (after, outcome) =
+                if is_off { (RETRANSMISSION_LIMIT, Outcome::NoAnswer) } else { (return_latency, Outcome::Reset) };
+            self.wait_in_stage(number, now + after, Stage::Done(outcome));
+        }
+    }
+
+    /// Frees the worker that a request holds, if it holds one.
+    pub(super) fn release_worker(&mut self, at: Endpoint, number: u64) {
+        if let Some(server) = self.asking.servers.get_mut(at) {
+            server.release(number, self.kernel.now());
+            self.reschedule_cpu(at.host);
+        }
+    }
+}
+
+impl World {
+    /// Passes a request that has arrived to its server's CPU model.
+    pub(super) fn enqueue(&mut self, number: u64, at: Endpoint, source: Ipv4Addr, return_latency: Duration) {
+        let (Some(container), Some(open)) = (self.running_container(at), self.env.asking.open.get(&number)) else {
+            return;
+        };
+        let (now, rng) = (self.now(), self.request_rng(&open.connection));
+        let work = container.contents.server.cpu.per_request.as_ref().map_or(Duration::ZERO, |time| time.draw(rng));
+        let sleep =
+            if container.proxy().is_some() { Duration::ZERO } else { processing_time(&container.behaviour, rng) };
+        let is_accepted = self.env.asking.servers.get_mut(at).is_some_and(|it| it.submit(number, work, sleep, now));
+        if !is_accepted {
+            return self.overflow(number, at);
+        }
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        open.server = Some(at);
+        open.stage = Stage::Working { endpoint: at, source, return_latency, responses: Vec::new(), calls: 0 };
+        if let Some(limit) = open.connection.limit {
+            self.env.kernel.schedule(limit, Event::Asking(number));
+        }
+        self.env.reschedule_cpu(at.host);
+    }
+
+    /// Linux drops the SYN of a connection for which the backlog has no room, so the client sends it again.
+    fn overflow(&mut self, number: u64, at: Endpoint) {
+        let now = self.now();
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        open.server = Some(at);
+        if let Some(server) = self.env.asking.servers.get(at).filter(|_| open.traced) {
+            open.connection.record_step(overflow_step(&self.hosts[at.host.index()], server));
+        }
+        let (next, stage) = match open.connection.looked(PacketOutcome::Silence, now) {
+            ConnectStep::Over(next, outcome) => (next, Stage::Done(outcome)),
+            ConnectStep::Look(next) => (next, Stage::Opening),
+            ConnectStep::Taken { .. } => unreachable!("a dropped packet is not accepted"),
+        };
+        open.stage = stage;
+        self.env.kernel.schedule(next.max(now), Event::Asking(number));
+    }
+
+    /// Continues the requests on a host whose service time has ended.
+    pub(super) fn on_cpu_timer(&mut self, host: HostId) {
+        let now = self.now();
+        while let Some((container, number)) = self.env.asking.servers.host_mut(host).and_then(|cpu| cpu.pop_served(now))
+        {
+            self.on_served(number, Endpoint::new(host, container));
+        }
+        self.env.reschedule_cpu(host);
+    }
+
+    fn on_served(&mut self, number: u64, at: Endpoint) {
+        let now = self.now();
+        let Some((_, source, return_latency)) = self.working(number) else {
+            return self.env.release_worker(at, number);
+        };
+        let (Some(open), Some(server)) = (self.env.asking.open.get_mut(&number), self.env.asking.servers.get(at))
+        else {
+            return;
+        };
+        // A request that a pause has deferred comes here twice.
+        if open.served.is_none() {
+            open.served = server.times(number, now).map(|(times, _)| times);
+            if let Some(times) = open.served.filter(|_| open.traced) {
+                let steps = timing_steps(&self.hosts[at.host.index()], server, times, Duration::ZERO);
+                steps.into_iter().for_each(|step| open.connection.record_step(step));
+            }
+        }
+        if self.running_container(at).is_some_and(|container| container.proxy().is_some()) {
+            self.proxy_request(number, at, source);
+        } else if self.depth(number) >= MAX_CALL_DEPTH {
+            self.build_response(number, at, source, return_latency, &[]);
+        } else {
+            self.call_next_dependency(number);
+        }
+    }
+
+    /// Holds a request whose server was paused while it waited for another service. Returns whether it did.
+    pub(super) fn defer_if_frozen(&mut self, number: u64, at: Endpoint) -> bool {
+        let now = self.now();
+        let is_held = self.env.asking.open.get(&number).is_some_and(|open| open.served.is_some())
+            && self.env.asking.servers.get(at).is_some_and(|server| server.cgroup.frozen);
+        if is_held && let Some(server) = self.env.asking.servers.get_mut(at) {
+            server.defer(number, now);
+        }
+        is_held
+    }
+
+    /// Whether the node that forwarded a request has become unreachable while the request was being served. If so, the
+    /// client is left waiting.
+    pub(super) fn loses_response(&mut self, number: u64, at: Endpoint) -> bool {
+        let Some(open) = self.env.asking.open.get_mut(&number).filter(|open| open.served.is_some()) else {
+            return false;
+        };
+        let via = open.connection.entry.map_or(at.host, |entry| entry.host);
+        if self.env.net.passable(at.host, via, EPHEMERAL) {
+            return false;
+        }
+        let location = t!(why_hop_link, from = self.env.names[at.host.index()], to = self.env.names[via.index()]);
+        let cause = Some(DropCause::Lost(at.host, via, EPHEMERAL));
+        open.connection.record_step(Step { cause, ..Step::new(location, t!(load_hop_response_lost)) });
+        self.env.wait_in_stage(number, self.now() + RETRANSMISSION_LIMIT, Stage::Done(Outcome::NoAnswer));
+        true
+    }
+
+    /// The hops in its server that a failed request has not recorded yet.
+    pub(super) fn unrecorded_steps(&self, number: u64, open: &OpenRequest, outcome: &Outcome) -> Vec<Step> {
+        let Some((host, server)) =
+            open.server.and_then(|at| Some((self.host(at.host), self.env.asking.servers.get(at)?)))
+        else {
+            return Vec::new();
+        };
+        match (open.served, server.times(number, self.now())) {
+            (None, Some((times, left))) => timing_steps(host, server, times, left).into(),
+            _ if open.traced => Vec::new(),
+            (Some(times), _) => timing_steps(host, server, times, Duration::ZERO).into(),
+            (None, None) if matches!(outcome, Outcome::TimedOut | Outcome::GaveUp) => vec![overflow_step(host, server)],
+            (None, None) => Vec::new(),
+        }
+    }
+}
+
+fn overflow_step(host: &Host, server: &Server) -> Step {
+    server_step(host, server, t!(load_hop_backlog_full, backlog = server.backlog_limit))
+}
