@@ -98,7 +98,7 @@ fn a_server_finishes_the_requests_of_clients_that_gave_up() {
 #[test]
 fn overload_fails_http_health_checks() {
     let explicit = "--health-cmd 'curl -f http://localhost/'";
-    for (keys, flags) in [("", explicit), ("healthcheck=1s", ""), ("healthy_after=3s", explicit)] {
+    for (keys, flags) in [("", explicit), ("healthcheck=1s", ""), ("healthy_after=1500ms", explicit)] {
         let timing = "--health-interval 1s --health-timeout 1s --health-retries 2 --restart-condition none";
         let mut lab = serving(&format!("cpu=100ms concurrency=1 {keys}"), &format!("{flags} {timing}"));
         let is_running = "services['web'].running == 1";
