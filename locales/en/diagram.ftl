@@ -35,5 +35,6 @@ diagram_link_reset = Remove the added latency and loss
 
 diagram_isolate = Isolate the host from the network
 diagram_block_overlay = Block the overlay network port
+diagram_crash_container = Crash the container with exit code 1
 diagram_fail_health_check = Make the health check fail
 diagram_link_take_down = Take the link down

@@ -35,5 +35,6 @@ diagram_link_reset = Убрать добавленные задержку и п�
 
 diagram_isolate = Изолировать хост от сети
 diagram_block_overlay = Закрыть порт overlay-сети
+diagram_crash_container = Аварийно завершить контейнер с кодом 1
 diagram_fail_health_check = Вызвать сбой проверки работоспособности
 diagram_link_take_down = Отключить канал

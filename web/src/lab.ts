@@ -1,6 +1,7 @@
 // An open lab: drives its clock, publishes its state as signals and saves it.
 
 import { batch, signal } from "@preact/signals";
+import type { Picture } from "./diagram/types";
 import type { Draft, EditorView, LessonView, Panes, PromptView } from "./lab/types";
 import type { Link } from "./link";
 import { notify, report } from "./notices";
@@ -49,6 +50,8 @@ export class Lab {
   readonly output = signal<Panes["output"]>([]);
   readonly prompt = signal<PromptView | undefined>(undefined);
   readonly lessonView = signal<LessonView | null>(null);
+  /** Null during an incident, which shows only what Docker reports. */
+  readonly picture = signal<Picture | null>(null);
   readonly editor = signal<EditorView | null>(null);
   /** Set when the simulator, not the user, has changed the prompt's line. */
   readonly draft = signal<Draft | undefined>(undefined);
@@ -186,6 +189,7 @@ export class Lab {
     if (panes?.output) this.output.value = panes.output;
     if (panes?.prompt) this.prompt.value = panes.prompt;
     if (panes?.lesson !== undefined) this.lessonView.value = panes.lesson;
+    if (panes?.picture !== undefined) this.picture.value = panes.picture;
     if (panes?.editor !== undefined) this.editor.value = panes.editor;
     if (!this.pending) this.state.value = running ? "running" : "paused";
     if (!running) this.lessonText.value = lessonText ?? "";

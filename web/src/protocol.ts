@@ -1,5 +1,6 @@
 // The requests and replies of the WebAssembly module. wasm/src/protocol.rs is the other side.
 
+import type { Menu, Picture, PictureInput, Subject } from "./diagram/types";
 import type { DrillProgress, DrillRequest, DrillResult } from "./drill/types";
 import type { PaneInput, Panes } from "./lab/types";
 
@@ -37,6 +38,7 @@ export type Input =
   | { tick: number }
   | { upload: Files }
   | { graphical: boolean }
+  | { picture: PictureInput }
   | PaneInput;
 
 /** From least to most complete. */
@@ -61,7 +63,7 @@ export interface Update {
   /** In terminal mode, present when there is something new to draw. */
   screen: Frame | null;
   /** In graphical mode, the panes that have changed. */
-  panes: Partial<Panes> | null;
+  panes: Partial<Panes & { picture: Picture | null }> | null;
   /** Present when there is something new to save. */
   snapshot: Snapshot | null;
   running: boolean;
@@ -98,6 +100,7 @@ export interface Requests {
   };
   input(input: Input): Update;
   snapshot(_: null): Snapshot;
+  menu(subject: Subject): Menu | null;
   drill(request: DrillRequest): DrillResult;
   fingerprint(_: { name: string; seed?: string }): string;
 }

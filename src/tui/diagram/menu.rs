@@ -143,6 +143,7 @@ impl<'a> Builder<'a> {
                 self.menu.title = container.name.to_string();
                 self.detail(&t!(diagram_image, image = without_digest(&container.image)));
                 self.why(&container.name);
+                self.add(Fault, &t!(diagram_crash_container), format!("crash {} exit 1", container.name));
             }
             return;
         };

@@ -1,9 +1,19 @@
 // Connects the diagram, the timeline and the presenting mode to an open lab.
 
-import type { ComponentChildren } from "preact";
+import { Diagram } from "../diagram/Diagram";
 import type { Lab } from "../lab";
-import { Playback } from "./Terminal";
+import { Timeline } from "../timeline/Timeline";
 
-export const DiagramSlot = ({ lab }: { lab: Lab }) => <Playback lab={lab} />;
+export { Present as PresentSlot } from "../present/Present";
 
-export const PresentSlot = ({ children }: { lab: Lab; children: ComponentChildren }) => <>{children}</>;
+export function DiagramSlot({ lab }: { lab: Lab }) {
+  const picture = lab.picture.value;
+  return (
+    picture && (
+      <>
+        <Diagram lab={lab} picture={picture} />
+        <Timeline lab={lab} picture={picture} />
+      </>
+    )
+  );
+}

@@ -42,6 +42,7 @@ impl App {
             }
             Request::Input(input) => self.running()?.handle(input)?,
             Request::Snapshot => self.running()?.snapshot(),
+            Request::Menu(subject) => json!(self.running()?.lab.diagram_menu(&subject)),
             Request::Drill(request) => drill::run(request)?,
             Request::Fingerprint { name, seed } => {
                 open::run_scenario(&name, None, seed)?.fingerprint.map(|fingerprint| fingerprint.to_string()).into()

@@ -3,7 +3,7 @@
 use crate::drill::DrillRequest;
 use serde::{Deserialize, Serialize};
 use swarmlab::lesson::Sources;
-use swarmlab::tui::PaneInput;
+use swarmlab::tui::{DiagramInput, DiagramSubject, PaneInput};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -18,6 +18,7 @@ pub enum Request {
     },
     Input(Input),
     Snapshot,
+    Menu(DiagramSubject),
     Drill(DrillRequest),
     /// Runs a built-in scenario to its end.
     Fingerprint {
@@ -70,6 +71,7 @@ pub enum Input {
     Faster,
     /// Switches between the page's own panes and the terminal UI.
     Graphical(bool),
+    Picture(DiagramInput),
     #[serde(untagged)]
     Pane(PaneInput),
 }

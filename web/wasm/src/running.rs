@@ -122,6 +122,7 @@ impl Running {
                 self.panes = on.then(Map::new);
                 lab.use_panes(on);
             }
+            Input::Picture(input) => lab.diagram_input(input),
             Input::Pane(input) => return Ok(lab.pane_input(input)),
             Input::Pause => return Ok(lab.act(Action::Pause)),
             Input::Slower => return Ok(lab.act(Action::Slower)),
@@ -138,6 +139,7 @@ impl Running {
 
     fn changed_panes(&mut self) -> Map<String, Value> {
         let Value::Object(mut panes) = json!(self.lab.panes()) else { return Map::new() };
+        panes.insert("picture".into(), json!(self.lab.diagram()));
         let sent = self.panes.replace(panes.clone()).unwrap_or_default();
         panes.retain(|name, pane| sent.get(name) != Some(pane));
         panes

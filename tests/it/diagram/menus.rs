@@ -1,0 +1,87 @@
+//! The menus of the diagram offer only commands that work in the current state.
+
+use super::{cluster, column, host, list, run, swarm, tasks};
+use serde_json::{Value, json};
+use swarmlab::engine::Duration;
+use swarmlab::tui::{DiagramSubject, Lab};
+
+fn commands(lab: &Lab, subject: &DiagramSubject, kind: &str) -> Vec<String> {
+    let menu = json!(lab.diagram_menu(subject));
+    let entries = list(&menu["entries"]).iter().filter(|entry| entry["kind"] == kind);
+    entries.map(|entry| entry["command"].as_str().unwrap().to_owned()).collect()
+}
+
+/// Runs a command in a copy of the lab's session, and checks its exit status.
+fn assert_works(lab: &Lab, command: &str) {
+    let mut session = lab.timeline().present().clone();
+    let terminal = session.open(swarmlab::net::HostId(0), None);
+    session.type_lines(terminal, &format!("{command}\necho status=$?")).expect("the command is valid");
+    session.run_terminal(terminal, session.world().now() + Duration::from_secs(200));
+    let output: String = session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+    assert!(output.ends_with("status=0\n"), "{command}: {output}");
+}
+
+#[test]
+fn every_fault_works_and_its_repair_removes_it_from_the_diagram() {
+    let link = DiagramSubject::Link("m2".into(), "m3".into());
+    for subject in [DiagramSubject::Host("m2".into()), link] {
+        let lab = swarm(3, 1);
+        assert_eq!(commands(&lab, &subject, "repair"), [""; 0]);
+        let faults = commands(&lab, &subject, "fault");
+        assert!(faults.len() >= 5);
+        for fault in faults.iter().filter(|fault| !fault.starts_with("clock")) {
+            let shown = |lab: &mut Lab| {
+                let cluster = cluster(lab);
+                let notes = column(&host(&cluster, "m2")["notes"], "kind").contains(&json!("fault"));
+                json!([cluster["sides"], cluster["faultyLinks"], host(&cluster, "m2")["fault"], notes])
+            };
+            let mut lab = swarm(3, 1);
+            let healthy = shown(&mut lab);
+            run(&mut lab, fault, 20);
+            assert_ne!(shown(&mut lab), healthy, "{fault}");
+            for command in ["explain", "fault"].into_iter().flat_map(|kind| commands(&lab, &subject, kind)) {
+                assert_works(&lab, &command);
+            }
+            commands(&lab, &subject, "repair").iter().for_each(|repair| run(&mut lab, repair, 5));
+            assert_eq!(shown(&mut lab), healthy, "{fault}");
+        }
+    }
+}
+
+#[test]
+fn each_of_two_tasks_with_one_name_can_be_crashed_and_explained() {
+    let mut lab = swarm(1, 2);
+    run(&mut lab, "docker service create -d --name agent --mode global nginx:1.25", 10);
+    run(&mut lab, "docker run -d --name alone nginx:1.25", 10);
+    run(&mut lab, "partition w1 | m1 w2", 40);
+    let cluster = cluster(&mut lab);
+    assert_eq!(tasks(&cluster).count(), 6 + 2 + 3 + 1);
+    for task in tasks(&cluster) {
+        let subject = DiagramSubject::Task(task["id"].as_str().unwrap().into());
+        let (why, faults) = (commands(&lab, &subject, "explain"), commands(&lab, &subject, "fault"));
+        assert_eq!((why.len(), faults.len()), (1, 1), "{task}");
+        why.iter().chain(&faults).for_each(|command| assert_works(&lab, command));
+    }
+}
+
+#[test]
+fn the_other_menus_explain_and_send_requests() {
+    let mut lab = swarm(3, 1);
+    run(&mut lab, "open http://m1:81/", 2);
+    let service = DiagramSubject::Service("web".into());
+    for subject in [service, DiagramSubject::Quorum, DiagramSubject::Network, DiagramSubject::Requests] {
+        let commands = commands(&lab, &subject, "explain");
+        assert!(!commands.is_empty());
+        commands.iter().for_each(|command| assert_works(&lab, command));
+    }
+}
+
+#[test]
+fn a_subject_that_does_not_exist_has_no_commands() {
+    let lab = swarm(1, 1);
+    let name = || "w1; kill m1".to_owned();
+    use DiagramSubject::{Host, Link, Service, Task};
+    for subject in [Host(name()), Task(name()), Service(name()), Link("m1".into(), name())] {
+        assert_eq!(json!(lab.diagram_menu(&subject))["entries"], Value::Array(Vec::new()));
+    }
+}

@@ -1,0 +1,110 @@
+## Схема
+
+diagram = Схема кластера
+diagram_keys = Стрелки выбирают хост, задачу или канал. Enter открывает меню.
+diagram_no_swarm = Кластера нет: это отдельные хосты Docker
+diagram_mesh = Routing mesh
+diagram_network = Сеть
+diagram_partitioned = Разделение сети
+diagram_client = Клиент
+menu_close = Закрыть меню
+
+side_majority = Большинство
+side_minority = Нет большинства
+side_managers = { $managers } из { $total } { $total ->
+        [one] менеджера
+       *[other] менеджеров
+    }
+side_no_manager = Нет менеджеров
+side_name = Группа { $name }
+
+host_manager = Менеджер
+host_worker = Рабочий узел
+host_removed = Удалён
+host_standalone = Вне кластера
+host_off = Выключен
+host_off_short = Выкл.
+host_daemonDown = dockerd не работает
+host_daemonDown_short = Нет dockerd
+host_starting = dockerd запускается
+host_starting_short = Запуск
+host_paused = dockerd заморожен
+host_paused_short = Пауза
+host_locked = Кластер заблокирован
+host_locked_short = Нужен ключ
+host_tasks = { $count } { $count ->
+        [one] задача
+        [few] задачи
+       *[other] задач
+    }
+
+raft_leader = Лидер
+raft_candidate = Кандидат
+raft_follower = Ведомый
+raft_term = term { $term }
+raft_votes = голоса { $votes }/{ $needed }
+raft_timer = Таймер выборов: осталось { $seconds } с
+raft_idle = сообщений нет
+raft_heartbeat = heartbeat
+raft_voteRequested = запрос голоса
+raft_voteGranted = голос отдан
+raft_voteDenied = отказ
+raft_lost = сообщения теряются
+link_between = Канал от { $from } к { $to }
+
+task_on = { $task } на { $host }
+task_starting = Запускается
+task_running = Работает
+task_unhealthy = Не проходит проверку
+task_paused = Приостановлена
+task_stopping = Останавливается
+task_reportedOnly = Числится работающей, но остановлена
+task_actualOnly = Снята лидером, но работает
+task_new_version = новая версия { $tag }
+task_old_version = старая версия { $tag }
+task_queued = в очереди: { $count }
+
+service_actual = работает: { $count }
+service_pending = ждут узла: { $count }
+update_updating = Обновление до { $tag }
+update_paused = Обновление до { $tag } приостановлено
+update_rollback_started = Откат к { $tag }
+update_rollback_paused = Откат к { $tag } приостановлен
+update_progress = { $done } из { $total }
+
+requests = Запросы
+requests_served = успешно: { $count }
+requests_failed = ошибок: { $count }
+requests_waiting = без ответа: { $count }
+requests_fail_here = Здесь запросы завершаются ошибкой: { $outcome }
+
+## Шкала времени
+
+timeline = Шкала времени
+timeline_time = Показанный момент
+timeline_previous = Предыдущее событие
+timeline_next = Следующее событие
+timeline_return = Вернуться в настоящее
+lane_faults = Сбои
+lane_leader = Лидер
+lane_updates = Обновления
+lane_leads = Лидер: { $name }
+lane_no_leader = Нет лидера
+lane_update = Последовательное обновление
+lane_update_paused = Обновление приостановлено
+lane_failed = Неудачные запросы
+
+## Режим показа
+
+present_console = Консоль
+present_leave = Завершить показ
+votes = Голосование
+votes_for = Голосов за { $letter }
+votes_add = Добавить голос за { $letter }
+votes_close = Ответить по большинству голосов
+votes_total = { $total ->
+        [0] Посчитайте голоса за каждый ответ.
+        [one] { $total } голос
+        [few] { $total } голоса
+       *[other] { $total } голосов
+    }

@@ -1,0 +1,118 @@
+// The live picture of the cluster.
+
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Lab } from "../lab";
+import { t } from "../messages";
+import { report } from "../notices";
+import { FaultMenu } from "./FaultMenu";
+import { HostCard } from "./HostCard";
+import { clamp, layOut } from "./layout";
+import { Motion } from "./Motion";
+import { Bands, FaultyLinks, RaftLinks, Routes, raftArcs, Sides } from "./Network";
+import { routes as routesOf } from "./paths";
+import { Legend, Status } from "./Summary";
+import { boundsOf, neighbour, subjectOf, targetOf } from "./target";
+import type { Cluster, Menu, Picture } from "./types";
+import "./diagram.css";
+
+/** The size for which the diagram's text and spacing are designed. A small cluster in a larger space is magnified. */
+const DESIGN = { width: 860, height: 330 };
+
+export function Diagram({ lab, picture }: { lab: Lab; picture: Picture }) {
+  const [opened, setOpened] = useState<{ menu: Menu; anchor: DOMRect }>();
+
+  const open = async (element: SVGElement | HTMLElement) => {
+    const anchor = boundsOf(element);
+    const menu = await lab.simulator.call("menu", subjectOf(element));
+    // The subject may have gone since it was drawn.
+    if (menu?.entries.length) setOpened({ menu, anchor });
+  };
+  const onClose = (command: string) => {
+    setOpened(undefined);
+    if (command) lab.send({ run: command });
+  };
+
+  return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the buttons inside turn keys into clicks
+    <section
+      class="diagram"
+      aria-label={t("diagram")}
+      onClick={(event) => {
+        const element = targetOf(event);
+        if (element) open(element).catch(report);
+      }}
+    >
+      <Status picture={picture} />
+      <Canvas cluster={picture.cluster} now={picture.timeline.now} />
+      <Legend cluster={picture.cluster} />
+      {opened && <FaultMenu {...opened} onClose={onClose} />}
+    </section>
+  );
+}
+
+function Canvas({ cluster, now }: { cluster: Cluster; now: number }) {
+  const ref = useRef<HTMLDivElement>(null);
+  const [size, setSize] = useState<{ width: number; height: number }>();
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => entry?.contentRect.width && setSize(entry.contentRect));
+    if (ref.current) observer.observe(ref.current);
+    return () => observer.disconnect();
+  }, []);
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    const element = targetOf(event);
+    if (!ref.current || event.altKey || event.ctrlKey || event.metaKey) return;
+    if (element && (event.key === "Enter" || event.key === " ")) {
+      element.dispatchEvent(new MouseEvent("click", { bubbles: true }));
+    } else {
+      const next = neighbour(ref.current, element, event.key);
+      if (!next) return;
+      next.focus();
+    }
+    event.preventDefault();
+  };
+
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: this is a group of shapes, not of form fields
+    <div
+      ref={ref}
+      class="diagram-canvas"
+      role="group"
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the one tab stop of the shapes inside, which also scrolls
+      tabIndex={0}
+      aria-label={t("diagram_keys")}
+      data-hint={t("diagram_keys")}
+      onKeyDown={onKeyDown}
+    >
+      {size && <Drawing cluster={cluster} now={now} width={size.width} height={size.height} />}
+    </div>
+  );
+}
+
+function Drawing({ cluster, now, width, height }: { cluster: Cluster; now: number; width: number; height: number }) {
+  const crowding = Math.sqrt(Math.max(cluster.hosts.length / 8, 1));
+  const scale = clamp(Math.min(width / DESIGN.width, height / DESIGN.height) / crowding, 1, 2.4);
+  const layout = layOut(cluster, Math.floor(width / scale), Math.floor(height / scale));
+  const colours = new Map(cluster.services.map(({ name, colour }) => [name, colour]));
+  const [routes, arcs] = [routesOf(cluster, layout), raftArcs(cluster, layout)];
+  return (
+    <>
+      <svg
+        role="presentation"
+        width={layout.width * scale}
+        height={layout.height * scale}
+        viewBox={`0 0 ${layout.width} ${layout.height}`}
+      >
+        <Sides cluster={cluster} layout={layout} />
+        <Bands cluster={cluster} layout={layout} />
+        {[...layout.cards].map(([name, card]) => (
+          <HostCard key={name} card={card} colours={colours} needed={cluster.quorum?.needed ?? 0} />
+        ))}
+        <RaftLinks arcs={arcs} />
+        <Routes routes={routes} layout={layout} />
+        <FaultyLinks cluster={cluster} layout={layout} />
+      </svg>
+      <Motion layout={layout} routes={routes} arcs={arcs} now={now} scale={scale} />
+    </>
+  );
+}

@@ -1,0 +1,192 @@
+// Places the hosts and their tasks.
+//
+// Managers take the first row and workers the rows below. A network band runs between each pair of rows, and a trunk
+// joins the bands, so that requests never cross a card. The sides of a partition stand next to each other.
+
+import type { Cluster, Host, Task } from "./types";
+
+export interface Point {
+  x: number;
+  y: number;
+}
+
+export interface Box extends Point {
+  width: number;
+  height: number;
+}
+
+export interface Card extends Box {
+  host: Host;
+  row: number;
+  /** The height of the card's band. */
+  band: number;
+  /** The part of the card for tasks and notes. */
+  body: Box;
+  chips: Chip[];
+  /** The row of notes, if the host has any. */
+  notes?: Box;
+}
+
+export interface Chip extends Box {
+  task: Task;
+}
+
+export interface Side extends Box {
+  /** The heights of the bands. */
+  bands: number[];
+  /** Where the trunk runs, and where the client stands. */
+  trunk: number;
+  client: number;
+}
+
+export interface Layout {
+  width: number;
+  height: number;
+  sides: Side[];
+  cards: Map<string, Card>;
+  /** The height available to the arcs between managers. */
+  arcs: number;
+  band: number;
+}
+
+const MAX_CARD = { width: 250, height: 156 };
+const MIN_CARD = { width: 52, height: 50 };
+/** Hosts without a list of tasks need less room. */
+const MIN_TILE = { width: 40, height: 26 };
+const SIDE_TITLE = 22;
+const WALL = 26;
+const NOTE_ROW = 20;
+/** Below this width, a card has a one-line header without its role. */
+export const WIDE_CARD = 132;
+const TALL_CARD = 84;
+
+export const isRoomy = ({ width, height }: Box) => width >= WIDE_CARD && height >= TALL_CARD;
+export const centre = ({ x, y, width, height }: Box): Point => ({ x: x + width / 2, y: y + height / 2 });
+export const clamp = (value: number, min: number, max: number) => Math.max(min, Math.min(value, max));
+const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
+
+export function layOut(cluster: Cluster, width: number, height: number): Layout {
+  const isNarrow = width < 560;
+  const isSplit = cluster.sides.length > 1;
+  const groups = Array.from({ length: Math.max(cluster.sides.length, 1) }, (_, side) => {
+    const hosts = cluster.hosts.filter((host) => host.side === side);
+    const managers = hosts.filter((host) => host.role === "manager");
+    return { managers, others: hosts.filter((host) => host.role !== "manager") };
+  });
+  const isGrid = cluster.hosts.every((host) => !host.tasks.length) && cluster.hosts.length > 48;
+  const min = isGrid ? MIN_TILE : MIN_CARD;
+  const managers = sum(groups.map((group) => group.managers.length));
+  const isDense = isNarrow || cluster.hosts.length > 12;
+  const gap = isDense ? 5 : 16;
+  const [margin, padding] = [isNarrow ? 4 : 14, isSplit ? (isNarrow ? 4 : 10) : 0];
+  const wall = isNarrow ? 12 : WALL;
+  const arcs = managers > 1 ? clamp(height * 0.13, 30, 64) : 0;
+  const top = arcs + (isSplit ? SIDE_TITLE : 0) + 6;
+  const channel = clamp(height * (isDense ? 0.1 : 0.17), 28, 64);
+  const band = clamp(channel - 22, 18, 28);
+  const firstRow = managers ? 1 : 0;
+
+  /** The sizes that result from giving the workers this many rows. */
+  const attempt = (workerRows: number) => {
+    const rows = Math.max(firstRow + workerRows, 1);
+    const columns = groups.map(({ managers, others }) =>
+      Math.max(managers.length, Math.ceil(others.length / Math.max(workerRows, 1)), 1),
+    );
+    const trunk = rows > 2 ? band * 0.6 + gap : 0;
+    const frame = 2 * margin + (groups.length - 1) * wall + groups.length * (2 * padding + trunk - gap);
+    const between = Math.ceil(rows / 2) * channel + (Math.ceil(rows / 2) - 1) * gap;
+    const cardWidth = Math.min((width - frame) / sum(columns) - gap, MAX_CARD.width);
+    const cardHeight = Math.min((height - top - between - 8 - padding) / rows, MAX_CARD.height);
+    // Scrolling down is better than scrolling sideways.
+    const score = cardWidth < min.width ? cardWidth - 1000 : Math.min(cardWidth / 1.7, cardHeight);
+    return { rows, workerRows, columns, trunk, frame, between, cardWidth, cardHeight, score };
+  };
+  const most = Math.max(...groups.map((group) => group.others.length));
+  const attempts = most ? Array.from({ length: most }, (_, index) => attempt(index + 1)) : [attempt(0)];
+  const best = attempts.reduce((best, next) => (next.score > best.score + 0.5 ? next : best));
+  const cardWidth = Math.max(best.cardWidth, min.width);
+  const cardHeight = Math.max(best.cardHeight, min.height);
+
+  const contentWidth = best.frame + sum(best.columns) * (cardWidth + gap);
+  const contentHeight = top + best.between + best.rows * cardHeight + 8 + padding;
+  const size = {
+    width: Math.max(width, Math.floor(contentWidth)),
+    height: Math.max(height, Math.floor(contentHeight)),
+  };
+  const offset = (size.height - contentHeight) / 2;
+  const rowTop = (row: number) =>
+    offset + top + row * cardHeight + Math.ceil(row / 2) * channel + Math.floor(row / 2) * gap;
+  const bandOf = (row: number) => rowTop(row - (row % 2)) + cardHeight + channel / 2;
+  // Spare width goes to the bands, which then have room for the client and their label.
+  const spare = Math.min((size.width - contentWidth) / groups.length, 220);
+
+  const cards = new Map<string, Card>();
+  let left = (size.width - contentWidth - spare * groups.length) / 2 + margin;
+  const sides = groups.map((group, index): Side => {
+    const columns = best.columns[index] ?? 1;
+    const inner = columns * (cardWidth + gap) - gap;
+    const box = { x: left, y: offset + 2, width: inner + 2 * padding + best.trunk + spare, height: contentHeight - 4 };
+    left += box.width + wall;
+    // Clients stand at the outer edges, and trunks at the other end.
+    const isMirrored = index > 0 && index === groups.length - 1;
+    const start = box.x + padding + spare / 2 + (isMirrored ? best.trunk : 0);
+    const place = (hosts: Host[], row: number, widest: number) => {
+      const width = Math.min((inner + gap) / hosts.length - gap, widest);
+      const indent = (inner + gap - hosts.length * (width + gap)) / 2;
+      hosts.forEach((host, column) => {
+        const box = { x: start + indent + column * (width + gap), y: rowTop(row), width, height: cardHeight };
+        cards.set(host.name, { ...box, host, row, band: bandOf(row), ...fill(host, box) });
+      });
+    };
+    place(group.managers, 0, isSplit ? cardWidth : Math.max(cardWidth, 190));
+    const used = Math.ceil(group.others.length / columns);
+    const perRow = Math.ceil(group.others.length / Math.max(used, 1));
+    for (let row = 0; row < used; row++) {
+      place(group.others.slice(row * perRow, (row + 1) * perRow), firstRow + row, cardWidth);
+    }
+    const bands = Array.from({ length: Math.max(Math.ceil((firstRow + used) / 2), 1) }, (_, pair) => bandOf(2 * pair));
+    const ends = (inset: number) => [box.x + padding + inset, box.x + box.width - padding - inset] as const;
+    return { ...box, bands, trunk: ends(band * 0.3)[isMirrored ? 0 : 1], client: ends(band / 2)[isMirrored ? 1 : 0] };
+  });
+  return { ...size, sides, cards, arcs, band };
+}
+
+/** Divides a card among its tasks. */
+function fill(host: Host, card: Box): Pick<Card, "body" | "chips" | "notes"> {
+  const [inset, header] = isRoomy(card) ? [8, 42] : [4, 23];
+  const body = {
+    x: card.x + inset,
+    y: card.y + header,
+    width: card.width - 2 * inset,
+    height: card.height - header - inset,
+  };
+  let notes: Box | undefined;
+  // A card without a second header line shows the host's fault among its notes.
+  const hasNotes = host.notes.length > 0 || host.cpu !== null || (host.fault !== null && !isRoomy(card));
+  if (hasNotes && body.height >= (host.tasks.length ? NOTE_ROW + 14 : NOTE_ROW - 3)) {
+    body.height -= NOTE_ROW;
+    notes = { ...body, y: body.y + body.height + 3, height: NOTE_ROW - 3 };
+  }
+  const gap = body.width > 100 && host.tasks.length <= 8 ? 4 : 2;
+  const grid = (columns: number) => {
+    const rows = Math.ceil(host.tasks.length / columns);
+    const width = (body.width + gap) / columns - gap;
+    const height = Math.min((body.height + gap) / rows - gap, 24);
+    return { columns, width, height };
+  };
+  const grids = host.tasks.map((_, index) => grid(index + 1));
+  // The widest chips that are tall enough for text, or else the largest squares.
+  const side = ({ width, height }: ReturnType<typeof grid>) => Math.min(width, height);
+  const best =
+    grids.find(({ width, height }) => height >= 18 && width >= 18) ??
+    grids.reduce((best, next) => (side(next) > side(best) ? next : best), grid(1));
+  if (!host.tasks.length || side(best) < 5) return { body, notes, chips: [] };
+  const chips = host.tasks.map((task, index) => ({
+    task,
+    x: body.x + (index % best.columns) * (best.width + gap),
+    y: body.y + Math.floor(index / best.columns) * (best.height + gap),
+    width: best.width,
+    height: best.height,
+  }));
+  return { body, notes, chips };
+}

@@ -1,0 +1,56 @@
+// The audience's votes on a prediction. The presenter counts the hands.
+
+import { Sign } from "../diagram/glyphs";
+import type { Poll } from "../diagram/types";
+import type { Lab } from "../lab";
+import { t } from "../messages";
+
+/** Shows text between backticks as code. */
+const formatted = (text: string) =>
+  text.split("`").map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part));
+
+export function Votes({ lab, poll }: { lab: Lab; poll: Poll }) {
+  const total = poll.options.reduce((sum, option) => sum + option.votes, 0);
+  const most = Math.max(...poll.options.map((option) => option.votes), 1);
+  return (
+    <section class="votes" aria-label={t("votes")}>
+      <h2>{formatted(poll.question)}</h2>
+      {poll.options.map(({ letter, text, votes }, index) => {
+        const set = (count: number) =>
+          lab.send({ picture: { votes: [index, Math.min(Math.max(Math.floor(count) || 0, 0), 9999)] } });
+        return (
+          <div key={letter} class={votes === most ? "vote vote-leading" : "vote"}>
+            <b>{letter}</b>
+            <p>{formatted(text)}</p>
+            <div class="vote-count">
+              <span class="vote-bar">
+                <i style={{ width: `${(100 * votes) / most}%` }} />
+              </span>
+              <input
+                type="number"
+                min={0}
+                max={9999}
+                placeholder="0"
+                value={votes || ""}
+                aria-label={t("votes_for", { letter })}
+                onInput={({ currentTarget }) => set(currentTarget.valueAsNumber)}
+              />
+              <button
+                type="button"
+                class="button"
+                aria-label={t("votes_add", { letter })}
+                onClick={() => set(votes + 1)}
+              >
+                <Sign name="plus" />
+              </button>
+            </div>
+          </div>
+        );
+      })}
+      <button type="button" class="button primary" disabled={!total} onClick={() => lab.send({ picture: "closePoll" })}>
+        {t("votes_close")}
+      </button>
+      <small>{t("votes_total", { total })}</small>
+    </section>
+  );
+}

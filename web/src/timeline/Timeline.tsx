@@ -1,0 +1,196 @@
+// The playback controls, and the history of the run as lanes to scrub through.
+
+import { useRef, useState } from "preact/hooks";
+import { type GlyphName, Sign } from "../diagram/glyphs";
+import type { Lanes, Picture, PictureInput, Span } from "../diagram/types";
+import type { Lab } from "../lab";
+import { t } from "../messages";
+import { report } from "../notices";
+import { Icon } from "../ui/Icon";
+import "./timeline.css";
+
+const MARKER_SIGNS = { fault: "bolt", repair: "check", bookmark: "bookmark" } as const;
+/** The intervals of the axis, in seconds. */
+const INTERVALS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 86_400, 604_800];
+const KEY_STEPS: Record<string, number> = {
+  ArrowLeft: -1000,
+  ArrowDown: -1000,
+  ArrowRight: 1000,
+  ArrowUp: 1000,
+  PageDown: -10_000,
+  PageUp: 10_000,
+};
+
+/** Formats milliseconds as 1:05 or 2:01:05. */
+function clock(milliseconds: number) {
+  const seconds = Math.floor(milliseconds / 1000);
+  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  const pad = (value: number) => String(value).padStart(2, "0");
+  return `${hours ? `${hours}:${pad(minutes)}` : minutes}:${pad(seconds % 60)}`;
+}
+
+export function Timeline({ lab, picture }: { lab: Lab; picture: Picture }) {
+  const { timeline } = picture;
+  const running = lab.running.value;
+  const send = (input: PictureInput) => lab.send({ picture: input });
+  const control = (sign: GlyphName, label: string, onClick: () => void) => (
+    <button type="button" class="button compact quiet" aria-label={t(label)} title={t(label)} onClick={onClick}>
+      <Sign name={sign} />
+    </button>
+  );
+  return (
+    <section class={timeline.past ? "timeline timeline-past" : "timeline"} aria-label={t("timeline")}>
+      <div class="timeline-controls">
+        {control("previous", "timeline_previous", () => send("previousEvent"))}
+        <button
+          type="button"
+          class="button compact primary"
+          aria-label={t(running ? "pause" : "play")}
+          title={t(running ? "pause" : "play")}
+          onClick={() => lab.send("pause")}
+        >
+          <Icon name={running ? "pause" : "play"} />
+        </button>
+        {control("next", "timeline_next", () => send("nextEvent"))}
+        <span class="timeline-clock">{clock(timeline.now)}</span>
+        {control("minus", "slower", () => lab.send("slower"))}
+        <span class="timeline-speed">{t("speed", { speed: lab.speed.value })}</span>
+        {control("plus", "faster", () => lab.send("faster"))}
+        <p class="timeline-event" title={picture.event ?? ""}>
+          {picture.event}
+        </p>
+        {timeline.past && (
+          <button type="button" class="button timeline-return" onClick={() => send("present")}>
+            {t("timeline_return")}
+            <Sign name="arrow" />
+          </button>
+        )}
+      </div>
+      <Scrubber lab={lab} lanes={timeline} />
+    </section>
+  );
+}
+
+function Scrubber({ lab, lanes }: { lab: Lab; lanes: Lanes }) {
+  const { present, end } = lanes;
+  // A seek can take longer than a move of the pointer. The cursor follows at once, and only the latest wish is sent.
+  const [wanted, setWanted] = useState<number>();
+  const queue = useRef<{ next?: number; isBusy: boolean }>({ isBusy: false }).current;
+  const seek = async (time: number) => {
+    queue.next = Math.round(Math.max(0, Math.min(time, present)));
+    setWanted(queue.next);
+    if (queue.isBusy) return;
+    queue.isBusy = true;
+    while (queue.next !== undefined) {
+      const seek = queue.next;
+      queue.next = undefined;
+      await lab.apply({ picture: { seek } }).catch(report);
+    }
+    queue.isBusy = false;
+    setWanted(undefined);
+  };
+  const now = wanted ?? lanes.now;
+
+  const onPointer = (event: PointerEvent) => {
+    const track = event.currentTarget as HTMLElement;
+    if (event.type === "pointerdown" && event.button === 0) track.setPointerCapture(event.pointerId);
+    if (!track.hasPointerCapture(event.pointerId)) return;
+    const { left, width } = track.getBoundingClientRect();
+    // A click on a marker goes exactly to its event.
+    const marker = event.target instanceof Element ? event.target.closest<HTMLElement>("[data-at]") : null;
+    if (marker) track.releasePointerCapture(event.pointerId);
+    seek(marker ? Number(marker.dataset.at) : ((event.clientX - left) / width) * end);
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    const step = KEY_STEPS[event.key];
+    const time = step ? now + step : { Home: 0, End: present }[event.key];
+    if (time === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    seek(time);
+  };
+
+  const percent = (time: number) => `${((100 * time) / end).toFixed(2)}%`;
+  const spans = <Label,>(
+    list: Span<Label>[],
+    describe: (label: Label) => [kind: string, text: string, shown?: string],
+  ) =>
+    list.map(({ from, to, label }) => {
+      const [kind, text, shown] = describe(label);
+      return (
+        <span
+          key={`${kind} ${from}`}
+          class={`span span-${kind}`}
+          style={{ left: percent(from), width: percent(to - from) }}
+          title={`${text}: ${clock(from)}–${clock(to)}`}
+        >
+          <span>{shown}</span>
+        </span>
+      );
+    });
+  const interval = 1000 * (INTERVALS.find((seconds) => end / (seconds * 1000) <= 6) ?? Math.ceil(end / 6000));
+  const hasActivity = lanes.updates.length > 0 || lanes.requests.length > 0;
+  return (
+    <div class="timeline-lanes">
+      <div class="timeline-names" aria-hidden="true">
+        <span>{t("lane_faults")}</span>
+        <span>{t("lane_leader")}</span>
+        {lanes.updates.length > 0 && <span>{t("lane_updates")}</span>}
+        {(lanes.requests.length > 0 || !hasActivity) && <span>{t("requests")}</span>}
+      </div>
+      <div
+        class="timeline-track"
+        role="slider"
+        tabIndex={0}
+        aria-label={t("timeline_time")}
+        aria-valuemin={0}
+        aria-valuemax={Math.floor(present / 1000)}
+        aria-valuenow={Math.floor(now / 1000)}
+        aria-valuetext={clock(now)}
+        onPointerDown={onPointer}
+        onPointerMove={onPointer}
+        onMouseDown={(event) => event.preventDefault()}
+        onKeyDown={onKeyDown}
+      >
+        <div class="lane lane-axis">
+          {Array.from({ length: Math.ceil(end / interval) }, (_, index) => index * interval).map((time) => (
+            <span key={time} class="tick" style={{ left: percent(time) }}>
+              {clock(time)}
+            </span>
+          ))}
+          {lanes.markers.map(({ at, kind, text }) => (
+            <span
+              key={`${kind} ${at} ${text}`}
+              class={`marker marker-${kind}`}
+              style={{ left: percent(at) }}
+              title={`${clock(at)} ${text}`}
+              data-at={at}
+            >
+              <Sign name={MARKER_SIGNS[kind]} />
+            </span>
+          ))}
+        </div>
+        <div class="lane">
+          {spans(lanes.leaders, (name) =>
+            name
+              ? ["leader", t("lane_leads", { name }), name]
+              : ["leaderless", t("lane_no_leader"), t("lane_no_leader")],
+          )}
+        </div>
+        {lanes.updates.length > 0 && (
+          <div class="lane">
+            {spans(lanes.updates, (paused) =>
+              paused ? ["failed", t("lane_update_paused")] : ["update", t("lane_update")],
+            )}
+          </div>
+        )}
+        {(lanes.requests.length > 0 || !hasActivity) && (
+          <div class="lane">
+            {spans(lanes.requests, (failed) => (failed ? ["failed", t("lane_failed")] : ["served", t("requests")]))}
+          </div>
+        )}
+        {lanes.past && <div class="timeline-later" style={{ left: percent(now), width: percent(present - now) }} />}
+        <div class="timeline-cursor" style={{ left: percent(now) }} />
+      </div>
+    </div>
+  );
+}
