@@ -64,15 +64,11 @@ impl Meter {
             && !Arc::ptr_eq(&leader.state, &self.store)
         {
             let old = std::mem::replace(&mut self.store, Arc::clone(&leader.state));
-            if Placement::may_differ(&old, &self.store)
-                && let placement = Placement::of(&self.store)
-                && placement != self.placement
-            {
-                for (integral, level) in self.levels.iter_mut().zip(placement.levels()) {
+            if self.placement.update(&old, &self.store) {
+                for (integral, level) in self.levels.iter_mut().zip(self.placement.levels()) {
                     integral.set(world.now(), level);
                 }
-                self.pending.set(world.now(), Some(f64::from(placement.pending)));
-                self.placement = placement;
+                self.pending.set(world.now(), Some(self.placement.pending as f64));
             }
         }
         self.failures.observe(world, &self.store);

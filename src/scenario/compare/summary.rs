@@ -37,6 +37,10 @@ impl Comparison {
         let is_unpaired = !is_released && pairs.iter().any(|[own, base]| own.value.is_some() != base.value.is_some());
         let verdict = match difference.map(Estimate::verdict) {
             _ if variant == baseline => None,
+            // The same events have the same outcome, also in what was not measured.
+            Some(Verdict::Identical) if self.samples().all(|(_, runs)| runs.get(variant) == runs.get(baseline)) => {
+                Some(Verdict::Identical)
+            }
             // The runs without a value are likely to be the worst ones.
             _ if is_unpaired || missing + incomplete(1, false) > 0 => Some(Verdict::Incomplete),
             // The true value behind a lower bound could only add to these differences.

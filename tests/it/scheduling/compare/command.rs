@@ -28,7 +28,7 @@ fn a_policy_differs_from_itself_by_exactly_zero() {
     // The scenario has no jobs.
     for (metric, rows) in report["metrics"].as_object().unwrap().iter().filter(|(metric, _)| !metric.contains("job")) {
         assert!(["mean", "low", "high"].iter().all(|key| rows[1]["difference"][key] == 0.0), "{metric}: {rows}");
-        assert!(rows[1]["verdict"] == "identical" || metric.starts_with("latency"), "{metric}");
+        assert_eq!(rows[1]["verdict"], "identical", "{metric}");
     }
 }
 
