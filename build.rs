@@ -17,7 +17,7 @@ struct Signature {
 
 fn main() {
     // `include_dir!` does not notice added files.
-    for folder in ["docs", "locales", "lessons", "scenarios"] {
+    for folder in ["docs", "incidents", "locales", "lessons", "scenarios"] {
         println!("cargo::rerun-if-changed={folder}");
     }
     let (_, english) = read_locale(Path::new("locales/en"));

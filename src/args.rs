@@ -3,11 +3,13 @@
 mod cluster;
 mod compare;
 mod drill;
+mod incident;
 mod serve;
 
 pub use cluster::ClusterArgs;
 pub use compare::CompareArgs;
 pub use drill::DrillArgs;
+pub use incident::IncidentArgs;
 pub use serve::{CtlArgs, ServeArgs};
 
 use clap::{Args, Parser, Subcommand};
@@ -59,6 +61,8 @@ pub enum Command {
     Ctl(CtlArgs),
     /// Start or resume an interactive lesson.
     Learn(LearnArgs),
+    /// Troubleshoot a generated incident with the tools of a real operator.
+    Incident(IncidentArgs),
     /// Present a lesson to a class, with voting and presenter notes.
     Present(PresentArgs),
     /// Grade lesson recordings by replaying them.
@@ -119,7 +123,7 @@ pub struct LearnArgs {
 /// Arguments of `present`.
 #[derive(Debug, Args)]
 pub struct PresentArgs {
-    /// Lesson number or id.
+    /// Lesson number or id, or incident[-LEVEL[-TOPIC]].
     #[arg(required_unless_present = "notes")]
     pub lesson: Option<String>,
     /// Show the presenter notes (run this in a second terminal).

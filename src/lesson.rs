@@ -12,6 +12,7 @@ mod evaluation;
 mod flow;
 pub mod grade;
 mod guide;
+pub mod incident;
 mod input;
 mod keep;
 mod line;

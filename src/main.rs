@@ -21,6 +21,7 @@ fn main() -> ExitCode {
         Some(Command::New(args)) => command::new::new(&args),
         Some(Command::Man) => command::man::man(),
         Some(Command::Learn(args)) => command::learn::learn(&args),
+        Some(Command::Incident(args)) => command::learn::incident::incident(&args),
         Some(Command::Present(args)) => command::learn::present(&args),
         Some(Command::Grade(args)) => command::grade::grade(&args),
         Some(Command::Lesson { command }) => command::author::author(&command),

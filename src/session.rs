@@ -28,6 +28,7 @@ mod recording;
 mod replay;
 mod requests;
 pub(crate) mod rerun;
+mod restriction;
 pub mod scheduling;
 pub mod shell;
 mod ssh;
@@ -54,6 +55,7 @@ pub use recording::{
 };
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
+pub(crate) use restriction::{RELEASE, RESTRICT};
 pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
@@ -107,6 +109,7 @@ pub struct Session {
     /// The hosts on which `ufw` has been used.
     firewalls: BTreeMap<HostId, firewall::Firewall>,
     editing: interpreter::editor::Editing,
+    restriction: Option<restriction::Restriction>,
 }
 
 /// Why a run of a session stopped.
@@ -161,6 +164,7 @@ impl Session {
             announced: Vec::new(),
             firewalls: BTreeMap::new(),
             editing: Default::default(),
+            restriction: None,
         }
     }
 
@@ -274,6 +278,7 @@ impl Session {
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
+        self.update_restriction(id, text);
         let (mut lines, mut end) = (Vec::new(), 0);
         for raw_line in text.split_inclusive('\n') {
             end += raw_line.len();

@@ -50,6 +50,7 @@ mod policy_picker;
 mod popup;
 mod prompt;
 mod quorum;
+mod restriction;
 mod sandbox;
 mod scheduling;
 mod scrollback;

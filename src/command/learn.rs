@@ -1,5 +1,6 @@
 //! `swarmlab learn` and `swarmlab present`: start, resume and present lessons.
 
+pub mod incident;
 mod resume;
 mod select;
 
@@ -14,13 +15,19 @@ use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use swarmlab::i18n::Locale;
 use swarmlab::lesson::grade::personal_seed;
-use swarmlab::lesson::{Attempt, Claim, Guide, Lesson, LessonPresenter, Notice, Phase};
+use swarmlab::lesson::incident::Request;
+use swarmlab::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice, Phase};
 use swarmlab::session::path::lessons_folder;
 use swarmlab::session::{Recording, Timeline};
 
 /// Replays a recording with its lesson, if the course has that lesson.
 pub fn recorded(recording: &Recording, locale: impl Into<Locale>) -> Option<(Timeline, LessonPresenter)> {
     let locale = locale.into();
+    if Request::of(recording).is_some() {
+        let exercise = incident::recorded(recording, locale)?;
+        exercise.remarks.iter().for_each(|remark| errln!("swarmlab: {remark}"));
+        return Some((exercise.timeline, exercise.presenter));
+    }
     let selected = Selected::find(&Claim::of(recording)?.1.id, locale).ok()?;
     let Attempt { timeline, guide, remarks, .. } =
         Attempt::reopen(recording, &selected.entry, &selected.sources, locale)?;
@@ -62,7 +69,7 @@ fn run_lesson(selected: &Selected, args: &LearnArgs) -> (u8, Option<String>) {
     let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &lesson.id)));
     let (record, mut previous) = match &args.record {
         Some(requested) => {
-            let (path, previous) = choose_record_file(requested, lesson, seed, args.anew);
+            let (path, previous) = choose_record_file(requested, resume::Key::of(lesson), seed, args.anew);
             if path != *requested {
                 let (old, new) = (requested.display().to_string(), path.display().to_string());
                 outln!("{}", Notice::NewRecording(&old, &new).render(locale));
@@ -74,7 +81,7 @@ fn run_lesson(selected: &Selected, args: &LearnArgs) -> (u8, Option<String>) {
         None => (None, None),
     };
     if previous.is_none() && !args.anew {
-        previous = resume::stored(lesson, seed);
+        previous = resume::stored(resume::Key::of(lesson), seed);
     }
     let Some(autosave) = Autosave::recording_to(record.as_deref()) else { return (2, None) };
     let autosave = autosave.with_lesson(&lesson.id);
@@ -130,7 +137,7 @@ fn resume_options(args: &LearnArgs, record: Option<&Path>) -> String {
 /// Chooses among `s1.rec`, `s1-2.rec` and so on: the latest unfinished attempt with its recording, or the first free name.
 fn choose_record_file(
     requested: &Path,
-    lesson: &Lesson,
+    lesson: resume::Key<'_>,
     seed: Option<u64>,
     restart: bool,
 ) -> (PathBuf, Option<Recording>) {
@@ -157,6 +164,9 @@ pub fn present(args: &PresentArgs) -> u8 {
         return 2;
     };
     let Some(name) = args.lesson.as_ref().filter(|_| !args.notes) else { return show_notes(&notes) };
+    if let Some(request) = incident::request_named(name) {
+        return incident::present(&request, args, &notes).map_err(|error| errln!("{error}")).unwrap_or(2);
+    }
     let locale = locale(args.lang);
     let Ok(selected) = Selected::find(name, locale).map_err(|error| errln!("{error}")) else { return 2 };
     if !play::is_tui_available() {

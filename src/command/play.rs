@@ -4,7 +4,7 @@ use super::autosave::Autosave;
 use super::input::{read_recording, read_wanted};
 use super::scenarios::{self, Source};
 use super::{learn, output, read_text, write};
-use crate::args::{LearnArgs, PlayArgs, ShotArgs};
+use crate::args::{IncidentArgs, LearnArgs, PlayArgs, ShotArgs};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::io::IsTerminal;
@@ -58,9 +58,13 @@ pub fn welcome() -> u8 {
         Ok(screen) => screen,
         Err(error) => return terminal_error(&error),
     };
-    let choice = match screen.menu(&Welcome::new(&config, menu_entries())) {
+    let choice = match screen.menu(&Welcome::new(&config, menu_entries()).with_incidents()) {
         Ok(Some(MenuItem::Open(choice))) => choice,
         Ok(Some(MenuItem::PolicyLab)) => return policy_lab(screen, config),
+        Ok(Some(MenuItem::Incident(level))) => {
+            drop(screen);
+            return learn::incident::incident(&IncidentArgs { level: Some(level), ..IncidentArgs::default() });
+        }
         Ok(_) => return 0,
         Err(error) => return terminal_error(&error),
     };
@@ -157,7 +161,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
     let area = Rect { x: 0, y: 0, width: args.size.0, height: args.size.1 };
     let Some(file) = &args.file else {
         let mut buffer = Buffer::empty(area);
-        Welcome::new(&config, MenuEntries { last: None, ..menu_entries() }).draw(&mut buffer);
+        Welcome::new(&config, MenuEntries { last: None, ..menu_entries() }).with_incidents().draw(&mut buffer);
         return write_screenshot(args, &buffer);
     };
     let Some((mut timeline, commentary)) = open(file, args.seed, &[], locale) else { return 2 };
@@ -210,6 +214,10 @@ fn write_screenshot(args: &ShotArgs, buffer: &Buffer) -> u8 {
 /// Seeks to `--at`, if given. On failure, prints an error and returns false.
 fn go_to(timeline: &mut Timeline, at: Option<Duration>) -> bool {
     let Some(at) = at else { return true };
+    if timeline.is_restricted() {
+        errln!("--at cannot rewind an incident that has not been submitted");
+        return false;
+    }
     let (at, end) = (Time::ZERO + at, timeline.present().world().now());
     if at > end {
         errln!("--at {at} is past the end of the run ({end})");

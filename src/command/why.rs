@@ -36,6 +36,10 @@ pub fn why(args: &WhyArgs) -> u8 {
             }
         }
     };
+    if recording.is_restricted() {
+        errln!("{}: the incident has not been submitted, so its cause is hidden", args.file.display());
+        return 2;
+    }
     let mut timeline = match Timeline::replay(&recording) {
         Ok((timeline, warning)) => {
             if let Some(warning) = warning {

@@ -28,6 +28,8 @@ fn released_choice(item: MenuItem) -> Choice {
     match item {
         MenuItem::Open(choice) => choice,
         MenuItem::PolicyLab => Choice::policy_lab(),
+        // Only `Welcome::with_incidents` adds these, and released callers do not use it.
+        MenuItem::Incident(_) => Choice::Sandbox,
     }
 }
 

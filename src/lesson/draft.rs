@@ -64,6 +64,9 @@ pub fn placeholders(lesson: &Lesson, locale: Locale) -> String {
 ///
 /// Fails if the recording contains no commands.
 pub fn from_recording(recording: &Recording, id: &str) -> Result<String, String> {
+    if recording.is_restricted() {
+        return Err(t!(restricted_recording).to_string());
+    }
     let hosts = |role: Option<Role>| recording.start.hosts.iter().filter(|host| host.role == role).count();
     let mut cluster = String::new();
     for (key, role) in [("managers", Some(Role::Manager)), ("workers", Some(Role::Worker)), ("hosts", None)] {

@@ -4,6 +4,7 @@
 
 mod attempt;
 pub mod class;
+mod incident;
 pub mod marks;
 
 use super::progress::is_right;

@@ -23,6 +23,8 @@ pub enum Notice<'a> {
     NewRecording(&'a str, &'a str),
     /// The lesson with this number is saved, and this command resumes it.
     Saved(usize, &'a str),
+    /// The incident is saved, and this command resumes it.
+    IncidentSaved(&'a str),
 }
 
 impl Notice<'_> {
@@ -45,6 +47,7 @@ impl Notice<'_> {
             }
             Self::NewRecording(old, new) => t!(lesson_new_recording, old, new),
             Self::Saved(number, command) => t!(lesson_saved, number, command),
+            Self::IncidentSaved(command) => t!(incident_saved, command),
         };
         text.render(locale)
     }

@@ -11,12 +11,14 @@ use crate::session::{Input, Timeline, is_known_line, is_read_only_line};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
+mod incident;
 mod miss;
 mod missing;
 mod predictions;
 mod results;
 mod waiting;
 
+pub(super) use incident::Dialogue;
 pub(crate) use missing::field_labels;
 
 /// Default text width, in columns.
@@ -69,6 +71,8 @@ pub struct LessonPresenter {
     /// The lesson was restarted because it changed since the last attempt.
     changed: bool,
     next: Next,
+    /// Set if the lesson is a generated incident.
+    incident: Option<Box<Dialogue>>,
 }
 
 impl LessonPresenter {
@@ -91,6 +95,7 @@ impl LessonPresenter {
             width: DEFAULT_WIDTH,
             live: false,
             changed: false,
+            incident: None,
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
     }
@@ -170,6 +175,9 @@ impl LessonPresenter {
 
     /// The frame's heading: the step's title, or the lesson's outside the steps. Empty without a frame.
     pub fn heading(&self) -> String {
+        if let Some(dialogue) = &self.incident {
+            return self.incident_heading(dialogue);
+        }
         let flow = &self.guide.flow;
         match (flow.place(), self.step()) {
             _ if !self.is_framed() => String::new(),
@@ -184,6 +192,7 @@ impl LessonPresenter {
     pub fn footing(&self) -> String {
         let footer = match self.guide.flow.phase() {
             _ if !self.is_framed() => return String::new(),
+            Phase::Works if self.is_incident() => t!(incident_commands),
             Phase::Intro => {
                 Text::join([t!(lesson_minutes, minutes = self.guide.flow.lesson.minutes), t!(lesson_begin)], ". ")
             }
@@ -252,6 +261,9 @@ impl LessonPresenter {
     }
 
     fn render_phase(&mut self, timeline: &Timeline, full: bool) -> String {
+        if let Some(dialogue) = &self.incident {
+            return self.incident_text(dialogue);
+        }
         let new = full || self.presented.0 != self.guide.flow.place() || self.presented.1 == Phase::Intro;
         (self.presented, self.commands_seen) = (self.stands(), timeline.present().done());
         let title = if new && !self.is_framed() { self.title() } else { String::new() };
@@ -272,6 +284,9 @@ impl LessonPresenter {
 
     /// Handles a line typed by the student.
     pub fn hear(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
+        if self.is_incident() {
+            return self.hear_incident(timeline, line);
+        }
         let typed = line.trim();
         let latin = other_layout(typed);
         let word = command_alias(typed).unwrap_or_else(|| latin.as_deref().unwrap_or(typed)).to_lowercase();
@@ -345,7 +360,7 @@ impl LessonPresenter {
 
     /// Returns the lesson's response, if any, after a lab command has finished.
     pub fn after(&mut self, timeline: &mut Timeline) -> String {
-        if timeline.is_past() {
+        if timeline.is_past() || self.is_incident() {
             return String::new();
         }
         self.guide.settle(timeline);
@@ -363,6 +378,9 @@ impl LessonPresenter {
     /// Renders the current step and phase if they changed since they were last presented, or else responds to a command
     /// that missed the goal.
     pub fn news(&mut self, timeline: &Timeline) -> Option<String> {
+        if self.is_incident() {
+            return None;
+        }
         if self.stands() == self.presented { self.miss(timeline) } else { Some(self.render_phase(timeline, false)) }
     }
 
@@ -375,6 +393,9 @@ impl LessonPresenter {
 
     /// The presenter's notes for the current step: discussion prompt, predictions with their answers, and solution.
     pub fn note(&self) -> String {
+        if let Some(dialogue) = &self.incident {
+            return self.answer_key_of(dialogue);
+        }
         let step = self.guide.flow.step().zip(self.step()).filter(|_| self.guide.flow.phase() != Phase::Intro);
         let Some((step, step_text)) = step else { return self.lesson_text.goal.clone() };
         let fill = |line: &Line| match self.guide.flow.judging().map(StepEvaluator::start) {

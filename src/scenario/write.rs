@@ -20,6 +20,9 @@ pub const ABOUT: &str = "about = \"Saved from an interactive session\"";
 ///
 /// Fails if a scenario cannot express the session.
 pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
+    if recording.is_restricted() {
+        return Err(crate::i18n::t!(restricted_recording).to_string());
+    }
     let start = &recording.start;
     let seed =
         i64::try_from(start.seed.0).map_err(|_| format!("the seed {} is too large for a scenario", start.seed))?;

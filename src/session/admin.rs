@@ -176,10 +176,8 @@ impl Session {
         };
         let is_up = matches!(state, DaemonState::Running | DaemonState::Starting);
         let stop = if is_up { format!("stop {name} daemon") } else { "true".into() };
-        let (boot, wait) = (
-            format!("boot {name} daemon"),
-            format!("wait until truth.hosts.exists(h, h.name == '{name}' && h.daemon)"),
-        );
+        let (boot, wait) =
+            (format!("boot {name} daemon"), format!("wait until {}", super::restriction::daemon_is_up(&name)));
         let terminal = &mut self.terminals[id.0];
         let script = match action {
             "daemon-reload" => {

@@ -48,7 +48,7 @@ impl Session {
 
     fn candidates(&self, host: HostId, at: &AtCursor) -> Vec<Completion> {
         let Some((first, rest)) = at.words.split_first() else {
-            return if at.redirect { self.file_names(host) } else { programs(at.piped) };
+            return if at.redirect { self.file_names(host) } else { self.programs(at.piped) };
         };
         if at.redirect {
             return self.file_names(host);
@@ -60,6 +60,11 @@ impl Session {
         }
         let first = if first == "ssh" { "on" } else { first };
         match verb::table().iter().find(|doc| doc.name == first && !at.piped) {
+            Some(doc) if !self.offers(doc.name) => Vec::new(),
+            // The descriptions give the actual state of the hosts.
+            Some(doc) if self.is_restricted() => {
+                self.verb_words(host, doc, rest).into_iter().map(|found| Completion::new(found.word, "")).collect()
+            }
             Some(doc) => self.verb_words(host, doc, rest),
             None if FILTERS.contains(&first)
                 || super::EDITORS.contains(&first)
@@ -69,6 +74,11 @@ impl Session {
             }
             None => Vec::new(),
         }
+    }
+
+    fn programs(&self, piped: bool) -> Vec<Completion> {
+        let is_refused = |word: &str| !self.offers(word) && verb::table().iter().any(|doc| doc.name == word);
+        programs(piped).into_iter().filter(|program| !is_refused(&program.word)).collect()
     }
 
     /// Expands a completion set into its object names, followed by its fixed words.

@@ -179,7 +179,10 @@ impl Session {
             Effect::RawLine { text, .. } => {
                 let text = join_lines(&text);
                 let expanded = expand_variables(&text, |name| env.parameter(name).map(str::to_owned));
-                self.run_verb(id, &expanded.unwrap_or(text));
+                let text = expanded.unwrap_or(text);
+                if !self.refuse(id, &text) {
+                    self.run_verb(id, &text);
+                }
             }
             _ => {}
         }
@@ -202,6 +205,7 @@ impl Session {
     fn run_program(&mut self, id: TerminalId, mut exec: Exec) {
         exec.argv[0] = program_name(&exec.argv[0]).to_owned();
         self.log_start(id, exec.argv.clone());
+        let is_restricted = self.is_restricted();
         let (terminal, args) = (&mut self.terminals[id.0], &exec.argv[1..]);
         match exec.argv[0].as_str() {
             "docker" => self.start_docker(id, exec),
@@ -209,6 +213,7 @@ impl Session {
             "eval" => self.switch_machine(id, selected_machine(&exec.argv).unwrap_or_default()),
             "ip" => self.ip(id, args),
             "watch" => self.watch(id, args),
+            "why" if is_restricted => terminal.reject(1, super::restriction::refused("why")),
             "why" => self.run_why(id, args),
             "clear" if terminal.stdout_width().is_some() => terminal.print("\x1b[H\x1b[2J\x1b[3J"),
             "clear" => {}

@@ -322,7 +322,8 @@ impl Timeline {
         if !self.is_past() {
             self.past_shell = None;
         }
-        if let Some(verb) = travel_verb(&list) {
+        // A restricted session refuses these commands like any other.
+        if let Some(verb) = travel_verb(&list).filter(|_| !self.is_restricted()) {
             return self.travel(id, &verb).map(|text| EnterOutcome::Told(text.line().render(self.locale)));
         }
         self.prepare_why(&list);
@@ -334,7 +335,8 @@ impl Timeline {
             return Ok(EnterOutcome::Begun);
         };
         if !is_read_only_script(&list) {
-            return Ok(EnterOutcome::Asks);
+            let may_fork = self.head.may_rewrite(view.position());
+            return if may_fork { Ok(EnterOutcome::Asks) } else { Err(TravelError::Past(view.world().now())) };
         }
         match only_verb(&list) {
             Some(Verb::Wait(duration)) => {

@@ -25,7 +25,7 @@ pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
     let mut x = area.x + 1;
     let full_width: u16 = VIEWS.iter().map(|view| columns((view.title)(lab.labels)) + 4).sum();
     let mut tabs = Vec::new();
-    for (number, view) in (1..).zip(VIEWS) {
+    for (number, view) in (1..).zip(VIEWS).filter(|_| !lab.is_restricted()) {
         let label = match (view.title)(lab.labels) {
             title if number == lab.view + 1 => format!("[{number} {title}]"),
             _ if area.width < full_width + QUORUM_WIDTH + 3 => format!(" {number} "),
@@ -54,6 +54,9 @@ pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         let seed = format!("  {} {}", lab.labels.seed, lab.timeline.recording().start.seed);
         end = canvas.text_right(end, area.y, x + QUORUM_WIDTH, &seed, StyleRole::Quiet).min(end);
     }
+    if lab.is_restricted() {
+        return;
+    }
     let filter = lab.filter.as_ref().map_or_else(String::new, |filter| format!(" & {}", filter.text));
     let quorum = lab.quorum();
     if quorum.is_lost() {
@@ -77,8 +80,11 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         (_, _, true) => (labels.command_runs, StyleRole::Busy),
         _ => (labels.paused, StyleRole::Waiting),
     };
-    let event =
-        if area.width < NARROW_WIDTH { String::new() } else { format!("{} {}  ", labels.event, snapshot.event) };
+    let event = if area.width < NARROW_WIDTH || lab.is_restricted() {
+        String::new()
+    } else {
+        format!("{} {}  ", labels.event, snapshot.event)
+    };
     let time = format!("  t={}  {event}", snapshot.at);
     let spans = [(" ", StyleRole::Plain), (state, style), (&*speed, style), (&*time, StyleRole::Plain)];
     let x = canvas.row(area, 0, &spans);
@@ -90,7 +96,7 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         // A message that does not fit beside the time replaces the status line.
         return message(canvas, area, text, StyleRole::Strong);
     }
-    let leader = if snapshot.raft.members.is_empty() {
+    let leader = if snapshot.raft.members.is_empty() || lab.is_restricted() {
         String::new()
     } else if snapshot.raft.leader.is_empty() {
         labels.no_leader.to_owned()
@@ -116,7 +122,8 @@ pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             let pause = if lab.speed() > 0 { labels.hint_pause } else { labels.hint_run };
             let prompt = labels.prompt.to_lowercase();
             let common_hints = [(Action::Pause, pause), (Action::Prompt, &*prompt), (Action::Help, labels.key_help)];
-            let mut hints: Vec<String> = view_hints.iter().chain(&common_hints).map(hint).collect();
+            let mut hints: Vec<String> =
+                view_hints.iter().filter(|_| !lab.is_restricted()).chain(&common_hints).map(hint).collect();
             if lab.view == SCHEDULER {
                 // When space is short, keep the view's main key longer than the pause key.
                 hints.swap(1, 2);

@@ -70,8 +70,12 @@ struct Picture {
 }
 
 impl Lab {
-    /// The cluster at the viewed time, and the timeline of the whole run.
+    /// The cluster at the viewed time, and the timeline of the whole run. Null while the session is restricted.
     pub fn diagram(&mut self) -> impl Serialize + use<> {
+        (!self.is_restricted()).then(|| self.picture())
+    }
+
+    fn picture(&mut self) -> impl Serialize + use<> {
         self.catch_up();
         let (cx, now) = (self.view_context(), self.timeline.now());
         let election = self.history.elections.iter().rfind(|election| (Time::ZERO..=now).contains(&election.at));
@@ -94,7 +98,7 @@ impl Lab {
 
     /// The details of a subject, and the commands that explain it, break it or repair it.
     pub fn diagram_menu(&self, subject: &DiagramSubject) -> impl Serialize + use<> {
-        menu::of(&self.view_context(), subject)
+        (!self.is_restricted()).then(|| menu::of(&self.view_context(), subject))
     }
 
     /// Applies an input.
@@ -102,6 +106,7 @@ impl Lab {
         self.catch_up();
         self.changed = true;
         match input {
+            DiagramInput::Seek(_) | DiagramInput::PreviousEvent | DiagramInput::NextEvent if self.is_restricted() => {}
             DiagramInput::Seek(millis) => {
                 let nanos = i64::try_from(millis).unwrap_or(i64::MAX).saturating_mul(1_000_000);
                 self.seek(Time::ZERO.saturating_add(Duration::from_nanos(nanos)));

@@ -177,7 +177,11 @@ impl Lab {
 
     /// Prints the greeting of a sandbox in which nothing has been typed yet.
     pub(super) fn greet(&mut self) {
-        if self.lesson.is_none() && !self.timeline.is_past() && self.timeline.journal().next().is_none() {
+        if self.lesson.is_none()
+            && !self.is_restricted()
+            && !self.timeline.is_past()
+            && self.timeline.journal().next().is_none()
+        {
             self.console.print(&localized_greeting(self.timeline.session().world(), self.labels.locale()));
         }
     }
@@ -260,11 +264,11 @@ impl Lab {
         // The Time view draws its own lanes. A comparison needs more lanes.
         let lanes = match (self.view, &self.compared) {
             (TIME_VIEW, _) => 0,
-            _ if self.shows_rerun() => 0,
+            _ if self.shows_rerun() || self.is_restricted() => 0,
             (_, Some(_)) => 5,
             _ => 3,
         };
-        let quorum_lost = self.quorum().is_lost();
+        let quorum_lost = !self.is_restricted() && self.quorum().is_lost();
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
         let zoomed =
             self.zoomed || (self.shows_rerun() && self.focus == Focus::View && area.height < layout::TALL_HEIGHT);
@@ -428,6 +432,9 @@ impl Lab {
 
     /// Performs an action.
     pub fn act(&mut self, action: Action) -> TerminalAction {
+        if self.refuse(action) {
+            return TerminalAction::Nothing;
+        }
         if action != Action::Cause {
             self.followed = None;
         }
@@ -551,7 +558,7 @@ impl Lab {
             return canvas.drawn();
         }
         let view = if areas.view.height > 0 { super::lesson::draw(self, &mut canvas, areas.view) } else { areas.view };
-        if view.height > 0 {
+        if view.height > 0 && !self.is_restricted() {
             let view = captions::draw(self, &mut canvas, view);
             match &self.compared {
                 Some(other) if self.view != TIME_VIEW => compare::draw(&cx, other, self.view, &mut canvas, view),

@@ -89,11 +89,14 @@ fn page_len(lines: &[&str], height: usize) -> usize {
 const STACKED_VIEW_ROWS: u16 = 8;
 
 /// Splits an area into the view and the lesson pane. If only one fits, it is the lesson unless the view has the focus.
-fn areas(area: Rect, focus: Focus) -> (Rect, Rect) {
+fn areas(area: Rect, lab: &Lab) -> (Rect, Rect) {
+    if lab.is_restricted() {
+        return (Rect { height: 0, ..area }, area);
+    }
     if area.width < NARROW_WIDTH {
         let height = match area.height {
             rows if rows >= 2 * STACKED_VIEW_ROWS => STACKED_VIEW_ROWS.max(rows.saturating_sub(ROWS)),
-            rows if focus == Focus::View => rows,
+            rows if lab.focus == Focus::View => rows,
             _ => 0,
         };
         return (Rect { height, ..area }, below(area, height));
@@ -246,7 +249,7 @@ impl Lab {
 
     /// The lesson pane's inner size, as (rows, columns).
     fn lesson_size(&self) -> (usize, usize) {
-        let pane = self.areas(self.size).map_or(Rect::default(), |layout| areas(layout.view, self.focus).1);
+        let pane = self.areas(self.size).map_or(Rect::default(), |layout| areas(layout.view, self).1);
         (usize::from(pane.height.saturating_sub(2)).max(2), usize::from(pane.width.saturating_sub(2)))
     }
 
@@ -374,6 +377,9 @@ impl Lab {
     /// Inserts the next suggested command into an empty line. Returns false if there is no lesson or the line is not
     /// empty.
     pub(super) fn insert_suggestion(&mut self) -> bool {
+        if self.lesson().is_some_and(LessonPresenter::is_incident) {
+            return false;
+        }
         let suggestion = self.lesson.as_ref().and_then(|pane| pane.presenter.offer(&self.timeline));
         if self.lesson.is_none() || !self.console.line.text().is_empty() {
             return false;
@@ -391,7 +397,7 @@ const INITIAL_WIDTH: usize = 34;
 /// Draws the lesson pane, if any, and returns the area left for the view.
 pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
     let Some(pane) = &lab.lesson else { return area };
-    let (view, pane_area) = areas(area, lab.focus);
+    let (view, pane_area) = areas(area, lab);
     if pane_area.height == 0 {
         return view;
     }

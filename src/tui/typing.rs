@@ -90,7 +90,7 @@ impl Lab {
         if let Some(action) = self.enter_for_lesson(text) {
             return action;
         }
-        if text.trim() == "fork" {
+        if text.trim() == "fork" && !self.is_restricted() {
             self.fork();
             return TerminalAction::Nothing;
         }

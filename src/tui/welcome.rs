@@ -10,6 +10,7 @@ use super::search::matches;
 use super::table::{below, row};
 use super::theme::{StyleRole, Theme};
 use crate::i18n::{Text, t};
+use crate::lesson::incident::MAX_LEVEL;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::ops::ControlFlow::{self, Break, Continue};
@@ -37,6 +38,8 @@ pub enum MenuItem {
     Open(Choice),
     /// A swarm with sample services, shown in the Scheduler view.
     PolicyLab,
+    /// A generated incident of this level.
+    Incident(u8),
 }
 
 /// The menu entries other than new labs.
@@ -114,6 +117,22 @@ impl Welcome {
             add(t!(menu_group_scenarios), file(&path), &stem(&path), description);
         }
         Self { labels, theme: config.theme, keymap: config.keymap.clone(), entries, selected: 0, query: None }
+    }
+
+    /// Adds an entry for each level of incident, before the recordings and scenarios.
+    #[must_use]
+    pub fn with_incidents(mut self) -> Self {
+        let labels = self.labels;
+        let entry = |level: u8| Entry {
+            item: MenuItem::Incident(level),
+            group: labels.render(&t!(incident_menu_group)),
+            title: labels.render(&t!(incident_menu, level)),
+            description: labels.render(&t!(incident_menu_about, causes = level)),
+        };
+        let precedes = |entry: &Entry| matches!(entry.item, MenuItem::PolicyLab | MenuItem::Open(Choice::Lesson(_)));
+        let at = self.entries.iter().rposition(precedes).map_or(0, |last| last + 1);
+        self.entries.splice(at..at, (1..=MAX_LEVEL).map(entry));
+        self
     }
 
     /// The entries that contain every word of the search.

@@ -77,6 +77,7 @@ pub fn serve(args: &GradeArgs) -> u8 {
     // Parsing every lesson would take longer than the replay.
     sources.retain(|path, _| path.split_once('/').is_none_or(|(folder, _)| folder.ends_with(&lesson)));
     let (course, _) = Course::read(&course_name, &sources);
+    sources.extend(crate::command::learn::incident::sources(args.course.as_deref()));
     let mut grader = Grader::new(&course, &sources);
     (grader.personal, grader.pass_mark, grader.locale) = (args.personal, args.pass_mark, super::locale(args));
     let attempt = grader.grade(&args.recordings[0].to_string_lossy(), &text);

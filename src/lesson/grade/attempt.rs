@@ -2,6 +2,7 @@
 
 use super::{Grade, Outcome, score};
 use crate::i18n::{Locale, t};
+use crate::lesson::incident::Request;
 use crate::lesson::{Claim, Course, NOTE_PREFIX, Restored, Sources, revision, student};
 use crate::session::{Input, Recording};
 use serde::{Deserialize, Serialize};
@@ -130,7 +131,7 @@ impl<'a> Grader<'a> {
         self.replay(file, &recording, &claim).unwrap_or_else(|outcome| Grade::ungraded(file, &claim.id, outcome).into())
     }
 
-    fn replay(&self, file: &str, recording: &Recording, claim: &Claim) -> Result<Attempt, Outcome> {
+    fn replay_lesson(&self, recording: &Recording, claim: &Claim) -> Result<(Restored, Grade), Outcome> {
         let found = self.course.find(&claim.id).and_then(|(_, entry)| Some((entry, entry.lesson.as_ref()?)));
         let (entry, current) =
             found.ok_or_else(|| Outcome::Unknown(format!("the course has no lesson `{}`", claim.id)))?;
@@ -140,13 +141,21 @@ impl<'a> Grader<'a> {
                 claim.revision, current.revision
             )));
         }
-        let owner = student::owner(recording, &current.id, file);
+        let lesson = revision(entry, self.sources, claim.revision).unwrap_or_else(|| current.clone());
+        let restored = Restored::replay(recording, &lesson)?;
+        let grade = score(self.course, &lesson, &restored.flow);
+        Ok((restored, grade))
+    }
+
+    fn replay(&self, file: &str, recording: &Recording, claim: &Claim) -> Result<Attempt, Outcome> {
+        let (mut restored, mut grade) = match Request::of(recording) {
+            Some(_) => super::incident::replay(self.sources, recording)?,
+            None => self.replay_lesson(recording, claim)?,
+        };
+        let owner = student::owner(recording, &grade.lesson, file);
         if self.personal && owner.is_none() {
             return Err(Outcome::Refused(format!("not recorded with `--student {file}`: the seed does not match")));
         }
-        let lesson = revision(entry, self.sources, claim.revision).unwrap_or_else(|| current.clone());
-        let mut restored = Restored::replay(recording, &lesson)?;
-        let mut grade = score(self.course, &lesson, &restored.flow);
         grade.fingerprint = Some(restored.session.fingerprint());
         grade.student = file.to_owned();
         if let Some(owner) = owner.filter(|owner| owner != file) {
@@ -160,7 +169,13 @@ impl<'a> Grader<'a> {
             restored.remarks.push(t!(grade_below_pass_mark, percent = self.pass_mark));
         }
         let (remarks, activity) = (restored.remarks(self.locale), activity(&restored));
-        Ok(Attempt { file: file.to_owned(), remarks, revision: Some(lesson.revision), activity, ..grade.into() })
+        Ok(Attempt {
+            file: file.to_owned(),
+            remarks,
+            revision: Some(restored.flow.lesson.revision),
+            activity,
+            ..grade.into()
+        })
     }
 }
 

@@ -9,6 +9,9 @@ use crate::session::Timeline;
 impl LessonPresenter {
     /// Lists the conditions that are still unmet.
     pub fn goal(&self, timeline: &Timeline) -> String {
+        if let Some(dialogue) = &self.incident {
+            return self.incident_goal(dialogue);
+        }
         match self.guide.flow.phase() {
             Phase::Broken => return self.violation_text(timeline),
             Phase::Done => return self.completion_text(timeline),

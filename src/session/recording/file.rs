@@ -11,6 +11,7 @@ use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
 use crate::session::TerminalId;
 use crate::swarm::world::{HostSpec, WorldConfig};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use shape::{FileContent, FileInput, FileMark, FileRecording, Hosts};
 use std::sync::Arc;
 
@@ -52,12 +53,16 @@ fn invalid(location: impl Into<String>, problem: impl Into<String>) -> Recording
 pub(super) fn write(recording: &Recording) -> String {
     let config = &recording.start;
     let name = |host: HostId| config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
-    let input = |entry: &Entry| {
+    let hidden = recording.hidden_inputs();
+    let input = |(index, entry): (usize, &Entry)| {
         let mut out = FileInput { at: format_time(entry.at.at), event: entry.at.event, ..FileInput::default() };
         match &entry.input {
             Input::Open { host, width } => (out.open, out.width) = (Some(name(*host)), *width),
             Input::Resize { terminal, width } => {
                 (out.terminal, out.resized, out.width) = (Some(terminal.0), true, *width);
+            }
+            Input::Typed { terminal, text } if index < hidden => {
+                (out.terminal, out.encoded) = (Some(terminal.0), Some(BASE64_STANDARD.encode(text)));
             }
             Input::Typed { terminal, text } => (out.terminal, out.typed) = (Some(terminal.0), Some(text.clone())),
             Input::Interrupt { terminal } => (out.terminal, out.interrupt) = (Some(terminal.0), true),
@@ -94,7 +99,7 @@ pub(super) fn write(recording: &Recording) -> String {
                 position: mark.position,
             })
             .collect(),
-        input: recording.inputs.iter().map(input).collect(),
+        input: recording.inputs.iter().enumerate().map(input).collect(),
     };
     let text = toml::to_string_pretty(&file).expect("strings, numbers and tables are always TOML");
     format!("{HEAD}. It rebuilds every event of a session.\n{text}")
@@ -150,7 +155,13 @@ impl Reader<'_> {
         Ok(moment)
     }
 
-    fn entry(&mut self, file: FileInput, location: &str) -> Result<Entry, RecordingError> {
+    fn entry(&mut self, mut file: FileInput, location: &str) -> Result<Entry, RecordingError> {
+        if let Some(encoded) = &file.encoded {
+            let text = BASE64_STANDARD.decode(encoded).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+            let text = text.filter(|_| file.typed.is_none());
+            file.typed =
+                Some(text.ok_or_else(|| invalid(location, "`encoded` must be Base64 text in place of `typed`"))?);
+        }
         let at = self.parse_time(&file.at, file.event, location)?;
         let terminal = |number: Option<usize>| match number {
             Some(number) if number < self.terminals => Ok(TerminalId(number)),

@@ -26,6 +26,8 @@ impl Timeline {
         let mut shell = self.past_shell(id).cloned().unwrap_or_else(|| self.recorded_shell(id));
         let mut session = Box::new(self.session().clone());
         session.set_locale(self.locale);
+        // The past can be viewed only after a restriction has ended.
+        session.drop_restriction();
         shell.width = self.head.terminal(id).width;
         shell.id = session.open(shell.host, shell.width);
         shell.output.clear();

@@ -118,7 +118,7 @@ impl Timeline {
     pub fn journal(&self) -> impl Iterator<Item = (TerminalId, &JournalItem)> {
         let position = self.session().position();
         let past = self.journal.iter().take_while(move |entry| entry.position <= position);
-        past.map(|entry| (entry.terminal, &entry.item))
+        past.filter(|entry| !self.head.is_setup(entry.position)).map(|entry| (entry.terminal, &entry.item))
     }
 
     pub(super) fn record_input(&mut self, terminal: TerminalId, prompt: Prompt, text: &str) {

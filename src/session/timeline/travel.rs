@@ -26,6 +26,7 @@ impl Timeline {
                 let line = undone.lines().next().unwrap_or_default();
                 Ok(t!(travel_undone, at = self.now(), line, branch))
             }
+            Verb::Fork if !self.head.may_rewrite(self.session().position()) => Err(TravelError::Past(self.now())),
             Verb::Fork => {
                 let ForkOutcome { kept, given_up } = self.fork_at(id);
                 let at = self.now();
@@ -66,7 +67,7 @@ impl Timeline {
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek(&mut self, time: Time) -> Result<(), TravelError> {
-        if time >= self.head.world().now() {
+        if time >= self.head.world().now() || self.is_restricted() {
             self.view = None;
             return Ok(());
         }
@@ -157,6 +158,9 @@ impl Timeline {
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn seek_after(&mut self, event: EventId, at: Time) -> Result<(), TravelError> {
+        if self.is_restricted() {
+            return Ok(());
+        }
         let script = self.script();
         let viewed = self.view.as_ref().filter(|view| view.world.now() < at);
         let candidates = self.checkpoints.nearest_time(at - Duration::from_nanos(1)).into_iter().chain(viewed);
@@ -194,6 +198,9 @@ impl Timeline {
     ///
     /// Fails if the subject is unknown.
     pub fn why(&mut self, subject: &str) -> Result<String, String> {
+        if self.is_restricted() {
+            return Err(t!(restricted_recording).render(self.locale));
+        }
         if let Ok(list) = parse_script(&format!("why {subject}")) {
             self.prepare_why(&list);
         }
@@ -238,6 +245,9 @@ impl Timeline {
 
     /// Replays from the nearest checkpoint at or before `position` until `is_target` returns true.
     fn seek_until(&mut self, position: u64, is_target: impl Fn(&Session) -> bool) -> Result<(), TravelError> {
+        if self.is_restricted() {
+            return Ok(());
+        }
         let script = self.script();
         let mut session = self.nearest(position);
         while !is_target(&session) && script.step(&mut session)? {
@@ -305,7 +315,7 @@ impl Timeline {
             _ => self.head.editing.saved_by(number).map(|path| format!("edit {path}")).unwrap_or_default(),
         };
         let position = at.event + number as u64;
-        if position < self.first_position() {
+        if position < self.first_position() || !self.head.may_rewrite(position) {
             return Err(TravelError::NothingToUndo);
         }
         self.seek_position(position)?;
@@ -325,7 +335,14 @@ impl Timeline {
     }
 
     /// Makes the viewed moment the present. Returns the name of the branch that holds the previous future.
+    ///
+    /// A restricted session has no branches, so the name is then empty. A moment within a past restriction cannot become
+    /// the present, so the fork is then made at the present.
     pub fn fork(&mut self) -> String {
+        if self.is_restricted() {
+            return String::new();
+        }
+        self.view.take_if(|past| !self.head.may_rewrite(past.position()));
         let head = match self.view.take() {
             Some(past) => std::mem::replace(&mut self.head, past),
             None => self.head.clone(),

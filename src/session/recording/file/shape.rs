@@ -325,6 +325,9 @@ pub struct FileInput {
     pub terminal: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub typed: Option<String>,
+    /// `typed` in Base64, so that opening the file does not give away the setup of an incident.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub encoded: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub open: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]

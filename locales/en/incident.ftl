@@ -1,0 +1,89 @@
+## Incidents. A footer has room for 38 columns.
+
+restricted_command = `{ $name }` is not available during an incident, because a real operator does not have it. Type `help` for the tools that are.
+restricted_views = The views and the timeline are hidden until you submit the incident.
+restricted_recording = this recording has an unfinished incident, whose cause is hidden until it is submitted
+incident_menu_group = Incidents
+incident_menu = Level { $level }
+incident_menu_about = { $causes ->
+        [one] Find and repair a hidden fault
+       *[other] Find and repair { $causes } hidden faults
+    }
+incident_title = Incident { $seed }, level { $level }
+incident_commands = Type: check diagnose submit hint help
+incident_cluster = Managers: { $managers }. Workers: { $workers }.
+incident_task = { $causes ->
+        [one] There is one root cause. Repair it and type `check`, name it with `diagnose`, then `submit`.
+       *[other] There are { $causes } root causes. Repair them and type `check`, name them with `diagnose`, then `submit`.
+    } Read the rules first: `goal`.
+incident_goal_restore = Restore the service, with all replicas running and all nodes Ready and Active. `check` tests this at no cost.
+incident_goal_restored = The service was restored. It is tested again when you submit.
+incident_goal_keep = Do not rebuild the swarm or remove the application's services. Keep their data, constraints, health checks, limits and secrets. There is no undo.
+incident_goal_diagnose = Name each root cause with `diagnose` ({ $named } of { $causes } named).
+incident_goal_submit = Type `submit`. A long outage and needless restarts cost points, and a hint costs { $cost }. Time passes only while a command runs.
+incident_help =
+    Tools: `docker`, `curl`, `ssh HOST` (also `on HOST`), `systemctl`, `ufw`, `ip`, `nano`, `open URL`, `load` and `wait 30s`. `boot HOST` and `stop HOST` are a host's power button.
+
+    `task` shows the report and `goal` the rules. `check` tests the service, `diagnose` names a cause, and `hint` costs { $cost } points. `submit` ends the incident and shows the solution. Ctrl-D saves and quits.
+incident_hint = Hint (-{ $cost } points): { $hint }
+incident_earlier_hints = Earlier hints:
+incident_no_hint = There are no more hints. `submit` ends the incident and shows the solution.
+incident_solution_later = The solution is shown when you end the incident with `submit`.
+incident_no_restart = An incident cannot be restarted. Repair it from here, or end it with `submit`.
+incident_saved = The incident is saved. To continue, run: { $command }
+
+## Checks
+
+incident_restored = The service is restored. Name each root cause with `diagnose`, then type `submit`.
+incident_still_reported = Not restored. This is still being reported:
+incident_not_resolved = The incident is not resolved:
+incident_new_swarm = This is a new swarm. The original one must be restored, with its services.
+incident_service_removed = The service `{ $name }` was removed. Creating it again does not count as a repair.
+incident_managers = The swarm has fewer reachable managers than before the incident.
+incident_node = { $name } is not a Ready, Active node of the swarm.
+incident_replicas = `{ $name }` is not running all its replicas, or its update does not finish.
+incident_unstable = The service does not stay up: its containers keep stopping.
+
+## The diagnosis
+
+incident_choose_topic = Type `diagnose NUMBER` to list the causes of a topic:
+incident_choose_cause = To name a cause, type its number, as in `diagnose { $example }`:
+incident_no_option = There is no cause `{ $option }`. Type `diagnose` to list the topics.
+incident_diagnosis = Your diagnosis ({ $named } of { $causes }):
+incident_diagnosis_next = It is judged when you type `submit`. Until then, naming one cause too many replaces the oldest.
+incident_unnamed = You have named { $named } of { $causes } causes. Use `diagnose`.
+incident_confirm = Type `submit` again to give up and see the solution.
+incident_topic_quorum = Managers and quorum
+incident_topic_nodes = Workers and their hosts
+incident_topic_placement = Placement and replicas
+incident_topic_updates = Releases, commands, health checks and restarts
+incident_topic_images = Images and registries
+incident_topic_networks = Networks and ports
+incident_topic_secrets = Secrets, configs and variables
+incident_topic_volumes = Volumes and mounts
+incident_topic_resources = CPU and memory
+
+## The debrief
+
+incident_passed = Passed: { $points } of { $most } points.
+incident_failed = Not passed: { $points } of { $most } points.
+incident_score_restored = Recovery { $points }: the service is restored.
+incident_score_unrestored = Recovery { $points }: { $reason }
+incident_score_diagnosis = Diagnosis { $points }: { $right } of { $causes } correct.
+incident_score_named = You named: { $named }.
+incident_score_outage = Outage { $points }: { $time } (target: { $target }).
+incident_score_damage = Collateral damage { $points }: { $items }.
+incident_score_hints = Hints: { $hints } (-{ $cost } points).
+incident_damage_none = none
+incident_damage_service = working tasks of `{ $name }` were stopped
+incident_damage_node = { $name } had to join the swarm again
+incident_cause = Root cause { $name }
+incident_what_happened = What happened:
+incident_lesson = Lesson on this topic: `swarmlab learn { $lesson }`
+incident_replay = All views and lab commands are available now. To replay the incident, type `seek { $mark }` and let time run; it was reported at { $reported }. Try `why` on the way. Ctrl-D quits.
+
+## Grading
+
+incident_not_submitted = The incident was not submitted.
+incident_older_causes = Recorded with an earlier set of causes (built-in revision { $built_in }, course revision { $local }).
+incident_grade = Causes: { $causes }. Named: { $named }. Points for recovery { $recovery }, diagnosis { $diagnosis }, outage { $outage }, damage { $damage }.

@@ -1,0 +1,89 @@
+## Инциденты. В нижней строке помещается 38 знаков.
+
+restricted_command = Команда `{ $name }` недоступна во время инцидента: у настоящего оператора её нет. Доступные инструменты перечисляет `help`.
+restricted_views = Панели и шкала времени скрыты, пока вы не сдадите инцидент.
+restricted_recording = в этой записи незавершённый инцидент; его причина скрыта, пока он не сдан
+incident_menu_group = Инциденты
+incident_menu = Уровень { $level }
+incident_menu_about = { $causes ->
+        [one] Найдите и устраните скрытую неисправность
+       *[other] Найдите и устраните { $causes } скрытые неисправности
+    }
+incident_title = Инцидент { $seed }, уровень { $level }
+incident_commands = check diagnose submit hint help
+incident_cluster = Менеджеры: { $managers }. Рабочие узлы: { $workers }.
+incident_task = { $causes ->
+        [one] Первопричина одна. Устраните её и введите `check`, назовите её через `diagnose`, затем введите `submit`.
+       *[other] Первопричин: { $causes }. Устраните их и введите `check`, назовите их через `diagnose`, затем введите `submit`.
+    } Сначала прочитайте правила: `goal`.
+incident_goal_restore = Восстановите сервис: все реплики работают, все узлы Ready и Active. `check` проверяет это без штрафа.
+incident_goal_restored = Сервис был восстановлен. При сдаче он проверяется ещё раз.
+incident_goal_keep = Не пересоздавайте кластер и не удаляйте сервисы приложения. Сохраните их данные, ограничения, проверки работоспособности, лимиты и секреты. Отмены нет.
+incident_goal_diagnose = Назовите каждую первопричину через `diagnose` (названо { $named } из { $causes }).
+incident_goal_submit = Введите `submit`. Долгий простой и лишние перезапуски снижают оценку, подсказка стоит { $cost } баллов. Время идёт, только пока выполняется команда.
+incident_help =
+    Инструменты: `docker`, `curl`, `ssh HOST` (или `on HOST`), `systemctl`, `ufw`, `ip`, `nano`, `open URL`, `load` и `wait 30s`. `boot HOST` и `stop HOST` заменяют кнопку питания хоста.
+
+    `task` показывает обращение, `goal` — правила. `check` проверяет сервис, `diagnose` называет причину, `hint` стоит { $cost } баллов. `submit` завершает инцидент и показывает решение. Ctrl-D сохраняет работу и выходит.
+incident_hint = Подсказка (-{ $cost } баллов): { $hint }
+incident_earlier_hints = Предыдущие подсказки:
+incident_no_hint = Подсказок больше нет. `submit` завершает инцидент и показывает решение.
+incident_solution_later = Решение появится, когда вы завершите инцидент командой `submit`.
+incident_no_restart = Инцидент нельзя начать заново. Продолжайте восстановление или завершите его командой `submit`.
+incident_saved = Инцидент сохранён. Чтобы продолжить, выполните: { $command }
+
+## Проверки
+
+incident_restored = Сервис восстановлен. Назовите каждую первопричину через `diagnose`, затем введите `submit`.
+incident_still_reported = Сервис не восстановлен. Жалобы продолжаются:
+incident_not_resolved = Инцидент не устранён:
+incident_new_swarm = Это новый кластер. Нужно восстановить исходный вместе с его сервисами.
+incident_service_removed = Сервис `{ $name }` был удалён. Повторное создание не считается восстановлением.
+incident_managers = Доступных менеджеров меньше, чем было до инцидента.
+incident_node = { $name } не является узлом кластера в состоянии Ready и Active.
+incident_replicas = У `{ $name }` работают не все реплики, или его обновление не завершается.
+incident_unstable = Сервис работает нестабильно: его контейнеры продолжают останавливаться.
+
+## Диагноз
+
+incident_choose_topic = Введите `diagnose НОМЕР`, чтобы увидеть причины по теме:
+incident_choose_cause = Чтобы назвать причину, введите её номер, например `diagnose { $example }`:
+incident_no_option = Причины `{ $option }` нет. Список тем выводит `diagnose`.
+incident_diagnosis = Ваш диагноз ({ $named } из { $causes }):
+incident_diagnosis_next = Он будет оценён после `submit`. До этого лишняя названная причина заменяет самую раннюю.
+incident_unnamed = Названо причин: { $named } из { $causes }. Используйте `diagnose`.
+incident_confirm = Введите `submit` ещё раз, чтобы сдаться и увидеть решение.
+incident_topic_quorum = Менеджеры и кворум
+incident_topic_nodes = Рабочие узлы и их хосты
+incident_topic_placement = Размещение и реплики
+incident_topic_updates = Версии, команды, проверки и перезапуски
+incident_topic_images = Образы и реестры
+incident_topic_networks = Сети и порты
+incident_topic_secrets = Секреты, конфигурации и переменные
+incident_topic_volumes = Тома и монтирование
+incident_topic_resources = CPU и память
+
+## Разбор
+
+incident_passed = Зачтено. Баллы: { $points } из { $most }.
+incident_failed = Не зачтено. Баллы: { $points } из { $most }.
+incident_score_restored = Восстановление { $points }: сервис восстановлен.
+incident_score_unrestored = Восстановление { $points }: { $reason }
+incident_score_diagnosis = Диагноз { $points }: верно { $right } из { $causes }.
+incident_score_named = Вы назвали: { $named }.
+incident_score_outage = Простой { $points }: { $time } (цель: { $target }).
+incident_score_damage = Побочный ущерб { $points }: { $items }.
+incident_score_hints = Подсказки: { $hints } (-{ $cost } баллов).
+incident_damage_none = нет
+incident_damage_service = остановлены исправные задачи `{ $name }`
+incident_damage_node = { $name } пришлось заново присоединять к кластеру
+incident_cause = Первопричина { $name }
+incident_what_happened = Что произошло:
+incident_lesson = Урок по этой теме: `swarmlab learn { $lesson }`
+incident_replay = Теперь доступны все панели и команды лаборатории. Чтобы пересмотреть инцидент, введите `seek { $mark }` и запустите время; обращение поступило в { $reported }. По пути пробуйте `why`. Ctrl-D завершает работу.
+
+## Оценивание
+
+incident_not_submitted = Инцидент не сдан.
+incident_older_causes = Записано с более ранним набором причин (встроенная ревизия { $built_in }, ревизия курса { $local }).
+incident_grade = Причины: { $causes }. Названы: { $named }. Баллы: восстановление { $recovery }, диагноз { $diagnosis }, простой { $outage }, ущерб { $damage }.

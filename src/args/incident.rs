@@ -1,0 +1,53 @@
+//! The arguments of `swarmlab incident`.
+
+use super::{parse_jobs, parse_locale};
+use clap::Args;
+use std::num::NonZeroU16;
+use std::path::PathBuf;
+use swarmlab::i18n::Locale;
+use swarmlab::lesson::incident::MAX_LEVEL;
+use swarmlab::scenario::sweep::Seeds;
+
+/// Arguments of `incident`.
+#[derive(Clone, Debug, Default, Args)]
+pub struct IncidentArgs {
+    /// The seed that selects the incident [default: resume, or choose one at random].
+    #[arg(long, value_name = "N")]
+    pub seed: Option<u64>,
+    /// Your student ID, used to derive a personal seed.
+    #[arg(long, value_name = "ID", conflicts_with = "seed")]
+    pub student: Option<String>,
+    /// Number of root causes [default: 1; with --verify, every level].
+    #[arg(long, value_name = "1..3", value_parser = clap::value_parser!(u8).range(1..=i64::from(MAX_LEVEL)))]
+    pub level: Option<u8>,
+    /// The topic of at least one cause: quorum, nodes, placement, updates, images, networks, secrets, volumes or
+    /// resources.
+    #[arg(long, value_name = "T")]
+    pub topic: Option<String>,
+    /// Language code, such as en or ru [default: the system language].
+    #[arg(long, value_parser = parse_locale)]
+    pub lang: Option<Locale>,
+    /// Use a line-based interface, for screen readers and pipes.
+    #[arg(long)]
+    pub plain: bool,
+    /// Start from the beginning instead of resuming.
+    #[arg(long)]
+    pub anew: bool,
+    /// Record the incident to a file that you can submit for grading.
+    #[arg(long, value_name = "F")]
+    pub record: Option<PathBuf>,
+    /// The course whose `incidents` folder adds causes [default: ./lessons].
+    #[arg(long, value_name = "DIR")]
+    pub course: Option<PathBuf>,
+    /// Instead of playing, test that the incidents of these seeds are sound and solvable.
+    #[arg(
+        long,
+        value_name = "A..B",
+        value_parser = Seeds::parse,
+        conflicts_with_all = ["seed", "student", "plain", "anew", "record", "lang"]
+    )]
+    pub verify: Option<Seeds>,
+    /// Number of parallel simulations for --verify [default: number of CPU cores].
+    #[arg(long, value_name = "N", value_parser = parse_jobs, requires = "verify")]
+    pub jobs: Option<NonZeroU16>,
+}

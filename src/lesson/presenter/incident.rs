@@ -1,0 +1,257 @@
+//! The dialogue of an incident: the report, hints, checks and the diagnosis.
+
+mod debrief;
+
+use super::{IDLE_ADVANCE, InputResult, LessonPresenter};
+use crate::i18n::{Locale, Text, t};
+use crate::lesson::incident::{HINT_COST, Phrase, Tracker, Unmet};
+use crate::lesson::input::{command_alias, other_layout};
+use crate::lesson::{Guide, LessonText, NOTE_PREFIX};
+use crate::session::{RELEASE, Timeline};
+use std::sync::Arc;
+
+/// The state of an incident's dialogue.
+#[derive(Clone, Debug)]
+pub(crate) struct Dialogue {
+    tracker: Tracker,
+    /// What users reported.
+    reports: Vec<Phrase>,
+    /// The last line was a `submit` that needs confirmation.
+    confirming: bool,
+}
+
+impl Dialogue {
+    /// Returns `None` if the incident has not begun.
+    pub(crate) fn new(tracker: Tracker) -> Option<Self> {
+        let reports = tracker.incident.symptoms(tracker.start()?);
+        Some(Self { tracker, reports, confirming: false })
+    }
+
+    fn title(&self) -> Text {
+        let incident = &self.tracker.incident;
+        t!(incident_title, level = incident.causes.len(), seed = incident.seed.to_string())
+    }
+
+    /// Finds a diagnosis by its number, such as `3.2`.
+    fn option(&self, number: &str) -> Option<&String> {
+        let index = |text: &str| text.parse::<usize>().ok()?.checked_sub(1);
+        let (topic, cause) = number.split_once('.')?;
+        Some(&self.tracker.incident.options.get(index(topic)?)?.1.get(index(cause)?)?.0)
+    }
+
+    /// The number and the name of a diagnosis.
+    fn label(&self, id: &str, locale: Locale) -> String {
+        let topics = (1..).zip(&self.tracker.incident.options);
+        let mut all = topics.flat_map(|(topic, (_, causes))| (1..).zip(causes).map(move |cause| (topic, cause)));
+        all.find(|(_, (_, (other, _)))| other == id).map_or_else(
+            || id.to_owned(),
+            |(topic, (cause, (_, name)))| format!("{topic}.{cause} {}", name.get(locale)),
+        )
+    }
+}
+
+fn topic_title(topic: &str) -> Text {
+    match topic {
+        "quorum" => t!(incident_topic_quorum),
+        "nodes" => t!(incident_topic_nodes),
+        "placement" => t!(incident_topic_placement),
+        "updates" => t!(incident_topic_updates),
+        "images" => t!(incident_topic_images),
+        "networks" => t!(incident_topic_networks),
+        "secrets" => t!(incident_topic_secrets),
+        "volumes" => t!(incident_topic_volumes),
+        "resources" => t!(incident_topic_resources),
+        other => other.to_owned().into(),
+    }
+}
+
+impl LessonPresenter {
+    pub(crate) fn for_incident(guide: Guide, dialogue: Dialogue, locale: Locale) -> Self {
+        let text = LessonText { title: dialogue.title().render(locale), ..LessonText::default() };
+        let mut presenter = Self::localized(guide, Arc::new(text), locale, 0);
+        presenter.ends_course();
+        presenter.incident = Some(Box::new(dialogue));
+        presenter
+    }
+
+    /// Whether this presents a generated incident.
+    pub fn is_incident(&self) -> bool {
+        self.incident.is_some()
+    }
+
+    pub(super) fn incident_heading(&self, dialogue: &Dialogue) -> String {
+        if self.is_framed() { dialogue.title().render(self.locale) } else { String::new() }
+    }
+
+    /// The report, or the debrief after the submission.
+    pub(super) fn incident_text(&self, dialogue: &Dialogue) -> String {
+        if let Some(score) = &dialogue.tracker.score {
+            return self.debrief(dialogue, score);
+        }
+        let incident = &dialogue.tracker.incident;
+        let title = if self.is_framed() { String::new() } else { format!("{}\n\n", self.message(dialogue.title())) };
+        let reports: String = dialogue.reports.iter().map(|report| self.item("- ", report.get(self.locale))).collect();
+        let cluster =
+            t!(incident_cluster, managers = incident.managers.join(" "), workers = incident.workers.join(" "));
+        let system = format!("{} {}", incident.description.get(self.locale), cluster.render(self.locale));
+        let task = self.message(t!(incident_task, causes = incident.causes.len()));
+        format!("{title}{reports}\n{}\n\n{task}\n", self.wrapped(&system))
+    }
+
+    /// The rules and the student's progress. Nothing in it depends on the state of the cluster.
+    pub(super) fn incident_goal(&self, dialogue: &Dialogue) -> String {
+        if dialogue.tracker.score.is_some() {
+            return self.incident_text(dialogue);
+        }
+        let restore =
+            if dialogue.tracker.is_restored() { t!(incident_goal_restored) } else { t!(incident_goal_restore) };
+        let causes = dialogue.tracker.incident.causes.len();
+        let diagnose = t!(incident_goal_diagnose, causes, named = dialogue.tracker.diagnosis.len());
+        let items = [restore, t!(incident_goal_keep), diagnose, t!(incident_goal_submit, cost = HINT_COST)];
+        items.iter().map(|item| self.item("- ", &item.render(self.locale))).collect()
+    }
+
+    /// Handles a line typed during an incident.
+    pub(super) fn hear_incident(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
+        let Some(mut dialogue) = self.incident.take() else { return InputResult::Lab };
+        let response = self.respond(&mut dialogue, timeline, line.trim());
+        self.incident = Some(dialogue);
+        response.map_or(InputResult::Lab, InputResult::Told)
+    }
+
+    fn respond(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, typed: &str) -> Option<String> {
+        let confirmed = std::mem::take(&mut dialogue.confirming);
+        let mut words = typed.split_whitespace();
+        let first = words.next().unwrap_or_default();
+        let command = command_alias(first).map(str::to_owned).or_else(|| other_layout(first));
+        let command = command.unwrap_or_else(|| first.to_owned()).to_lowercase();
+        let arguments: Vec<&str> = words.collect();
+        let is_over = dialogue.tracker.score.is_some();
+        Some(match (command.as_str(), arguments.as_slice()) {
+            ("task" | "t", []) => self.incident_text(dialogue),
+            ("" | "next" | "check" | "submit" | "hint" | "goal" | "solution" | "again", []) | ("diagnose", _)
+                if is_over =>
+            {
+                self.incident_text(dialogue)
+            }
+            _ if is_over => return None,
+            ("goal" | "g", []) => self.incident_goal(dialogue),
+            // The terminal UI advances the time itself.
+            ("" | "next" | "n", []) if self.live => self.incident_goal(dialogue),
+            ("" | "next" | "n", []) => {
+                self.guide.run(timeline, timeline.now() + IDLE_ADVANCE);
+                self.line(t!(lesson_time_advanced, seconds = IDLE_ADVANCE.as_secs()))
+            }
+            ("?" | "help", []) => self.line(t!(incident_help, cost = HINT_COST)),
+            ("hint" | "h", []) => self.incident_hint(dialogue, timeline),
+            ("check", []) => match self.check_recovery(dialogue, timeline) {
+                Ok(()) => self.line(t!(incident_restored)),
+                Err(unmet) => self.not_restored(&unmet),
+            },
+            ("diagnose", arguments) => self.diagnose(dialogue, timeline, arguments),
+            ("submit", []) => self.submit(dialogue, timeline, confirmed),
+            ("solution", []) => self.line(t!(incident_solution_later)),
+            ("again" | "back", []) => self.line(t!(incident_no_restart)),
+            _ => return None,
+        })
+    }
+
+    fn line(&self, text: Text) -> String {
+        format!("{}\n", self.message(text))
+    }
+
+    fn not_restored(&self, unmet: &Unmet) -> String {
+        let head =
+            if matches!(unmet, Unmet::Symptom(_)) { t!(incident_still_reported) } else { t!(incident_not_resolved) };
+        self.line(head) + &self.item("- ", &unmet.describe(self.locale))
+    }
+
+    fn record(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, line: &str) {
+        // A note has no syntax errors.
+        let _ = self.guide.enter(timeline, self.guide.teacher, line);
+        dialogue.tracker.follow(timeline.present());
+    }
+
+    /// Tests the cluster. If it recovers by itself from here, stops the outage clock and lets that time pass.
+    fn check_recovery(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline) -> Result<(), Unmet> {
+        let recovery = dialogue.tracker.incident.assess(timeline.present(), dialogue.tracker.reported())?;
+        if !dialogue.tracker.is_restored() {
+            self.record(dialogue, timeline, &format!("{NOTE_PREFIX} restored"));
+        }
+        self.guide.run(timeline, recovery.at);
+        Ok(())
+    }
+
+    /// Opens the next hint, and repeats the earlier ones. A cause that is already repaired comes last.
+    fn incident_hint(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline) -> String {
+        let incident = dialogue.tracker.incident.clone();
+        let left =
+            (0..incident.causes.len()).filter(|at| dialogue.tracker.hints[*at] < incident.causes[*at].hints.len());
+        let next = left.min_by_key(|at| incident.causes.len() > 1 && incident.is_repaired(*at, timeline.present()));
+        let Some(next) = next else { return self.line(t!(incident_no_hint)) + &self.opened_hints(dialogue, None) };
+        self.record(dialogue, timeline, &format!("{NOTE_PREFIX} hint {next}"));
+        let hint = incident.causes[next].hints[dialogue.tracker.hints[next] - 1].get(self.locale);
+        self.line(t!(incident_hint, cost = HINT_COST, hint)) + &self.opened_hints(dialogue, Some(next))
+    }
+
+    /// The hints opened so far, without the latest one of the cause `except`.
+    fn opened_hints(&self, dialogue: &Dialogue, except: Option<usize>) -> String {
+        let causes = dialogue.tracker.incident.causes.iter().zip(&dialogue.tracker.hints).enumerate();
+        let hints =
+            causes.flat_map(|(at, (cause, opened))| cause.hints.iter().take(opened - usize::from(except == Some(at))));
+        let items: String = hints.map(|hint| self.item("- ", hint.get(self.locale))).collect();
+        if items.is_empty() { items } else { format!("\n{}{items}", self.line(t!(incident_earlier_hints))) }
+    }
+
+    /// Lists the topics or the causes of one topic, or records the named causes. It never says whether they are right.
+    fn diagnose(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, arguments: &[&str]) -> String {
+        let incident = dialogue.tracker.incident.clone();
+        let topics = || (1_usize..).zip(&incident.options);
+        if arguments.is_empty() {
+            let item = |(number, (topic, _)): (usize, &(String, _))| {
+                self.item(&format!("  {number}  "), &topic_title(topic).render(self.locale))
+            };
+            return self.line(t!(incident_choose_topic)) + &topics().map(item).collect::<String>();
+        }
+        if let Some((number, (_, causes))) =
+            topics().find(|(number, (topic, _))| arguments == [topic.as_str()] || arguments == [number.to_string()])
+        {
+            let item = |(index, (_, name)): (usize, &(String, Phrase))| {
+                self.item(&format!("  {number}.{}  ", index + 1), name.get(self.locale))
+            };
+            let items: String = causes.iter().enumerate().map(item).collect();
+            return self.line(t!(incident_choose_cause, example = format!("{number}.1"))) + &items;
+        }
+        let mut named = dialogue.tracker.diagnosis.clone();
+        for argument in arguments {
+            let Some(id) = dialogue.option(argument.trim_end_matches(',')) else {
+                return self.line(t!(incident_no_option, option = *argument));
+            };
+            named.retain(|other| other != id);
+            named.push(id.clone());
+        }
+        named.drain(..named.len().saturating_sub(incident.causes.len()));
+        self.record(dialogue, timeline, &format!("{NOTE_PREFIX} diagnosis {}", named.join(" ")));
+        let items: String = named.iter().map(|id| self.item("- ", &dialogue.label(id, self.locale))).collect();
+        let head = self.line(t!(incident_diagnosis, named = named.len(), causes = incident.causes.len()));
+        format!("{head}{items}\n{}", self.line(t!(incident_diagnosis_next)))
+    }
+
+    /// Ends the incident. An attempt that is known to be incomplete needs confirmation.
+    fn submit(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, confirmed: bool) -> String {
+        let recovery = self.check_recovery(dialogue, timeline);
+        let (named, causes) = (dialogue.tracker.diagnosis.len(), dialogue.tracker.incident.causes.len());
+        if !confirmed && (recovery.is_err() || named < causes) {
+            dialogue.confirming = true;
+            let unmet = recovery.err().map(|unmet| self.not_restored(&unmet)).unwrap_or_default();
+            let unnamed = if named < causes { self.line(t!(incident_unnamed, named, causes)) } else { String::new() };
+            return format!("{unmet}{unnamed}\n{}", self.line(t!(incident_confirm)));
+        }
+        if recovery.is_err() {
+            self.guide.solution(timeline);
+        }
+        self.record(dialogue, timeline, RELEASE);
+        self.guide.next(timeline);
+        self.incident_text(dialogue)
+    }
+}

@@ -1,0 +1,79 @@
+//! The debrief of a submitted incident, and the answer key for a presenter.
+
+use super::Dialogue;
+use crate::engine::Duration;
+use crate::i18n::{Text, t};
+use crate::lesson::LessonPresenter;
+use crate::lesson::incident::{Damage, HEALTHY_MARK, HINT_COST, Score};
+
+fn whole_seconds(duration: Duration) -> Duration {
+    Duration::from_secs(duration.as_secs())
+}
+
+impl LessonPresenter {
+    pub(super) fn debrief(&self, dialogue: &Dialogue, score: &Score) -> String {
+        let (points, most) = score.total();
+        let head = if score.passed() { t!(incident_passed, points, most) } else { t!(incident_failed, points, most) };
+        let lines: String = self.score_lines(dialogue, score).iter().map(|line| self.item("- ", line)).collect();
+        let replay = self.line(t!(incident_replay, mark = HEALTHY_MARK, reported = dialogue.tracker.reported()));
+        format!("{}{lines}\n{}{replay}", self.line(head), self.answer_key_of(dialogue))
+    }
+
+    fn score_lines(&self, dialogue: &Dialogue, score: &Score) -> Vec<String> {
+        let [recovery, diagnosis, outage, damage] = score.parts().map(|part| format!("{}/{}", part.points, part.most));
+        let named = dialogue.tracker.diagnosis.iter().map(|id| dialogue.label(id, self.locale));
+        let named = if score.named.0 == score.named.1 || dialogue.tracker.diagnosis.is_empty() {
+            Text::default()
+        } else {
+            t!(incident_score_named, named = Text::join(named, "; "))
+        };
+        let diagnosis = t!(incident_score_diagnosis, points = diagnosis, right = score.named.0, causes = score.named.1);
+        let diagnosis = Text::join([diagnosis, named], " ");
+        let mut lines = match &score.outage {
+            Err(unmet) => {
+                vec![t!(incident_score_unrestored, points = recovery, reason = unmet.describe(self.locale)), diagnosis]
+            }
+            Ok(time) => {
+                let describe = |damage: &Damage| match damage {
+                    Damage::Service(name) => t!(incident_damage_service, name),
+                    Damage::Node(name) => t!(incident_damage_node, name),
+                };
+                let items = match score.damage.as_slice() {
+                    [] => t!(incident_damage_none),
+                    items => Text::join(items.iter().map(describe), "; "),
+                };
+                let (time, target) = (whole_seconds(*time), whole_seconds(score.target));
+                vec![
+                    t!(incident_score_restored, points = recovery),
+                    diagnosis,
+                    t!(incident_score_outage, points = outage, time, target),
+                    t!(incident_score_damage, points = damage, items),
+                ]
+            }
+        };
+        lines.extend(
+            (score.hints > 0).then(|| t!(incident_score_hints, hints = score.hints, cost = score.hints * HINT_COST)),
+        );
+        lines.iter().map(|line| line.render(self.locale)).collect()
+    }
+
+    /// Each cause with the commands that brought it about, those that find and repair it, and its lesson.
+    pub(in crate::lesson::presenter) fn answer_key_of(&self, dialogue: &Dialogue) -> String {
+        let commands = |lines: &[String]| -> String {
+            let format = |line: &String| if self.live { self.item("  ", line) } else { format!("  {line}\n") };
+            lines.iter().map(format).collect()
+        };
+        let mut text = String::new();
+        for cause in &dialogue.tracker.incident.causes {
+            text += &self.line(t!(incident_cause, name = dialogue.label(&cause.id, self.locale)));
+            text += &format!("{}\n\n", self.wrapped(cause.explanation.get(self.locale)));
+            text += &format!("{}{}\n", self.line(t!(incident_what_happened)), commands(&cause.inject));
+            let solution = commands(std::slice::from_ref(&cause.evidence)) + &commands(&cause.solution);
+            text += &format!("{}{solution}\n", self.line(t!(lesson_solution)));
+            if !cause.lesson.is_empty() {
+                text += &format!("{}\n", self.line(t!(incident_lesson, lesson = cause.lesson)));
+            }
+        }
+        text
+    }
+}
