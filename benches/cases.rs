@@ -41,6 +41,26 @@ fn replicas_100000() {
     swarmlab("shell benches/cases/100000-replicas.sh");
 }
 
+/// Jobs with random arrivals on 1,000 nodes. Each argument is their number and the hours over which they arrive.
+#[divan::bench(args = ["8000 1", "8000 24", "80000 10"], sample_count = 1, sample_size = 1)]
+fn jobs(case: &str) {
+    let numbers: Vec<u64> = case.split(' ').map(|number| number.parse().expect("a number")).collect();
+    let (count, seconds) = (numbers[0], numbers[1] * 3600);
+    let (every, duration) = (seconds * 1000 / count, seconds + 700);
+    let settings = format!("--set workload.1.count={count} --set workload.1.every=exponential({every}ms)");
+    swarmlab(&format!("run -q benches/cases/jobs.toml {settings} --set duration={duration}s"));
+}
+
+/// The example of docs/traces.md. It runs only if `SWARMLAB_BENCH_TRACE` names that scenario, beside the downloaded files.
+#[divan::bench(args = ["swarm", "binpack"], sample_count = 1, sample_size = 1, ignore = trace().is_none())]
+fn production_trace(policy: &str) {
+    swarmlab(&format!("run -q {} --set policy.placement={policy}", trace().unwrap_or_default()));
+}
+
+fn trace() -> Option<String> {
+    std::env::var_os("SWARMLAB_BENCH_TRACE")?.into_string().ok()
+}
+
 #[divan::bench(sample_count = 1, sample_size = 1)]
 fn compare_policies() {
     let policies = ["swarm", "binpack", "least-allocated", "power-of-two", "zone-aware"].join(" --policy ");

@@ -129,6 +129,8 @@ pub fn merge(shards: &[Part], args: &MergeArgs) -> u8 {
 fn input_files(scenario: &Path, plan: &Plan) -> Vec<PathBuf> {
     let workloads = plan.document().get("workload").and_then(toml::Value::as_array).into_iter().flatten();
     let traces = workloads.filter_map(|workload| workload.get("trace")?.as_str());
+    let hosts = plan.document().get("cluster").and_then(|it| it.get("host")?.as_array()).into_iter().flatten();
+    let traces = traces.chain(hosts.filter_map(|host| host.get("file")?.as_str()));
     traces.map(|trace| scenario.with_file_name(trace)).chain([scenario.to_owned()]).collect()
 }
 

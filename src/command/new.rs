@@ -43,7 +43,7 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
     let traces = RefCell::new(BTreeSet::new());
     let read_trace = |name: &str| {
         traces.borrow_mut().insert(name.to_owned());
-        source.as_ref().ok_or("is not built in")?.file(name)
+        source.as_ref().ok_or("is not built in")?.trace(name)
     };
     let plan = Plan::parse_with(&shown, &text, &[], &read_trace).map_err(|errors| errors.render())?;
     let mut files = vec![(path.to_owned(), text)];

@@ -1,11 +1,15 @@
 //! `swarmlab run`: runs each scenario once.
 
 use super::results::{Destinations, json_document};
+use super::workers::Progress;
 use super::{artifacts, scenarios, write};
 use crate::args::{RunArgs, TestArgs};
 use std::io::IsTerminal;
 use swarmlab::report::{RunReport, trace_lines};
 use swarmlab::scenario::run::Options;
+
+/// Events between updates of the progress bar.
+const PROGRESS_INTERVAL: u64 = 1024;
 
 /// Runs the scenarios in order. The worst outcome is the exit status.
 pub fn run(args: &RunArgs) -> u8 {
@@ -18,7 +22,15 @@ fn try_run(args: &RunArgs) -> Option<u8> {
     let plans = scenarios::load_tests(&args.test, &args.trace)?;
     let (mut summaries, mut json) = (Vec::new(), Vec::new());
     for plan in &plans {
-        let outcome = plan.run(&Options { seed: args.seed, ..Options::default() });
+        let seconds = |nanos: i64| (nanos / 1_000_000_000) as usize;
+        let mut progress = Progress::of_run(&plan.name, seconds(plan.duration.as_nanos()), args.test.quiet);
+        let options = Options { seed: args.seed, ..Options::default() };
+        let outcome = plan.run_observed(&options, &mut |session| {
+            if session.position().is_multiple_of(PROGRESS_INTERVAL) {
+                progress.reach(seconds(session.world().now().nanos()));
+            }
+        });
+        drop(progress);
         let mut report = RunReport::new(plan, &overrides, &outcome);
         report.summary.explain(plan);
         destinations.print(&report.summary, summaries.is_empty(), &|| report.to_text(use_colour()));

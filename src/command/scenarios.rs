@@ -67,7 +67,7 @@ impl Source {
     pub fn files(&self, name: &str) -> Result<Vec<(String, String)>, String> {
         let inside = self.folder.as_ref().filter(|folder| !escapes(folder, &folder.join(name)));
         let Some(folder) = inside.map(|folder| folder.join(name)).filter(|path| path.is_dir()) else {
-            return Ok(vec![(String::new(), self.file(name)?)]);
+            return Ok(vec![(String::new(), self.file(name, SCENARIO_FILE_BYTES)?)]);
         };
         let files = read_folder(&folder)?.into_iter().filter(|(path, _)| !path.ends_with('/'));
         files
@@ -78,8 +78,12 @@ impl Source {
             .collect()
     }
 
-    /// Reads a file beside the scenario.
-    pub fn file(&self, name: &str) -> Result<String, String> {
+    /// Reads a CSV file beside the scenario.
+    pub fn trace(&self, name: &str) -> Result<String, String> {
+        self.file(name, swarmlab::scenario::MAX_TRACE_BYTES)
+    }
+
+    fn file(&self, name: &str, limit: u64) -> Result<String, String> {
         let Some(folder) = &self.folder else {
             let text = BUILT_IN.get_file(name).and_then(|file| file.contents_utf8());
             return text.map(str::to_owned).ok_or_else(|| "is not built in".into());
@@ -87,7 +91,7 @@ impl Source {
         if escapes(folder, &folder.join(name)) {
             return Err("links to a file outside the scenario's folder; copy the file into the folder".into());
         }
-        read_text(&folder.join(name), SCENARIO_FILE_BYTES)
+        read_text(&folder.join(name), limit)
     }
 }
 
@@ -104,7 +108,7 @@ pub fn find(path: &Path) -> Result<Source, String> {
 /// Checks the scenario that was found at `path`, and reads its files. The error is ready to print.
 pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Plan, String> {
     let shown = path.display().to_string();
-    let parsed = Plan::parse_with(&shown, &source.text, overrides, &|name| source.file(name));
+    let parsed = Plan::parse_with(&shown, &source.text, overrides, &|name| source.trace(name));
     let mut plan = parsed.map_err(|errors| match Recording::parse(&source.text) {
         Ok(_) => {
             format!("{shown}: this is a recording, not a scenario; open it with `swarmlab play` or `swarmlab why`\n")

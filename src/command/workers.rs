@@ -4,7 +4,7 @@
 
 mod progress;
 
-use progress::Progress;
+pub use progress::Progress;
 use signal_hook::{consts::SIGINT, flag};
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -17,14 +17,16 @@ pub const MAX_BRACE_WORDS: usize = 10_000;
 pub const MAX_GRADED_EVENTS: u64 = 5_000_000;
 /// Maximum duration of an asciinema recording.
 pub const MAX_CAST_DURATION: Duration = Duration::from_secs(2_000);
-/// Services in one world.
+/// Services in one world, other than jobs.
 pub const MAX_SERVICES: usize = 10_000;
+/// Jobs in one world, and their completed tasks. Docker keeps a job until it is removed.
+pub const MAX_STORED_JOBS: u64 = 1_000_000;
 /// Calls between services that one request may cause, at any depth.
 pub const MAX_CALLS_PER_REQUEST: u32 = 1_000;
 /// Requests in flight at which a `load` stops sending to servers that queue. Each needs about 700 bytes.
 pub(crate) const MAX_REQUESTS_IN_FLIGHT: usize = 250_000;
-/// Maximum duration of a scenario in virtual time: 30 days.
-pub const MAX_DURATION: Duration = Duration::from_hours(30 * 24);
+/// Maximum duration of a scenario in virtual time: 400 days.
+pub const MAX_DURATION: Duration = Duration::from_hours(400 * 24);
 /// The largest scenario or lesson file: 1 MiB.
 pub const SCENARIO_FILE_BYTES: u64 = 1 << 20;
 /// Steps in one scenario.
@@ -44,7 +46,7 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// Ten billion events, ten million pending, 30 days.
+    /// Ten billion events, ten million pending, 400 days.
     fn default() -> Limits {
         Limits { events: 10_000_000_000, pending: 10_000_000, until: Time::ZERO.saturating_add(MAX_DURATION) }
     }

@@ -23,7 +23,7 @@ use crate::session::shell::{self, Span, Verb};
 use crate::shell::syntax::{Command, List};
 
 /// Returns the text of a file next to the scenario, or the reason why it cannot be read.
-type ReadFile<'a> = &'a dyn Fn(&str) -> Result<String, String>;
+pub(super) type ReadFile<'a> = &'a dyn Fn(&str) -> Result<String, String>;
 
 pub(super) fn no_files(_path: &str) -> Result<String, String> {
     Err("cannot be read here; pass a file reader to `Plan::parse_with`".into())
@@ -131,8 +131,9 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     if !setup.is_empty() {
         top.plan_only("policy");
     }
+    let mut host_files = Vec::new();
     let cluster = match top.table("cluster") {
-        Some(table) => Some(cluster::read(file, table)),
+        Some(table) => Some(cluster::read(file, table, read, &mut host_files)),
         None => {
             if !top.has("cluster") {
                 top.missing("cluster", "[cluster] with managers = 3 and workers = 3");
@@ -169,12 +170,24 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         cluster: cluster.unwrap_or_default(),
     };
     let chaos_options = chaos_options.unwrap_or_default();
-    Plan { chaos_options, image_contents, workload, setup, values, sometimes, thresholds, strict, ..scenario.into() }
+    Plan {
+        chaos_options,
+        image_contents,
+        workload,
+        host_files,
+        setup,
+        values,
+        sometimes,
+        thresholds,
+        strict,
+        ..scenario.into()
+    }
 }
 
 /// Reads the initial state of a lesson, in scenario syntax: the hosts, image behaviour and files.
 pub(crate) fn initial_state(path: &str, file: &File, top: &Table) -> Scenario {
-    let cluster = top.table("cluster").map(|table| cluster::read(file, table));
+    let in_scenarios_only = |_: &str| Err("cannot be used in a lesson; list the hosts".to_owned());
+    let cluster = top.table("cluster").map(|table| cluster::read(file, table, &in_scenarios_only, &mut Vec::new()));
     if cluster.is_none() && !top.has("cluster") {
         top.missing("cluster", "[cluster] with managers = 1 and workers = 2");
     }

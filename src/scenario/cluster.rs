@@ -4,8 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
 use super::MAX_MANAGERS;
+use super::check::ReadFile;
 use super::problem::Problem;
 use super::read::{File, Table};
+use super::text::SpannedText;
+use super::workload::hosts::{HostFile, HostKeys};
 use crate::engine::{Duration, limits::HOSTS};
 use crate::i18n::t;
 use crate::session::shell::amount::Share;
@@ -147,8 +150,15 @@ impl Cluster {
     }
 }
 
-/// Reads `[cluster]`.
-pub(super) fn read(file: &File, table: Table) -> Cluster {
+pub(super) const HOST_NAME_RULE: &str = "use up to 63 letters, digits and `-`";
+
+pub(super) fn is_host_name(name: &str) -> bool {
+    let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
+    (1..=63).contains(&name.len()) && name.chars().all(plain) && !name.starts_with('-')
+}
+
+/// Reads `[cluster]`. The hosts that come from CSV files are also added to `host_files`.
+pub(super) fn read(file: &File, table: Table, read: ReadFile, host_files: &mut Vec<HostFile>) -> Cluster {
     let mut cluster = Cluster::default();
     // An invalid count is reported once, and not again as a missing host.
     let mut invalid_count = false;
@@ -164,7 +174,9 @@ pub(super) fn read(file: &File, table: Table) -> Cluster {
     }
     for entry in table.tables("host") {
         if cluster.hosts.len() <= HOSTS {
-            let group = group(file, entry, &cluster.hosts);
+            let has_file = entry.has("file");
+            let group = group(file, entry, &cluster.hosts, read, host_files);
+            invalid_count |= has_file && group.is_empty();
             cluster.hosts.extend(group);
         }
     }
@@ -276,9 +288,10 @@ fn generic(file: &File, table: &Table) -> Vec<Generic> {
     }
 }
 
-/// Reads one `[[cluster.host]]`: a single host, or with `count` that many numbered ones.
-fn group(file: &File, table: Table, others: &[HostSpec]) -> Vec<HostSpec> {
-    let template = host(file, &table);
+/// Reads one `[[cluster.host]]`: a single host, with `count` that many numbered ones, or with `file` one for each row.
+fn group(file: &File, table: Table, others: &[HostSpec], read: ReadFile, files: &mut Vec<HostFile>) -> Vec<HostSpec> {
+    let (template, keys, has_file) = (host(file, &table), HostKeys::read(file, &table), table.has("file"));
+    let listed = template.as_ref().filter(|_| has_file).and_then(|it| keys.load(file, &table, read, it, others));
     let count = table.number("count", 0, HOSTS as i64);
     let zones = table.list_of_texts("zones");
     let (name_span, zones_span) = (table.span_of("name"), table.span_of("zones"));
@@ -291,23 +304,31 @@ fn group(file: &File, table: Table, others: &[HostSpec]) -> Vec<HostSpec> {
     if !zones.is_empty() && template.labels.contains_key("zone") {
         file.problem(Problem::new(zones_span, "both `zones` and `labels` set the label `zone`").help("remove one"));
     }
+    if has_file {
+        let Some(mut listed) = listed else { return Vec::new() };
+        assign_zones(&mut listed.hosts, &zones);
+        files.push(listed.clone());
+        return listed.hosts;
+    }
     let mut hosts = vec![template; count.unwrap_or(1) as usize];
     for (host, number) in hosts.iter_mut().zip(1..=count.unwrap_or(0)) {
         host.name += &number.to_string();
     }
-    for (host, zone) in hosts.iter_mut().zip(zones.iter().cycle()) {
-        host.labels.insert("zone".into(), zone.text.clone());
-    }
-    let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
-    let valid = |name: &str| (1..=63).contains(&name.len()) && name.chars().all(plain) && !name.starts_with('-');
-    if let Some(host) = hosts.iter().find(|host| !valid(&host.name)) {
+    assign_zones(&mut hosts, &zones);
+    if let Some(host) = hosts.iter().find(|host| !is_host_name(&host.name)) {
         let problem = Problem::new(name_span, format!("invalid host name {:?}", host.name));
-        file.problem(problem.label("expected a name").help("use up to 63 letters, digits and `-`"));
+        file.problem(problem.label("expected a name").help(HOST_NAME_RULE));
     } else if let Some(host) = hosts.iter().find(|host| others.iter().any(|other| other.name == host.name)) {
         let problem = Problem::new(name_span, format!("duplicate host name `{}`", host.name));
         file.problem(problem.label("defined again here"));
     }
     hosts
+}
+
+fn assign_zones(hosts: &mut [HostSpec], zones: &[SpannedText]) {
+    for (host, zone) in hosts.iter_mut().zip(zones.iter().cycle()) {
+        host.labels.insert("zone".into(), zone.text.clone());
+    }
 }
 
 fn host(file: &File, table: &Table) -> Option<HostSpec> {
@@ -355,9 +376,13 @@ fn host(file: &File, table: &Table) -> Option<HostSpec> {
     }
     host.os = table.text("os").map(|os| os.text);
     host.arch = table.text("arch").map(|arch| arch.text);
+    let name = table.text("name");
+    if table.has("file") {
+        return Some(host);
+    }
     if !table.has("name") {
         table.missing("name", "name = \"w1\"");
     }
-    host.name = table.text("name")?.text;
+    host.name = name?.text;
     Some(host)
 }

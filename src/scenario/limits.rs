@@ -20,6 +20,12 @@ pub const MAX_IMAGES: usize = 1_000;
 pub const MAX_FILES: usize = 1_000;
 /// Managers in one cluster. Docker recommends at most seven.
 pub const MAX_MANAGERS: usize = 99;
+/// Rows of one CSV file, and arrivals of one generated workload.
+pub const MAX_TRACE_ROWS: usize = 1_000_000;
+/// The largest CSV file: 256 MiB.
+pub const MAX_TRACE_BYTES: u64 = 1 << 28;
+/// Commands of all workloads together. A row can create a service and remove it.
+pub const MAX_WORKLOAD_COMMANDS: usize = 2 * MAX_TRACE_ROWS;
 /// Problems that one report shows.
 pub const MAX_PROBLEMS_SHOWN: usize = 20;
 /// Keys that one comparison varies.

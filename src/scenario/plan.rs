@@ -3,7 +3,8 @@
 use super::chaos::{self, Injection};
 use super::read::{File, Table};
 use super::run::{self, Options, Outcome};
-use super::workload::Workload;
+use super::workload::hosts::HostFile;
+use super::workload::{self, Workload};
 use super::{Expectation, Override, Scenario, ScenarioErrors, Step, Threshold, ValueMeasure, check};
 use crate::engine::Duration;
 use crate::session::Session;
@@ -20,6 +21,8 @@ pub struct Plan {
     pub(super) document: Arc<toml::Table>,
     pub(super) chaos_options: chaos::Options,
     pub(super) workload: Workload,
+    /// One for each `[[cluster.host]]` with a `file`.
+    pub(super) host_files: Vec<HostFile>,
     pub(super) image_contents: Vec<(String, Contents)>,
     /// Lab commands that run at time 0, before any step. Running the plan panics if one has a syntax error.
     pub setup: Vec<String>,
@@ -126,7 +129,33 @@ impl Plan {
     /// [`Self::setup`].
     pub fn schedule(&self, seed: u64) -> Vec<Step> {
         let config = self.world_config(seed);
-        self.schedule_in(&config, &self.faults_in(&config)).into_iter().map(|(_, step)| step).collect()
+        self.steps_with(&config, Step::generated, |step| step)
+    }
+
+    /// The time and text of each step of [`Self::schedule`]. Unlike it, this does not parse the workload's commands.
+    pub(super) fn schedule_text(&self, seed: u64) -> String {
+        let line = |at: Duration, _: &str, text: &str| format!("{at} {text}\n");
+        self.steps_with(&self.world_config(seed), line, |step| line(step.at, &step.on, &step.run)).concat()
+    }
+
+    fn steps_with<T>(
+        &self,
+        config: &WorldConfig,
+        arrival: impl Fn(Duration, &str, &str) -> T,
+        fixed: impl Fn(Step) -> T,
+    ) -> Vec<T> {
+        let steps = self.schedule_in(config, &self.faults_in(config));
+        let (mut steps, host): (Vec<T>, _) =
+            (steps.into_iter().map(|it| fixed(it.1)).collect(), workload::client_host(self));
+        let setup = steps.split_off(steps.len() - self.setup.len());
+        steps.extend(self.workload.feed(config.seed, self.duration).map(|it| arrival(it.at, host, &it.text)));
+        steps.extend(setup);
+        steps
+    }
+
+    /// What was left out of the CSV files.
+    pub(super) fn notes(&self) -> Vec<String> {
+        self.host_files.iter().flat_map(|file| &file.notes).chain(self.workload.notes()).cloned().collect()
     }
 
     /// Runs the scenario to its end.
@@ -156,6 +185,7 @@ impl Plan {
         chaos::draw(chaos, &self.chaos_options, config.seed, &hosts, config.link)
     }
 
+    /// All steps but those of the workload.
     pub(super) fn schedule_in(&self, config: &WorldConfig, faults: &[Injection]) -> Vec<(Origin, Step)> {
         let mut steps = self.steps.clone();
         for (number, step) in steps.iter_mut().enumerate().filter(|(_, step)| step.jitter != Duration::ZERO) {
@@ -169,8 +199,6 @@ impl Plan {
         steps.extend(
             faults.iter().map(|(command, _)| (Origin::Chaos, Step::generated(command.at, host, &command.line))),
         );
-        let arrivals = self.workload.steps(self, config.seed);
-        steps.extend(arrivals.into_iter().map(|(line, step)| (Origin::Workload { line }, step)));
         steps.extend(self.setup.iter().map(|line| (Origin::Setup, Step::generated(Duration::ZERO, host, line))));
         steps
     }
@@ -183,6 +211,7 @@ impl From<Scenario> for Plan {
             document: Arc::default(),
             chaos_options: chaos::Options::default(),
             workload: Workload::default(),
+            host_files: Vec::new(),
             image_contents: Vec::new(),
             setup: Vec::new(),
             values: Vec::new(),

@@ -2,6 +2,7 @@
 //!
 //! This module prints nothing. Events are in the world's trace, and results in [`Run`].
 
+mod arrivals;
 mod audit;
 mod evidence;
 mod execution;

@@ -70,9 +70,11 @@ pub fn digest(inputs: &[&str]) -> String {
     hash.finalize()[..8].iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Covers the scenario's keys, its `[files]` and, through one seed's schedule, its workload traces.
+/// Covers the scenario's keys, its `[files]`, its lists of hosts and, through one seed's schedule, its workload traces.
 pub(crate) fn digest_of(plan: &Plan) -> String {
-    let schedule: String = plan.schedule(0).iter().map(|step| format!("{} {}\n", step.at, step.run)).collect();
+    let mut schedule = plan.schedule_text(0);
+    schedule
+        .extend(plan.host_files.iter().flat_map(|file| file.to_tables(&toml::Table::new())).map(|it| it.to_string()));
     let document = plan.document().to_string();
     digest(&[&document, &schedule].into_iter().chain(plan.files.values()).map(String::as_str).collect::<Vec<_>>())
 }

@@ -1,27 +1,36 @@
 //! `[[workload]]`: services and jobs that arrive, scale and leave.
 //!
-//! A workload is expanded into `docker` commands before the run. They depend only on the file and the seed, so every
+//! A workload becomes `docker` commands as the run reaches them. They depend only on the file and the seed, so every
 //! scheduling policy gets the same ones. Times in this module are whole milliseconds.
 
 mod distribution;
+mod feed;
 mod generator;
+pub(super) mod hosts;
+mod sheet;
 mod trace;
 
+pub(super) use feed::Feed;
+
+use super::check::ReadFile;
 use super::problem::Problem;
 use super::read::{File, Table};
-use super::text::SpannedText;
-use super::{HostRole, Scenario, Step, expect};
+use super::{HostRole, MAX_WORKLOAD_COMMANDS, Scenario, expect};
 use crate::docker;
-use crate::engine::limits::{LINE_BYTES, STEPS};
+use crate::engine::limits::LINE_BYTES;
 use crate::engine::{Duration, Seed};
 use generator::Generator;
-use std::path::{Component, Path};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use trace::TraceKeys;
 
 /// Commands run in separate terminals, so two for the same service could overtake each other if they were closer.
 const MIN_GAP: i64 = 1_000;
 /// Docker allows 63 characters, and generated services get a number appended.
 const MAX_NAME_BYTES: usize = 56;
 const MAX_IMAGE_BYTES: usize = 512;
+/// The kind of generic resource that a `gpus` column stands for.
+const GPU: &str = "gpu";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Kind {
@@ -50,15 +59,18 @@ struct Arrival {
     replicas: i64,
     millicores: i64,
     mebibytes: i64,
+    gpus: i64,
     /// How long a service exists, or how long each task of a job runs.
     lifetime: Option<i64>,
     /// Times and new replica counts.
     scalings: Vec<(i64, i64)>,
+    /// The time of a row that removes it.
+    removal: Option<i64>,
 }
 
 impl Arrival {
     fn removal(&self) -> Option<i64> {
-        self.lifetime.filter(|_| self.kind == Kind::Service).map(|lifetime| self.at + lifetime)
+        self.removal.or(self.lifetime.filter(|_| self.kind == Kind::Service).map(|lifetime| self.at + lifetime))
     }
 
     fn commands(&self, section: &Section) -> Vec<(i64, String)> {
@@ -69,6 +81,9 @@ impl Arrival {
         }
         if self.mebibytes > 0 {
             create += &format!(" --reserve-memory {}m", self.mebibytes);
+        }
+        if self.gpus > 0 {
+            create += &format!(" --generic-resource {GPU}={}", self.gpus);
         }
         create += &section.flags;
         let image = self.image.as_deref().or(section.image.as_deref());
@@ -88,7 +103,8 @@ impl Arrival {
 #[derive(Clone, Debug)]
 enum Source {
     Generated(Box<Generator>),
-    Trace(Vec<Arrival>),
+    /// In order of time.
+    Trace(Arc<[Arrival]>),
 }
 
 impl Source {
@@ -105,7 +121,10 @@ impl Source {
         let names = |arrivals: &'a [Arrival]| arrivals.iter().map(|arrival| &arrival.name);
         match (self, other) {
             (Self::Generated(a), Self::Generated(b)) => (a.name == b.name).then_some(&a.name),
-            (Self::Trace(a), Self::Trace(b)) => names(a).find(|name| names(b).any(|other| other == *name)),
+            (Self::Trace(a), Self::Trace(b)) => {
+                let taken: BTreeSet<&String> = names(b).collect();
+                names(a).find(|name| taken.contains(name))
+            }
             (Self::Trace(trace), Self::Generated(generator)) | (Self::Generated(generator), Self::Trace(trace)) => {
                 let generated =
                     |(prefix, number): (&str, &str)| prefix == generator.name && number.parse::<u32>().is_ok();
@@ -126,6 +145,8 @@ struct Section {
     /// Extra arguments of `docker service create`, each quoted and preceded by a space.
     flags: String,
     source: Source,
+    /// What was left out of its trace.
+    notes: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -134,32 +155,22 @@ pub(crate) struct Workload {
 }
 
 impl Workload {
-    /// The commands for one seed, in order of time, each with the line of its table. They run on the first manager.
-    pub(crate) fn steps(&self, scenario: &Scenario, seed: Seed) -> Vec<(usize, Step)> {
-        let hosts = &scenario.cluster.hosts;
-        let Some(host) = hosts.iter().find(|host| host.role == HostRole::Manager).or(hosts.first()) else {
-            return Vec::new();
-        };
-        let mut steps = Vec::new();
-        for section in &self.sections {
-            let arrivals = match &section.source {
-                Source::Generated(generator) => &generator.draw(seed, section.window),
-                Source::Trace(arrivals) => arrivals,
-            };
-            for (at, line) in arrivals.iter().flat_map(|arrival| arrival.commands(section)) {
-                let at = section.from + Duration::from_millis(at);
-                if at < scenario.duration {
-                    steps.push((section.line, Step::generated(at, &host.name, &line)));
-                }
-            }
-        }
-        steps.sort_by_key(|(_, step)| step.at);
-        steps
+    /// The commands for one seed, in order of time.
+    pub(super) fn feed(&self, seed: Seed, end: Duration) -> Feed<'_> {
+        Feed::new(&self.sections, seed, end)
+    }
+
+    /// What was left out of the traces.
+    pub(super) fn notes(&self) -> impl Iterator<Item = &String> {
+        self.sections.iter().flat_map(|section| &section.notes)
     }
 }
 
-/// Returns the content of a file beside the scenario.
-type ReadFile<'a> = &'a dyn Fn(&str) -> Result<String, String>;
+/// The host on which workload commands run: the first manager.
+pub(super) fn client_host(scenario: &Scenario) -> &str {
+    let hosts = &scenario.cluster.hosts;
+    hosts.iter().find(|host| host.role == HostRole::Manager).or(hosts.first()).map_or("", |host| &host.name)
+}
 
 /// Reads every `[[workload]]`.
 pub(super) fn read(file: &File, top: &Table, duration: Duration, read: ReadFile) -> Workload {
@@ -171,8 +182,9 @@ pub(super) fn read(file: &File, top: &Table, duration: Duration, read: ReadFile)
         table.done();
         let Some(section) = section else { continue };
         commands = commands.saturating_add(section.source.expected_commands(section.window));
-        if commands > STEPS as i64 {
-            let problem = Problem::new(span, format!("the workloads would run more than {STEPS} commands"));
+        if commands > MAX_WORKLOAD_COMMANDS as i64 {
+            let problem =
+                Problem::new(span, format!("the workloads would run more than {MAX_WORKLOAD_COMMANDS} commands"));
             let help = "increase `every` or `scale_every`, or limit the arrivals with `count` or `until`";
             file.problem(problem.label("exceeds the limit").help(help));
             break;
@@ -196,28 +208,15 @@ fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Op
         check_image(&image.text).map_err(|message| file.problem(Problem::new(image.span, message))).ok()
     });
     let flags = flags(file, table);
-    let source = match table.text("trace") {
-        Some(path) => {
-            let arrivals = trace::parse(&trace_text(file, &path, read)?, window, table.has("until"));
-            for trace::TraceError { line, column, message } in arrivals.as_ref().err().into_iter().flatten() {
-                let problem = Problem::new(path.span, format!("{}:{line}:{column}: {message}", path.text));
-                file.problem(problem.label("in this trace"));
-            }
-            Source::Trace(arrivals.ok()?)
+    let trace = TraceKeys::read(file, table);
+    let (source, notes) = match table.text("trace") {
+        Some(_) => {
+            let (arrivals, notes) = trace.load(file, table, read, window)?;
+            (Source::Trace(arrivals.into()), notes)
         }
-        None => Source::Generated(Box::new(Generator::read(file, table)?)),
+        None => (Source::Generated(Box::new(Generator::read(file, table)?)), Vec::new()),
     };
-    Some(Section { line: table.line(), from, window, image, flags, source })
-}
-
-fn trace_text(file: &File, path: &SpannedText, read: ReadFile) -> Option<String> {
-    let inside =
-        Path::new(&path.text).components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir));
-    let text = match inside {
-        true => read(&path.text),
-        false => Err("is outside the scenario's directory; use a relative path without `..`".into()),
-    };
-    text.map_err(|problem| file.problem(Problem::new(path.span, format!("{} {problem}", path.text)))).ok()
+    Some(Section { line: table.line(), from, window, image, flags, source, notes })
 }
 
 fn flags(file: &File, table: &Table) -> String {

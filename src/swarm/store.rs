@@ -8,6 +8,7 @@
 
 mod index;
 mod lineage;
+mod services;
 mod state;
 mod table;
 mod transaction;
@@ -15,6 +16,7 @@ mod transaction;
 #[doc(hidden)]
 pub use self::ChangeReason as Why;
 pub use lineage::{Lineage, LineageId};
+pub(crate) use services::ServiceTotals;
 pub use state::{Change, Event, State};
 pub use table::{Key, Table};
 pub use transaction::{ChangeReason, Decision, Proposal, ProposalKind, Transaction};

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 const BAR_WIDTH: usize = 20;
 const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
+const LONG_RUN: Duration = Duration::from_secs(2);
 
 pub struct Progress<'a> {
     label: &'a str,
@@ -14,6 +15,7 @@ pub struct Progress<'a> {
     failed: usize,
     counts_runs: bool,
     visible: bool,
+    is_drawn: bool,
     started: Instant,
     next_draw: Duration,
 }
@@ -28,6 +30,7 @@ impl<'a> Progress<'a> {
             failed: 0,
             counts_runs,
             visible,
+            is_drawn: false,
             started: Instant::now(),
             next_draw: Duration::ZERO,
         }
@@ -36,23 +39,44 @@ impl<'a> Progress<'a> {
     pub fn advance(&mut self, failed: bool) {
         self.done += 1;
         self.failed += usize::from(failed);
-        let elapsed = self.started.elapsed();
-        if !self.visible || elapsed < self.next_draw {
+        let Self { total, done, failed, counts_runs, .. } = *self;
+        let unit = || if counts_runs { "runs".to_owned() } else { format!("seeds, {failed} failed") };
+        self.redraw(&|| format!("{done}/{total} {}", unit()));
+    }
+
+    /// A bar for the virtual seconds of one run. It appears only if the run takes a while.
+    pub fn of_run(label: &'a str, seconds: usize, quiet: bool) -> Self {
+        let mut progress = Self::new(label, seconds, quiet, false);
+        progress.next_draw = LONG_RUN;
+        progress
+    }
+
+    pub fn reach(&mut self, second: usize) {
+        self.done = second.min(self.total);
+        let (done, total) = (self.done, self.total);
+        self.redraw(&|| format!("{}% of the virtual time", 100 * done / total));
+    }
+
+    fn redraw(&mut self, status: &dyn Fn() -> String) {
+        let Self { label, total, done, .. } = *self;
+        if !self.visible || done == 0 {
             return;
         }
-        self.next_draw = elapsed + REDRAW_INTERVAL;
-        let Self { label, total, done, failed, .. } = *self;
+        let elapsed = self.started.elapsed();
+        if elapsed < self.next_draw {
+            return;
+        }
+        (self.next_draw, self.is_drawn) = (elapsed + REDRAW_INTERVAL, true);
         let bar = "#".repeat(BAR_WIDTH * done / total);
         let left = elapsed.mul_f64((total - done) as f64 / done as f64).as_secs();
         let (minutes, seconds) = (left / 60, left % 60);
-        let unit = if self.counts_runs { "runs".to_owned() } else { format!("seeds, {failed} failed") };
-        draw(&format!("[{bar:-<BAR_WIDTH$}] {done}/{total} {unit}, {minutes}:{seconds:02} left  {label}"));
+        draw(&format!("[{bar:-<BAR_WIDTH$}] {}, {minutes}:{seconds:02} left  {label}", status()));
     }
 }
 
 impl Drop for Progress<'_> {
     fn drop(&mut self) {
-        if self.visible {
+        if self.is_drawn {
             draw("");
         }
     }

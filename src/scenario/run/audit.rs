@@ -64,6 +64,13 @@ impl<'a> Audit<'a> {
         }
     }
 
+    /// Sets the origin of a step that is new, or that replaces a finished one.
+    pub(super) fn set_origin(&mut self, step: usize, origin: Origin) {
+        self.origins.resize(self.origins.len().max(step + 1), origin);
+        self.finished.resize(self.origins.len(), false);
+        self.origins[step] = origin;
+    }
+
     /// The output rules and exit status of each `[[output]]` and `[[measure]]` of a step.
     fn expectations(&self, step: usize) -> impl Iterator<Item = (&'a [OutputRule], Option<i32>)> {
         let outputs = self.plan.outputs.iter().map(|check| (check.step.index, &check.rules[..], check.status));

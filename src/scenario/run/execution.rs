@@ -25,7 +25,7 @@ impl<'a> Execution<'a> {
             config.catalogue.add_contents(name, contents.clone());
         }
         let faults = plan.faults_in(&config);
-        let mut runner = Runner::new(plan, plan.schedule_in(&config, &faults));
+        let mut runner = Runner::new(plan, plan.schedule_in(&config, &faults), config.seed);
         // `why` reads the trace, and a step must give the same result in a sweep as in a single run.
         let uses_why =
             plan.steps.iter().any(|step| step.run.split(|c: char| !c.is_alphanumeric()).any(|word| word == "why"));
@@ -68,7 +68,7 @@ impl<'a> Execution<'a> {
         });
         let observations = Observations {
             warnings: Some(warnings),
-            assumptions: [plan.cluster.assumptions(), session.world().assumptions()].concat(),
+            assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions()].concat(),
             values: runner.values(&session),
             reached: judgements
                 .drain(plan.expectations.len()..)

@@ -3,6 +3,7 @@
 //! It decides when to evaluate conditions. The `judge` and `gauge` modules interpret the results.
 
 use super::Printed;
+use super::arrivals::Arrivals;
 use super::audit::{Audit, Finished, StepAudit};
 use super::evidence::Evidence;
 use crate::engine::Time;
@@ -21,7 +22,9 @@ use std::sync::Arc;
 /// The state of a running scenario.
 pub(super) struct Runner<'a> {
     audit: Audit<'a>,
+    /// The steps that are known in advance, followed by those that run the workload's commands in turn.
     steps: Vec<Step>,
+    arrivals: Arrivals<'a>,
     /// Scheduled step starts, ordered by time and then by step index.
     schedule: BTreeSet<(Time, usize)>,
     /// Times at which checks must be evaluated even if no event occurs.
@@ -68,6 +71,8 @@ struct TrackedMeasure {
 /// A running step.
 struct ActiveStep {
     audit: StepAudit,
+    /// The step's position in [`Plan::schedule`].
+    number: usize,
     started: Time,
     /// The length of `printed` when this run started.
     first_output: usize,
@@ -75,8 +80,8 @@ struct ActiveStep {
 }
 
 impl<'a> Runner<'a> {
-    /// Creates a runner for these steps.
-    pub(super) fn new(plan: &'a Plan, steps: Vec<(Origin, Step)>) -> Self {
+    /// Creates a runner for these steps, and for the plan's workload.
+    pub(super) fn new(plan: &'a Plan, steps: Vec<(Origin, Step)>, seed: crate::engine::Seed) -> Self {
         let (origins, steps): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
         let expectations = plan.expectations.iter().chain(&plan.sometimes);
         let samplers: Vec<Sampler> = plan.values.iter().map(|measure| Sampler::new(measure, plan.duration)).collect();
@@ -103,6 +108,7 @@ impl<'a> Runner<'a> {
         };
         Self {
             audit: Audit::new(plan, origins),
+            arrivals: Arrivals::new(plan, seed, steps.len()),
             evidence: judges.iter().zip(expectations.clone()).map(|(judge, e)| evidence(judge, e.when)).collect(),
             schedule: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
             check_times: judges
@@ -135,7 +141,7 @@ impl<'a> Runner<'a> {
     pub(super) fn set_up(&mut self, session: &mut Session, count: usize) {
         for step in self.steps.len() - count..self.steps.len() {
             self.schedule.remove(&(Time::ZERO, step));
-            self.start_step(session, step);
+            self.start_step(session, step, step + self.arrivals.before_setup);
         }
     }
 
@@ -147,7 +153,7 @@ impl<'a> Runner<'a> {
         observer: &mut dyn FnMut(&Session),
     ) -> Result<(), String> {
         loop {
-            let due = self.schedule.first().map_or(end, |(at, _)| *at);
+            let due = self.schedule.first().map_or(end, |(at, _)| *at).min(self.arrivals.next_time().unwrap_or(end));
             let next_stop = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
             self.schedule_changed = false;
             let stop = session.run(next_stop, |session| {
@@ -172,8 +178,9 @@ impl<'a> Runner<'a> {
                 && at <= next_stop
             {
                 self.schedule.pop_first();
-                self.start_step(session, step);
+                self.start_step(session, step, step);
             }
+            self.start_arrivals(session, next_stop);
             self.update_checks(session, next_stop);
             self.save_final_explanations(session);
             self.collect(session);
@@ -184,7 +191,22 @@ impl<'a> Runner<'a> {
         }
     }
 
-    fn start_step(&mut self, session: &mut Session, step: usize) {
+    fn start_arrivals(&mut self, session: &mut Session, now: Time) {
+        while let Some((number, origin, definition)) = self.arrivals.take_due(now) {
+            let step = self.arrivals.free_steps.pop_first().unwrap_or(self.steps.len());
+            if step == self.steps.len() {
+                self.steps.push(definition);
+                self.terminals.push(None);
+                self.previous_results.push(None);
+            } else {
+                self.steps[step] = definition;
+            }
+            self.audit.set_origin(step, origin);
+            self.start_step(session, step, number);
+        }
+    }
+
+    fn start_step(&mut self, session: &mut Session, step: usize, number: usize) {
         let definition = &self.steps[step];
         let terminal = match self.terminals[step] {
             Some(terminal) => terminal,
@@ -203,6 +225,7 @@ impl<'a> Runner<'a> {
         let (started, first) = (session.world().now(), self.printed.len());
         self.active.push(ActiveStep {
             audit: StepAudit::new(step, terminal),
+            number,
             started,
             first_output: first,
             output: Transcript::default(),
@@ -308,12 +331,12 @@ impl<'a> Runner<'a> {
                 }
                 active.output.push(&chunk.text, output.message);
                 if !chunk.text.is_empty() {
-                    self.printed.push(Printed { at: now, step, chunk, again: false });
+                    self.printed.push(Printed { at: now, step: active.number, chunk, again: false });
                 }
             }
             session.is_idle(terminal)
         });
-        for ActiveStep { audit, started, first_output: first, output } in ended.collect::<Vec<_>>() {
+        for ActiveStep { audit, started, first_output: first, output, .. } in ended.collect::<Vec<_>>() {
             let StepAudit { step, terminal, .. } = audit;
             let status = session.terminal(terminal).status;
             self.audit.step_ended(audit, &self.steps[step], session, &output.text);
@@ -326,6 +349,9 @@ impl<'a> Runner<'a> {
                 {
                     gauge.ran(&StepRun { output: &earlier, ..run });
                 }
+            }
+            if step >= self.arrivals.first_step && !session.terminal(terminal).exited {
+                self.arrivals.free_steps.insert(step);
             }
             let Some(repeat) = self.steps[step].repeat else { continue };
             let next = (started + repeat.every).max(now);

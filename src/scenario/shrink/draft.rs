@@ -262,7 +262,15 @@ impl<'a> Original<'a> {
     /// The cluster, images, files and policy.
     fn settings(&self, draft: &Draft) -> Table {
         let mut settings = self.plan.document().clone();
-        let cluster = settings.get("cluster").and_then(Value::as_table).cloned().unwrap_or_default();
+        let mut cluster = settings.get("cluster").and_then(Value::as_table).cloned().unwrap_or_default();
+        if let Some(Value::Array(entries)) = cluster.get_mut("host") {
+            let mut files = self.plan.host_files.iter();
+            let listed = |entry: &Value| match entry.as_table().filter(|table| table.contains_key("file")) {
+                Some(table) => files.next().map(|file| file.to_tables(table)).unwrap_or_default(),
+                None => vec![entry.clone()],
+            };
+            *entries = entries.iter().flat_map(listed).collect();
+        }
         settings.retain(|key, _| !REPLACED.contains(&key));
         settings.insert("cluster".into(), smaller_cluster(cluster, &draft.removed_hosts).into());
         if !self.plan.files.is_empty() {

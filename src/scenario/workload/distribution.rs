@@ -40,11 +40,15 @@ impl Unit {
             Self::Millicores => (number.map(|cpus| cpus * 1e3), "a number of CPUs such as 0.5"),
             Self::Mebibytes => (mebibytes(text), "a size with a unit, such as 512m or 1.5g"),
         };
+        self.round(value.ok_or_else(|| format!("expected {expected}, found {text:?}"))?, text)
+    }
+
+    /// Checks the range of a value in this unit, which was written as `text`.
+    pub(super) fn round(self, value: f64, text: &str) -> Result<i64, String> {
         let (max, written) = self.limit();
-        match value {
-            Some(value) if (0.0..=max as f64).contains(&value) => Ok(value.round() as i64),
-            Some(_) => Err(format!("{text} is out of range; expected 0 to {written}")),
-            None => Err(format!("expected {expected}, found {text:?}")),
+        match (0.0..=max as f64).contains(&value) {
+            true => Ok(value.round() as i64),
+            false => Err(format!("{text} is out of range; expected 0 to {written}")),
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use super::distribution::Unit;
 use super::{Arrival, Kind, MIN_GAP, check_name};
-use crate::engine::limits::STEPS;
 use crate::engine::{Distribution, Seed};
+use crate::scenario::MAX_TRACE_ROWS;
 use crate::scenario::problem::Problem;
 use crate::scenario::read::{File, Table};
 use rand::SeedableRng;
@@ -43,7 +43,7 @@ impl Generator {
         let kind =
             table.text("kind").and_then(|kind| Kind::parse(&kind.text).map_err(|error| invalid("kind", error)).ok());
         let every = distribution("every", Unit::Milliseconds);
-        let count = table.number("count", 0, STEPS as i64).or(every.is_none().then_some(1));
+        let count = table.number("count", 0, MAX_TRACE_ROWS as i64).or(every.is_none().then_some(1));
         if !table.has("name") {
             table.missing("name", "name = \"web\", or trace = \"FILE.csv\"");
         }
@@ -76,9 +76,10 @@ impl Generator {
     }
 
     /// The arrivals of the first `window` milliseconds. The first one is at 0.
-    pub(super) fn draw(&self, seed: Seed, window: i64) -> Vec<Arrival> {
-        let (mut arrivals, mut at) = (Vec::new(), 0);
-        for number in 1..=self.count.unwrap_or(i64::MAX) {
+    pub(super) fn draw(&self, seed: Seed, window: i64) -> impl Iterator<Item = Arrival> {
+        let mut next = 0;
+        (1..=self.count.unwrap_or(i64::MAX)).map_while(move |number| {
+            let at = Some(next).filter(|at| *at <= window)?;
             // One stream per arrival and key, so that editing one distribution leaves the other draws unchanged.
             let rng = |key: &str| ChaCha8Rng::seed_from_u64(seed.key("workload", &(&self.name, key)).at(number as u64));
             let mut sizes = rng("replicas");
@@ -92,6 +93,8 @@ impl Generator {
                 mebibytes: self.memory.draw(&mut rng("memory")),
                 lifetime: self.lifetime.as_ref().map(|lifetime| lifetime.draw(&mut rng("lifetime")).max(MIN_GAP)),
                 scalings: Vec::new(),
+                gpus: 0,
+                removal: None,
             };
             if let Some(gap) = &self.scale_every {
                 let last = arrival.lifetime.map_or(window, |lifetime| window.min(at + lifetime - MIN_GAP));
@@ -100,12 +103,8 @@ impl Generator {
                 let times = times.skip(1).take_while(|time| *time <= last);
                 arrival.scalings = times.map(|time| (time, self.replicas.draw(&mut sizes))).collect();
             }
-            arrivals.push(arrival);
-            at += self.every.draw(&mut rng("every"));
-            if at > window {
-                break;
-            }
-        }
-        arrivals
+            next += self.every.draw(&mut rng("every"));
+            Some(arrival)
+        })
     }
 }

@@ -1,164 +1,142 @@
-//! Reads the arrivals of a `[[workload]]` from a CSV file, as spreadsheets save it.
+//! Turns the rows of a CSV trace into the arrivals of a `[[workload]]`.
 
 use super::distribution::Unit;
-use super::{Arrival, Kind, MIN_GAP, check_image, check_name};
-use crate::observe::nearest;
-use crate::scenario::MAX_PROBLEMS_SHOWN;
+use super::sheet::{CellError, Layout, Row, Sheet};
+use super::{Arrival, Kind, MIN_GAP, ReadFile, check_image, check_name};
+use crate::engine::limits::MAX_DURATION;
+use crate::scenario::problem::Problem;
+use crate::scenario::read::{File, Table};
+use crate::swarm::api::time::parse_rfc3339;
 use std::collections::BTreeMap;
+use toml::de::DeValue;
 
-const COLUMNS: [&str; 10] =
-    ["time", "name", "action", "kind", "image", "replicas", "cpus", "memory", "lifetime", "note"];
+const COLUMNS: [&str; 12] =
+    ["time", "name", "action", "kind", "image", "replicas", "cpus", "memory", "gpus", "lifetime", "end", "note"];
+/// The columns that only the row that creates a service can set.
+const FIXED: [&str; 7] = ["kind", "image", "cpus", "memory", "gpus", "lifetime", "end"];
+/// Times further from zero are refused, so that differences cannot overflow. It is about 30,000 years.
+const MAX_MILLISECONDS: f64 = 1e15;
 
-/// A problem in a cell. Both numbers start at 1, and `column` counts cells.
-pub(super) struct TraceError {
-    pub(super) line: usize,
-    pub(super) column: usize,
-    pub(super) message: String,
+/// The time in the file that corresponds to the start of the workload.
+#[derive(Clone, Copy, PartialEq)]
+enum Origin {
+    /// Times are elapsed times.
+    Zero,
+    FirstRow,
+    At(Instant),
 }
 
-/// The line on which a record starts, and its trimmed cells.
-type Record = (usize, Vec<String>);
-
-/// Splits a text whose lines end in `\n`, and drops blank rows and `#` comments.
-fn records(text: &str, delimiter: u8) -> impl Iterator<Item = Record> {
-    let reader =
-        csv::ReaderBuilder::new().delimiter(delimiter).has_headers(false).flexible(true).from_reader(text.as_bytes());
-    // A flexible reader cannot fail on valid UTF-8 in memory.
-    reader.into_records().flatten().filter_map(move |record| {
-        let position = record.position()?;
-        let blank_lines = text.bytes().skip(position.byte() as usize).take_while(|byte| *byte == b'\n').count();
-        let cells: Vec<String> = record.iter().map(|cell| cell.trim().to_owned()).collect();
-        let first = cells.iter().find(|cell| !cell.is_empty())?;
-        (!first.starts_with('#')).then_some((position.line() as usize + blank_lines, cells))
-    })
+/// Milliseconds on the file's own scale.
+#[derive(Clone, Copy, PartialEq)]
+struct Instant {
+    at: i64,
+    is_date: bool,
 }
 
-struct Header {
+/// Reads a number, an elapsed time or a date with a time of day, which is UTC unless it has an offset.
+fn instant(sheet: &Sheet, text: &str) -> Result<Instant, String> {
+    if let Some(number) = sheet.number(text)? {
+        let at = Some(sheet.milliseconds(number)).filter(|at| at.abs() <= MAX_MILLISECONDS);
+        let at = at.ok_or_else(|| format!("{text} is out of range; check the unit of time"))?;
+        return Ok(Instant { at: at.round() as i64, is_date: false });
+    }
+    let date = text.replacen(' ', "T", 1);
+    match parse_rfc3339(&date).or_else(|| parse_rfc3339(&format!("{date}Z"))) {
+        Some(nanos) => Ok(Instant { at: nanos.div_euclid(1_000_000), is_date: true }),
+        None => Ok(Instant { at: sheet.quantity(text, Unit::Milliseconds)?, is_date: false }),
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Action {
+    Create,
+    Scale,
+    Remove,
+}
+
+/// A row, read as if it created a service.
+struct Entry {
     line: usize,
-    delimiter: u8,
-    names: Vec<String>,
+    action: Action,
+    values: Arrival,
+    is_date: bool,
+    /// Which of [`FIXED`] have a value.
+    given: [bool; FIXED.len()],
 }
 
-impl Header {
-    /// The header is the first row with the two required columns. It also shows which delimiter the file uses.
-    fn find(text: &str) -> Result<Self, TraceError> {
-        let header = b",;\t|".iter().find_map(|&delimiter| {
-            let has = |cells: &[String], name| cells.iter().any(|cell| cell.eq_ignore_ascii_case(name));
-            let (line, cells) = records(text, delimiter).find(|(_, cells)| has(cells, "time") && has(cells, "name"))?;
-            Some(Self { line, delimiter, names: cells.iter().map(|cell| cell.to_lowercase()).collect() })
-        });
-        let message = "expected a header row with the columns `time` and `name`".into();
-        let header = header.ok_or(TraceError { line: 1, column: 1, message })?;
-        for (index, name) in header.names.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
-            let message = match nearest(name, COLUMNS) {
-                _ if header.names[..index].contains(name) => format!("duplicate column `{name}`"),
-                _ if COLUMNS.contains(&name.as_str()) => continue,
-                Some(near) => format!("unknown column `{name}`; did you mean `{near}`?"),
-                None => format!("unknown column `{name}`; expected one of {}", COLUMNS.join(", ")),
-            };
-            return Err(TraceError { line: header.line, column: index + 1, message });
-        }
-        Ok(header)
-    }
-
-    /// Accepts decimal commas, and times as seconds or `H:MM:SS`.
-    fn quantity(&self, cell: &str, unit: Unit) -> Result<i64, String> {
-        // Spreadsheets use semicolons where the comma is the decimal mark.
-        let grouping = if self.delimiter == b';' { '.' } else { ',' };
-        if let Some((whole, rest)) = cell.split_once(grouping)
-            && whole.parse().is_ok_and(|whole: u32| (1..1000).contains(&whole))
-            && rest.bytes().take_while(u8::is_ascii_digit).count() == 3
-        {
-            return Err(format!(
-                "`{grouping}` in {cell:?} may be a thousands separator; remove it, or add a decimal place"
-            ));
-        }
-        let text = cell.replace(',', ".");
-        match (unit, text.parse::<f64>(), text.split(':').collect::<Vec<_>>().as_slice()) {
-            (Unit::Milliseconds, Ok(seconds), _) => unit.parse(&format!("{seconds}s")),
-            (Unit::Milliseconds, _, [hours, minutes, seconds]) => unit
-                .parse(&format!("{hours}h{minutes}m{seconds}s"))
-                .map_err(|_| format!("expected elapsed time such as 0:01:30, found {cell:?}")),
-            _ => unit.parse(&text),
-        }
-    }
+/// What the table gives to rows that lack it.
+struct Defaults {
+    /// The rows are called PREFIX-1, PREFIX-2 and so on.
+    prefix: Option<String>,
+    kind: Kind,
 }
 
-struct Row<'a> {
-    header: &'a Header,
-    line: usize,
-    cells: Vec<String>,
-}
-
-impl Row<'_> {
-    fn index(&self, column: &str) -> Option<usize> {
-        self.header.names.iter().position(|name| name == column)
-    }
-
-    fn cell(&self, column: &str) -> Option<&str> {
-        self.cells.get(self.index(column)?).map(String::as_str).filter(|cell| !cell.is_empty())
-    }
-
-    fn error(&self, column: &str, message: &str) -> TraceError {
-        let message = format!("column `{column}`: {message}");
-        TraceError { line: self.line, column: self.index(column).unwrap_or(0) + 1, message }
-    }
-
-    fn parse<T>(&self, column: &str, parse: &dyn Fn(&str) -> Result<T, String>) -> Result<Option<T>, TraceError> {
-        self.cell(column).map(parse).transpose().map_err(|message| self.error(column, &message))
-    }
-
-    fn quantity(&self, column: &str, unit: Unit) -> Result<Option<i64>, TraceError> {
-        self.parse(column, &|cell| self.header.quantity(cell, unit))
-    }
-
-    fn missing(&self, column: &str) -> TraceError {
-        self.error(column, "this row needs a value")
-    }
-
-    /// Reads every cell as if the row created a service.
-    fn arrival(&self) -> Result<Arrival, TraceError> {
-        let width = self.header.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
-        if let Some(index) = (width..self.cells.len()).find(|index| !self.cells[*index].is_empty()) {
-            let message = "this cell has no column name; quote values that contain the delimiter".into();
-            return Err(TraceError { line: self.line, column: index + 1, message });
-        }
-        Ok(Arrival {
-            at: self.quantity("time", Unit::Milliseconds)?.ok_or_else(|| self.missing("time"))?,
-            name: self.parse("name", &check_name)?.ok_or_else(|| self.missing("name"))?,
-            kind: self.parse("kind", &Kind::parse)?.unwrap_or_default(),
-            image: self.parse("image", &check_image)?,
-            replicas: self.quantity("replicas", Unit::Replicas)?.unwrap_or(1),
-            millicores: self.quantity("cpus", Unit::Millicores)?.unwrap_or(0),
-            mebibytes: self.quantity("memory", Unit::Mebibytes)?.unwrap_or(0),
-            lifetime: self.quantity("lifetime", Unit::Milliseconds)?.map(|lifetime| lifetime.max(MIN_GAP)),
+impl Entry {
+    fn read(row: &Row, number: usize, defaults: &Defaults) -> Result<Self, CellError> {
+        row.check_width()?;
+        let time = |column| row.parse(column, &|cell| instant(row.sheet, cell));
+        let start = time("time")?.ok_or_else(|| row.missing("time"))?;
+        let name = match &defaults.prefix {
+            Some(prefix) => format!("{prefix}-{number}"),
+            None => row.parse("name", &check_name)?.ok_or_else(|| row.missing("name"))?,
+        };
+        let lifetime = match (row.quantity("lifetime", Unit::Milliseconds)?, time("end")?) {
+            (Some(_), Some(_)) => return Err(row.error("end", "give either an end or a lifetime")),
+            (_, Some(end)) if end.is_date != start.is_date => return Err(row.error("end", "written unlike the time")),
+            (_, Some(end)) if end.at < start.at => return Err(row.error("end", "before the time of arrival")),
+            (_, Some(end)) => Some((end.at - start.at).min(MAX_DURATION.as_millis())),
+            (lifetime, None) => lifetime,
+        };
+        let values = Arrival {
+            at: start.at,
+            name,
+            kind: row.parse("kind", &Kind::parse)?.unwrap_or(defaults.kind),
+            image: row.parse("image", &check_image)?,
+            replicas: row.quantity("replicas", Unit::Replicas)?.unwrap_or(1),
+            millicores: row.quantity("cpus", Unit::Millicores)?.unwrap_or(0),
+            mebibytes: row.quantity("memory", Unit::Mebibytes)?.unwrap_or(0),
+            gpus: row.gpus()?,
+            lifetime: lifetime.map(|lifetime| lifetime.max(MIN_GAP)),
             scalings: Vec::new(),
-        })
+            removal: None,
+        };
+        let action = match row.cell("action").unwrap_or("create").to_lowercase().as_str() {
+            "create" if values.kind == Kind::Job && values.lifetime.is_none() => {
+                return Err(row.missing(if row.sheet.has("end") { "end" } else { "lifetime" }));
+            }
+            "create" => Action::Create,
+            "scale" => row.cell("replicas").map(|_| Action::Scale).ok_or_else(|| row.missing("replicas"))?,
+            "remove" => Action::Remove,
+            other => return Err(row.error("action", &format!("expected create, scale or remove, found {other:?}"))),
+        };
+        let given = FIXED.map(|column| row.cell(column).is_some());
+        Ok(Self { line: row.line, action, values, is_date: start.is_date, given })
     }
 
     /// Applies a `scale` or `remove` row to the service that it names.
-    fn change(&self, service: &mut Arrival, values: &Arrival, remove: bool) -> Result<(), TraceError> {
-        let fixed = [
-            ("kind", values.kind != service.kind),
-            ("image", values.image != service.image),
-            ("cpus", values.millicores != service.millicores),
-            ("memory", values.mebibytes != service.mebibytes),
-            ("lifetime", values.lifetime != service.lifetime),
+    fn change(&self, service: &mut Arrival) -> Result<(), (&'static str, &'static str)> {
+        let values = &self.values;
+        let differs = [
+            values.kind != service.kind,
+            values.image != service.image,
+            values.millicores != service.millicores,
+            values.mebibytes != service.mebibytes,
+            values.gpus != service.gpus,
+            values.lifetime != service.lifetime,
+            values.lifetime.map(|it| values.at + it) != service.lifetime.map(|it| service.at + it),
         ];
-        if let Some((column, _)) = fixed.iter().find(|(column, differs)| *differs && self.cell(column).is_some()) {
-            return Err(self.error(column, "this cannot change after the service is created; leave it empty"));
+        if let Some(index) = (0..FIXED.len()).find(|index| differs[*index] && self.given[*index]) {
+            return Err((FIXED[index], "this cannot change after the service is created; leave it empty"));
         }
-        if service.kind == Kind::Job {
-            return Err(self.error("action", "a job cannot be scaled or removed"));
+        if service.kind == Kind::Job && self.action == Action::Scale {
+            return Err(("action", "a job cannot be scaled"));
         }
         if values.at < service.scalings.last().map_or(service.at, |(at, _)| *at) + MIN_GAP {
-            return Err(self.error("time", "the rows of one service must be at least 1s apart"));
+            return Err(("time", "the rows of one service must be at least 1s apart"));
         }
-        if remove {
-            service.lifetime = Some(values.at - service.at);
-        } else {
-            self.cell("replicas").ok_or_else(|| self.missing("replicas"))?;
-            service.scalings.push((values.at, values.replicas));
+        match self.action {
+            Action::Remove => service.removal = Some(values.at),
+            _ => service.scalings.push((values.at, values.replicas)),
         }
         Ok(())
     }
@@ -173,58 +151,115 @@ struct Services {
 }
 
 impl Services {
-    fn apply(&mut self, row: &Row, values: Arrival) -> Result<(), TraceError> {
-        let name = &values.name;
+    fn apply(&mut self, sheet: &Sheet, entry: Entry) -> Result<(), CellError> {
+        let (name, at) = (&entry.values.name, entry.values.at);
+        let error = |column, message: &str| sheet.error(entry.line, column, message);
         let existing = self.by_name.get(name).map(|index| &mut self.arrivals[*index]);
         let exists_at = |service: &Arrival, at| service.removal().is_none_or(|removal| at < removal);
-        match row.cell("action").unwrap_or("create").to_lowercase().as_str() {
-            "create" if existing.as_ref().is_some_and(|service| exists_at(service, values.at - MIN_GAP)) => {
-                Err(row.error("name", &format!("`{name}` already exists; use another name, or set `action` to scale")))
-            }
-            "create" if values.kind == Kind::Job && values.lifetime.is_none() => Err(row.missing("lifetime")),
-            "create" => {
-                self.by_name.insert(name.clone(), self.arrivals.len());
-                self.arrivals.push(values);
-                Ok(())
-            }
-            action @ ("scale" | "remove") => match existing.filter(|service| exists_at(service, values.at)) {
-                Some(service) => row.change(service, &values, action == "remove"),
-                None => Err(row.error("name", &format!("`{name}` does not exist at this time; create it first"))),
-            },
-            other => Err(row.error("action", &format!("expected create, scale or remove, found {other:?}"))),
+        if entry.action != Action::Create {
+            return match existing.filter(|service| exists_at(service, at)) {
+                Some(service) => entry.change(service).map_err(|(column, message)| error(column, message)),
+                None => Err(error("name", &format!("`{name}` does not exist at this time; create it first"))),
+            };
         }
+        if existing.is_some_and(|service| exists_at(service, at - MIN_GAP)) {
+            return Err(error("name", &format!("`{name}` already exists; use another name, or set `action` to scale")));
+        }
+        self.by_name.insert(name.clone(), self.arrivals.len());
+        self.arrivals.push(entry.values);
+        Ok(())
     }
 }
 
-/// Reads the first `window` milliseconds of a trace. Later rows are skipped if `truncate` is set, and errors otherwise.
-pub(super) fn parse(text: &str, window: i64, truncate: bool) -> Result<Vec<Arrival>, Vec<TraceError>> {
-    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
-    let header = Header::find(&text).map_err(|error| vec![error])?;
-    let (mut rows, mut errors) = (Vec::new(), Vec::new());
-    for (line, cells) in records(&text, header.delimiter).filter(|(line, _)| *line > header.line) {
-        let row = Row { header: &header, line, cells };
-        match row.arrival() {
-            Ok(values) if values.at <= window => rows.push((row, values)),
-            Ok(_) if truncate => {}
-            Ok(_) => {
-                errors.push(row.error("time", "after the end; increase `duration`, or set `until` to skip later rows"))
-            }
-            Err(error) => errors.push(error),
-        }
-    }
-    if rows.is_empty() && errors.is_empty() {
-        errors.push(TraceError {
-            line: header.line,
-            column: 1,
-            message: "there are no rows to run below the header".into(),
+/// The keys of a `[[workload]]` that describe its trace.
+pub(super) struct TraceKeys {
+    layout: Layout,
+    origin: Option<String>,
+}
+
+impl TraceKeys {
+    pub(super) fn read(file: &File, table: &Table) -> Self {
+        let origin = table.value("origin").map(|value| match value.get_ref() {
+            DeValue::String(text) => text.to_string(),
+            DeValue::Integer(number) => number.to_string(),
+            DeValue::Float(number) => number.to_string(),
+            DeValue::Datetime(date) => date.to_string(),
+            other => other.type_str().to_owned(),
         });
+        if origin.is_some() && !table.has("trace") {
+            let problem = Problem::new(table.span_of("origin"), "`origin` describes a trace, but there is none");
+            file.problem(problem.help("use `from` to set the time of the first arrival"));
+        }
+        Self { layout: Layout::read(file, table, "trace", &COLUMNS), origin }
     }
-    rows.sort_by_key(|(_, values)| values.at);
-    let mut services = Services::default();
-    // An unreadable row would make the later rows of its service look wrong too.
-    if errors.is_empty() {
-        errors.extend(rows.into_iter().filter_map(|(row, values)| services.apply(&row, values).err()));
+
+    /// The arrivals of the first `window` milliseconds, and notes on what was left out.
+    pub(super) fn load(
+        self,
+        file: &File,
+        table: &Table,
+        read: ReadFile,
+        window: i64,
+    ) -> Option<(Vec<Arrival>, Vec<String>)> {
+        let invalid = |key: &str, message: String| {
+            file.problem(Problem::new(table.span_of(key), format!("invalid `{key}`: {message}")));
+        };
+        let defaults = Defaults {
+            prefix: table.text("name").and_then(|it| check_name(&it.text).map_err(|error| invalid("name", error)).ok()),
+            kind: (table
+                .text("kind")
+                .and_then(|it| Kind::parse(&it.text).map_err(|error| invalid("kind", error)).ok()))
+            .unwrap_or_default(),
+        };
+        let (layout, required) = match table.has("name") {
+            true => (self.layout.without("name"), &["time"][..]),
+            false => (self.layout, &["time", "name"][..]),
+        };
+        let sheet = Sheet::open(file, table.text("trace")?, read, layout, required, &[])?;
+        let origin = match self.origin.as_deref() {
+            None => Origin::Zero,
+            Some("first") => Origin::FirstRow,
+            Some(text) => {
+                let expected = "expected \"first\", or a time as the trace writes it";
+                Origin::At(instant(&sheet, text).map_err(|_| invalid("origin", expected.into())).ok()?)
+            }
+        };
+        let (mut entries, mut errors) = (Vec::new(), Vec::new());
+        for (row, number) in sheet.rows().zip(1..) {
+            match Entry::read(&row, number, &defaults) {
+                Ok(entry) => entries.push(entry),
+                Err(error) => errors.push(error),
+            }
+        }
+        entries.sort_by_key(|entry| entry.values.at);
+        let start = match (origin, entries.first()) {
+            (Origin::At(start), _) => start,
+            (Origin::FirstRow, Some(first)) => Instant { at: first.values.at, is_date: first.is_date },
+            _ => Instant { at: 0, is_date: false },
+        };
+        let truncates = table.has("until");
+        entries.retain_mut(|entry| {
+            entry.values.at -= start.at;
+            let message = match entry.values.at {
+                _ if entry.is_date != start.is_date => "dates need an origin, such as origin = \"first\", in every row",
+                ..0 => "before the start; set `origin` to an earlier time, or to \"first\"",
+                at if at <= window => return true,
+                _ if truncates => return false,
+                _ if origin == Origin::Zero => {
+                    "after the end; increase `duration`, set `until` to skip later rows, or set origin = \"first\""
+                }
+                _ => "after the end; increase `duration`, or set `until` to skip later rows",
+            };
+            errors.push(sheet.error(entry.line, "time", message));
+            false
+        });
+        let is_empty = entries.is_empty();
+        let mut services = Services::default();
+        // An unreadable row would make the later rows of its service look wrong too.
+        if sheet.tolerates(&errors) {
+            errors.extend(entries.into_iter().filter_map(|entry| services.apply(&sheet, entry).err()));
+        }
+        let is_empty = is_empty || (sheet.tolerates(&errors) && services.arrivals.is_empty());
+        Some((services.arrivals, sheet.finish(file, errors, is_empty)?))
     }
-    errors.truncate(MAX_PROBLEMS_SHOWN);
-    if errors.is_empty() { Ok(services.arrivals) } else { Err(errors) }
 }

@@ -2,11 +2,11 @@
 
 use super::{references, spec};
 use crate::engine::Seed;
-use crate::engine::limits::{MAX_SERVICES, MAX_TASKS};
+use crate::engine::limits::{MAX_SERVICES, MAX_STORED_JOBS, MAX_TASKS};
 use crate::swarm::api::{self, ApiError, Code, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{Endpoint, JobStatus, Mode, PortConfig, Service, ServiceKey, UpdateState, UpdateStatus};
-use crate::swarm::store::{ChangeReason, State, Transaction};
+use crate::swarm::store::{ChangeReason, ServiceTotals, State, Transaction};
 use std::sync::Arc;
 
 /// Looks up a service by ID, then name, then unique ID prefix.
@@ -15,8 +15,8 @@ use std::sync::Arc;
 ///
 /// The engine's "not found" or "ambiguous" error.
 pub fn find(state: &State, name: &str) -> Result<Arc<Service>, ApiError> {
-    let by_id = state.services.values().find(|service| service.id.text() == name);
-    let by_name = || state.services.values().find(|service| &**service.name() == name);
+    let by_id = state.services_called(name).find(|service| service.id.text() == name);
+    let by_name = || state.services_called(name).find(|service| &**service.name() == name);
     if let Some(service) = by_id.or_else(by_name) {
         return Ok(service.clone());
     }
@@ -41,7 +41,7 @@ pub fn create(spec: &api::ServiceSpec, tx: &mut Transaction, ids: &mut Ids, seed
     check_ports(&spec.task.ports, None, tx.state())?;
     references::check_ingress(&spec, tx.state())?;
     references::resolve(&mut spec, tx.state())?;
-    if tx.state().services.values().any(|service| service.name().eq_ignore_ascii_case(&spec.name)) {
+    if tx.state().services_called(&spec.name).any(|service| service.name().eq_ignore_ascii_case(&spec.name)) {
         return Err(ApiError::grpc(
             Code::AlreadyExists,
             format!("name conflicts with an existing object: service {} already exists", spec.name),
@@ -118,14 +118,15 @@ fn next_job_iteration(service: &mut Service, tx: &Transaction) {
 
 /// Rejects a new or grown service that would exceed the simulator's limits. Shrinking is always allowed.
 fn check_limits(mode: Mode, replaces: Option<&Service>, state: &State) -> Result<(), ApiError> {
-    let tasks = |mode: Mode| match mode {
-        Mode::Replicated { replicas: count } | Mode::ReplicatedJob { total: count, .. } => u64::from(count),
-        Mode::Global | Mode::GlobalJob => state.nodes.len() as u64,
-    };
+    let tasks = |mode: Mode| ServiceTotals::of(mode).tasks(state.nodes.len());
     let added = tasks(mode).saturating_sub(replaces.map_or(0, |service| tasks(service.spec.mode)));
-    let total = added + state.services.values().map(|service| tasks(service.spec.mode)).sum::<u64>();
-    let exceeded = if replaces.is_none() && state.services.len() >= MAX_SERVICES {
+    let stored = state.service_totals();
+    let total = added + stored.tasks(state.nodes.len()).saturating_sub(stored.completions);
+    let is_new = replaces.is_none();
+    let exceeded = if is_new && !mode.is_job() && state.services.len() - stored.jobs as usize >= MAX_SERVICES {
         format!("the simulator's limit is {MAX_SERVICES} services; remove a service first")
+    } else if is_new && mode.is_job() && stored.jobs.max(stored.completions) >= MAX_STORED_JOBS {
+        format!("the simulator keeps at most {MAX_STORED_JOBS} jobs, and as many completed tasks; remove a job first")
     } else if added > 0 && total > MAX_TASKS {
         format!("{total} tasks in total exceed the simulator's limit of {MAX_TASKS}; use fewer replicas")
     } else {
@@ -258,6 +259,21 @@ mod tests {
 
     fn only_service(state: &State) -> Arc<Service> {
         state.services.values().next().expect("it was made").clone()
+    }
+
+    #[test]
+    fn a_service_is_found_by_name_and_id_until_it_is_removed() {
+        let mut state = state_with_service(job(None, None)).expect("a job");
+        let service = only_service(&state);
+        let (name, id) = (service.name().to_string(), service.id.text());
+        assert!([&*name, &*id, &id[..4]].iter().all(|text| find(&state, text).is_ok()));
+        assert!(find(&state, &name.to_uppercase()).is_err());
+        let shouted = api::ServiceSpec { name: name.to_uppercase(), ..spec(job(None, None)) };
+        assert!(write(&mut state, |tx, ids| create(&shouted, tx, ids, Seed(1))).is_err());
+        assert_eq!((state.service_totals().jobs, state.service_totals().tasks(3)), (1, 1));
+        write(&mut state, |tx, _| remove(&id, tx)).expect("it exists");
+        assert!(find(&state, &name).is_err() && find(&state, &id).is_err());
+        assert_eq!(state.service_totals(), ServiceTotals::default());
     }
 
     #[test]

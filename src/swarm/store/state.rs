@@ -1,6 +1,7 @@
-//! The store's contents at one Raft index, with indexes of tasks by service and by node.
+//! The store's contents at one Raft index, with indexes of services by name and of tasks by service and by node.
 
 use super::index::{ServiceTasks, TaskCounts};
+use super::services::{ServiceIndex, ServiceTotals};
 use super::table::Table;
 use crate::raft::{ConfChangeKind, MemberId};
 use crate::swarm::object::{
@@ -33,6 +34,7 @@ pub struct State {
     pub removed_members: Arc<BTreeSet<MemberId>>,
     /// Ids of removed nodes, which task listings still show.
     pub gone_nodes: Arc<Vec<(NodeKey, Id)>>,
+    service_index: ServiceIndex,
     tasks_of_service: Table<ServiceKey, Arc<ServiceTasks>>,
     tasks_of_node: Table<NodeKey, Arc<Vec<TaskKey>>>,
 }
@@ -109,6 +111,15 @@ pub enum Event {
 }
 
 impl State {
+    /// The services that may have this id, or this name in any case.
+    pub(crate) fn services_called(&self, text: &str) -> impl Iterator<Item = &Arc<Service>> {
+        self.service_index.candidates(text).filter_map(|key| self.services.get(key))
+    }
+
+    pub(crate) fn service_totals(&self) -> ServiceTotals {
+        self.service_index.totals
+    }
+
     /// Tasks of a service, oldest first.
     pub fn tasks_of_service(&self, service: ServiceKey) -> impl Iterator<Item = &Arc<Task>> {
         self.tasks_of_service
@@ -131,6 +142,7 @@ impl State {
 
     fn index_by_service(&mut self, old: Option<&Task>, new: Option<&Task>) {
         let Some(task) = old.or(new) else { return };
+        self.service_index.count_completion(old, new);
         let (before, after) = (TaskCounts::of(old), TaskCounts::of(new));
         let slot = new.map(|task| task.slot);
         let moved = slot != old.map(|task| task.slot);
@@ -218,9 +230,14 @@ impl State {
             Change::Service(service) => {
                 let old = self.services.get(service.key).cloned();
                 self.services.put(service.key, service.clone());
+                self.service_index.replace(old.as_deref(), Some(service));
                 Event::Service { old, new: Some(service.clone()) }
             }
-            Change::RemoveService(key) => Event::Service { old: self.services.remove(*key), new: None },
+            Change::RemoveService(key) => {
+                let old = self.services.remove(*key);
+                self.service_index.replace(old.as_deref(), None);
+                Event::Service { old, new: None }
+            }
             Change::Task(task) => {
                 let old = self.tasks.get(task.key).cloned();
                 self.index_by_service(old.as_deref(), Some(task));

@@ -1,18 +1,19 @@
 //! A copy-on-write table indexed by small typed keys.
 //!
-//! Rows are grouped into chunks and chunks into blocks, both behind `Arc`. A clone copies two pointers. The first
-//! change after it copies the block list, one block's pointers and one chunk's rows. Empty chunks and blocks are freed.
+//! Rows form chunks, chunks form blocks, and blocks form groups, all behind `Arc`. A clone copies two pointers. The first
+//! change after it copies the list of groups, and one group, block and chunk. Empty chunks and blocks are freed.
 
 pub use crate::swarm::object::key::Key;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-/// Number of rows per chunk, and of chunks per block.
+/// Number of rows per chunk, of chunks per block, and of blocks per group.
 const FANOUT: usize = 16;
 
 type Chunk<T> = [Option<T>; FANOUT];
 type Block<T> = [Option<Arc<Chunk<T>>>; FANOUT];
-type BlockList<T> = Vec<Option<Arc<Block<T>>>>;
+type Group<T> = [Option<Arc<Block<T>>>; FANOUT];
+type GroupList<T> = Vec<Option<Arc<Group<T>>>>;
 
 /// A map from sequential keys to rows. Keys are never reused.
 #[derive(Clone, Debug)]
@@ -27,18 +28,19 @@ pub struct Table<K, T> {
 #[derive(Clone, Debug)]
 struct Blocks<T> {
     first: Option<Arc<Block<T>>>,
-    rest: Option<Arc<BlockList<T>>>,
+    rest: Option<Arc<GroupList<T>>>,
 }
 
 impl<T> Blocks<T> {
-    fn rest(&self) -> &[Option<Arc<Block<T>>>] {
+    fn rest(&self) -> &[Option<Arc<Group<T>>>] {
         self.rest.as_ref().map_or(&[], |rest| rest)
     }
 
-    /// The entry for a block, or `None` if it is out of range.
+    /// A block, which may be empty, or `None` if it is out of range.
     #[inline]
-    fn get(&self, block: usize) -> Option<&Option<Arc<Block<T>>>> {
-        if block == 0 { Some(&self.first) } else { self.rest.as_ref()?.get(block - 1) }
+    fn get(&self, block: usize) -> Option<Option<&Block<T>>> {
+        let Some(index) = block.checked_sub(1) else { return Some(self.first.as_deref()) };
+        Some(self.rest().get(index / FANOUT)?.as_ref().and_then(|group| group[index % FANOUT].as_deref()))
     }
 
     /// The entry for a block, growing the list if needed.
@@ -50,10 +52,11 @@ impl<T> Blocks<T> {
     #[inline(never)]
     fn rest_entry_mut(&mut self, index: usize) -> &mut Option<Arc<Block<T>>> {
         let rest = Arc::make_mut(self.rest.get_or_insert_default());
-        while rest.len() <= index {
+        while rest.len() <= index / FANOUT {
             rest.push(None);
         }
-        &mut rest[index]
+        let group = rest[index / FANOUT].get_or_insert_with(|| Arc::new([const { None }; FANOUT]));
+        &mut Arc::make_mut(group)[index % FANOUT]
     }
 }
 
@@ -87,7 +90,7 @@ impl<K: Key, T: Clone> Table<K, T> {
     /// Returns the row, if it exists.
     pub fn get(&self, key: K) -> Option<&T> {
         let (block, chunk, row) = split_index(key.index());
-        self.blocks.get(block)?.as_ref()?[chunk].as_ref()?[row].as_ref()
+        self.blocks.get(block)??[chunk].as_ref()?[row].as_ref()
     }
 
     /// Inserts or replaces a row. A new key must be greater than all previous ones.
@@ -196,7 +199,11 @@ impl<K: Key, T> Table<K, Arc<T>> {
             std::slice::from_ref(&old.blocks.first),
             &mut diff_block,
         );
-        each_unshared(self.blocks.rest(), old.blocks.rest(), |index, new, old| diff_block(index + 1, new, old));
+        each_unshared(self.blocks.rest(), old.blocks.rest(), |group, new, old| {
+            each_unshared(entries(new), entries(old), |index, new, old| {
+                diff_block(group * FANOUT + index + 1, new, old);
+            });
+        });
     }
 }
 
@@ -231,7 +238,7 @@ mod tests {
             table.remove(TaskKey(key));
         }
         assert_eq!(table.iter().collect::<Vec<_>>(), [(TaskKey(999), &999)]);
-        let blocks = table.blocks.rest().iter().chain([&table.blocks.first]);
+        let blocks = table.blocks.rest().iter().flatten().flat_map(|group| group.iter()).chain([&table.blocks.first]);
         assert_eq!(blocks.flatten().flat_map(|block| block.iter().flatten()).count(), 1);
         table.remove(TaskKey(999));
         table.put(table.next_key(), 7);
@@ -245,11 +252,12 @@ mod tests {
         let before = table.clone();
         table.put(TaskKey(255), Arc::new(0));
         table.remove(TaskKey(256));
-        table.put(TaskKey(1100), Arc::new(0));
+        table.put(TaskKey(11_000), Arc::new(0));
         for (new, old) in [(&table, &before), (&before, &table)] {
             let mut changed = Vec::new();
             new.diff(old, &mut |key| changed.push(key.0));
-            assert_eq!(changed, [255, 256, 1100]);
+            assert_eq!(changed, [255, 256, 11_000]);
+            assert_eq!(table.iter().last().map(|(key, _)| key.0), Some(11_000));
         }
         assert_eq!((before.values().count(), before.get(TaskKey(256))), (600, Some(&Arc::new(256))));
     }

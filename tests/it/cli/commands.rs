@@ -137,7 +137,7 @@ fn invalid_scenarios() -> Vec<(&'static str, String, Vec<&'static str>)> {
         ),
         ("a step in the past", scenario("[[step]]\nat = \"-1s\"\nrun = \"hosts\"\n"), vec!["11:", "-1s"]),
         ("a step after the end", scenario("[[step]]\nat = \"2m\"\nrun = \"hosts\"\n"), vec!["11:", "2m", "40s"]),
-        ("a thousand years", scenario("").replace("40s", "8766000h"), vec!["3:12", "8766000h", "720h"]),
+        ("a thousand years", scenario("").replace("40s", "8766000h"), vec!["3:12", "8766000h", "9600h"]),
         ("more time than a number holds", scenario("").replace("40s", "99999999999999999999h"), vec!["3:12"]),
         (
             "a million replicas",
@@ -433,10 +433,10 @@ fn hosts_form_a_swarm_with_init_and_join() {
 #[test]
 fn reaching_the_time_limit_is_reported() {
     let run = run_program(&["shell", "--hosts", "1", "-c", "wait 999999h"]);
-    let text = "swarmlab: cannot wait that long: a simulation is limited to 720h0m0s\n";
+    let text = "swarmlab: cannot wait that long: a simulation is limited to 9600h0m0s\n";
     assert_eq!((run.stderr.as_str(), run.status), (text, Some(1)));
-    let run = run_program(&["shell", "--hosts", "1", "-c", "wait 719h; wait until false; hosts"]);
-    assert_eq!(run.stderr, "swarmlab: the virtual time limit of 720h0m0s has been reached\n");
+    let run = run_program(&["shell", "--hosts", "1", "-c", "wait 9599h; wait until false; hosts"]);
+    assert_eq!(run.stderr, "swarmlab: the virtual time limit of 9600h0m0s has been reached\n");
     assert_eq!(run.stdout, "");
 }
 

@@ -3,6 +3,7 @@
 mod command;
 mod experiments;
 mod metrics;
+mod traces;
 mod workloads;
 
 use swarmlab::scenario::Plan;
