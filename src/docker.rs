@@ -388,6 +388,7 @@ impl Client {
         match self.verb() {
             "events" | "attach" | "run" => true,
             "logs" => self.invocation.as_ref().is_some_and(|invocation| invocation.flags.is_set("follow")),
+            "stats" => self.invocation.as_ref().is_some_and(|invocation| !invocation.flags.is_set("no-stream")),
             _ => false,
         }
     }

@@ -15,6 +15,7 @@ mod nearest;
 mod object;
 pub mod reach;
 pub(crate) mod topology;
+mod usage;
 pub mod why;
 pub mod words;
 mod world;
@@ -28,10 +29,11 @@ use crate::swarm::world::load::RequestStats;
 
 #[doc(hidden)]
 pub use self::{FieldValue as Datum, ObjectList as Things, ObjectRef as Thing, WorldView as Observed};
-pub(crate) use fields::REQUESTS;
 pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
+pub(crate) use fields::{REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
+pub use usage::Usage;
 pub use world::WorldView;
 
 /// A shared immutable string.
@@ -294,6 +296,14 @@ pub trait View {
     /// Statistics of the requests that `load` has sent: all of them, or those of one scenario step.
     fn requests(&self, _step: Option<&str>) -> Option<&RequestStats> {
         None
+    }
+    /// The CPU use and the queues of a host, service, task or container.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the name selects nothing whose image has CPU keys.
+    fn usage(&self, name: &str) -> Result<Usage, String> {
+        usage::of(self.as_world().ok_or("CPU use is not available here")?, name)
     }
     /// The view at the start of the current lesson step, if there is one.
     fn before(&self) -> Option<&dyn View> {

@@ -16,6 +16,7 @@ policy_help_details =
     order. The highest score wins, and a node whose score fails ranks last.
       node.cpu, node.memory                    capacity, in millicores and MiB
       node.cpu_reserved, node.memory_reserved  reserved before this task
+      node.cpu_used                            millicores used in the last second
       node.tasks                               tasks of all services
       node.replicas, node.zone_replicas        this service on the node, in its zone
       node.failures                            this service, in the last 5 minutes

@@ -16,6 +16,7 @@ policy_help_details =
     Выбирается узел с наибольшей оценкой; узел с ошибкой в оценке идёт последним.
       node.cpu, node.memory                    ёмкость в миллиядрах и МиБ
       node.cpu_reserved, node.memory_reserved  зарезервировано до этой задачи
+      node.cpu_used                            занято миллиядер за последнюю секунду
       node.tasks                               задачи всех сервисов
       node.replicas, node.zone_replicas        реплики сервиса на узле и в его зоне
       node.failures                            сбои сервиса за последние 5 минут

@@ -34,6 +34,7 @@ pub mod service_update;
 pub mod stack;
 pub mod stack_deploy;
 pub mod stack_file;
+pub mod stats;
 pub mod swarm;
 pub mod swarm_ca;
 pub mod swarm_lock;

@@ -15,6 +15,7 @@ pub use message::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 
 use super::{Effect, Environment, Input};
 use crate::swarm::api::distribution::{self, Credentials, Operation};
+use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::time::rfc3339_fixed;
 use crate::swarm::api::{ApiError, EventsRequest, Failure, LogLine, Request, Response};
 use route::Endpoint;
@@ -51,6 +52,10 @@ fn log_format(tty: bool) -> BodyFormat {
 
 fn operation(operation: Operation) -> Request {
     distribution::ApiCall::Distribution(operation).encode()
+}
+
+fn sample(query: StatsQuery) -> Request {
+    distribution::ApiCall::Query(Query::Stats(query)).encode()
 }
 
 fn error_response(error: &ApiError) -> Step {
@@ -139,6 +144,7 @@ impl Exchange {
             }
             Endpoint::Engine(request) => return self.proceed(Phase::Main, request),
             Endpoint::Operation(requested) => return self.proceed(Phase::Main, operation(requested)),
+            Endpoint::Stats(query, _) => return self.proceed(Phase::Main, sample(query)),
             Endpoint::Query(query) => return self.proceed(Phase::Main, distribution::ApiCall::Query(query).encode()),
         };
         self.proceed(Phase::Probe, probe)
@@ -170,6 +176,7 @@ impl Exchange {
                 (Err(failure), _) => self.fail(failure),
                 (Ok(_), Phase::Credentials) => self.begin(),
                 (Ok(response), Phase::Probe) => self.after_probe(&response),
+                (Ok(response), _) if matches!(self.endpoint, Endpoint::Stats(..)) => self.send_stats(&response),
                 (Ok(response), Phase::Main) => (self.respond(&response, clock), None),
                 (Ok(response), Phase::Streaming) => self.continue_stream(&response, clock),
                 (Ok(response), Phase::Watching(watch)) => {
@@ -242,6 +249,18 @@ impl Exchange {
         self.phase = Phase::Streaming;
         let head = Some(ResponseHead::new(200, format, follow));
         self.stream((ResponsePart { head, ..ResponsePart::default() }, Some(request)))
+    }
+
+    /// Passes on a sample, and asks for the next one of a stream.
+    fn send_stats(&mut self, response: &Response) -> Step {
+        let (Endpoint::Stats(query, stream), Some(Value::Array(samples))) = (&self.endpoint, response.document())
+        else {
+            return error_response(&unexpected_response());
+        };
+        let next = stream.then(|| sample(StatsQuery { wait: 1, with_previous: true, ..query.clone() }));
+        let is_first = matches!(std::mem::replace(&mut self.phase, Phase::Streaming), Phase::Main);
+        let head = is_first.then(|| ResponseHead::new(200, BodyFormat::Json, *stream));
+        self.stream((ResponsePart { head, ..ResponsePart::default() }.with(0, self.json_lines(samples)), next))
     }
 
     /// The complete response of a call that is not a stream.

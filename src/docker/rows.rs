@@ -73,7 +73,8 @@ pub fn print(context: &mut Context, listing: &Listing, rows: &[Row], quiet: bool
     Ok(())
 }
 
-fn render(listing: &Listing, rows: &[Row], format: &str, quiet: bool) -> Result<String, String> {
+/// The text that [`print`] writes.
+pub fn render(listing: &Listing, rows: &[Row], format: &str, quiet: bool) -> Result<String, String> {
     let format = format.trim();
     let mut has_header = is_table(format);
     let template = match format {

@@ -7,6 +7,7 @@ mod containers;
 mod distribution;
 mod local;
 mod other;
+mod resources;
 mod run_flags;
 mod service;
 mod stack;
@@ -154,6 +155,10 @@ pub const COMMANDS: &[Command] = &[
     containers::CONTAINER_PRUNE,
     containers::CONTAINER_RUN,
     containers::RUN,
+    resources::CONTAINER_STATS,
+    resources::STATS,
+    resources::CONTAINER_UPDATE,
+    resources::UPDATE,
     containers::CONTAINER_TOP,
     containers::TOP,
     containers::CONTAINER_WAIT,

@@ -81,6 +81,9 @@ impl View for StepView<'_> {
     fn requests(&self, step: Option<&str>) -> Option<&RequestStats> {
         self.now.requests(step)
     }
+    fn usage(&self, name: &str) -> Result<crate::observe::Usage, String> {
+        self.now.usage(name)
+    }
     fn before(&self) -> Option<&dyn View> {
         Some(&self.before)
     }

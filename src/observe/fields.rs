@@ -231,14 +231,26 @@ pub(crate) const REQUESTS: Object = Object {
     name: "request summary",
     fields: &[
         field("total", Kind::Int, "number of requests sent by `load` whose result is known"),
-        field("failed", Kind::Int, "number of requests with no response within 3 s, or a status of 500 or above"),
+        field("failed", Kind::Int, "number of requests with no response in time, or a status of 500 or above"),
         field("success_rate", Kind::Double, "share of successful requests, from 0 to 1; unknown without requests"),
         field("latency_p50", Kind::Double, "median latency of successful requests, in seconds"),
         field("latency_p90", Kind::Double, "90th percentile of that latency"),
         field("latency_p95", Kind::Double, "95th percentile"),
         field("latency_p99", Kind::Double, "99th percentile"),
         field("latency_max", Kind::Double, "highest latency"),
+        field("latency_mean", Kind::Double, "mean latency"),
+        field("retries", Kind::Int, "number of attempts after the first of each request"),
         field("longest_outage", Kind::Double, "longest period with failures less than 2 s apart, in seconds"),
+    ],
+};
+
+/// The type of `usage(NAME)`.
+pub(crate) const USAGE: Object = Object {
+    name: "usage summary",
+    fields: &[
+        field("cpu", Kind::Double, "cores used during the last whole second"),
+        field("in_progress", Kind::Int, "number of requests that are being served"),
+        field("queued", Kind::Int, "number of requests that wait for a worker"),
     ],
 };
 
@@ -302,6 +314,7 @@ pub fn documentation() -> String {
         rows(object, &path, &mut out);
     }
     rows(&REQUESTS, "requests", &mut out);
+    rows(&USAGE, "usage(NAME)", &mut out);
     out
 }
 

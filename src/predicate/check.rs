@@ -10,7 +10,7 @@ use super::syntax::{Scope, first_world_access, macro_named, operator};
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
-use crate::observe::{Object, REQUESTS, nearest, roots};
+use crate::observe::{Object, REQUESTS, USAGE, nearest, roots};
 use std::collections::BTreeMap;
 
 type Checked = Result<(Node, Type), ConditionError>;
@@ -514,6 +514,7 @@ impl Checker<'_> {
                 (Function::Answer, !method && types.len() == 2 && text(&types[0]) && port, Type::Text)
             }
             "resolve" => (Function::Resolve, !method && types.len() == 2 && all_text(&types), Type::Text),
+            "usage" => (Function::Usage, !method && types.len() == 1 && all_text(&types), Type::Object(&USAGE)),
             "load" if self.scope != Scope::Scenario => {
                 let message = "`load` is only available in a scenario's expectations and measures".into();
                 return Err(error_at(span, message, Some("use `requests` for the totals of all loads".into())));

@@ -464,6 +464,7 @@ impl<'a> Evaluator<'a> {
                 Value::Text(self.view()?.answer(text(0)?, port)?)
             }
             Function::Resolve => Value::Text(self.view()?.resolve(text(0)?, text(1)?)?),
+            Function::Usage => traffic::usage(self.view()?.usage(text(0)?)?),
             Function::Requests => traffic::object(self.requests(args.first())?),
             Function::Ran => Value::Bool(self.view()?.typed(text(0)?, None, Some(true))?),
             Function::Refused => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), Some(false))?),

@@ -27,6 +27,7 @@ static NODE: Object = Object {
         field("memory", Double),
         field("cpu_reserved", Double),
         field("memory_reserved", Double),
+        field("cpu_used", Double),
         field("tasks", Int),
         field("replicas", Int),
         field("zone_replicas", Int),
@@ -60,6 +61,7 @@ fn read(object: &str, field: &str, input: &ScoreInput<'_>) -> Value {
         ("node", "memory") => mebibytes(node.description.memory_bytes),
         ("node", "cpu_reserved") => millicores(input.reserved.nano_cpus),
         ("node", "memory_reserved") => mebibytes(input.reserved.memory_bytes),
+        ("node", "cpu_used") => millicores(input.cpu_used),
         ("node", "tasks") => Value::Int(input.tasks.into()),
         ("node", "replicas") => Value::Int(input.replicas.into()),
         ("node", "zone_replicas") => Value::Int(input.zone_replicas.into()),
@@ -138,6 +140,10 @@ impl Scorer for Score {
 
     fn reads_zone_replicas(&self) -> bool {
         self.source.contains("zone_replicas")
+    }
+
+    fn reads_cpu_use(&self) -> bool {
+        self.used[0].1.iter().any(|field| &**field == "cpu_used")
     }
 
     fn score(&self, input: &ScoreInput<'_>) -> Result<Vec<f64>, String> {

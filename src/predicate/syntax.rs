@@ -110,6 +110,7 @@ pub(super) enum Function {
     Resolve,
     /// `requests` without an argument, `load(STEP)` with one.
     Requests,
+    Usage,
     Ran,
     Refused,
     Printed,
@@ -179,6 +180,11 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
         "resolve(TASK, NAME)",
         "the result of a DNS lookup inside a task such as web.1: the addresses, NXDOMAIN or SERVFAIL",
     ),
+    doc(
+        "usage",
+        "usage(NAME)",
+        "the CPU use and the queues of a host, service, task or container; unknown if its image has no CPU keys",
+    ),
     doc("load", "load(STEP)", "`requests` for one named step; only in a scenario's expectations and measures"),
 ];
 
@@ -224,6 +230,10 @@ pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
     }
     if let Kind::Call(Function::Spread, _) = node.kind {
         out.extend([Root::Services, Root::Nodes, Root::Tasks]);
+    }
+    if let Kind::Call(Function::Usage, _) = node.kind {
+        // CPU use changes between events too.
+        out.extend([Root::Containers, Root::Time]);
     }
     if let Kind::Call(Function::Answer | Function::Resolve, _) = node.kind {
         out.insert(Root::Reach);
@@ -311,8 +321,8 @@ pub(super) fn reads_requests(node: &Node) -> bool {
 
 /// The range of the first subexpression that reads the simulation's state.
 pub(super) fn first_world_access(node: &Node) -> Option<Range> {
-    use Function::{Answer, Requests, Resolve, Spread};
-    let reads = matches!(node.kind, Kind::Root(_) | Kind::Call(Spread | Answer | Resolve | Requests, _));
+    use Function::{Answer, Requests, Resolve, Spread, Usage};
+    let reads = matches!(node.kind, Kind::Root(_) | Kind::Call(Spread | Answer | Resolve | Requests | Usage, _));
     let mut found = reads.then_some(node.span);
     visit_children(node, &mut |child| found = found.or_else(|| first_world_access(child)));
     found

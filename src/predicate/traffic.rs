@@ -1,9 +1,9 @@
-//! The values of `requests` and `load(STEP)`.
+//! The values of `requests`, `load(STEP)` and `usage(NAME)`.
 
 use super::evaluate::Result;
 use super::value::{Key, Value};
 use crate::engine::Duration;
-use crate::observe::REQUESTS;
+use crate::observe::{REQUESTS, Usage};
 use crate::swarm::world::load::RequestStats;
 use std::sync::Arc;
 
@@ -22,6 +22,8 @@ pub(super) fn field(stats: &RequestStats, name: &str) -> Result<Value> {
         "latency_p95" => latency(950)?,
         "latency_p99" => latency(990)?,
         "latency_max" => latency(1_000)?,
+        "latency_mean" => stats.mean_latency().map(seconds).ok_or("no request has succeeded")?,
+        "retries" => count(stats.retries),
         "longest_outage" => seconds(stats.longest_outage),
         _ => return Err(format!("`requests` has no field `{name}`")),
     })
@@ -31,4 +33,11 @@ pub(super) fn field(stats: &RequestStats, name: &str) -> Result<Value> {
 pub(super) fn object(stats: &RequestStats) -> Value {
     let entry = |name: &str| Some((Key::Text(name.into()), field(stats, name).ok()?));
     Value::Map(Arc::new(REQUESTS.fields.iter().filter_map(|field| entry(field.name)).collect()))
+}
+
+pub(super) fn usage(usage: Usage) -> Value {
+    let count = |count: u64| Value::Int(i64::try_from(count).unwrap_or(i64::MAX));
+    let fields =
+        [("cpu", Value::Double(usage.cpu)), ("in_progress", count(usage.in_progress)), ("queued", count(usage.queued))];
+    Value::Map(Arc::new(fields.into_iter().map(|(name, value)| (Key::Text(name.into()), value)).collect()))
 }

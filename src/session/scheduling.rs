@@ -83,7 +83,7 @@ pub(crate) fn check_name(name: &str) -> Result<(), String> {
 }
 
 pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionError> {
-    Ok(Strategy::Custom { name: name.into(), scorer: Arc::new(Score::parse(source)?) })
+    Ok(Strategy::Custom { name: name.into(), scorer: Arc::new(Score::parse(source)?), cpu_used: Arc::default() })
 }
 
 impl Session {

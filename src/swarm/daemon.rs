@@ -58,6 +58,7 @@ use crate::swarm::api::Answer;
 use crate::swarm::client::RequestId;
 use crate::swarm::clock::Clock;
 use crate::swarm::component::Ids;
+use crate::swarm::cpu::HostCpu;
 use crate::swarm::network::view::View;
 use crate::swarm::object::{ContainerId, Id, NetworkKey, NodeDescription};
 use image::Catalogue;
@@ -94,6 +95,8 @@ pub(super) struct Context<'a> {
     /// The live nodes on an overlay network, according to this node.
     pub peers: &'a dyn Fn(NetworkKey) -> Vec<HostId>,
     pub ipvs: bool,
+    /// The host's CPU model, for a query.
+    pub cpu: Option<&'a HostCpu>,
     pub net: &'a Net,
     pub names: &'a [Arc<str>],
     pub seed: Seed,

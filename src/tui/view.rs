@@ -2,6 +2,7 @@
 
 mod cluster;
 pub mod compare;
+mod latency;
 mod network;
 mod raft;
 pub(super) mod scheduler;

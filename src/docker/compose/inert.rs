@@ -6,7 +6,7 @@ use crate::i18n::{Text, t};
 use serde_json::Value;
 
 /// Service keys that Docker acts on and the model only stores. `*` is any element or member.
-const NOT_MODELLED: &str = "cap_add cap_drop deploy.resources.limits.cpus deploy.resources.limits.pids dns_search isolation \
+const NOT_MODELLED: &str = "cap_add cap_drop deploy.resources.limits.pids dns_search isolation \
     networks.*.driver_opts oom_score_adj sysctls ulimits volumes.*.bind.propagation volumes.*.tmpfs.size";
 
 /// Service keys that Docker itself drops silently.
@@ -37,6 +37,9 @@ impl Project {
                 paths.split(' ').filter(|path| contains(&service, path)).map(|path| path.replace(".*", "")).collect()
             };
             messages.extend(used(IGNORED_BY_DOCKER).iter().map(|key| t!(assume_stack_ignores, key)));
+            messages.extend(
+                used("deploy.resources.limits.cpus").iter().map(|key| t!(load_limit_without_keys, setting = key)),
+            );
             inert.extend(used(NOT_MODELLED));
             let logging = &service["logging"];
             let driver = logging["driver"].as_str().filter(|driver| is_inert_log_driver(driver));

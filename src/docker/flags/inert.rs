@@ -5,11 +5,14 @@ use crate::i18n::{Text, t};
 use std::collections::BTreeSet;
 
 /// Flags that have no effect in any command, whatever their value.
-pub const FLAGS: &str = "annotation blkio-weight cap-add cap-drop cgroup-parent cgroupns cpu-period cpu-quota cpu-shares cpus \
+pub const FLAGS: &str = "annotation blkio-weight cap-add cap-drop cgroup-parent cgroupns \
     cpuset-cpus cpuset-mems device dns-option dns-option-add dns-option-rm dns-search dns-search-add external-ca ipc isolation \
-    limit-cpu limit-pids max-snapshots memory-reservation memory-swap memory-swappiness no-stdin oom-kill-disable oom-score-adj \
+    limit-pids max-snapshots memory-reservation memory-swap memory-swappiness no-stdin oom-kill-disable oom-score-adj \
     pid pids-limit privileged security-opt shm-size sig-proxy storage-opt sysctl sysctl-add sysctl-rm ulimit ulimit-add \
     ulimit-rm userns uts";
+
+/// Flags that have an effect only on images with CPU keys.
+const CPU_FLAGS: [&str; 5] = ["cpu-period", "cpu-quota", "cpu-shares", "cpus", "limit-cpu"];
 
 /// Fields of `--mount` and `--network` that have no effect.
 const FIELDS: &str = "bind-nonrecursive bind-propagation bind-recursive driver-opt gw-priority image-subpath ip6 link-local-ip \
@@ -76,6 +79,9 @@ pub fn assumptions(command: &str, flags: &ParsedFlags) -> Vec<Text> {
         if is_ignored_by_docker(command, flag, flags) {
             messages.push(t!(assume_docker_ignores, setting = format!("--{flag}")));
             continue;
+        }
+        if CPU_FLAGS.contains(&flag) {
+            messages.push(t!(load_limit_without_keys, setting = format!("--{flag}")));
         }
         if is_inert_in(command, flag) || (FLAGS.contains(flag) && FLAGS.split(' ').any(|inert| inert == flag)) {
             settings.push(format!("--{flag}"));

@@ -20,6 +20,8 @@ const TIMESTAMP_KEYS: &[&str] = &[
     "SystemTime",
     "Timestamp",
     "UpdatedAt",
+    "preread",
+    "read",
     "time",
     "timeNano",
 ];
@@ -118,6 +120,7 @@ pub(super) fn response(request: &Request, response: &Response, clock: i64) -> (u
 pub(super) fn operation(operation: &Operation, output: &ExecResult) -> (u16, Vec<Value>) {
     match operation {
         Operation::Authenticate(_) => (200, vec![json!({ "Status": "Login Succeeded" })]),
+        Operation::UpdateCpus(..) => (200, vec![json!({ "Warnings": null })]),
         Operation::Tag(..) => (201, Vec::new()),
         Operation::Commit(..) => (201, vec![json!({ "Id": output.stdout.trim() })]),
         Operation::Push(_) => {

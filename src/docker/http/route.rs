@@ -7,7 +7,7 @@ use super::watch::Goal;
 use super::{invalid, not_modelled};
 use crate::docker::command::distribution::image_name;
 use crate::swarm::api::distribution::{Credentials, Operation};
-use crate::swarm::api::query::Query;
+use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{ApiError, EventsRequest, ExecRequest, FileKind, Request, RotateFlags};
 use serde_json::Value;
 
@@ -18,6 +18,8 @@ pub(super) enum Endpoint {
     Operation(Operation),
     Query(Query),
     Watch(String, Goal),
+    /// The first sample, and whether more follow.
+    Stats(StatsQuery, bool),
 }
 
 /// The target of `POST /images/{name}/tag` and `POST /commit`, or `None` if there is no `repo`.
@@ -26,6 +28,22 @@ fn new_image_name(query: &Target) -> Result<Option<String>, ApiError> {
         ("", _) => Ok(None),
         (repository, "") => image_name(repository).map(Some).map_err(invalid),
         (repository, tag) => image_name(&format!("{repository}:{tag}")).map(Some).map_err(invalid),
+    }
+}
+
+/// The `NanoCpus` of an update. Clients send zero values for the settings that they leave alone.
+fn updated_cpus(body: &str) -> Result<i64, ApiError> {
+    fn is_set(value: &Value) -> bool {
+        match value {
+            Value::Object(fields) => fields.values().any(is_set),
+            _ => ![Value::Null, 0.into(), "".into(), Value::Array(Vec::new())].contains(value),
+        }
+    }
+    let body = body.parse::<Value>().map_err(|error| invalid(format!("invalid JSON: {error}")))?;
+    let mut fields = body.as_object().into_iter().flatten();
+    match fields.find(|(key, value)| !key.eq_ignore_ascii_case("NanoCpus") && is_set(value)) {
+        Some((key, _)) => Err(not_modelled(&format!("updating {key}"))),
+        None => Field::root(&body).get("NanoCpus"),
     }
 }
 
@@ -44,6 +62,14 @@ pub(super) fn route(
             filters: query.filters()?,
         }),
         ("GET", ["containers", _, "json"]) => Endpoint::Query(Query::Container { id, size: query.flag("size") }),
+        ("GET", ["containers", _, "stats"]) => {
+            let stream = query.all("stream").next().is_none() || query.flag("stream");
+            let one_shot = query.api_version >= 41 && query.flag("one-shot");
+            // A single response needs two samples, and the first of a stream has no predecessor.
+            let (wait, with_previous) = if stream || one_shot { (0, false) } else { (2, true) };
+            Endpoint::Stats(StatsQuery { names: vec![id], all: false, wait, with_previous }, stream)
+        }
+        ("POST", ["containers", _, "update"]) => Endpoint::Operation(Operation::UpdateCpus(id, updated_cpus(body)?)),
         ("GET", ["images", "json"]) => Endpoint::Query(Query::Images(query.filters()?)),
         ("GET", ["images", name @ .., "json"]) => Endpoint::Query(Query::Image(name.join("/"))),
         ("GET", ["distribution", name @ .., "json"]) => Endpoint::Query(Query::Manifest(name.join("/"))),

@@ -78,7 +78,7 @@ pub(super) fn adjust_document(query: &Query, document: &mut Value, target: &Targ
         Query::Container { .. } => container(document, version),
         Query::Image(_) => image(document, version),
         Query::Images(_) => image_rows(document, version),
-        Query::Containers { .. } | Query::Manifest(_) => {}
+        Query::Containers { .. } | Query::Manifest(_) | Query::Stats(_) => {}
     }
 }
 

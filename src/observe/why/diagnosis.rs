@@ -16,6 +16,7 @@ mod membership;
 mod names;
 mod network;
 mod node;
+mod overload;
 mod placement;
 mod ports;
 mod proxy;

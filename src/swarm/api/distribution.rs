@@ -56,6 +56,8 @@ pub(crate) enum Operation {
     ImagePrune(BTreeMap<String, Vec<String>>),
     /// Returns a `usage::DiskUsage` as JSON.
     DiskUsage,
+    /// A container, and its new limit in nanocores.
+    UpdateCpus(String, i64),
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -92,6 +94,7 @@ impl Operation {
             }
             Self::PluginInstall(..) | Self::PluginChange(..) | Self::PluginList => "/plugins".into(),
             Self::ImagePrune(_) => "/images/prune".into(),
+            Self::UpdateCpus(container, _) => format!("/containers/{container}/update"),
             Self::DiskUsage => "/system/df".into(),
         }
     }

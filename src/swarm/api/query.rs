@@ -26,6 +26,20 @@ pub(crate) enum Query {
     Manifest(String),
     /// With every object, both in the lists of API 1.51 and under `Items`.
     DiskUsage,
+    /// Answered with a list of documents.
+    Stats(StatsQuery),
+}
+
+/// Asks for a sample of containers' resource use. The daemon takes samples at whole seconds.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct StatsQuery {
+    /// If empty, the running containers, or with `all` every one.
+    pub names: Vec<String>,
+    pub all: bool,
+    /// The number of whole seconds to wait for.
+    pub wait: u8,
+    /// Whether to include the sample before it.
+    pub with_previous: bool,
 }
 
 impl Query {
@@ -36,6 +50,7 @@ impl Query {
             Self::Container { id, .. } => format!("/containers/{id}/json"),
             Self::Images(_) => "/images/json".into(),
             Self::Image(name) => format!("/images/{name}/json"),
+            Self::Stats(query) => format!("/containers/{}/stats", query.names.join(",")),
             Self::DiskUsage => "/system/df".into(),
             Self::Manifest(name) => format!("/distribution/{name}/json"),
         }

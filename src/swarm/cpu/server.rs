@@ -97,7 +97,11 @@ impl Server {
         ((self.jobs.len() - self.backlog.len()) as u32, self.backlog.len() as u32)
     }
 
-    /// The requests that have not been released.
+    pub(crate) fn is_full(&self) -> bool {
+        self.jobs.len() >= self.workers + self.backlog_limit
+    }
+
+    /// The requests that have not been released, oldest first.
     pub(crate) fn requests(&self) -> impl ExactSizeIterator<Item = u64> {
         self.jobs.keys().copied()
     }
@@ -127,7 +131,7 @@ impl Server {
 
     /// Accepts a request that computes for `work` and then sleeps. Returns false if the backlog is full.
     pub(crate) fn submit(&mut self, request: u64, work: Duration, sleep: Duration, now: Time) -> bool {
-        if self.jobs.len() >= self.workers + self.backlog_limit {
+        if self.is_full() {
             return false;
         }
         self.jobs.insert(request, Job { work, sleep, arrived: now, admitted: None, computed: None });
@@ -149,12 +153,14 @@ impl Server {
         }
     }
 
-    /// Frees the worker of a request that has been served.
-    pub(crate) fn release(&mut self, request: u64, now: Time) {
+    /// Frees the worker of a request that has been served. Returns whether another request has taken it.
+    pub(crate) fn release(&mut self, request: u64, now: Time) -> bool {
+        let waiting = self.backlog.len();
         if self.jobs.get(&request).is_some_and(|job| job.computed.is_some()) {
             self.jobs.remove(&request);
             self.admit(now);
         }
+        self.backlog.len() < waiting
     }
 
     /// Makes a served request due again as soon as the container is not frozen.

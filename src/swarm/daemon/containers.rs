@@ -4,6 +4,7 @@ mod create;
 mod inspect;
 mod lifecycle;
 mod list;
+mod stats;
 
 use super::Daemon;
 use super::engine::networking::bound_ports;

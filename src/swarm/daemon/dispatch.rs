@@ -48,6 +48,7 @@ impl Daemon<'_> {
             Query::Container { id, size } => Ok(self.container_document(self.find_container(id)?, *size)),
             Query::Images(filters) => self.image_rows(filters).map(Value::Array),
             Query::Image(name) => self.image_document(name),
+            Query::Stats(query) => self.stats(query, self.cx.cpu),
             Query::DiskUsage => self.disk_usage_document(),
             Query::Manifest(name) => self.manifest_document(name, client),
         }

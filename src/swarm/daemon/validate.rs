@@ -8,7 +8,7 @@
 mod capabilities;
 pub(super) mod executable;
 mod logging;
-mod resources;
+pub(super) mod resources;
 mod runtime;
 mod start;
 pub(super) mod volumes;

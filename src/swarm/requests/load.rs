@@ -4,6 +4,7 @@ mod arrivals;
 pub(crate) mod balancer;
 mod retries;
 mod stats;
+mod timeline;
 
 use super::RequestDetails;
 use crate::engine::{Duration, Time};
@@ -203,10 +204,16 @@ impl Load {
 
     fn record(&mut self, result: RequestResult, traffic: &mut Traffic) {
         traffic.totals(self.terminal).chain([&mut self.stats]).for_each(|stats| stats.record(result));
+        traffic.timeline.record(result);
     }
 
-    pub(crate) fn record_success(&mut self, endpoint: Endpoint, latency: Duration, traffic: &mut Traffic) {
-        self.record(RequestResult::Served(latency), traffic);
+    pub(crate) fn record_success(
+        &mut self,
+        endpoint: Endpoint,
+        (sent, latency): (Time, Duration),
+        traffic: &mut Traffic,
+    ) {
+        self.record(RequestResult::Served { sent, latency }, traffic);
         *self.served_by.entry(endpoint).or_default() += 1;
     }
 

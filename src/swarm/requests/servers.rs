@@ -20,6 +20,10 @@ impl Servers {
         self.hosts.is_empty()
     }
 
+    pub(crate) fn hosts(&self) -> impl Iterator<Item = (HostId, &HostCpu)> {
+        self.hosts.iter().map(|(host, cpu)| (*host, &**cpu))
+    }
+
     pub(crate) fn host(&self, host: HostId) -> Option<&HostCpu> {
         self.hosts.get(&host).map(Arc::as_ref)
     }

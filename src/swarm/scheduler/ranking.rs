@@ -95,7 +95,7 @@ impl Ranking {
 
     /// The error of a user-defined score for this node, if it has one.
     pub(super) fn error(&self, info: &NodeInfo, load: Load) -> Option<String> {
-        let Strategy::Custom { scorer, name } = &self.strategy else { return None };
+        let Strategy::Custom { scorer, name, .. } = &self.strategy else { return None };
         let (error, node) = (self.custom_score(&**scorer, info, load).err()?, &info.node.description.hostname);
         Some(format!("{name} for service {} on node {node}: {error}", self.task.service_name))
     }
@@ -109,7 +109,12 @@ impl Ranking {
     }
 
     fn custom_score(&self, scorer: &dyn Scorer, info: &NodeInfo, load: Load) -> Result<Vec<f64>, String> {
+        let cpu_used = match &self.strategy {
+            Strategy::Custom { cpu_used, .. } => cpu_used.get(&info.node.host).copied(),
+            _ => None,
+        };
         scorer.score(&ScoreInput {
+            cpu_used: cpu_used.unwrap_or(0),
             task: &self.task,
             node: &info.node,
             zone: zone(&info.node),

@@ -4,7 +4,9 @@
 
 use super::Policy;
 use crate::i18n::{Text, t};
+use crate::net::HostId;
 use crate::swarm::object::{Node, Resources, Task};
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
@@ -22,6 +24,8 @@ pub(crate) enum Strategy {
     Custom {
         name: Arc<str>,
         scorer: Arc<dyn Scorer>,
+        /// The nanocores that each host used in the last whole second, if the score reads them.
+        cpu_used: Arc<BTreeMap<HostId, i64>>,
     },
 }
 
@@ -32,6 +36,8 @@ pub(crate) trait Scorer: Debug + Send + Sync + RefUnwindSafe {
 
     /// Whether placing a task can change the score of the other nodes in its zone.
     fn reads_zone_replicas(&self) -> bool;
+
+    fn reads_cpu_use(&self) -> bool;
 
     /// Returns one to [`MAX_SCORE_TERMS`] finite numbers. They are compared in order, and the highest wins.
     fn score(&self, input: &ScoreInput<'_>) -> Result<Vec<f64>, String>;
@@ -46,6 +52,7 @@ pub(crate) struct ScoreInput<'a> {
     pub(crate) node: &'a Node,
     pub(crate) zone: &'a str,
     pub(crate) reserved: Resources,
+    pub(crate) cpu_used: i64,
     pub(crate) tasks: u32,
     pub(crate) replicas: u32,
     pub(crate) zone_replicas: u32,
@@ -94,7 +101,7 @@ impl Strategy {
     /// The arguments of the `policy` command that selects it.
     pub(crate) fn definition(&self) -> String {
         match self {
-            Self::Custom { name, scorer } => format!("{name} = {}", scorer.source()),
+            Self::Custom { name, scorer, .. } => format!("{name} = {}", scorer.source()),
             _ => self.name().to_owned(),
         }
     }
@@ -108,7 +115,7 @@ impl Strategy {
             Self::Balanced => t!(policy_balanced),
             Self::PowerOfTwo => t!(policy_power_of_two),
             Self::ZoneAware => t!(policy_zone_aware),
-            Self::Custom { name, scorer } => t!(policy_custom, name, score = scorer.source()),
+            Self::Custom { name, scorer, .. } => t!(policy_custom, name, score = scorer.source()),
         }
     }
 

@@ -12,6 +12,10 @@ const LIMIT: usize = 200;
 impl Env {
     /// Records an assumption, unless an equal message is already recorded.
     pub(crate) fn assume(&mut self, message: Text) {
+        // The client cannot know whether any image has CPU keys.
+        if matches!(message, Text::Message("load_limit_without_keys", _)) && self.catalogue.has_cpu_profiles() {
+            return;
+        }
         let count = self.assumptions.len();
         if count <= LIMIT && !self.assumptions.contains(&message) {
             let message = if count == LIMIT { t!(assume_limit, limit = LIMIT) } else { message };

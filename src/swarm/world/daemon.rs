@@ -2,7 +2,9 @@
 
 use super::event::{ClientId, Event};
 use super::{DaemonState, Env, Host};
+use crate::engine::{Duration, Time};
 use crate::swarm::api::distribution::ApiCall;
+use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{Failure, NoAnswer, Request, Response};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::engine::EngineEvent;
@@ -26,6 +28,7 @@ impl Host {
             overlays: &self.network,
             peers: &peers,
             ipvs: env.settings.ipvs,
+            cpu: env.asking.servers.host(id),
             net: &env.net,
             names: &env.names,
             seed: env.seed,
@@ -64,6 +67,12 @@ impl Host {
         match self.daemon {
             DaemonState::Running if self.serves => match ApiCall::decode(request) {
                 ApiCall::Engine(_) => self.dispatch(request_id, request, false, env),
+                ApiCall::Query(Query::Stats(query)) if query.wait > 0 => {
+                    let second = (env.kernel.now() - Time::ZERO).as_secs() + i64::from(query.wait);
+                    let body = Arc::new(ApiCall::Query(Query::Stats(StatsQuery { wait: 0, ..query })).encode());
+                    let event = Event::Request { client, number, host: self.id, body };
+                    env.kernel.schedule(Time::ZERO + Duration::from_secs(second), event);
+                }
                 ApiCall::Query(query) => {
                     let document = self.with_daemon(env, |daemon| daemon.query(&query, client));
                     env.reply(

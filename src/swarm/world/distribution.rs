@@ -109,6 +109,10 @@ impl World {
                 let report = host.with_daemon(env, |daemon| daemon.prune_images(&Filters(filters)))?;
                 progress.output.stdout = json!(report).to_string();
             }
+            Operation::UpdateCpus(name, limit) => {
+                env.changes.containers += 1;
+                host.with_daemon(env, |daemon| daemon.update_cpus(&name, limit))?;
+            }
             Operation::DiskUsage => {
                 progress.output.stdout = json!(host.with_daemon(env, |daemon| daemon.disk_usage())).to_string();
             }

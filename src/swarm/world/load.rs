@@ -7,7 +7,7 @@
 
 use super::dataplane::NetworkAccess;
 use super::event::{ClientId, Event};
-use super::requests::{default_response_body, processing_time, response_fits_mtu};
+use super::requests::{default_response_body, processing_time, responds_alone};
 use super::{ClientEvent, RequestOrigin, World};
 use crate::engine::limits::MAX_REQUESTS_IN_FLIGHT;
 use crate::engine::{Duration, Time};
@@ -137,14 +137,13 @@ impl World {
         {
             queues = container.contents.server.cpu.queues();
             let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
-            if !queues
-                && container.behaviour.asks().next().is_none()
-                && container.proxy().is_none()
-                && response_fits_mtu(&container.behaviour, sent.bottleneck)
-                && latency <= timeout
-            {
+            if !queues && responds_alone(container, sent.bottleneck) && latency <= timeout {
                 if let Some(load) = self.env.asking.loads.get_mut(&number) {
-                    load.record_success(backend, attempt.delay + latency, &mut self.env.asking.traffic);
+                    load.record_success(
+                        backend,
+                        (now - attempt.delay, attempt.delay + latency),
+                        &mut self.env.asking.traffic,
+                    );
                     if count - attempt.index < MAX_ACCESS_LOG_ENTRIES as u64 {
                         load.access_log.push((now + latency, backend, source_address));
                     }
@@ -172,7 +171,7 @@ impl World {
         if let Outcome::Answered(response) = outcome
             && !response.is_error()
         {
-            load.record_success(response.by, now - first_sent, &mut self.env.asking.traffic);
+            load.record_success(response.by, (first_sent, now - first_sent), &mut self.env.asking.traffic);
             return self.finish_load_if_done(number);
         }
         let rng = || seed.key("load.backoff", &(number, attempt.index, attempt.retry));

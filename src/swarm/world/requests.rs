@@ -48,8 +48,15 @@ const HEADER_BYTES: i64 = 200;
 const MAX_CALL_DEPTH: u32 = 8;
 
 /// Whether an image's response fits the path's MTU. One that does not is dropped silently.
-pub(super) fn response_fits_mtu(image: &ImageBehaviour, bottleneck: Option<MtuBottleneck>) -> bool {
+fn response_fits_mtu(image: &ImageBehaviour, bottleneck: Option<MtuBottleneck>) -> bool {
     bottleneck.is_none_or(|bottleneck| image.page + HEADER_BYTES <= i64::from(bottleneck.fits))
+}
+
+/// Whether a server responds without asking another, and its response reaches the client.
+pub(super) fn responds_alone(container: &Container, bottleneck: Option<MtuBottleneck>) -> bool {
+    container.behaviour.asks().next().is_none()
+        && container.proxy().is_none()
+        && response_fits_mtu(&container.behaviour, bottleneck)
 }
 
 /// The response of a server that has no dependencies.

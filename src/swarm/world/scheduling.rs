@@ -14,6 +14,8 @@ use std::sync::Arc;
 pub(crate) struct Scheduling {
     /// The exact policy, of which [`Env::policy`] holds the family.
     pub(super) strategy: Option<Strategy>,
+    /// The second in which the CPU use in `strategy` was measured.
+    measured: Option<i64>,
     /// Each policy with the time of the first scheduler turn that used it.
     history: Arc<Vec<(Time, Strategy)>>,
     pub(crate) rebalancing: Rebalancing,
@@ -42,6 +44,17 @@ impl Env {
         Strategy::resolve(self.policy, self.scheduling.strategy.as_ref())
     }
 
+    /// Gives a score that reads the nodes' CPU use the latest measurements.
+    #[inline]
+    pub(super) fn refresh_score_inputs(&mut self) {
+        let Some(Strategy::Custom { scorer, cpu_used, .. }) = &mut self.scheduling.strategy else { return };
+        let now = self.kernel.now();
+        let second = (now - Time::ZERO).as_secs();
+        if self.scheduling.measured.replace(second) != Some(second) && scorer.reads_cpu_use() {
+            *cpu_used = Arc::new(self.asking.servers.hosts().map(|(host, cpu)| (host, cpu.meter.cores(now))).collect());
+        }
+    }
+
     /// Records the policy of a scheduler turn that begins now, for [`Scheduling::decided_by`].
     pub(super) fn record_scheduler_turn(&mut self) {
         let strategy = self.strategy();
@@ -55,7 +68,8 @@ impl World {
     /// Sets the policy and the rebalancer. `line` is the command, for the trace.
     pub(crate) fn set_scheduling(&mut self, strategy: Strategy, rebalancing: Rebalancing, line: &str) {
         self.fault(Fault::Policy(strategy.released_policy()), line).expect("a policy can be set in any state");
-        self.env.scheduling.strategy = Some(strategy);
+        (self.env.scheduling.strategy, self.env.scheduling.measured) = (Some(strategy), None);
+        self.env.refresh_score_inputs();
         if std::mem::replace(&mut self.env.scheduling.rebalancing, rebalancing) != rebalancing {
             for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {
                 Arc::make_mut(host).with_manager(&mut self.env, Manager::configure_rebalancer);

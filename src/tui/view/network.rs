@@ -45,6 +45,7 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     };
     let trace = traces.get(chosen.unwrap_or(0)).copied();
     let split = |rect: Rect, rows: u16| (Rect { height: rows.min(rect.height), ..rect }, below(rect, rows));
+    let area = super::latency::draw(cx, canvas, area);
     // Give surplus rows to the event list.
     let (area, rest) = split(area, if area.height >= MAX_HEIGHT + MIN_EVENT_ROWS { MAX_HEIGHT } else { area.height });
     if rest.height > 0 {

@@ -103,8 +103,11 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
     let bar = (inside.width / 10).clamp(4, 20) + u16::from(!wide && inside.width > 34) * 2;
     let gauge = bar + if wide { 6 } else { 1 };
     let cpu = inside.x + 2 + longest.min(inside.width / 4).max(4);
-    let count = cpu + 2 * gauge;
-    let starts = [inside.x + 1, cpu, cpu + gauge, count, count + 6, inside.right() + 1];
+    // Actual use is known only for the displayed time.
+    let shows_use = wide && past.is_none() && !env.asking.servers.is_empty();
+    let memory = cpu + gauge * (1 + u16::from(shows_use));
+    let count = memory + gauge;
+    let starts = [inside.x + 1, cpu, memory, count, count + 6, inside.right() + 1];
     let cell = |canvas: &mut Canvas<'_>, y: u16, column: usize, text: &str, style: StyleRole| {
         canvas.text(starts[column], y, (starts[column + 1] - 1).min(inside.right()), text, style);
     };
@@ -116,6 +119,12 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
     let headers = [t!(why_column_node), "CPU".into(), t!(scheduler_column_memory), t!(scheduler_column_tasks), result];
     for (column, header) in headers.iter().enumerate().filter(|_| inside.height > 0) {
         cell(canvas, inside.y, column, &labels.render(header), StyleRole::Strong);
+    }
+
+    if shows_use && inside.height > 0 {
+        for (x, header) in [(cpu, t!(load_column_reserved)), (cpu + gauge, t!(load_column_used))] {
+            canvas.text(x, inside.y, (x + gauge - 1).min(inside.right()), &labels.render(&header), StyleRole::Strong);
+        }
     }
 
     let selected = subjects.iter().position(|subject| Some(subject) == cx.selected);
@@ -139,14 +148,16 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
             if let Some(status) = status(cx, past.is_none().then_some(side.world), node) {
                 canvas.text(cpu, line.y, count - 1, &format!("{} {status}", canvas.theme.glyphs.down), StyleRole::Bad);
             } else {
-                for (column, percent) in (1..).zip(percentages) {
+                let used = side.world.host_cpu_cores(node.host) * 100 / node.description.nano_cpus.max(1);
+                let used = shows_use.then_some((cpu + gauge, used as usize));
+                for (x, percent) in [cpu, memory].into_iter().zip(percentages).chain(used) {
                     let filled =
                         (usize::from(bar) * percent + 50).div_euclid(100).clamp(usize::from(percent > 0), bar.into());
                     let [full, empty] = canvas.theme.glyphs.bar;
                     let number = if wide { format!("{percent:>4}%") } else { String::new() };
                     let (full, empty) = (full.repeat(filled), empty.repeat(usize::from(bar) - filled));
                     let style = if percent >= 90 { StyleRole::Waiting } else { StyleRole::Good };
-                    let rect = Rect { x: starts[column], width: gauge, ..line };
+                    let rect = Rect { x, width: gauge, ..line };
                     canvas.row(rect, 0, &[(&full, style), (&empty, StyleRole::Ghost), (&number, StyleRole::Plain)]);
                 }
             }

@@ -13,7 +13,10 @@ fn settings(lab: &Lab) -> Vec<String> {
 #[test]
 fn the_prompt_shows_each_assumption_once() {
     let result = Sandbox::empty("assume-once").run("shell --managers 1 --workers 0", &format!("{CREATE}\n{CREATE}\n"));
-    assert_eq!(result.stderr, "swarmlab: note: `--limit-cpu` is accepted, but its effect is not modelled\n");
+    assert_eq!(
+        result.stderr,
+        "swarmlab: note: `--limit-cpu` has no effect unless an image has the key `cpu` or `cpu_idle`\n"
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! CPU contention, queueing and the traffic of `load`.
 
 mod failures;
+mod observing;
 mod queueing;
 mod traffic;
 

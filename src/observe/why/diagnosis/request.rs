@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, argument, between, message_id};
-use super::{names, network, node, ports, proxy, service, storage};
+use super::{names, network, node, overload, ports, proxy, service, storage};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::reach::{outcome_text, place_text};
@@ -190,6 +190,9 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         let server = server.unwrap_or_else(|| place_text(cx.world, part.from));
         return diagnose(cx, &part).after(t!(cause_upstream_failed, server, url));
     }
+    if let Some(finding) = waited_too_long(cx, trace) {
+        return finding;
+    }
     let found = match (&trace.to, &trace.outcome) {
         (_, Some(Outcome::Answered(_))) => return answered(cx, trace),
         (Target::Name(name), _) => match client(cx, trace) {
@@ -209,6 +212,21 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         finding = finding.fact(t!(evidence_request_recovered)).rated(Severity::Note);
     }
     finding
+}
+
+/// The client gave up while the request was waiting in its server, or for room in the backlog.
+fn waited_too_long(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
+    let attempt = attempt(cx, trace).filter(|attempt| has_failed(trace) && attempt.cause().is_none())?;
+    let hop = attempt.hop("load_hop_unfinished").or_else(|| attempt.hop("load_hop_backlog_full"))?;
+    let current = server(cx, &attempt).and_then(|container| overload::of_container(cx, container));
+    let name = &attempt.steps.last()?.location;
+    Some(current.unwrap_or_else(|| {
+        let cause = match attempt.hop("load_hop_waiting") {
+            Some(waiting) => t!(cause_served_too_slowly, name, detail = Text::join([waiting, hop], "; ")),
+            None => t!(cause_served_too_slowly, name, detail = hop),
+        };
+        Finding::note(cause)
+    }))
 }
 
 /// What a proxy notes on a request's path about its own errors, the most specific first.

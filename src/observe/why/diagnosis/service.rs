@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id};
-use super::{command, configuration, deadlock, exit, failure, network, node, placement, request, stack};
+use super::{command, configuration, deadlock, exit, failure, network, node, overload, placement, request, stack};
 use crate::i18n::t;
 use crate::observe::WorldView;
 use crate::observe::why::{pending, rollout};
@@ -57,7 +57,13 @@ pub(super) fn shared_findings(cx: &Context<'_>, service: &Service) -> Vec<Findin
     let names = [&**service.name(), stack::of(service).unwrap_or_default()];
     let mut findings = Vec::from_iter(command::refused(cx, &names));
     findings.extend(update(cx, service));
-    findings.extend(request::current_failure(cx, &|trace| request::involves(cx, trace, service)));
+    let failure = request::current_failure(cx, &|trace| request::involves(cx, trace, service));
+    let overload = overload::of_service(cx, service);
+    let is_repeated = |overload: &Finding| {
+        failure.as_ref().is_some_and(|failure| message_id(&failure.cause) == message_id(&overload.cause))
+    };
+    findings.extend(overload.filter(|overload| !is_repeated(overload)));
+    findings.extend(failure);
     findings.extend(network::of_service(cx, service));
     findings.extend(configuration::RULES.iter().filter_map(|rule| rule(cx, service)));
     findings

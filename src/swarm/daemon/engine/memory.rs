@@ -34,7 +34,7 @@ fn time_to_kill(free: i128, growth: i128) -> Option<Duration> {
 }
 
 impl Container {
-    fn memory_limit(&self) -> Option<i64> {
+    pub(crate) fn memory_limit(&self) -> Option<i64> {
         self.limits().map(|limits| limits.memory_bytes).filter(|limit| *limit > 0)
     }
 
@@ -49,6 +49,12 @@ impl Container {
 
     fn declares_memory(&self) -> bool {
         self.behaviour.memory > 0 || self.behaviour.memory_growth > 0
+    }
+
+    /// The bytes that it uses now: what its image declares, and at least the image's minimum.
+    pub(crate) fn memory_in_use(&self, now: Time) -> i64 {
+        let declared = i64::try_from(self.memory_use(now).0).unwrap_or(i64::MAX);
+        if self.runs() && self.program.own { declared.max(self.contents.server.min_memory) } else { 0 }
     }
 
     /// The bytes that its server uses at a time, and their growth per second.

@@ -4,11 +4,12 @@
 //! Source: moby/swarmkit `template/` (`ExpandContainerSpec`, which covers only the environment, mounts and hostname);
 //! the `service create` reference, "Create services using templates".
 
-use super::{Container, Engine};
+use super::{Container, Engine, EngineContext, EngineOutbox, Owner};
 use crate::swarm::api::DnsConfig;
-use crate::swarm::object::{NodeDescription, TaskKey};
+use crate::swarm::object::{ContainerId, NodeDescription, TaskKey};
 use crate::swarm::store::State;
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
 /// The address of `host-gateway` in `--add-host`: the default bridge's gateway.
 const HOST_GATEWAY: Ipv4Addr = Ipv4Addr::new(172, 17, 0, 1);
@@ -21,6 +22,25 @@ impl Engine {
         let Some((_, task)) = self.preparing.get(&task) else { return };
         let service = store.and_then(|store| store.services.get(task.service));
         self.provision.expand(task, node, service.map(|service| &service.spec.api.labels));
+    }
+
+    /// `docker update --cpus`. A task's container changes its own copy of the spec, so the managers do not notice.
+    pub(crate) fn limit_cpus(
+        &mut self,
+        id: ContainerId,
+        nano_cpus: i64,
+        cx: &EngineContext<'_>,
+        out: &mut EngineOutbox,
+    ) {
+        match self.containers.get_mut(&id).filter(|_| nano_cpus > 0).map(|container| &mut container.owner) {
+            Some(Owner::Task(task)) => {
+                let spec = Arc::make_mut(&mut Arc::make_mut(&mut Arc::make_mut(task).spec).api);
+                spec.resources.get_or_insert_default().limits.get_or_insert_default().nano_cpus = nano_cpus;
+            }
+            Some(Owner::User(standalone)) => Arc::make_mut(&mut standalone.order).limits.nano_cpus = nano_cpus,
+            None => {}
+        }
+        self.emit_event(id, "update", cx, out);
     }
 }
 

@@ -33,7 +33,7 @@ fn verify_memory(limit: i64, host: &HostOptions) -> Check {
     })
 }
 
-fn verify_cpus(nano_cpus: i64, host: &HostOptions, cpus: i64) -> Check {
+pub(in crate::swarm::daemon) fn verify_cpus(nano_cpus: i64, host: &HostOptions, cpus: i64) -> Check {
     for (name, value) in [("Period", host.cpu_period), ("Quota", host.cpu_quota)] {
         reject_if(nano_cpus > 0 && value > 0, || {
             format!("Conflicting options: Nano CPUs and CPU {name} cannot both be set")

@@ -1,5 +1,6 @@
 //! Running totals of the requests that `load` sends: overall, and for each named scenario step.
 
+use super::timeline::Timeline;
 use super::{MAX_LATENCY_MICROS, OUTAGE_GAP};
 use crate::engine::{Duration, Time};
 use crate::swarm::requests::activity::Activity;
@@ -43,12 +44,11 @@ impl RequestStats {
     pub(super) fn record(&mut self, result: RequestResult) {
         self.total += 1;
         match result {
-            RequestResult::Served(latency) => {
+            RequestResult::Served { latency, .. } => {
                 self.latency_sum += i128::from(latency.as_nanos());
                 let empty =
                     || Arc::new(Histogram::new_with_bounds(1, MAX_LATENCY_MICROS, 2).expect("the bounds are valid"));
-                let micros = (latency.as_nanos().unsigned_abs() / 1_000).clamp(1, MAX_LATENCY_MICROS);
-                Arc::make_mut(self.latencies.get_or_insert_with(empty)).saturating_record(micros);
+                Arc::make_mut(self.latencies.get_or_insert_with(empty)).saturating_record(latency_micros(latency));
             }
             RequestResult::Failed { sent, next } => {
                 self.failed += 1;
@@ -63,9 +63,17 @@ impl RequestStats {
     }
 }
 
+/// A latency in the unit and the range of the histograms.
+pub(super) fn latency_micros(latency: Duration) -> u64 {
+    (latency.as_nanos().unsigned_abs() / 1_000).clamp(1, MAX_LATENCY_MICROS)
+}
+
 #[derive(Clone, Copy)]
 pub(super) enum RequestResult {
-    Served(Duration),
+    Served {
+        sent: Time,
+        latency: Duration,
+    },
     /// `next` is when the same load sends its next request.
     Failed {
         sent: Time,
@@ -77,6 +85,7 @@ pub(super) enum RequestResult {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traffic {
     pub(crate) overall: RequestStats,
+    pub(crate) timeline: Timeline,
     /// The latest requests of every kind, not only of loads.
     pub(crate) activity: Activity,
     /// By terminal number.

@@ -3,17 +3,19 @@
 //!
 //! Source: docs/load.md.
 
-use super::{MAX_CALL_DEPTH, OpenRequest, RETRANSMISSION_LIMIT, Stage, processing_time};
+use super::{MAX_CALL_DEPTH, OpenRequest, RETRANSMISSION_LIMIT, Stage, processing_time, responds_alone};
 use crate::engine::Duration;
 use crate::i18n::{Text, ToText, t};
 use crate::net::{EPHEMERAL, HostId, HostState};
 use crate::swarm::cpu::{Server, ServiceTimes};
-use crate::swarm::network::connection::{ConnectStep, Outcome};
+use crate::swarm::daemon::engine::access_log::has_access_log;
+use crate::swarm::network::connection::{ConnectStep, HttpPage, Outcome};
 use crate::swarm::network::path::{DropCause, PacketOutcome, Step};
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::world::event::Event;
 use crate::swarm::world::{Env, Host, World};
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
 /// A hop in a container.
 fn server_step(host: &Host, server: &Server, description: Text) -> Step {
@@ -64,8 +66,7 @@ impl Env {
 
     /// Frees the worker that a request holds, if it holds one.
     pub(super) fn release_worker(&mut self, at: Endpoint, number: u64) {
-        if let Some(server) = self.asking.servers.get_mut(at) {
-            server.release(number, self.kernel.now());
+        if self.asking.servers.get_mut(at).is_some_and(|server| server.release(number, self.kernel.now())) {
             self.reschedule_cpu(at.host);
         }
     }
@@ -138,8 +139,16 @@ impl World {
                 steps.into_iter().for_each(|step| open.connection.record_step(step));
             }
         }
-        if self.running_container(at).is_some_and(|container| container.proxy().is_some()) {
+        let (is_unread, bottleneck) = (!open.traced, open.connection.narrow);
+        let Some(container) = self.running_container(at) else { return };
+        if container.proxy().is_some() {
             self.proxy_request(number, at, source);
+        } else if is_unread && responds_alone(container, bottleneck) && !has_access_log(container) {
+            // Building the body would take a fifth of the request's time, and a load only counts the status.
+            let page = Arc::new(HttpPage { status: 200, text: String::new(), file: None, by: at, seen: source });
+            if !self.loses_response(number, at) {
+                self.env.wait_in_stage(number, now + return_latency, Stage::Done(Outcome::Answered(page)));
+            }
         } else if self.depth(number) >= MAX_CALL_DEPTH {
             self.build_response(number, at, source, return_latency, &[]);
         } else {
