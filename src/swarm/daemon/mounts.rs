@@ -81,7 +81,14 @@ fn verify_fields(mount: &Mount) -> Result<(), String> {
     verify_target(&mount.target)?;
     let propagation = mount.bind_options.as_ref().map_or("", |bind| &bind.propagation);
     let subpath = mount.volume_options.as_ref().map_or("", |volume| &volume.subpath);
-    let escapes = || subpath.starts_with('/') || !normalize_path(&format!("/root/{subpath}/x")).starts_with("/root/");
+    let escapes = || {
+        let descend = |depth: usize, part: &str| match part {
+            ".." => depth.checked_sub(1),
+            "" | "." => Some(depth),
+            _ => Some(depth + 1),
+        };
+        subpath.starts_with('/') || subpath.split('/').try_fold(0, descend).is_none()
+    };
     Err(match kind {
         "bind" | "image" if source.is_empty() => "field Source must not be empty".into(),
         "bind" if !matches!(propagation, "" | "private" | "rprivate" | "shared" | "rshared" | "slave" | "rslave") => {

@@ -86,6 +86,7 @@ fn docker_run_exits_like_docker() {
         ("--tmpfs x", 125, "invalid mount path: 'x' mount path must be absolute"),
         ("--mount type=tmpfs,src=a,dst=/x", 125, "field Source must not be specified"),
         ("--mount src=data,dst=/x,volume-subpath=../a", 125, "subpath must be a relative path within the volume"),
+        ("--mount src=data,dst=/x,volume-subpath=../root", 125, "subpath must be a relative path within the volume"),
         ("--mount src=data,dst=/x,volume-subpath=a", 127, "cannot access path /var/lib/docker/volumes/data/_data/a"),
         ("-v /srv/missing:/etc/passwd", 125, "Are you trying to mount a directory onto a file"),
         ("--cpus 1 --cpu-quota 5000", 125, "Nano CPUs and CPU Quota cannot both be set"),
