@@ -5,6 +5,7 @@
 //! is in `swarm`. See docs/architecture.md §4.
 
 mod admin;
+mod autoscale;
 mod calls;
 mod command_log;
 mod complete;
@@ -438,8 +439,9 @@ impl Session {
             | ClientEvent::Timer { client, .. }
             | ClientEvent::Heard { client, .. } => *client,
         };
-        if let Some(&terminal) = self.clients.get(&client) {
-            self.deliver(terminal, client, event);
+        match self.clients.get(&client) {
+            Some(&terminal) => self.deliver(terminal, client, event),
+            None => self.world.on_autoscaler_event(client, &event),
         }
     }
 }

@@ -11,6 +11,7 @@
 pub mod agent;
 pub mod allocator;
 pub mod api;
+pub(crate) mod autoscaler;
 pub mod ca;
 mod client;
 mod clock;

@@ -90,7 +90,7 @@ fn released_verb(command: LabCommand) -> Verb {
         LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => verb,
         LabCommand::Ssh(host) => Verb::On { host },
         LabCommand::Scheduling(SchedulingCommand::Policy(Some(Strategy::Docker(policy)))) => Verb::Policy(Some(policy)),
-        LabCommand::Scheduling(_) => Verb::Policy(None),
+        LabCommand::Scheduling(_) | LabCommand::Autoscale(_) => Verb::Policy(None),
     }
 }
 

@@ -74,6 +74,7 @@ pub(crate) fn summary_text(world: &World) -> Text {
     if world.env.scheduling.rebalancing.is_on() {
         lines.push(world.env.scheduling.rebalancing.description());
     }
+    lines.extend(world.autoscalers().map(|autoscaler| autoscaler.description()));
     lines.push(registry(world));
     Text::lines(lines)
 }

@@ -33,7 +33,7 @@ const SIGINT: i32 = 2;
 
 /// The programs that a host has besides the shell's own.
 pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
-    ["clear", "docker", "docker-machine", "ip", "ssh", "sudo", "watch", "why"]
+    ["autoscale", "clear", "docker", "docker-machine", "ip", "ssh", "sudo", "watch", "why"]
         .into_iter()
         .chain(admin::PROGRAMS)
         .chain(NETWORK_CLIENTS.iter().copied())
@@ -72,9 +72,14 @@ impl Session {
         }
     }
 
-    pub(super) fn new_client(&mut self, terminal: TerminalId) -> ClientId {
-        let client = ClientId(self.next_client);
+    /// A client that belongs to no terminal.
+    pub(super) fn allocate_client(&mut self) -> ClientId {
         self.next_client += 1;
+        ClientId(self.next_client - 1)
+    }
+
+    pub(super) fn new_client(&mut self, terminal: TerminalId) -> ClientId {
+        let client = self.allocate_client();
         self.clients.insert(client, terminal);
         client
     }
@@ -214,6 +219,7 @@ impl Session {
             "ip" => self.ip(id, args),
             "watch" => self.watch(id, args),
             "why" if is_restricted => terminal.reject(1, super::restriction::refused("why")),
+            "autoscale" => self.execute_verb(id, &exec.argv.join(" ")),
             "why" => self.run_why(id, args),
             "clear" if terminal.stdout_width().is_some() => terminal.print("\x1b[H\x1b[2J\x1b[3J"),
             "clear" => {}

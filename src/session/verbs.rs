@@ -25,7 +25,13 @@ impl Session {
     /// Runs a lab command whose variables have been expanded.
     pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
         self.log_start(id, text.split_whitespace().map(str::to_owned).collect());
+        self.execute_verb(id, text);
+    }
+
+    /// Like [`Self::run_verb`], for a command whose start is already in the log.
+    pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
         let result = match parse_command(text) {
+            Ok(LabCommand::Autoscale(command)) => self.run_autoscale(command).map(|text| Some(text.line())),
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
             Ok(LabCommand::Image(verb, keys)) => {

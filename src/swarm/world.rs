@@ -7,6 +7,7 @@ mod activity;
 mod agent;
 mod archive;
 mod assumptions;
+mod autoscaling;
 pub mod check;
 pub(crate) mod cluster;
 mod daemon;

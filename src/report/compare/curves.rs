@@ -92,10 +92,11 @@ impl<'a> Curves<'a> {
         let values = &self.axis.values;
         let widest = values.iter().map(|value| value.width()).max()?;
         let step = (COLUMNS / values.len()).max(widest.max(self.series) + 1);
-        if step * values.len() > MAX_COLUMNS {
+        let canvas_width = step * values.len();
+        if canvas_width > MAX_COLUMNS {
             return None;
         }
-        let mut canvas = vec![vec![' '; step * values.len()]; ROWS];
+        let mut canvas = vec![vec![' '; canvas_width]; ROWS];
         let row = |depth: f64| (depth * (ROWS - 1) as f64).round() as usize;
         let points = |series| {
             let place = move |(index, row): (usize, &Summary)| Some((index * step + series, row.value?));
@@ -132,9 +133,8 @@ impl<'a> Curves<'a> {
             legend.extend((0..self.series).map(|series| format!("{} {}", MARKERS[series], self.name(series))));
         }
         legend.extend(self.scale.is_logarithmic.then(|| "(logarithmic scale)".to_owned()));
-        if !legend.is_empty() {
-            lines.push(format!("{:margin$}   {}", "", legend.join("   ")));
-        }
+        let per_line = if legend.join("   ").width() <= canvas_width { legend.len().max(1) } else { 1 };
+        lines.extend(legend.chunks(per_line).map(|entries| format!("{:margin$}   {}", "", entries.join("   "))));
         Some(lines.iter().map(|line| format!("{}\n", line.trim_end())).collect())
     }
 

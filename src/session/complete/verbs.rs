@@ -50,6 +50,7 @@ impl Session {
         match plain {
             "HOST" => hosts(),
             "TASK" => tasks(),
+            "SERVICE" => services(),
             "SUBJECT" => {
                 let mut all = vec![
                     Completion::new("leader", "the current Raft leader"),

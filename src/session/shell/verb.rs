@@ -20,6 +20,7 @@ pub use crate::compat::shell::parse_verb as parse;
 pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
+pub(crate) use read::autoscale::AutoscaleCommand;
 pub(crate) use read::scheduling::SchedulingCommand;
 use std::net::Ipv4Addr;
 pub use variables::expand_variables;
@@ -58,6 +59,7 @@ pub(crate) enum LabCommand {
     Ssh(String),
     /// `policy` or `rebalance`.
     Scheduling(SchedulingCommand),
+    Autoscale(AutoscaleCommand),
 }
 
 /// A parsed lab command. The arguments of `policy` and `rebalance` are only partly represented.
@@ -408,6 +410,11 @@ impl Verb {
 /// with an option or a quote.
 pub(super) fn is_lab_command(line: &str, word: &str) -> bool {
     match word {
+        // The forms without settings are ordinary commands, so that an older script's function of this name still runs.
+        "autoscale" => {
+            let mut words = line.split(['\n', ';', '|', '&', '(', '{']).next().unwrap_or_default().split_whitespace();
+            words.next() == Some(word) && words.any(|word| word == "off" || word.contains('='))
+        }
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),
         "docker-machine" => line[14..].trim_start().strip_prefix("ssh").is_some_and(has_no_remote_command),
         "ssh" => has_no_remote_command(&line[3..]),

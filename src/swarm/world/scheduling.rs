@@ -1,5 +1,7 @@
 //! The lab's choice of scheduling policy and rebalancer, which applies to whichever manager leads.
 
+use super::autoscaling::AutoscalerClient;
+use super::event::ClientId;
 use super::record::TraceEvent;
 use super::{Env, Fault, World};
 use crate::engine::Time;
@@ -7,6 +9,7 @@ use crate::swarm::manager::Manager;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{ScoreErrors, Strategy};
 use crate::swarm::store::ChangeReason;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Scheduling settings and history that the public [`Env::policy`] cannot express.
@@ -22,6 +25,7 @@ pub(crate) struct Scheduling {
     /// Committed moves by the rebalancer.
     pub(crate) migrations: u64,
     pub(crate) score_errors: Option<ScoreErrors>,
+    pub(super) autoscalers: BTreeMap<ClientId, AutoscalerClient>,
 }
 
 impl Scheduling {

@@ -5,7 +5,7 @@ use super::{Source, assert_no_violations, modules_named, sources};
 /// The modules of `swarm`, lowest first.
 const ORDER: &str = "api client clock filesystem object store component ca allocator scheduler orchestrator rebalancer \
                      invariants dispatcher agent networkdb settings rpc controlapi logbroker manager network cpu \
-                     requests proxy daemon world control";
+                     requests autoscaler proxy daemon world control";
 
 /// The modules of `swarm` that a file in it names, by absolute or relative paths.
 fn modules_used(source: &Source) -> Vec<String> {

@@ -1,4 +1,5 @@
 //! Scheduling policies and their comparison.
 
+mod autoscaler;
 mod compare;
 mod policies;

@@ -84,6 +84,12 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
             t!(rebalance_help),
             "rebalance every=30s budget=2",
         ),
+        doc(
+            "autoscale",
+            &["[SERVICE]", "SERVICE max=N [min=N] [cpu=N%] [tolerance=N%] [window=DURATION]", "SERVICE off"],
+            t!(autoscale_help),
+            "autoscale web min=2 max=10 cpu=60%",
+        ),
         doc("registry", &["down|up [for HOST..]", "slow=DURATION"], t!(help_registry), "registry down for w1"),
         doc(
             "image",
@@ -212,6 +218,7 @@ fn details(verb: &str) -> Option<Text> {
             t!(policy_help_details, policies = Text::lines(Strategy::built_in().map(|policy| policy.description())))
         }
         "rebalance" => t!(rebalance_help_details),
+        "autoscale" => t!(autoscale_help_details),
         "image" => t!(help_image_details),
         "load" => t!(help_load_details),
         "why" => t!(help_why_details),

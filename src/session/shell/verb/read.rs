@@ -3,6 +3,7 @@
 //! Arguments are split at unquoted whitespace and are not expanded. Each error points at the offending argument and
 //! includes the command's usage. See docs/architecture.md §4.
 
+pub(super) mod autoscale;
 mod clock;
 mod request;
 pub(super) mod scheduling;
@@ -189,6 +190,7 @@ impl<'a> Reader<'a> {
         }
         let command = match doc.name {
             "policy" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
+            "autoscale" => LabCommand::Autoscale(self.autoscale()?),
             "open" => self.open()?,
             "load" => self.load()?,
             "image" => self.image()?,
