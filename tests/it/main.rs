@@ -7,6 +7,7 @@ mod cases;
 mod cli;
 mod compatibility;
 mod containers;
+mod diagram;
 mod docker;
 mod drill;
 mod drill_advice;

@@ -120,13 +120,19 @@ impl Builder<'_> {
                 fault: fault_of(host),
                 notes: self.notes(host, node),
                 raft: self.raft_state(host),
-                cpu: None,
+                cpu: self.cpu_percent(host),
                 tasks,
                 task_count,
                 differing,
             }
         };
         self.world.hosts().iter().map(|host| &**host).zip(tasks).map(card).collect()
+    }
+
+    /// The share of the host's CPUs that its containers used in the last second, if they used any.
+    fn cpu_percent(&self, host: &Host) -> Option<i64> {
+        let used = self.world.host_cpu_cores(host.id);
+        (used > 0).then(|| (used * 100 + host.description.nano_cpus / 2) / host.description.nano_cpus.max(1))
     }
 
     /// The role on the host's own disk, which is available without a leader.

@@ -30,6 +30,8 @@ pub(super) struct TaskChip {
     failed: u64,
     /// The requests that wait for a worker of the container.
     queued: u32,
+    /// CPU use in percent of one core, as in `docker stats`.
+    cpu: i64,
 }
 
 #[derive(Clone, Copy, PartialEq, Serialize)]
@@ -205,7 +207,8 @@ impl Builder<'_> {
             version: None,
             served: requests.served,
             failed: requests.failed,
-            queued: 0,
+            queued: endpoint.map_or(0, |endpoint| self.world.cpu_usage(endpoint).queued),
+            cpu: endpoint.map_or(0, |endpoint| self.world.cpu_cores(endpoint) / 10_000_000),
         }
     }
 }

@@ -172,6 +172,19 @@ fn seeking_to_a_marker_shows_its_fault_and_changes_no_recording() {
 }
 
 #[test]
+fn an_overloaded_task_shows_its_cpu_use_and_its_queue() {
+    let mut lab = swarm(1, 0);
+    assert_eq!(host(&cluster(&mut lab), "m1")["cpu"], Value::Null);
+    run(&mut lab, "image shop cpu=50ms concurrency=4", 0);
+    run(&mut lab, "docker service create -d --name shop --limit-cpu 1 -p 81:80 shop", 15);
+    run(&mut lab, "load m1:81 rate=40/s for=10s", 3);
+    let cluster = cluster(&mut lab);
+    let task = tasks(&cluster).find(|task| task["service"] == "shop").unwrap();
+    assert!(matches!((task["cpu"].as_u64(), task["queued"].as_u64()), (Some(99..=100), Some(50..=60))), "{task}");
+    assert_eq!(host(&cluster, "m1")["cpu"], 25);
+}
+
+#[test]
 fn a_large_cluster_counts_its_tasks_instead_of_listing_them() {
     let cluster = cluster(&mut swarm(1, 50));
     assert_eq!(tasks(&cluster).count(), 0);

@@ -18,7 +18,17 @@ import "./diagram.css";
 /** The size for which the diagram's text and spacing are designed. A small cluster in a larger space is magnified. */
 const DESIGN = { width: 860, height: 330 };
 
-export function Diagram({ lab, picture }: { lab: Lab; picture: Picture }) {
+/** A scenario's description is shown for this many of its milliseconds. */
+const INTRODUCTION = 10_000;
+
+interface Props {
+  lab: Lab;
+  picture: Picture;
+  /** Called when a menu entry prints to the console. */
+  onOutput?(): void;
+}
+
+export function Diagram({ lab, picture, onOutput }: Props) {
   const [opened, setOpened] = useState<{ menu: Menu; anchor: DOMRect }>();
 
   const open = async (element: SVGElement | HTMLElement) => {
@@ -29,7 +39,11 @@ export function Diagram({ lab, picture }: { lab: Lab; picture: Picture }) {
   };
   const onClose = (command: string) => {
     setOpened(undefined);
-    if (command) lab.send({ run: command });
+    const entry = opened?.menu.entries.find((entry) => entry.command === command);
+    if (entry) lab.send({ run: entry.command });
+    if (entry?.kind !== "explain") return;
+    onOutput?.();
+    document.querySelector(".console")?.scrollIntoView({ block: "nearest" });
   };
 
   return (
@@ -42,6 +56,7 @@ export function Diagram({ lab, picture }: { lab: Lab; picture: Picture }) {
         if (element) open(element).catch(report);
       }}
     >
+      {picture.about && picture.timeline.now < INTRODUCTION && <p class="diagram-about">{picture.about}</p>}
       <Status picture={picture} />
       <Canvas cluster={picture.cluster} now={picture.timeline.now} />
       <Legend cluster={picture.cluster} />
@@ -104,7 +119,7 @@ function Drawing({ cluster, now, width, height }: { cluster: Cluster; now: numbe
         viewBox={`0 0 ${layout.width} ${layout.height}`}
       >
         <Sides cluster={cluster} layout={layout} />
-        <Bands cluster={cluster} layout={layout} />
+        <Bands cluster={cluster} layout={layout} routes={routes} />
         {[...layout.cards].map(([name, card]) => (
           <HostCard key={name} card={card} colours={colours} needed={cluster.quorum?.needed ?? 0} />
         ))}

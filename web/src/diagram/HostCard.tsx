@@ -34,7 +34,7 @@ function describe({ fault, raft, role }: Host, needed: number): string[] {
   const term = `${name} · ${t("raft_term", { term: raft.term })}`;
   if (raft.role !== "candidate") return [term, name];
   const votes = t("raft_votes", { votes: raft.votes, needed });
-  return [`${term} · ${votes}`, `${name} · ${votes}`, name];
+  return [`${term} · ${votes}`, `${name} · ${votes}`, `${name} ${raft.votes}/${needed}`, name];
 }
 
 export function HostCard({ card, colours, needed }: Props) {
@@ -187,18 +187,15 @@ function TaskChip({ chip, host, colour }: { chip: Chip; host: string; colour?: n
   // The monospace font is 0.602 em wide.
   const letters = height < 13 ? 0 : Math.floor((width - indent - inset) / (size * 0.602));
   const local = task.name.replace(/^[^_]*_/, "");
-  const slot = local.match(/\.(\d+)$/)?.[1] ?? "";
-  const names = [
-    task.name,
-    local,
-    `${local.slice(0, Math.max(letters - slot.length - 1, 1))}.${slot}`.replace(/\.$/, ""),
-  ];
+  const service = local.replace(/\.\d+$/, "");
+  const names = [task.name, local, service, ...(letters >= 5 ? [`${service.slice(0, letters - 1)}…`] : [])];
   const tagged = version ? [...names.slice(0, 2).map((name) => `${name} :${version.tag}`), version.tag] : [];
   const text = [...tagged, ...names, local.slice(0, 1)].find((text) => text.length <= letters) ?? "";
   const isCentred = width <= 60;
   const counts = [
     { kind: "failed", text: task.failed ? `✗${compact(task.failed)}` : "" },
     { kind: "queued", text: task.queued ? `…${compact(task.queued)}` : "" },
+    { kind: "cpu", text: task.cpu ? `${task.cpu}%` : "" },
     { kind: "served", text: task.served ? `✓${compact(task.served)}` : "" },
   ].filter((count) => count.text);
   while (counts.length && text.length + counts.map((count) => ` ${count.text}`).join("").length > letters) counts.pop();
@@ -207,6 +204,7 @@ function TaskChip({ chip, host, colour }: { chip: Chip; host: string; colour?: n
     t(`task_${task.status}`),
     version && t(version.current ? "task_new_version" : "task_old_version", { tag: version.tag }),
     task.queued > 0 && t("task_queued", { count: task.queued }),
+    task.cpu > 0 && `CPU ${task.cpu}%`,
   ]
     .filter(Boolean)
     .join(", ");

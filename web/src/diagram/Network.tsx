@@ -3,7 +3,7 @@
 import { t } from "../messages";
 import { fitting, Glyph, type GlyphName, textWidth } from "./glyphs";
 import { centre, clamp, type Layout, type Point } from "./layout";
-import { arc, bow, middle, polyline, port, type Route, wallAfter } from "./paths";
+import { arc, bow, middle, polyline, port, type Route, upTo, wallAfter } from "./paths";
 import { target } from "./target";
 import type { Cluster, RaftLink } from "./types";
 
@@ -46,7 +46,7 @@ export function Sides({ cluster, layout }: Props) {
 }
 
 /** The bands and trunks, and each host's wire to them. */
-export function Bands({ cluster, layout }: Props) {
+export function Bands({ cluster, layout, routes }: Props & { routes: Route[] }) {
   const ports = cluster.services.flatMap((service) => service.ports).map((port) => `:${port}`);
   const name = t(cluster.quorum || ports.length ? "diagram_mesh" : "diagram_network");
   const cards = [...layout.cards.values()];
@@ -60,7 +60,13 @@ export function Bands({ cluster, layout }: Props) {
         const end = side.trunk + (isMirrored ? -1 : 1) * layout.band * 0.3;
         const start = side.client + ((isMirrored ? 1 : -1) * layout.band) / 2;
         const near = cards.filter((card) => card.host.side === index && card.band === first);
-        const room = Math.min(...near.map((card) => Math.abs(centre(card).x - end))) - 22;
+        // The label goes into the widest stretch of the band that no wire and no route crosses.
+        const stops = [start, end, ...near.map((card) => centre(card).x)].sort((a, b) => a - b);
+        const used = routes.flatMap(({ outer, inner }) => [outer, inner]).map((points) => points.map(({ x }) => x));
+        const stretches = stops.slice(1).map((right, index) => ({ left: (stops[index] ?? 0) + 14, right: right - 14 }));
+        const [free] = stretches
+          .filter(({ left, right }) => !used.some((xs) => Math.min(...xs) < right && Math.max(...xs) > left))
+          .sort((a, b) => Math.round(b.right - b.left) - Math.round(a.right - a.left) || b.left - a.left);
         return (
           <g key={side.x}>
             {side.bands.map((y) => (
@@ -83,14 +89,11 @@ export function Bands({ cluster, layout }: Props) {
                 height={last - first}
               />
             )}
-            <text
-              x={end + (isMirrored ? 11 : -11)}
-              y={first + 3.8}
-              font-size={11}
-              text-anchor={isMirrored ? "start" : "end"}
-            >
-              {fitting([[name, ...ports].join(" "), name], room, 11)}
-            </text>
+            {free && (
+              <text x={(free.left + free.right) / 2} y={first + 3.8} font-size={11} text-anchor="middle">
+                {fitting([[name, ...ports].join(" "), name], free.right - free.left, 11)}
+              </text>
+            )}
           </g>
         );
       })}
@@ -107,19 +110,24 @@ const MESSAGE_GLYPHS: Record<RaftLink["message"], GlyphName | null> = {
   lost: "cross",
 };
 
-/** The arc of each Raft link. One that crosses a partition ends at the wall. */
+/** The arcs of the Raft links, longest first. Of a sender's links across a wall, only the shortest is drawn. */
 export function raftArcs(cluster: Cluster, layout: Layout) {
-  return cluster.raftLinks.flatMap((link) => {
+  const arcs = cluster.raftLinks.flatMap((link) => {
     const [from, to] = [layout.cards.get(link.from), layout.cards.get(link.to)];
     if (from?.host.role !== "manager" || to?.host.role !== "manager") return [];
     const points = arc(layout, from, to);
     const [a, b] = [from.host.side, to.host.side];
-    if (a === b)
-      return [{ link, points, reached: link.message === "lost" ? points.slice(0, (points.length >> 1) + 1) : points }];
-    const wall = wallAfter(layout, a < b ? a : a - 1);
-    const crossing = points.findIndex(({ x }) => (a < b ? x >= wall : x <= wall));
-    return [{ link, points, reached: [...points.slice(0, crossing), { x: wall, y: points[crossing]?.y ?? 0 }] }];
+    const wall = a === b ? undefined : wallAfter(layout, a < b ? a : a - 1);
+    // The badge stands nearer to the receiver, where the arcs of one sender have parted.
+    const span = Math.abs(from.x - to.x);
+    const beforeBadge = points.slice(0, Math.ceil(points.length * (span > from.width * 1.5 ? 0.66 : 0.56)));
+    const toBadge = wall === undefined ? beforeBadge : upTo(points, wall);
+    return [{ link, points, span, wall, badge: toBadge.at(-1), reached: link.message === "lost" ? toBadge : points }];
   });
+  const isCovered = ({ link, wall, span }: (typeof arcs)[number]) =>
+    wall !== undefined &&
+    arcs.some((other) => other.link.from === link.from && other.wall === wall && other.span < span);
+  return arcs.filter((arc) => !isCovered(arc)).sort((a, b) => b.span - a.span);
 }
 
 export type RaftArc = ReturnType<typeof raftArcs>[number];
@@ -145,19 +153,18 @@ export function RaftLinks({ arcs }: { arcs: RaftArc[] }) {
   const order = (arc: RaftArc) => Number(arc.link.message !== "idle");
   return arcs
     .toSorted((a, b) => order(a) - order(b))
-    .map(({ link: { from, to, message }, points, reached }) => {
+    .map(({ link: { from, to, message }, points, reached, span, wall, badge }) => {
       const glyph = MESSAGE_GLYPHS[message];
       const label = `${t("link_between", { from, to })}: ${t(`raft_${message}`)}`;
-      const span = Math.abs((points[0]?.x ?? 0) - (points.at(-1)?.x ?? 0));
-      const text = span > 110 && message !== "lost" && arcs.length <= 3 ? t(`raft_${message}`) : undefined;
-      const at = message === "lost" ? reached.at(-1) : middle(points);
+      const hasRoom = span > 170 && arcs.length <= 3;
+      const text = hasRoom && message !== "lost" ? t(`raft_${message}`) : undefined;
       return (
         <g key={[from, to].sort().join(" ")} class={`link link-${message}`} {...target({ link: [from, to] }, label)}>
           <title>{label}</title>
-          <path class="link-reach" d={polyline(points)} />
-          {message === "lost" && <path class="link-rest" d={polyline(points)} />}
+          <path class="link-reach" d={polyline(reached)} />
+          {message === "lost" && wall === undefined && <path class="link-rest" d={polyline(points)} />}
           <path class="link-line" d={polyline(reached)} />
-          {glyph && at && <Badge at={at} glyph={glyph} text={text} />}
+          {glyph && badge && <Badge at={badge} glyph={glyph} text={text} />}
         </g>
       );
     });
@@ -169,7 +176,7 @@ export function FaultyLinks({ cluster, layout }: Props) {
     if (!a || !b) return null;
     const points = bow(a, b);
     const text = `${from} ${fault === "oneWay" ? "→" : "↔"} ${to}: ${label}`;
-    const shown = cluster.faultyLinks.length > 2 ? undefined : fitting([text, label], layout.width * 0.45, 10.5);
+    const shown = cluster.faultyLinks.length > 1 ? undefined : fitting([text, label], layout.width * 0.45, 10.5);
     return (
       <g key={`${from} ${to}`} class={`link link-${fault}`} {...target({ link: [from, to] }, text)}>
         <title>{text}</title>

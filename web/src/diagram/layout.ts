@@ -57,8 +57,8 @@ const SIDE_TITLE = 22;
 const WALL = 26;
 const NOTE_ROW = 20;
 /** Below this width, a card has a one-line header without its role. */
-export const WIDE_CARD = 132;
-const TALL_CARD = 84;
+const WIDE_CARD = 112;
+const TALL_CARD = 78;
 
 export const isRoomy = ({ width, height }: Box) => width >= WIDE_CARD && height >= TALL_CARD;
 export const centre = ({ x, y, width, height }: Box): Point => ({ x: x + width / 2, y: y + height / 2 });
@@ -81,8 +81,8 @@ export function layOut(cluster: Cluster, width: number, height: number): Layout 
   const [margin, padding] = [isNarrow ? 4 : 14, isSplit ? (isNarrow ? 4 : 10) : 0];
   const wall = isNarrow ? 12 : WALL;
   const arcs = managers > 1 ? clamp(height * 0.13, 30, 64) : 0;
-  const top = arcs + (isSplit ? SIDE_TITLE : 0) + 6;
-  const channel = clamp(height * (isDense ? 0.1 : 0.17), 28, 64);
+  const top = arcs + (isSplit ? SIDE_TITLE - (isNarrow ? 0 : 8) : 0) + 6;
+  const channel = clamp(height * (cluster.hosts.length > 12 ? 0.1 : 0.17), 28, 64);
   const band = clamp(channel - 22, 18, 28);
   const firstRow = managers ? 1 : 0;
 

@@ -46,7 +46,7 @@ export function wallAfter(layout: Layout, side: number) {
 }
 
 /** The part of a way before it first crosses the vertical line at `x`. */
-function upTo(points: Point[], x: number) {
+export function upTo(points: Point[], x: number) {
   const index = points.findIndex((point, index) => index > 0 && (point.x - x) * ((points[0]?.x ?? x) - x) <= 0);
   return index < 0 ? points : [...points.slice(0, index), { x, y: points[index]?.y ?? 0 }];
 }

@@ -58,6 +58,8 @@ export interface Task {
   served: number;
   failed: number;
   queued: number;
+  /** In percent of one core. */
+  cpu: number;
 }
 
 export interface Service {

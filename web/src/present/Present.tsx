@@ -25,6 +25,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
     // The mode also works in a window, where full screen is refused or missing.
     document.documentElement.requestFullscreen?.().catch(() => {});
     const onKeyDown = (event: KeyboardEvent) => {
+      if (event.key === "Enter" && event.target instanceof HTMLTextAreaElement) setShowsConsole(true);
       if (event.defaultPrevented || document.querySelector("dialog[open], .editor")) return;
       if (event.key === "Escape") close();
     };
@@ -75,7 +76,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
       {picture?.poll && <Votes lab={lab} poll={picture.poll} />}
       {picture && (
         <div class="present-stage">
-          <Diagram lab={lab} picture={picture} />
+          <Diagram lab={lab} picture={picture} onOutput={() => setShowsConsole(true)} />
           <Timeline lab={lab} picture={picture} />
         </div>
       )}

@@ -57,6 +57,7 @@ export function Timeline({ lab, picture }: { lab: Lab; picture: Picture }) {
         <span class="timeline-speed">{t("speed", { speed: lab.speed.value })}</span>
         {control("plus", "faster", () => lab.send("faster"))}
         <p class="timeline-event" title={picture.event ?? ""}>
+          {!lab.presenting.value && picture.step && <b>{picture.step}</b>}
           {picture.event}
         </p>
         {timeline.past && (
@@ -154,7 +155,7 @@ function Scrubber({ lab, lanes }: { lab: Lab; lanes: Lanes }) {
         <div class="lane lane-axis">
           {Array.from({ length: Math.ceil(end / interval) }, (_, index) => index * interval).map((time) => (
             <span key={time} class="tick" style={{ left: percent(time) }}>
-              {clock(time)}
+              {!lanes.markers.some(({ at }) => at > time - end / 50 && at < time + end / 10) && clock(time)}
             </span>
           ))}
           {lanes.markers.map(({ at, kind, text }) => (
