@@ -209,8 +209,8 @@ impl Incident {
         let view = WorldView(session.world());
         let (nodes, services) = view.nodes().zip(view.services()).ok_or(Unmet::Managers)?;
         for host in self.managers.iter().chain(&self.workers) {
-            // A host that has joined again is listed twice.
-            let node = nodes.iter().rfind(|node| *node.name == **host);
+            // A host that has joined again is listed twice, with the newer node first.
+            let node = nodes.iter().find(|node| *node.name == **host);
             if !node.is_some_and(|node| &*node.status == "ready" && &*node.availability == "active") {
                 return Err(Unmet::Node(host.clone()));
             }
