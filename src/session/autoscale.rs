@@ -11,7 +11,7 @@ impl Session {
     pub(super) fn run_autoscale(&mut self, command: AutoscaleCommand) -> Result<Text, Text> {
         match command {
             AutoscaleCommand::List if self.world.autoscalers().next().is_none() => Ok(t!(autoscale_none)),
-            AutoscaleCommand::List => Ok(Text::lines(self.world.autoscalers().map(Autoscaler::report))),
+            AutoscaleCommand::List => Ok(Text::join(self.world.autoscalers().map(Autoscaler::report), "\n")),
             AutoscaleCommand::Show(service) => self.autoscaler(&service).map(Autoscaler::report),
             AutoscaleCommand::Stop(service) => {
                 self.autoscaler(&service)?;
@@ -47,6 +47,6 @@ impl Session {
         }
         let client = self.allocate_client();
         self.world.start_autoscaler(client, autoscaler, manager);
-        Ok(Text::lines(lines))
+        Ok(Text::join(lines, "\n"))
     }
 }

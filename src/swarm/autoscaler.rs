@@ -79,10 +79,7 @@ impl Autoscaler {
 
     /// The rule, the outcome of the last sync and the last change.
     pub(crate) fn report(&self) -> Text {
-        let details = [self.status.clone()].into_iter().chain(self.last_change.clone());
-        Text::lines(
-            [self.description()].into_iter().chain(details.map(|line| Text::join([Text::from("  "), line], ""))),
-        )
+        Text::join([self.description(), self.status.clone()].into_iter().chain(self.last_change.clone()), "\n  ")
     }
 
     /// Gives up on an unanswered request. Returns whether there was one.

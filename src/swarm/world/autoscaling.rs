@@ -65,6 +65,7 @@ impl World {
             Action::Send(request) => Some(request),
             Action::Scale(request, line) => {
                 self.env.remark_command(self.env.kernel.current(), client.manager, line.into());
+                self.env.kernel.mark_notable();
                 Some(request)
             }
             Action::Failed if client.retries < self.manager_hosts().filter(|host| host.manages()).count() => {

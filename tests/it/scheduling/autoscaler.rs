@@ -102,7 +102,7 @@ fn it_survives_a_manager_but_stops_without_a_quorum() {
 fn why_names_the_autoscaler() {
     let mut lab = busy(1, 1, 0.4);
     let explanation = lab.run("autoscale web max=2; wait 30s; why web.2 --events").unwrap();
-    assert!(explanation.contains("`autoscale web max=2"), "{explanation}");
+    assert!(explanation.contains("web=2 # autoscale"), "{explanation}");
 }
 
 #[test]
