@@ -14,12 +14,14 @@ use unicode_width::UnicodeWidthStr;
 mod incident;
 mod miss;
 mod missing;
+mod panel;
 mod predictions;
 mod results;
 mod waiting;
 
 pub(super) use incident::Dialogue;
 pub(crate) use missing::field_labels;
+pub(crate) use panel::{PANEL_WIDTH, Panel};
 
 /// Default text width, in columns.
 const DEFAULT_WIDTH: usize = 78;
@@ -71,6 +73,8 @@ pub struct LessonPresenter {
     /// The lesson was restarted because it changed since the last attempt.
     changed: bool,
     next: Next,
+    /// Set while a graphical front end shows the lesson.
+    panel: Option<panel::PanelState>,
     /// Set if the lesson is a generated incident.
     incident: Option<Box<Dialogue>>,
 }
@@ -95,6 +99,7 @@ impl LessonPresenter {
             width: DEFAULT_WIDTH,
             live: false,
             changed: false,
+            panel: None,
             incident: None,
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
@@ -251,13 +256,19 @@ impl LessonPresenter {
     /// Like [`LessonPresenter::standing`], but at the viewed time, which may be in the past. Also returns the heading and
     /// footer.
     pub fn stood(&self, timeline: &Timeline) -> (String, [String; 2]) {
+        let (mut presenter, viewed) = self.at_viewed_time(timeline);
+        let text = presenter.standing(&viewed);
+        (text, [presenter.heading(), presenter.footing()])
+    }
+
+    /// Copies of the presenter and the timeline whose present is the viewed time.
+    fn at_viewed_time(&self, timeline: &Timeline) -> (Self, Timeline) {
         let (mut viewed, mut presenter) = (timeline.clone(), self.clone());
         if viewed.is_past() {
             viewed.fork();
         }
         presenter.guide.recall_to(viewed.present());
-        let text = presenter.standing(&viewed);
-        (text, [presenter.heading(), presenter.footing()])
+        (presenter, viewed)
     }
 
     fn render_phase(&mut self, timeline: &Timeline, full: bool) -> String {
@@ -269,6 +280,7 @@ impl LessonPresenter {
         let title = if new && !self.is_framed() { self.title() } else { String::new() };
         let flow = &self.guide.flow;
         match flow.phase() {
+            _ if self.has_panel() => String::new(),
             Phase::Intro => self.greeting(),
             Phase::Asks(index) => title + &self.question(index),
             Phase::Ready => {
@@ -300,15 +312,12 @@ impl LessonPresenter {
         }
         if let Phase::Asks(index) = self.guide.flow.phase() {
             if let Some(response) = self.handle_answer(timeline, index, typed) {
-                return InputResult::Told(response);
+                return InputResult::Told(if self.has_panel() { String::new() } else { response });
             }
             // No command is a single letter, so treat it as an invalid answer.
             if typed.chars().count() == 1 && typed != "?" {
-                return InputResult::Told(format!(
-                    "{}\n\n{}",
-                    self.message(t!(lesson_no_option)),
-                    self.question(index)
-                ));
+                let question = if self.has_panel() { String::new() } else { self.question(index) };
+                return InputResult::Told(format!("{}\n\n{question}", self.message(t!(lesson_no_option))));
             }
         }
         let awaiting_answer = matches!(self.guide.flow.phase(), Phase::Asks(_));
@@ -319,6 +328,8 @@ impl LessonPresenter {
         }
         let response = match word.as_str() {
             "" | "next" | "n" => self.advance(timeline),
+            "hint" | "h" if self.has_panel() => self.open_hint(timeline),
+            "solution" if self.has_panel() => self.open_solution(timeline),
             // A completed step shows its result instead of a hint.
             "hint" | "h" if self.guide.flow.phase() == Phase::Done => self.completion_text(timeline),
             "solution" if self.guide.flow.phase() == Phase::Done => {
@@ -480,6 +491,9 @@ impl LessonPresenter {
 
     /// The step's instructions and suggested commands.
     fn task(&self, timeline: &Timeline) -> String {
+        if self.has_panel() {
+            return String::new();
+        }
         let (Some(step), Some(step_text)) = (self.guide.flow.step(), self.step()) else { return String::new() };
         let mut text = format!("{}\n", self.wrapped(&self.interpolate(timeline, &step_text.text)));
         if step.challenge {

@@ -1,6 +1,7 @@
 //! The lesson pane, shown beside the view. The lesson handles typed lines before the lab does and tracks every event.
 //! An empty line advances the lesson, as in plain mode.
 
+mod panel;
 mod poll;
 
 use super::canvas::Canvas;
@@ -12,7 +13,7 @@ use super::table::below;
 use super::theme::StyleRole;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
-use crate::lesson::{IDLE_ADVANCE, InputResult, LessonPresenter, LessonText, PAGE, Phase};
+use crate::lesson::{IDLE_ADVANCE, InputResult, LessonPresenter, LessonText, PAGE, PANEL_WIDTH, Phase};
 use crate::session::{EnterOutcome, Stop, TerminalId, TravelError};
 use poll::{Vote, histogram, tally};
 use ratatui::layout::Rect;
@@ -249,6 +250,9 @@ impl Lab {
 
     /// The lesson pane's inner size, as (rows, columns).
     fn lesson_size(&self) -> (usize, usize) {
+        if self.lesson().is_some_and(LessonPresenter::has_panel) {
+            return (usize::MAX, PANEL_WIDTH);
+        }
         let pane = self.areas(self.size).map_or(Rect::default(), |layout| areas(layout.view, self).1);
         (usize::from(pane.height.saturating_sub(2)).max(2), usize::from(pane.width.saturating_sub(2)))
     }
@@ -338,6 +342,11 @@ impl Lab {
         let Some(pane) = &mut self.lesson else { return };
         if self.timeline.is_past() {
             pane.presenter.resize(width);
+            if pane.presenter.has_panel() {
+                // The panel is built for the viewed time when it is shown.
+                pane.past_frame.get_or_insert_default();
+                return;
+            }
             let (text, frame) = pane.presenter.stood(&self.timeline);
             if pane.text != text {
                 pane.set_text(text);

@@ -9,6 +9,7 @@ use super::lab::{Focus, Lab, TerminalAction};
 use super::layout::SMALLEST;
 use super::line::LineBuffer;
 use super::popup::Popup;
+use crate::lesson::Panel;
 use serde::{Deserialize, Serialize};
 
 /// The keys of the line editor. Other keys would be commands of the terminal UI.
@@ -78,7 +79,7 @@ pub enum PaneInput {
 struct Panes<'a> {
     output: &'a [(String, bool)],
     prompt: PromptView<'a>,
-    lesson: Option<()>,
+    lesson: Option<Panel>,
     editor: Option<EditorView<'a>>,
 }
 
@@ -112,6 +113,7 @@ impl Lab {
             (self.focus, self.popup) = (Focus::Prompt, None);
             self.view = if self.needs_terminal() { 0 } else { self.view };
         }
+        self.use_lesson_panel(on);
         self.changed = true;
     }
 
@@ -132,7 +134,7 @@ impl Lab {
             fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
         };
         let editor = self.editor.as_ref().map(|editor| editor.view(self.labels.locale()));
-        Panes { output: &console.scrollback().lines, prompt, lesson: None, editor }
+        Panes { output: &console.scrollback().lines, prompt, lesson: self.lesson_panel(), editor }
     }
 
     /// Applies an input of a graphical front end.
@@ -142,6 +144,9 @@ impl Lab {
         (self.focus, self.console.pager, self.changed) = (Focus::Prompt, None, true);
         if !matches!(input, PaneInput::Columns(_)) {
             self.status_message = None;
+        }
+        if matches!(&input, PaneInput::Run(_)) || matches!(&input, PaneInput::Press(key) if key == "enter") {
+            self.clear_lesson_response();
         }
         match input {
             PaneInput::Columns(columns) => self.resize(columns.clamp(SMALLEST.0, MAX_COLUMNS) + 2, SMALLEST.1),

@@ -5,7 +5,7 @@ import { DrillJob } from "./drill/job";
 import type { DrillResult, Finding } from "./drill/types";
 import { classify, isYaml, type Picked } from "./files";
 import { Lab, type Origin, type TabState } from "./lab";
-import { decompress, formatLink, type Link, parseLink } from "./link";
+import { decompress, formatLink, type Link, parseLink, randomSeed } from "./link";
 import { chooseLanguage, language, t } from "./messages";
 import { notices, notify, report } from "./notices";
 import { type Catalogue, type Files, Problem, type Target } from "./protocol";
@@ -116,7 +116,6 @@ export class App {
 
   /** Plays the run that showed a finding, from the start of its disruption. */
   async showFinding({ scenarios, starts }: DrillResult, { experiment, seed }: Finding) {
-    await this.configure();
     const source = { scenario: { name: `${experiment}.toml`, files: scenarios } };
     const target = { source, seed: String(seed), at: starts[experiment] };
     const lab = await this.openUnlinked(target, t("title_finding", { experiment, seed: String(seed) }));
@@ -160,8 +159,9 @@ export class App {
     const tab: TabState | null = history.state;
     if (link.lang && !storage.read("language")) await this.translate(link.lang);
     if (!kind) return this.showHome();
-    if (kind === "drill") return this.show("drill");
+    if (kind === "drill") this.show("drill");
     await this.configure();
+    if (kind === "drill") return;
     const value = link[kind] ?? "";
     const position = { at: link.at, view: link.view ? Number(link.view) - 1 : undefined };
 
@@ -194,7 +194,7 @@ export class App {
     const { lessons } = await this.simulator.call("catalogue", null);
     const id = lessons.find(({ id, number }) => id === name || number === Number.parseInt(name, 10))?.id;
     // The id cannot be added to a recording later, so the first lesson asks for it.
-    if (id && storage.read("student") === undefined) await this.askStudent();
+    if ((id || name.startsWith("incident-")) && storage.read("student") === undefined) await this.askStudent();
     const latest = storage.savedLabs().find((lab) => lab.lesson === (id ?? name) && lab.student === storage.student());
     return latest?.progress === "started" ? latest : undefined;
   }
@@ -259,7 +259,7 @@ export class App {
 }
 
 const newAttempt = (name: string): Target => ({
-  source: { lesson: { name, student: storage.student() || undefined } },
+  source: { lesson: { name, student: storage.student() || undefined, random: randomSeed() } },
 });
 
 const shellWord = (text: string) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

@@ -26,6 +26,8 @@ export function formatLink(link: Link): string {
   return fragment;
 }
 
+export const randomSeed = () => Math.floor(Math.random() * 1e6);
+
 /** Encodes text as gzip in unpadded Base64url. */
 export async function compress(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"));

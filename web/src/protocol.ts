@@ -11,7 +11,7 @@ export type Source =
   | "sandbox"
   | "machines"
   | "policies"
-  | { lesson: { name: string; student?: string } }
+  | { lesson: { name: string; student?: string; random: number } }
   | { scenario: { name: string; files?: Files } }
   | { recording: string };
 

@@ -38,7 +38,7 @@ test("the stored lesson resumes", async ({ page }) => {
   await expect(page.locator("#lessons a").nth(2)).toContainText("In progress");
   await page.locator("#saved a").last().click();
   await paused(page);
-  await expect(page.locator("#lesson-text")).toContainText("Create a service");
+  await expect(page.locator(".lesson-head")).toContainText("Lesson 3 · Step");
   await shows(page, "docker node ls");
 });
 

@@ -1,12 +1,27 @@
 // The start page's cards, the keyboard and the toolbar.
 
 import { readdirSync, readFileSync } from "node:fs";
-import { choose, click, expect, inRepository, openSandbox, paused, run, screen, shows, test, type } from "./support";
+import type { Page } from "@playwright/test";
+import {
+  choose,
+  click,
+  expect,
+  inRepository,
+  keys,
+  openSandbox,
+  paused,
+  prompt,
+  run,
+  screen,
+  shows,
+  test,
+  type,
+} from "./support";
 
 test("the start page opens the demonstrations", async ({ page }) => {
   await page.goto("");
   await page.getByText("Watch quorum loss").click();
-  await shows(page, /quorum lost/i);
+  await expect(page.locator(".stage")).toContainText(/quorum lost/i);
   await page.goBack();
   await page.getByText("Compare policies").click();
   await shows(page, "api");
@@ -22,9 +37,9 @@ test("Russian can be typed, and chosen in the middle of a lesson", async ({ page
   await run(page, "!");
   await shows(page, "привет, мир!");
   await page.getByLabel("Language").selectOption("ru");
-  await shows(page, /Кластер.*кворум.*привет, мир!/);
+  await expect(page.locator(".workspace")).toContainText(/Урок 9.*кворум.*привет, мир!/s);
   await page.reload();
-  await shows(page, /Кластер.*кворум.*привет, мир!/);
+  await expect(page.locator(".workspace")).toContainText(/Урок 9.*кворум.*привет, мир!/s);
   await expect(page.getByRole("button", { name: "Поделиться" })).toBeVisible();
 });
 
@@ -39,7 +54,7 @@ test("the page's messages are all translated", () => {
 test("Ctrl-C interrupts a long wait", async ({ page }) => {
   await openSandbox(page);
   await type(page, "wait 20h");
-  await expect(page.locator("#play")).toHaveText("Pause");
+  await expect(page.getByRole("button", { name: "Interrupt" })).toBeVisible();
   await page.keyboard.press("Control+c");
   await paused(page);
   await run(page, "echo status=$?");
@@ -59,8 +74,39 @@ test("Stop ends a scenario that takes long to load", async ({ page }) => {
   await openSandbox(page);
 });
 
-test("text can be copied and pasted", async ({ page }) => {
+test("the prompt completes, recalls and keeps up with fast typing", async ({ page }) => {
   await openSandbox(page);
+  await keys(page, "docker nod\tls -q | wc -l\necho second\ndocker s\t");
+  await page.getByRole("option", { name: "swarm Manage" }).click();
+  await expect(prompt(page)).toHaveValue("docker swarm ");
+  await shows(page, /docker node ls -q \| wc -l6.*second/);
+  await page.keyboard.press("Control+u");
+  await page.keyboard.press("ArrowUp");
+  await expect(prompt(page)).toHaveValue("echo second");
+  await page.keyboard.press("F6");
+  await expect(page.getByRole("link", { name: "swarmlab" })).toBeFocused();
+});
+
+test("long output is shown from its start, and a change of the past asks first", async ({ page }) => {
+  await openSandbox(page);
+  await run(page, "docker node inspect m1");
+  await expect(page.locator(".console-command")).toBeInViewport();
+  await run(page, "mark before; wait 5s");
+  await run(page, "seek before");
+  await run(page, "kill w1");
+  await click(page, "Start a branch");
+  await expect(page.locator(".console-command").last()).toHaveText(/\ds\$ kill w1/);
+  await expect(prompt(page)).toBeFocused();
+});
+
+async function openTerminal(page: Page) {
+  await openSandbox(page);
+  await click(page, "Terminal");
+  await shows(page, "Cluster");
+}
+
+test("in terminal mode, text can be copied and pasted", async ({ page }) => {
+  await openTerminal(page);
   await run(page, "echo copy''me");
   await screen(page)
     .getByText("copyme")
@@ -71,8 +117,8 @@ test("text can be copied and pasted", async ({ page }) => {
   await shows(page, "pasted-copyme");
 });
 
-test("the toolbar sets the speed, the font size and screen reader mode", async ({ page }) => {
-  await openSandbox(page);
+test("terminal mode has a speed, a font size and a screen reader mode, and is remembered", async ({ page }) => {
+  await openTerminal(page);
   await click(page, "Faster");
   await expect(page.locator("#speed")).toHaveText("3×");
   const rows = () => screen(page).locator("> div").count();
@@ -82,5 +128,9 @@ test("the toolbar sets the speed, the font size and screen reader mode", async (
   await click(page, "Screen reader mode");
   await expect(page.locator(".xterm-accessibility-tree")).toContainText("Cluster");
   await page.keyboard.press("F6");
-  await expect(page.locator("#play")).toBeFocused();
+  await expect(page.getByRole("link", { name: "swarmlab" })).toBeFocused();
+  await click(page, "Dark theme");
+  await page.reload();
+  await shows(page, "Cluster");
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
 });

@@ -1,62 +1,156 @@
-// A student's way from the start page to a grade.
+// A student's way from the start page to a grade. The tests follow what the panel offers, not the text of a lesson.
 
-import type { Page } from "@playwright/test";
-import { click, downloaded, expect, native, paused, run, shows, test } from "./support";
+import type { Locator, Page } from "@playwright/test";
+import { click, downloaded, expect, native, paused, prompt, run, screen, shows, test, tool } from "./support";
 
-/** The commands that complete each step of lesson 9. */
-const SOLUTIONS = [
-  "docker service ps web",
-  "wait 1m; open http://w1:8010 --times 4",
-  "docker node ls",
-  "wait 1m; open http://w1:8010 --times 6",
-  "boot m2; wait 1m; docker service ps web",
-  "docker swarm init --force-new-cluster; docker node ls",
-  "wait 1m; docker node rm m2 m3; docker node promote w1 w2; wait 30s",
-];
+const panel = (page: Page) => page.locator(".lesson");
+const phase = (page: Page) => panel(page).getAttribute("data-phase");
+const isOffered = (page: Page, name: string) => panel(page).getByRole("button", { name, exact: true }).isVisible();
 
-/** Presses Enter and answers predictions until the lesson says `expected`. */
-async function continueTo(page: Page, expected: string) {
-  let text = "";
-  for (let presses = 0; presses < 20; presses++) {
-    text = ((await page.locator("#lesson-text").textContent()) ?? "").replace(/\s+/g, " ");
-    if (text.includes(expected)) return;
-    await run(page, text.includes("How confident") ? "2" : text.includes("Type the letter") ? "b" : "");
+async function press(page: Page, control: Locator) {
+  await control.click();
+  await paused(page);
+}
+const act = (page: Page, name: string) => press(page, panel(page).getByRole("button", { name, exact: true }));
+
+/** Clicks the suggested commands. If they are not enough, or there are none, clicks those of the solution. */
+async function work(page: Page) {
+  const next = page.locator(".lesson-commands .next");
+  for (let clicks = 0; clicks < 20 && (await next.isVisible()); clicks++) await press(page, next);
+  if ((await phase(page)) === "task") await act(page, "Wait 10 s");
+  if ((await phase(page)) !== "task" || (await next.isVisible())) return;
+  while (await isOffered(page, "Hint")) await act(page, "Hint");
+  await act(page, "Solution");
+  for (const command of await page.locator(".callout .lesson-commands button").all()) {
+    if ((await phase(page)) === "task") await press(page, command);
   }
-  expect(text).toContain(expected);
 }
 
-async function solve(page: Page, solutions: string[]) {
+/** Uses only the mouse, until `steps` steps are done or the lesson is over. */
+async function study(page: Page, steps = Number.POSITIVE_INFINITY) {
   await paused(page);
   await click(page, "Faster");
   await click(page, "Faster");
-  for (const solution of solutions) {
-    await continueTo(page, "hint goal task");
-    for (const line of solution.split("; ")) await run(page, line);
-    await continueTo(page, "Press Enter to continue");
+  for (let turns = 0; turns < 100; turns++) {
+    const current = await phase(page);
+    expect(current).not.toBe("failed");
+    expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth)).toBe(true);
+    if (current === "over" || Number(await panel(page).locator("progress").getAttribute("value")) >= steps) return;
+    if (current === "task") {
+      await work(page);
+    } else if (current === "question") {
+      await press(page, page.locator(".lesson-options button").first());
+      await act(page, "Fairly sure");
+    } else {
+      await press(page, page.locator(".lesson-actions .primary"));
+    }
   }
+  throw new Error("the lesson does not end");
 }
 
-test("lesson 9 survives a reload, and its recording gets full marks natively", async ({ page }) => {
+async function enrol(page: Page, student: string) {
+  await page.getByRole("textbox", { name: "Student id" }).fill(student);
+  await click(page, "Continue");
+}
+
+/** Downloads the recording, and returns its row of the native program's grades. */
+async function grade(page: Page) {
+  const [head, row] = native("grade", "--personal", await downloaded(page, () => tool(page, "Download"))).split("\n");
+  return Object.fromEntries(head?.split(",").map((name, column) => [name, row?.split(",")[column]]) ?? []);
+}
+
+test("lesson 9 is finished by mouse, survives a reload, and passes natively", async ({ page }) => {
   await page.goto("");
   const tile = page.locator("#lessons a").nth(8);
   await tile.click();
-  await page.getByRole("textbox", { name: "Student id" }).fill("иванова17");
-  await click(page, "Continue");
-  await solve(page, SOLUTIONS.slice(0, 3));
+  await enrol(page, "иванова17");
+  await study(page, 3);
+  const heading = await page.locator(".lesson-head").innerText();
   await page.reload();
-  await shows(page, "does not have a leader");
-  await solve(page, SOLUTIONS.slice(3, 5));
+  await expect(page.locator(".lesson-head")).toHaveText(heading, { useInnerText: true });
   await page.getByRole("link", { name: "swarmlab" }).click();
   await expect(tile).toContainText("In progress");
   await page.getByText("Take the course").click();
-  await solve(page, SOLUTIONS.slice(5));
-  await continueTo(page, "Lesson 9 is complete");
+  await study(page);
+  expect(await grade(page)).toMatchObject({ student: "иванова17", lesson: "lost-quorum", state: "passed" });
+  await expect(panel(page).getByRole("link")).toHaveAttribute("href", /^https:\/\/docs\.docker\.com\/\S+\/$/);
 
-  const recording = await downloaded(page, () => click(page, "Download"));
-  expect(native("grade", "--personal", "--pass-mark", "100", recording)).toContain("иванова17,lost-quorum");
-
-  await continueTo(page, "Press Enter to start");
+  await click(page, "Next lesson");
   await expect(page).toHaveURL(/#lesson=rolling-update$/);
+  await expect(panel(page)).toHaveAttribute("data-phase", "intro");
   await page.getByRole("link", { name: "swarmlab" }).click();
   await expect(tile).toContainText("Completed");
+});
+
+test.describe("on a phone", () => {
+  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+
+  test("lesson 1 is finished, and passes natively", async ({ page }) => {
+    await page.goto("#lesson=1");
+    await enrol(page, "s1");
+    await expect(page.locator(".lesson-body p").first()).toBeInViewport();
+    await expect(prompt(page)).toBeInViewport();
+    await study(page);
+    expect(await grade(page)).toMatchObject({ student: "s1", state: "passed" });
+  });
+});
+
+test("at 200 % zoom, a lesson opens with its text above the prompt", async ({ page }) => {
+  await page.setViewportSize({ width: 683, height: 384 });
+  await page.goto("#lesson=6&seed=1");
+  await expect(page.locator(".lesson-body p").first()).toBeInViewport();
+  await paused(page);
+  await run(page, "echo $((1234 * 2))");
+  await expect(screen(page).getByText("2468")).toBeInViewport();
+});
+
+test("typing reaches the prompt after any click, and the past offers a way back", async ({ page }) => {
+  await page.goto("#lesson=9&seed=1");
+  await act(page, "Start");
+  await page.locator(".lesson-body p").first().dblclick();
+  await page.keyboard.type("docker service ls");
+  await expect(prompt(page)).toHaveValue("docker service ls");
+  await act(page, "Hint");
+  await expect(prompt(page)).toBeFocused();
+  await run(page, "");
+  await shows(page, "REPLICAS");
+
+  await run(page, "mark before; wait 5s");
+  await run(page, "seek before");
+  await act(page, "Return to the present");
+  await expect(page.locator(".callout.hint")).toHaveCount(1);
+  await click(page, "Terminal");
+  await expect(page.locator("#lesson-text")).toContainText(/\w/);
+});
+
+test("an incident hides the cluster until it is submitted, and passes natively", async ({ page }) => {
+  const open = async (student: string) => {
+    await page.goto("");
+    await page.locator("#incidents a").first().click();
+    if (student) await enrol(page, student);
+    await paused(page);
+  };
+  // The same student gets the same incident again, so giving up reveals the repair for a second attempt.
+  await open("s7");
+  await expect(page.locator(".stage")).toBeEmpty();
+  await run(page, "why m1");
+  await shows(page, "not available");
+  await act(page, "Submit");
+  await act(page, "Submit");
+  await expect(page.locator(".stage")).not.toBeEmpty();
+  const repair = (await panel(page).locator("pre").last().innerText()).split("\n");
+  const cause = /Root cause (\d+\.\d+)/.exec(await panel(page).innerText())?.[1];
+
+  await open("");
+  for (const line of repair) await run(page, line);
+  await act(page, "Check the service");
+  await expect(page.locator(".lesson-goals .met")).toHaveCount(1);
+  const group = page.locator(".lesson-groups details", { has: page.getByText(`${cause}`, { exact: true }) });
+  await group.locator("summary").click();
+  await press(page, group.getByText(`${cause}`, { exact: true }));
+  await act(page, "Submit");
+  await expect(page.locator(".callout.success")).toBeVisible();
+  await page.reload();
+  await expect(page.locator(".callout.success")).toBeVisible();
+  expect(await grade(page)).toMatchObject({ student: "s7", lesson: "incident-1", state: "passed" });
 });

@@ -8,7 +8,7 @@ const recordingLink = (content: string | Buffer) => `#recording=${gzipSync(conte
 
 test("a link opens a scenario at a seed and time", async ({ page }) => {
   await page.goto("#scenario=lose-quorum&seed=18446744073709551615&at=1m&view=2");
-  await shows(page, /quorum lost/i);
+  await expect(page.locator(".stage")).toContainText(/quorum lost/i);
   expect(await shareLink(page)).toMatch(/#scenario=lose-quorum&seed=18446744073709551615&at=1m(0s)?&view=2$/);
 });
 

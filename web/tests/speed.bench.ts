@@ -23,7 +23,7 @@ test("time to the prompt", async ({ browser, server }) => {
       await page.waitForTimeout(3000);
       await page.goto(server.url + link);
       const ready = await page.waitForFunction(
-        () => document.querySelector(".xterm-rows")?.textContent?.includes("$") && performance.now(),
+        () => document.querySelector(".prompt-label")?.textContent?.includes("$") && performance.now(),
       );
       return Number(await ready.jsonValue().finally(() => page.close()));
     });

@@ -34,9 +34,17 @@ export const SCENARIOS = readdirSync(inRepository("scenarios")).flatMap((name) =
 export const native = (...args: string[]) =>
   execFileSync(process.env.SWARMLAB ?? inRepository("target/release/swarmlab"), args, { encoding: "utf8" });
 
-export const screen = (page: Page) => page.locator(".xterm-rows");
+/** The console's output, or the whole screen in terminal mode. */
+export const screen = (page: Page) => page.locator(".console-output, .xterm-rows");
+export const prompt = (page: Page) => page.locator("#prompt");
 export const shows = (page: Page, text: string | RegExp) => expect(screen(page)).toContainText(text);
 export const click = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+
+/** Clicks a button of the toolbar, which is in a menu on a narrow screen. */
+export async function tool(page: Page, name: string) {
+  if (await page.getByRole("button", { name: "Menu" }).isVisible()) await click(page, "Menu");
+  await click(page, name);
+}
 
 /** Waits until all input is handled and time has stopped. */
 export const paused = (page: Page) => page.waitForFunction(() => document.querySelector("#lab[data-state=paused]"));
@@ -44,6 +52,11 @@ export const paused = (page: Page) => page.waitForFunction(() => document.queryS
 export async function type(page: Page, line: string) {
   if (line) await page.keyboard.insertText(line);
   await page.keyboard.press("Enter");
+}
+
+/** Presses a key for each character. Unlike `keyboard.type`, it also does so for a tab. */
+export async function keys(page: Page, text: string) {
+  for (const part of text.split(/(\t)/)) await (part === "\t" ? page.keyboard.press("Tab") : page.keyboard.type(part));
 }
 
 /** Runs a line to its end. The lab must be paused. */
@@ -91,7 +104,10 @@ export const choose = (page: Page, name: string, content: string | Buffer) =>
 export async function scenarioRunner(page: Page) {
   await page.goto("");
   await page.locator("#offline").waitFor();
-  const worker = await page.evaluateHandle(() => new Worker(new URL("simulator.js", document.scripts[0]?.src)));
+  const url = await page.evaluate(() => new URL("simulator.js", document.scripts[0]?.src).href);
+  // The site's own page may not start a worker from a string.
+  await page.goto("LICENSES.txt");
+  const worker = await page.evaluateHandle((url) => new Worker(url), url);
   return (name: string, seed?: string) =>
     worker.evaluate(
       async (worker, fingerprint) => {

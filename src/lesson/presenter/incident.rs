@@ -1,6 +1,7 @@
 //! The dialogue of an incident: the report, hints, checks and the diagnosis.
 
 mod debrief;
+mod panel;
 
 use super::{IDLE_ADVANCE, InputResult, LessonPresenter};
 use crate::i18n::{Locale, Text, t};
@@ -85,21 +86,33 @@ impl LessonPresenter {
 
     /// The report, or the debrief after the submission.
     pub(super) fn incident_text(&self, dialogue: &Dialogue) -> String {
+        if self.has_panel() {
+            return String::new();
+        }
         if let Some(score) = &dialogue.tracker.score {
             return self.debrief(dialogue, score);
         }
         let incident = &dialogue.tracker.incident;
         let title = if self.is_framed() { String::new() } else { format!("{}\n\n", self.message(dialogue.title())) };
         let reports: String = dialogue.reports.iter().map(|report| self.item("- ", report.get(self.locale))).collect();
-        let cluster =
-            t!(incident_cluster, managers = incident.managers.join(" "), workers = incident.workers.join(" "));
-        let system = format!("{} {}", incident.description.get(self.locale), cluster.render(self.locale));
+        let system = self.incident_system(dialogue);
         let task = self.message(t!(incident_task, causes = incident.causes.len()));
         format!("{title}{reports}\n{}\n\n{task}\n", self.wrapped(&system))
     }
 
+    /// Describes the application and its cluster.
+    fn incident_system(&self, dialogue: &Dialogue) -> String {
+        let incident = &dialogue.tracker.incident;
+        let cluster =
+            t!(incident_cluster, managers = incident.managers.join(" "), workers = incident.workers.join(" "));
+        format!("{} {}", incident.description.get(self.locale), cluster.render(self.locale))
+    }
+
     /// The rules and the student's progress. Nothing in it depends on the state of the cluster.
     pub(super) fn incident_goal(&self, dialogue: &Dialogue) -> String {
+        if self.has_panel() {
+            return String::new();
+        }
         if dialogue.tracker.score.is_some() {
             return self.incident_text(dialogue);
         }
@@ -190,6 +203,9 @@ impl LessonPresenter {
         let next = left.min_by_key(|at| incident.causes.len() > 1 && incident.is_repaired(*at, timeline.present()));
         let Some(next) = next else { return self.line(t!(incident_no_hint)) + &self.opened_hints(dialogue, None) };
         self.record(dialogue, timeline, &format!("{NOTE_PREFIX} hint {next}"));
+        if self.has_panel() {
+            return String::new();
+        }
         let hint = incident.causes[next].hints[dialogue.tracker.hints[next] - 1].get(self.locale);
         self.line(t!(incident_hint, cost = HINT_COST, hint)) + &self.opened_hints(dialogue, Some(next))
     }
@@ -232,6 +248,9 @@ impl LessonPresenter {
         }
         named.drain(..named.len().saturating_sub(incident.causes.len()));
         self.record(dialogue, timeline, &format!("{NOTE_PREFIX} diagnosis {}", named.join(" ")));
+        if self.has_panel() {
+            return String::new();
+        }
         let items: String = named.iter().map(|id| self.item("- ", &dialogue.label(id, self.locale))).collect();
         let head = self.line(t!(incident_diagnosis, named = named.len(), causes = incident.causes.len()));
         format!("{head}{items}\n{}", self.line(t!(incident_diagnosis_next)))

@@ -3,12 +3,16 @@
 use super::LessonPresenter;
 use crate::i18n::{Text, ToText, t};
 use crate::lesson::Phase;
+use crate::lesson::evaluation::StepView;
 use crate::predicate::{Relation, UnmetCondition};
 use crate::session::Timeline;
 
 impl LessonPresenter {
     /// Lists the conditions that are still unmet.
     pub fn goal(&self, timeline: &Timeline) -> String {
+        if self.has_panel() {
+            return String::new();
+        }
         if let Some(dialogue) = &self.incident {
             return self.incident_goal(dialogue);
         }
@@ -28,6 +32,9 @@ impl LessonPresenter {
 
     /// The unmet conditions as a list, followed by what the cluster is still doing. Empty if all are met.
     pub(super) fn todo_list(&self, timeline: &Timeline) -> String {
+        if self.has_panel() {
+            return String::new();
+        }
         if self.guide.flow.judging().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
             return format!("{}\n", self.message(t!(lesson_todo_detach)));
         }
@@ -44,6 +51,38 @@ impl LessonPresenter {
     pub(super) fn todo_items(&self, timeline: &Timeline) -> Vec<String> {
         let unmet = self.guide.flow.judging().map(|evaluator| evaluator.lacks(timeline.present()));
         unmet.iter().flatten().map(|condition| self.describe_unmet(timeline, condition)).collect()
+    }
+
+    /// Describes what was unmet when the step began and what is unmet now, each with whether it is met now.
+    pub(super) fn checklist(&self, timeline: &Timeline) -> Vec<(String, bool)> {
+        let Some((step, evaluator)) = self.guide.flow.step().zip(self.guide.flow.judging()) else { return Vec::new() };
+        let mut unmet = evaluator.lacks(timeline.present());
+        let mut list = Vec::new();
+        for first in step.check.lacks(&StepView::new(evaluator.start(), evaluator.start()), step.challenge) {
+            match unmet.iter().position(|condition| is_same(condition, &first)) {
+                Some(at) => list.push((self.describe_unmet(timeline, &unmet.remove(at)), false)),
+                None => list.push((self.describe_met(timeline, &first), true)),
+            }
+        }
+        list.extend(unmet.iter().map(|condition| (self.describe_unmet(timeline, condition), false)));
+        list
+    }
+
+    /// Describes a condition that is no longer unmet, without the values that it had.
+    fn describe_met(&self, timeline: &Timeline, condition: &UnmetCondition) -> String {
+        let text = match condition {
+            UnmetCondition::Typed { command, .. } => t!(lesson_todo_run, command),
+            UnmetCondition::Value { of, relation, wanted, .. } => {
+                t!(
+                    panel_met_value,
+                    subject = subject(of),
+                    requirement = requirement(*relation, &without_digests(wanted))
+                )
+            }
+            UnmetCondition::Time { wanted, .. } => t!(panel_met_wait, wanted),
+            UnmetCondition::Other { .. } => return self.describe_unmet(timeline, condition),
+        };
+        text.render(self.locale)
     }
 
     /// Describes one unmet condition.
@@ -89,6 +128,18 @@ impl LessonPresenter {
             }
             _ => None,
         })
+    }
+}
+
+/// Whether two results are about the same part of a check.
+fn is_same(a: &UnmetCondition, b: &UnmetCondition) -> bool {
+    use UnmetCondition::{Other, Time, Typed, Value};
+    match (a, b) {
+        (Typed { command, .. }, Typed { command: other, .. }) => command == other,
+        (Value { of, relation, .. }, Value { of: other, relation: its, .. }) => (of, relation) == (other, its),
+        (Time { .. }, Time { .. }) => true,
+        (Other { place, .. }, Other { place: other, .. }) => place == other,
+        _ => false,
     }
 }
 

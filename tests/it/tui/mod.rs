@@ -1,6 +1,7 @@
 //! The terminal UI: snapshots at several sizes, key bindings, random input and restoring the terminal.
 
 mod editor;
+mod lesson_panel;
 mod panes;
 mod reading;
 mod views;

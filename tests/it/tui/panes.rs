@@ -1,4 +1,4 @@
-//! The console, the editor and the lesson panel of a graphical front end, which must behave like the terminal UI.
+//! The console and the editor of a graphical front end, which must behave like the terminal UI.
 
 use super::press;
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ fn sandbox() -> Lab {
     lab
 }
 
-fn graphical(mut lab: Lab) -> Lab {
+pub(super) fn graphical(mut lab: Lab) -> Lab {
     lab.use_panes(true);
     lab
 }
@@ -30,7 +30,7 @@ fn finish(lab: &mut Lab) {
 }
 
 /// Applies an input in the page's format, and returns the panes once the lab has paused.
-fn send(lab: &mut Lab, input: Value) -> Value {
+pub(super) fn send(lab: &mut Lab, input: Value) -> Value {
     lab.pane_input(serde_json::from_value(input).expect("a valid input"));
     finish(lab);
     json!(lab.panes())

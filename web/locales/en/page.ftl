@@ -28,6 +28,13 @@ lesson_new = { $minutes } min
 lesson_started = In progress
 lesson_assisted = Completed with a solution shown
 lesson_done = Completed
+incidents = Incidents
+incident_level = Level { $level }
+incident_about = { $level ->
+        [one] One hidden fault
+       *[other] { $level } hidden faults
+    }
+incident_practise = Random
 scenarios = Scenarios
 footer = Drop a stack file, scenario, recording or course folder on this page to open it. Your files stay on this device.
 offline = Available offline.
@@ -112,6 +119,7 @@ unknown_lesson = The course has no such lesson. Choose one from the list, or ope
 unknown_scenario = There is no built-in scenario with this name. Choose one from the list.
 unknown_lab = This lab is not saved in this browser. To open a lab elsewhere, use its Share button.
 bad_scenario = The scenario has errors.
+bad_incident = The incident cannot be generated.
 bad_recording = The recording cannot be opened.
 bad_course = The course cannot be used. Open the whole folder, with course.toml and at least one valid lesson.
 course_errors = The course was loaded, but some of its files have errors.

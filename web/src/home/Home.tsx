@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { App } from "../app";
-import { formatLink } from "../link";
+import { formatLink, randomSeed } from "../link";
 import { language, t } from "../messages";
 import type { Catalogue } from "../protocol";
 import { deleteLab, progress, type SavedLab, savedLabs, student } from "../storage";
@@ -19,6 +19,7 @@ export function Home({ app }: { app: App }) {
       <Hero />
       <nav class="cards">
         <Card name="course" icon="course" href={formatLink({ lesson: first("started") ?? first("new") ?? "1" })} />
+        <Card name="incident" icon="alert" href="#lesson=incident-1" />
         <Card name="quorum" icon="fault" href="#scenario=lose-quorum&at=20s&view=2&play" />
         <Card name="sandbox" icon="terminal" href="#sandbox" />
         <Card name="drill" icon="drill" href="#drill" />
@@ -26,6 +27,7 @@ export function Home({ app }: { app: App }) {
       </nav>
       <SavedLabs />
       {catalogue && <Course app={app} catalogue={catalogue} />}
+      <Incidents />
       <details>
         <summary>
           <h2>{t("scenarios")}</h2>
@@ -90,6 +92,31 @@ function Course({ app, catalogue: { lessons, custom } }: { app: App; catalogue: 
     </section>
   );
 }
+
+const Incidents = () => (
+  <section>
+    <h2>{t("incidents")}</h2>
+    <ul id="incidents" class="tiles">
+      {[1, 2, 3].map((level) => {
+        const lesson = `incident-${level}`;
+        return (
+          <li key={lesson}>
+            <a href={formatLink({ lesson })}>
+              <span class="tile-badge">{level}</span>
+              <Caption title={t("incident_level", { level })} note={t("incident_about", { level })} />
+            </a>
+            {/* A student's id always gives the same incident. */}
+            {student() && (
+              <a class="tile-extra" href={formatLink({ lesson, seed: String(randomSeed()) })}>
+                {t("incident_practise")}
+              </a>
+            )}
+          </li>
+        );
+      })}
+    </ul>
+  </section>
+);
 
 function SavedLabs() {
   const [labs, setLabs] = useState(savedLabs);

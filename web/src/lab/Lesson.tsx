@@ -83,6 +83,9 @@ function BlockView({ block, lab, disabled }: { block: Block } & Context) {
     );
   }
   if ("paragraph" in block) return <p>{text(block.paragraph)}</p>;
+  if ("lead" in block) return <p class="lesson-lead">{text(block.lead)}</p>;
+  if ("remark" in block) return <p class="lesson-remark">{text(block.remark)}</p>;
+  if ("listing" in block) return <pre>{block.listing.join("\n")}</pre>;
   if ("list" in block) {
     return (
       <ul>
@@ -114,13 +117,29 @@ function BlockView({ block, lab, disabled }: { block: Block } & Context) {
   if ("options" in block) {
     return (
       <div class="lesson-options">
-        {block.options.map(({ label, text, chosen }) => (
-          <button key={label} type="button" aria-pressed={chosen} disabled={disabled} onClick={() => answer(label)}>
+        {block.options.map(({ label, line, text, chosen }) => (
+          <button key={label} type="button" aria-pressed={chosen} disabled={disabled} onClick={() => answer(line)}>
             <kbd>{label}</kbd>
             <span>
               <Spans spans={text} />
             </span>
           </button>
+        ))}
+      </div>
+    );
+  }
+  if ("groups" in block) {
+    return (
+      <div class="lesson-groups">
+        <h3>{t("diagnosis")}</h3>
+        {block.groups.map(([title, options]) => (
+          <details key={title} name="diagnosis">
+            <summary>
+              {title}
+              {options.some(({ chosen }) => chosen) && <b>{t("diagnosis_chosen")}</b>}
+            </summary>
+            <BlockView block={{ options }} lab={lab} disabled={disabled} />
+          </details>
         ))}
       </div>
     );

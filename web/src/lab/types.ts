@@ -62,11 +62,23 @@ export type Span = { text: string } | { code: string } | { command: string } | {
 
 export type Tone = "info" | "hint" | "success" | "failure";
 
+export interface Choice {
+  label: string;
+  /** The input that chooses it. */
+  line: string;
+  text: Span[];
+  chosen: boolean;
+}
+
 export type Block =
   | { paragraph: Span[] }
+  | { lead: Span[] }
+  | { remark: Span[] }
   | { list: Span[][] }
+  | { listing: string[] }
   | { commands: { line: string; next: boolean }[] }
-  | { options: { label: string; text: Span[]; chosen: boolean }[] }
+  | { options: Choice[] }
+  | { groups: [title: string, options: Choice[]][] }
   | "confidence"
   | { goals: { text: Span[]; met: boolean }[] }
   | { note: { tone: Tone; title: string; blocks: Block[] } };

@@ -1,5 +1,6 @@
 // The bar at the top of every page. On a narrow screen its tools move into a menu.
 
+import { useComputed } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import type { App } from "../app";
 import logo from "../icon.svg";
@@ -21,6 +22,7 @@ export function Toolbar({ app }: { app: App }) {
     for (const type of ["click", "keydown"]) addEventListener(type, close, { signal: listeners.signal });
     return () => listeners.abort();
   }, [open]);
+  const hasDiagram = useComputed(() => Boolean(app.lab?.picture.value)).value;
   const otherTheme = theme.value === "dark" ? "light" : "dark";
 
   return (
@@ -58,7 +60,7 @@ export function Toolbar({ app }: { app: App }) {
             ))}
           </div>
         )}
-        {lab?.mode.value === "diagram" && (
+        {lab?.mode.value === "diagram" && hasDiagram && (
           <Button class="quiet" icon="present" label={t("present")} onClick={() => (lab.presenting.value = true)} />
         )}
         {lab?.lesson && (
@@ -86,7 +88,7 @@ export function Toolbar({ app }: { app: App }) {
         {lab && (
           <>
             <Button class="quiet" icon="download" label={t("download")} onClick={() => app.run(() => lab.download())} />
-            <Button class="quiet compact" icon="share" label={t("share")} onClick={() => app.run(() => app.share())} />
+            <Button class="quiet" icon="share" label={t("share")} onClick={() => app.run(() => app.share())} />
           </>
         )}
         <Button

@@ -32,11 +32,11 @@ impl App {
             Request::Open { target, history } => {
                 let (lab, warnings) = open::lab(target, history, &self.courses, self.locale)?;
                 let recording = lab.timeline().recording();
-                let lesson = lab.lesson().and(Claim::of(&recording)).and_then(|(_, claim)| {
-                    let next = self.courses.find(&claim.id, self.locale)?.next;
-                    Some(json!({ "id": claim.id, "student": claim.student(&recording), "next": next }))
+                let lesson = lab.lesson().and(Claim::of(&recording)).map(|(_, claim)| {
+                    let next = self.courses.find(&claim.id, self.locale).and_then(|found| found.next);
+                    json!({ "id": claim.id, "student": claim.student(&recording), "next": next })
                 });
-                let needs_terminal = lab.needs_terminal() || lab.lesson().is_some();
+                let needs_terminal = lab.needs_terminal();
                 self.running = Some(Running::new(lab));
                 json!({ "lesson": lesson, "warnings": warnings, "needsTerminal": needs_terminal })
             }

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use std::cell::{LazyCell, OnceCell};
 use std::sync::Arc;
 use swarmlab::i18n::Locale;
+use swarmlab::lesson::incident::Catalogue;
 use swarmlab::lesson::{Entry, FileErrors, Lesson, Sources, TranslatedCourse, Words};
 
 static LESSONS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../lessons");
@@ -82,6 +83,13 @@ impl Courses {
         }
         self.custom = Some(Course::new(sources));
         Ok(errors)
+    }
+
+    /// The built-in causes of incidents, and those of the user's course.
+    pub fn incidents(&self) -> Result<Catalogue, Problem> {
+        let catalogue = Catalogue::read(self.custom.as_ref().map_or(&Sources::new(), |course| &course.sources));
+        catalogue
+            .map_err(|errors| Problem::new("bad_course", errors.iter().map(FileErrors::render).collect::<String>()))
     }
 
     /// Finds a lesson by number or id.

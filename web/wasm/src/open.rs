@@ -6,6 +6,7 @@ use crate::protocol::{Problem, Source, Target};
 use swarmlab::engine::{Duration, Time};
 use swarmlab::i18n::Locale;
 use swarmlab::lesson::grade::personal_seed;
+use swarmlab::lesson::incident::{self, Exercise};
 use swarmlab::lesson::{Attempt, Claim, LessonPresenter, Sources};
 use swarmlab::scenario::Plan;
 use swarmlab::scenario::run::Options;
@@ -31,11 +32,18 @@ pub fn lab(
     let policies = matches!(source, Source::Policies);
     let mut scenario = None;
     let (mut timeline, teller, warnings) = match source {
-        Source::Lesson { name, student } => {
-            let found = courses.find(&name, locale).ok_or_else(|| Problem::new("unknown_lesson", name))?;
-            let seed = parse_seed(seed)?.or_else(|| Some(personal_seed(student.as_ref()?, &found.lesson.id)));
-            let attempt = Attempt::start(found.lesson, seed, student.as_deref(), Some(80));
-            with_lesson(attempt.map_err(|error| Problem::new("bad_course", error))?, &found, locale)
+        Source::Lesson { name, student, random } => {
+            let (seed, student) = (parse_seed(seed)?, student.as_deref());
+            let seed = |id: &str| seed.or_else(|| Some(personal_seed(student?, id)));
+            if let Some(request) = incident::Request::parse(&name) {
+                let seed = seed(&name).unwrap_or(random.into());
+                let exercise = Exercise::start(&courses.incidents()?, &request, seed, student, Some(80), locale);
+                with_incident(exercise.map_err(|error| Problem::new("bad_incident", error))?)
+            } else {
+                let found = courses.find(&name, locale).ok_or_else(|| Problem::new("unknown_lesson", name))?;
+                let attempt = Attempt::start(found.lesson, seed(&found.lesson.id), student, Some(80));
+                with_lesson(attempt.map_err(|error| Problem::new("bad_course", error))?, &found, locale)
+            }
         }
         Source::Scenario { name, files } => {
             at.get_or_insert(Duration::ZERO);
@@ -91,6 +99,10 @@ fn parse_seed(seed: Option<String>) -> Result<Option<u64>, Problem> {
 }
 
 fn replay(recording: &Recording, courses: &Courses, locale: Locale) -> Result<Loaded, Problem> {
+    if incident::Request::of(recording).is_some() {
+        let exercise = Exercise::reopen(&courses.incidents()?, recording, locale);
+        return exercise.map(with_incident).map_err(|error| Problem::new("bad_recording", error));
+    }
     let mut warnings = Vec::new();
     if let Some((_, claim)) = Claim::of(recording) {
         if let Some(found) = courses.find(&claim.id, locale)
@@ -103,6 +115,11 @@ fn replay(recording: &Recording, courses: &Courses, locale: Locale) -> Result<Lo
     let (timeline, warning) = Timeline::replay(recording).map_err(|error| Problem::new("bad_recording", error))?;
     warnings.extend(warning.map(|warning| Problem::new("replay_differs", warning)));
     Ok((timeline, None, warnings))
+}
+
+fn with_incident(exercise: Exercise) -> Loaded {
+    let warnings = exercise.remarks.iter().map(|remark| Problem::new("replay_differs", remark)).collect();
+    (exercise.timeline, Some(exercise.presenter), warnings)
 }
 
 fn with_lesson(attempt: Attempt, found: &Found<'_>, locale: Locale) -> Loaded {

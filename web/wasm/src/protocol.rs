@@ -42,9 +42,12 @@ pub enum Source {
     Sandbox,
     Machines,
     Policies,
+    /// A lesson, or an incident such as `incident-2`.
     Lesson {
         name: String,
         student: Option<String>,
+        /// The seed of an incident that has no student and no seed in its link.
+        random: u32,
     },
     /// A built-in scenario, or the path of one among `files`.
     Scenario {

@@ -1,0 +1,13 @@
+## The lesson panel of the web page
+
+panel_event = Next event
+panel_inspect_first = You can inspect the cluster first.
+panel_step_done = Step complete
+panel_complete = Lesson { $number } is complete
+panel_met_value = { $subject }: { $requirement }
+panel_met_wait = wait { $wanted } s
+panel_incident = Incident
+panel_reports = Reported
+panel_goal_diagnose = Name each root cause below ({ $named } of { $causes } named), then submit.
+panel_incident_costs = A long outage and needless restarts cost points, and a hint costs { $cost }. Time passes only while a command runs. Type `help` for the tools.
+panel_hint = Hint

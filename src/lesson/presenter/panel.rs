@@ -1,0 +1,255 @@
+//! A lesson as data, for a graphical front end. The panel shows the whole state of a step at once: the instructions, the
+//! goals, the opened hints and the solution. While it is in use, the presenter's responses leave those parts out.
+
+mod blocks;
+
+use super::{LessonPresenter, Next, letter, outcomes};
+use crate::i18n::{Text, t};
+use crate::lesson::{OptionText, Phase, PredictionText};
+use crate::session::Timeline;
+use crate::session::shell::steps;
+use blocks::Command;
+pub(super) use blocks::{Block, Choice, Goal, Tone, parse, spans};
+use serde::Serialize;
+
+/// A text width at which nothing wraps.
+pub(crate) const PANEL_WIDTH: usize = usize::MAX / 2;
+
+/// What the panel shows that the flow does not record.
+#[derive(Clone, Debug, Default)]
+pub(super) struct PanelState {
+    solution: Option<Solution>,
+}
+
+#[derive(Clone, Debug)]
+struct Solution {
+    /// The step, and whether it was already done.
+    shown_at: (Option<usize>, bool),
+    introduction: String,
+    commands: Vec<String>,
+}
+
+#[derive(Serialize)]
+pub(crate) struct Panel {
+    pub(super) position: String,
+    pub(super) title: String,
+    /// Completed and total steps.
+    pub(super) progress: (usize, usize),
+    pub(super) phase: &'static str,
+    pub(super) past: bool,
+    pub(super) blocks: Vec<Block>,
+    pub(super) actions: Vec<Action>,
+}
+
+/// A button, and the line that it enters.
+#[derive(Serialize)]
+pub(super) struct Action {
+    kind: &'static str,
+    line: &'static str,
+    primary: bool,
+}
+
+impl Action {
+    /// A button for the lesson command of this name.
+    pub(super) fn command(name: &'static str) -> Self {
+        Self { kind: name, line: name, primary: false }
+    }
+
+    /// A button for the empty line.
+    fn enter(kind: &'static str) -> Self {
+        Self { kind, line: "", primary: true }
+    }
+
+    pub(super) fn primary(self, primary: bool) -> Self {
+        Self { primary, ..self }
+    }
+}
+
+impl LessonPresenter {
+    pub(crate) fn use_panel(&mut self, on: bool) {
+        self.panel = on.then(|| self.panel.take().unwrap_or_default());
+    }
+
+    pub(crate) fn has_panel(&self) -> bool {
+        self.panel.is_some()
+    }
+
+    /// Opens the next hint. Returns a response only if the panel does not change.
+    pub(super) fn open_hint(&mut self, timeline: &mut Timeline) -> String {
+        let (phase, opened) = (self.guide.flow.phase(), self.opened_hint_count());
+        let text = if phase == Phase::Done { String::new() } else { self.hint(timeline) };
+        if phase == Phase::Works && self.opened_hint_count() > opened { String::new() } else { text }
+    }
+
+    /// Keeps the solution in the panel for the rest of the step.
+    pub(super) fn open_solution(&mut self, timeline: &mut Timeline) -> String {
+        // Plain mode leaves the commands as they must be typed.
+        let live = std::mem::replace(&mut self.live, false);
+        let text = self.solution(timeline);
+        self.live = live;
+        let Some((introduction, listing)) = text.split_once('\n') else { return text };
+        let commands = steps(listing).into_iter().map(|command| command.trim().to_owned()).collect();
+        let solution = Solution { shown_at: self.solution_key(), introduction: introduction.to_owned(), commands };
+        self.panel = Some(PanelState { solution: Some(solution) });
+        String::new()
+    }
+
+    fn solution_key(&self) -> (Option<usize>, bool) {
+        (self.guide.flow.place(), self.guide.flow.phase() == Phase::Done)
+    }
+
+    /// The panel at the viewed time, followed by the `response` to the student's last input.
+    pub(crate) fn panel(&self, timeline: &Timeline, response: &str) -> Panel {
+        if timeline.is_past() {
+            let (presenter, viewed) = self.at_viewed_time(timeline);
+            let presenter = Self { panel: None, answer: None, ..presenter };
+            return Panel { past: true, actions: Vec::new(), ..presenter.full_panel(&viewed, None) };
+        }
+        let solution = self.panel.as_ref().and_then(|panel| panel.solution.as_ref());
+        let solution = solution.filter(|solution| solution.shown_at == self.solution_key());
+        let mut panel = Self { panel: None, ..self.clone() }.full_panel(timeline, solution);
+        if !response.trim().is_empty() {
+            panel.blocks.push(Block::note(Tone::Info, String::new(), parse(response)));
+        }
+        panel
+    }
+
+    /// Needs a presenter without a panel, whose texts are complete.
+    fn full_panel(&self, timeline: &Timeline, solution: Option<&Solution>) -> Panel {
+        if let Some(dialogue) = &self.incident {
+            return self.incident_panel(dialogue);
+        }
+        let flow = &self.guide.flow;
+        let (phase, mut blocks, actions) = match flow.phase() {
+            Phase::Intro => ("intro", parse(&self.greeting()), vec![Action::enter("start")]),
+            Phase::Asks(index) => ("question", self.question_blocks(index), Vec::new()),
+            Phase::Ready => {
+                let fault = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.fault));
+                let event = Block::note(Tone::Hint, self.text(t!(panel_event)), self.prose(&fault));
+                let advice = Block::Paragraph(spans(&self.text(t!(panel_inspect_first))));
+                ("ready", vec![event, advice], vec![Action::enter("trigger")])
+            }
+            Phase::Works => {
+                let has_hint = self.opened_hint_count() < self.step().map_or(0, |step| step.hints.len());
+                let help = Action::command(if has_hint { "hint" } else { "solution" });
+                let actions = vec![Action::enter("wait").primary(false), help, Action::command("again")];
+                ("task", self.task_blocks(timeline), actions)
+            }
+            Phase::Broken => {
+                let failure = Block::note(Tone::Failure, String::new(), parse(&self.violation_text(timeline)));
+                ("failed", vec![failure], vec![Action::command("again").primary(true), Action::command("undo")])
+            }
+            Phase::Done => ("done", self.result_blocks(timeline), vec![Action::enter("continue")]),
+            Phase::Over => {
+                let recap = Block::List(self.lesson_text.recap.iter().map(|fact| spans(fact)).collect());
+                let complete =
+                    Block::note(Tone::Success, self.text(t!(panel_complete, number = self.number)), Vec::new());
+                let next = (self.next == Next::Offered).then(|| Action::enter("next"));
+                ("over", vec![complete, recap], next.into_iter().collect())
+            }
+        };
+        if let Some(Solution { introduction, commands, .. }) = solution {
+            let mut content = self.prose(introduction);
+            let commands: Vec<Command> =
+                commands.iter().map(|line| Command { line: line.clone(), next: false }).collect();
+            content.extend((!commands.is_empty()).then_some(Block::Commands(commands)));
+            blocks.push(Block::note(Tone::Hint, String::new(), content));
+        }
+
+        let count = flow.lesson.steps.len();
+        let lesson = t!(lesson_number, number = self.number);
+        let (detail, title) = match flow.place().zip(self.step()).filter(|_| flow.phase() != Phase::Intro) {
+            Some((at, step)) => (t!(lesson_step, number = at + 1, count), &step.title),
+            None => (t!(lesson_minutes, minutes = flow.lesson.minutes), &self.lesson_text.title),
+        };
+        let done = flow.place().map_or(count, |at| at + usize::from(flow.phase() == Phase::Done));
+        let position = self.text(Text::join([lesson, detail], " · "));
+        Panel { position, title: title.clone(), progress: (done, count), phase, past: false, blocks, actions }
+    }
+
+    pub(super) fn text(&self, text: Text) -> String {
+        text.render(self.locale)
+    }
+
+    /// An author's text as paragraphs.
+    pub(super) fn prose(&self, text: &str) -> Vec<Block> {
+        parse(&self.wrapped(text))
+    }
+
+    fn question_blocks(&self, index: usize) -> Vec<Block> {
+        let prediction = self.guide.flow.step().and_then(|step| step.predictions.get(index));
+        let text = prediction.and_then(|prediction| self.lesson_text.predictions.get(&prediction.id));
+        let Some((prediction, text)) = prediction.zip(text) else { return Vec::new() };
+        let choices = prediction.options.iter().enumerate().map(|(position, option)| Choice {
+            label: letter(position).to_string(),
+            line: letter(position).to_string(),
+            text: spans(text.options.get(&option.id).map_or("", |option| &option.text)),
+            chosen: self.answer == Some(position),
+        });
+        let mut blocks = self.prose(&text.ask);
+        blocks.push(Block::Options(choices.collect()));
+        blocks.extend(self.answer.map(|_| Block::Confidence));
+        blocks
+    }
+
+    fn opened_hint_count(&self) -> usize {
+        self.guide.flow.record().map_or(0, |record| record.hints + record.late)
+    }
+
+    fn task_blocks(&self, timeline: &Timeline) -> Vec<Block> {
+        let (Some(step), Some(text)) = (self.guide.flow.step(), self.step()) else { return Vec::new() };
+        let mut blocks = self.prose(&self.interpolate(timeline, &text.text));
+        if step.challenge {
+            blocks.extend(self.prose(&self.text(t!(lesson_challenge))));
+        } else if !step.suggested.is_empty() {
+            let mut offer = self.offer(timeline);
+            let command = |line: String| Command { next: offer.take_if(|offer| *offer == line).is_some(), line };
+            blocks.push(Block::Commands(
+                self.render_commands(timeline, &step.suggested).into_iter().map(command).collect(),
+            ));
+        }
+        let goals = self.checklist(timeline).into_iter().map(|(text, met)| Goal { text: spans(&text), met });
+        let goals: Vec<Goal> = goals.collect();
+        blocks.extend((!goals.is_empty()).then_some(Block::Goals(goals)));
+        let mut remarks = self.waiting_for(timeline);
+        if self.guide.flow.judging().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
+            remarks.push(self.text(t!(lesson_todo_detach)));
+        }
+        blocks.extend((!remarks.is_empty()).then(|| Block::Remark(spans(&remarks.join(" ")))));
+        for (number, hint) in (1_usize..).zip(&text.hints).take(self.opened_hint_count()) {
+            let title = self.text(t!(lesson_hint, number, count = text.hints.len()));
+            blocks.push(Block::note(Tone::Hint, title, self.prose(&self.interpolate(timeline, hint))));
+        }
+        blocks
+    }
+
+    fn result_blocks(&self, timeline: &Timeline) -> Vec<Block> {
+        let done = Block::note(Tone::Success, self.text(t!(panel_step_done)), self.prose(&self.done_text(timeline)));
+        let predictions = outcomes(&self.guide.flow, &self.lesson_text);
+        let predictions = predictions.flat_map(|(text, chosen, actual)| self.outcome_blocks(&text, chosen, actual));
+        [done].into_iter().chain(predictions).collect()
+    }
+
+    fn outcome_blocks(&self, prediction: &PredictionText, chosen: &str, actual: Option<&str>) -> Vec<Block> {
+        let note = |tone: Tone, title: Text, id: &str, explanation: Option<String>| {
+            let OptionText { text, why } = prediction.options.get(id)?;
+            let mut content = vec![Block::Lead(spans(text))];
+            content.extend(self.prose(explanation.as_ref().unwrap_or(why)));
+            Some(Block::note(tone, self.text(title), content))
+        };
+        let mut blocks = self.prose(&prediction.ask);
+        match actual {
+            Some(actual) if actual == chosen => {
+                blocks.extend(note(Tone::Success, t!(lesson_prediction_correct), chosen, None));
+            }
+            Some(actual) => {
+                blocks.extend(note(Tone::Failure, t!(lesson_prediction_incorrect), chosen, None));
+                blocks.extend(note(Tone::Info, t!(lesson_result), actual, None));
+            }
+            None => {
+                blocks.extend(note(Tone::Info, t!(lesson_prediction), chosen, Some(self.text(t!(lesson_not_scored)))))
+            }
+        }
+        blocks
+    }
+}

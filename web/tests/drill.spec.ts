@@ -1,0 +1,62 @@
+// The drill page.
+
+import { readFileSync, writeFileSync } from "node:fs";
+import type { Page } from "@playwright/test";
+import { click, downloaded, drop, expect, inRepository, native, paused, test } from "./support";
+
+// biome-ignore lint/suspicious/noTemplateCurlyInString: Compose has the same syntax
+const STACK = 'services:\n  web:\n    image: "nginx:${TAG:?}"\n    ports: ["8080:80"]\n';
+
+async function paste(page: Page, text: string) {
+  await page.getByRole("textbox", { name: "Stack file" }).fill(text);
+  await page.getByText("Options").click();
+  await page.getByLabel("Seeds per experiment").selectOption("1");
+}
+
+test("a pasted stack gets the native findings, and a finding opens its run", async ({ page }, info) => {
+  await page.goto("");
+  await page.getByText("Test your stack file").click();
+  await paste(page, STACK);
+  await click(page, "Run the drill");
+  await expect(page.getByRole("alert")).toContainText("TAG");
+  await page.getByLabel("Environment variables").fill("TAG=1.27");
+  await click(page, "Run the drill");
+
+  const file = info.outputPath("stack.yml");
+  writeFileSync(file, STACK.replace(/\$.*\}/, "1.27"));
+  const essentials = (json: string) => {
+    const { passed, runs, services, findings } = JSON.parse(json);
+    return { passed, runs, services, findings: findings.map((it: object) => ({ ...it, file: "", command: "" })) };
+  };
+  const expected = essentials(native("drill", file, "--seeds", "1..1", "--jobs", "1", "--json", "-"));
+  const report = await downloaded(page, () => click(page, "Download as JSON"));
+  expect(essentials(readFileSync(report, "utf8"))).toEqual(expected);
+  expect(expected.findings).not.toEqual([]);
+  await expect(page.locator(".finding")).toHaveCount(expected.findings.length);
+  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain("nginx");
+
+  await page.getByRole("button", { name: "Watch it happen" }).first().click();
+  await click(page, "Pause");
+  await paused(page);
+  await expect(page.locator(".stage")).toContainText("web");
+  await page.goBack();
+  await expect(page.locator("#verdict")).toBeVisible();
+  await page.getByRole("textbox", { name: "Stack file" }).fill(`${STACK}    user: nobody\n`);
+  await expect(page.getByText("The input has changed")).toBeVisible();
+});
+
+test("an error is shown on its line, and a drill can be cancelled", async ({ page }) => {
+  await page.goto("#drill");
+  await paste(page, "services:\n  web:\n    imag: <b>nginx</b>\n");
+  await click(page, "Run the drill");
+  await expect(page.locator(".cm-error-line")).toHaveText("imag: <b>nginx</b>");
+
+  await drop(page, inRepository("benches/cases/drill-10.yml"));
+  await expect(page.locator("#drill-file")).toHaveText("drill-10.yml");
+  await page.getByLabel("Seeds per experiment").selectOption("10");
+  await click(page, "Run the drill");
+  await expect(page.getByText(/\d+ of \d+ runs/)).toBeVisible();
+  await click(page, "Cancel");
+  await expect(page.getByRole("alert")).toContainText("cancelled");
+  await expect(page.locator("#verdict")).toHaveCount(0);
+});

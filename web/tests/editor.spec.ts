@@ -1,0 +1,29 @@
+// The editor behind `nano`.
+
+import { click, downloaded, expect, keys, native, openSandbox, paused, prompt, run, shows, test } from "./support";
+
+test("a stack file is written, corrected and deployed, and replays natively", async ({ page }) => {
+  await openSandbox(page);
+  await run(page, "nano stack.yml");
+  const text = page.getByRole("textbox", { name: "stack.yml" });
+  await expect(text).toBeFocused();
+  await keys(page, "services:\n\tshop:\n\timag: nginx");
+  await expect(page.locator(".cm-error-line")).toHaveText("imag: nginx");
+  await expect(page.locator(".cm-error-message")).toContainText("imag is not allowed");
+  await text.fill("services:\n  shop:\n    image: nginx\n");
+  await expect(page.locator(".cm-error-line")).toHaveCount(0);
+  await page.keyboard.press("Control+x");
+  await page.getByRole("dialog").getByRole("button", { name: "Save and close" }).click();
+  await expect(prompt(page)).toBeFocused();
+  await paused(page);
+
+  await run(page, "edit stack.yml");
+  await text.fill("discarded");
+  await click(page, "Close the editor");
+  await click(page, "Discard");
+  await expect(prompt(page)).toBeFocused();
+  await paused(page);
+  await run(page, "docker stack deploy -c stack.yml app");
+  await shows(page, "Creating service app_shop");
+  expect(native("shot", await downloaded(page, () => click(page, "Download")))).toContain("app_shop");
+});
