@@ -9,7 +9,7 @@ use swarmlab::scenario::run::built_in_images;
 use swarmlab::session::{Session, Timeline};
 use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
-use swarmlab::tui::{DiagramInput, Lab};
+use swarmlab::tui::{DiagramInput, DiagramSubject, Lab};
 
 /// A swarm whose service `web` has six replicas and publishes port 80. The time is 15 s.
 fn swarm(managers: usize, workers: usize) -> Lab {
@@ -189,6 +189,24 @@ fn a_large_cluster_counts_its_tasks_instead_of_listing_them() {
     let cluster = cluster(&mut swarm(1, 50));
     assert_eq!(tasks(&cluster).count(), 0);
     assert_eq!(column(&cluster["hosts"], "taskCount").iter().filter_map(Value::as_u64).sum::<u64>(), 6);
+}
+
+#[test]
+fn an_incident_has_no_diagram_menus_or_seeking_until_it_is_submitted() {
+    let mut lab = swarm(3, 1);
+    run(&mut lab, "kill w1", 5);
+    run(&mut lab, "note lesson: restrict", 5);
+    assert!(lab.timeline().is_restricted());
+    assert_eq!(json!(lab.diagram()), Value::Null);
+    for subject in [DiagramSubject::Host("w1".into()), DiagramSubject::Quorum, DiagramSubject::Network] {
+        assert_eq!(json!(lab.diagram_menu(&subject)), Value::Null);
+    }
+    for input in [DiagramInput::Seek(1_000), DiagramInput::PreviousEvent] {
+        lab.diagram_input(input);
+        assert!(!lab.timeline().is_past());
+    }
+    run(&mut lab, "note lesson: submit", 1);
+    assert_eq!(host(&cluster(&mut lab), "w1")["fault"], "off");
 }
 
 #[test]

@@ -1,15 +1,15 @@
 // The live picture of the cluster.
 
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Lab } from "../lab";
 import { t } from "../messages";
 import { report } from "../notices";
 import { FaultMenu } from "./FaultMenu";
 import { HostCard } from "./HostCard";
-import { clamp, layOut } from "./layout";
+import { clamp, type Layout, layOut } from "./layout";
 import { Motion } from "./Motion";
 import { Bands, FaultyLinks, RaftLinks, Routes, raftArcs, Sides } from "./Network";
-import { routes as routesOf } from "./paths";
+import { routeOf } from "./paths";
 import { Legend, Status } from "./Summary";
 import { boundsOf, neighbour, subjectOf, targetOf } from "./target";
 import type { Cluster, Menu, Picture } from "./types";
@@ -17,6 +17,9 @@ import "./diagram.css";
 
 /** The size for which the diagram's text and spacing are designed. A small cluster in a larger space is magnified. */
 const DESIGN = { width: 860, height: 330 };
+
+/** While time runs, the shapes of a large cluster are redrawn only this often, which leaves time for the particles. */
+const CROWDED_REDRAW_MS = 250;
 
 /** A scenario's description is shown for this many of its milliseconds. */
 const INTRODUCTION = 10_000;
@@ -58,14 +61,20 @@ export function Diagram({ lab, picture, onOutput }: Props) {
     >
       {picture.about && picture.timeline.now < INTRODUCTION && <p class="diagram-about">{picture.about}</p>}
       <Status picture={picture} />
-      <Canvas cluster={picture.cluster} now={picture.timeline.now} />
+      <Canvas cluster={picture.cluster} now={picture.timeline.now} running={lab.running.value} />
       <Legend cluster={picture.cluster} />
       {opened && <FaultMenu {...opened} onClose={onClose} />}
     </section>
   );
 }
 
-function Canvas({ cluster, now }: { cluster: Cluster; now: number }) {
+interface CanvasProps {
+  cluster: Cluster;
+  now: number;
+  running: boolean;
+}
+
+function Canvas(props: CanvasProps) {
   const ref = useRef<HTMLDivElement>(null);
   const [size, setSize] = useState<{ width: number; height: number }>();
   useLayoutEffect(() => {
@@ -99,35 +108,45 @@ function Canvas({ cluster, now }: { cluster: Cluster; now: number }) {
       data-hint={t("diagram_keys")}
       onKeyDown={onKeyDown}
     >
-      {size && <Drawing cluster={cluster} now={now} width={size.width} height={size.height} />}
+      {size && <Drawing {...props} width={size.width} height={size.height} />}
     </div>
   );
 }
 
-function Drawing({ cluster, now, width, height }: { cluster: Cluster; now: number; width: number; height: number }) {
+function Drawing({ cluster, now, running, width, height }: CanvasProps & { width: number; height: number }) {
   const crowding = Math.sqrt(Math.max(cluster.hosts.length / 8, 1));
   const scale = clamp(Math.min(width / DESIGN.width, height / DESIGN.height) / crowding, 1, 2.4);
-  const layout = layOut(cluster, Math.floor(width / scale), Math.floor(height / scale));
-  const colours = new Map(cluster.services.map(({ name, colour }) => [name, colour]));
-  const [routes, arcs] = [routesOf(cluster, layout), raftArcs(cluster, layout)];
+  const version = running && crowding > 1 ? Math.floor(performance.now() / CROWDED_REDRAW_MS) : cluster;
+  const { layout, shapes } = useMemo(() => {
+    const layout = layOut(cluster, Math.floor(width / scale), Math.floor(height / scale));
+    return { layout, shapes: <Shapes cluster={cluster} layout={layout} scale={scale} /> };
+  }, [version, width, height]);
   return (
     <>
-      <svg
-        role="presentation"
-        width={layout.width * scale}
-        height={layout.height * scale}
-        viewBox={`0 0 ${layout.width} ${layout.height}`}
-      >
-        <Sides cluster={cluster} layout={layout} />
-        <Bands cluster={cluster} layout={layout} routes={routes} />
-        {[...layout.cards].map(([name, card]) => (
-          <HostCard key={name} card={card} colours={colours} needed={cluster.quorum?.needed ?? 0} />
-        ))}
-        <RaftLinks arcs={arcs} />
-        <Routes routes={routes} layout={layout} />
-        <FaultyLinks cluster={cluster} layout={layout} />
-      </svg>
-      <Motion layout={layout} routes={routes} arcs={arcs} now={now} scale={scale} />
+      {shapes}
+      <Motion cluster={cluster} layout={layout} now={now} scale={scale} />
     </>
+  );
+}
+
+function Shapes({ cluster, layout, scale }: { cluster: Cluster; layout: Layout; scale: number }) {
+  const colours = new Map(cluster.services.map(({ name, colour }) => [name, colour]));
+  const routes = (cluster.traffic?.flows ?? []).flatMap((flow) => routeOf(layout, flow) ?? []);
+  return (
+    <svg
+      role="presentation"
+      width={layout.width * scale}
+      height={layout.height * scale}
+      viewBox={`0 0 ${layout.width} ${layout.height}`}
+    >
+      <Sides cluster={cluster} layout={layout} />
+      <Bands cluster={cluster} layout={layout} routes={routes} />
+      {[...layout.cards].map(([name, card]) => (
+        <HostCard key={name} card={card} colours={colours} needed={cluster.quorum?.needed ?? 0} />
+      ))}
+      <RaftLinks arcs={raftArcs(cluster, layout)} />
+      <Routes routes={routes} layout={layout} />
+      <FaultyLinks cluster={cluster} layout={layout} />
+    </svg>
   );
 }

@@ -130,7 +130,7 @@ export function raftArcs(cluster: Cluster, layout: Layout) {
   return arcs.filter((arc) => !isCovered(arc)).sort((a, b) => b.span - a.span);
 }
 
-export type RaftArc = ReturnType<typeof raftArcs>[number];
+type RaftArc = ReturnType<typeof raftArcs>[number];
 
 /** A symbol, with text if there is any, on a rounded plate. */
 function Badge({ at, glyph, text, within }: { at: Point; glyph: GlyphName; text?: string; within?: number }) {
@@ -190,8 +190,9 @@ export function FaultyLinks({ cluster, layout }: Props) {
 
 /** The ways of the latest requests, their clients, and the places where they fail. */
 export function Routes({ routes, layout }: { routes: Route[]; layout: Layout }) {
+  // Sorted, so that the browser need not repaint when the same routes arrive in another order.
   const lines = (list: Route[], part: "outer" | "inner") =>
-    [...new Set(list.map((route) => polyline(route[part])))].join("");
+    [...new Set(list.map((route) => polyline(route[part])))].sort().join("");
   const served = routes.filter((route) => route.flow.end === "served");
   const failed = routes.filter((route) => route.flow.end !== "served");
   const failures = new Map(

@@ -1,12 +1,10 @@
 // The geometry of what moves: the routes of requests, and the arcs between hosts.
 
 import { type Card, centre, clamp, type Layout, type Point } from "./layout";
-import type { Cluster, Flow, Place } from "./types";
+import type { Flow, Place } from "./types";
 
 export interface Route {
   flow: Flow;
-  /** Identifies the flow from one frame to the next. */
-  key: string;
   /** From the client to the host that it connects to. */
   outer: Point[];
   /** From there, or from the calling container, to where the request ends. */
@@ -51,7 +49,7 @@ export function upTo(points: Point[], x: number) {
   return index < 0 ? points : [...points.slice(0, index), { x, y: points[index]?.y ?? 0 }];
 }
 
-function routeOf(layout: Layout, flow: Flow): Route | undefined {
+export function routeOf(layout: Layout, flow: Flow): Route | undefined {
   const card = (name?: string | null) => layout.cards.get(name ?? "");
   const chip = (place: Place | null) => {
     const found = card(place?.host)?.chips.find((chip) => chip.task.id === place?.task);
@@ -84,13 +82,9 @@ function routeOf(layout: Layout, flow: Flow): Route | undefined {
     else outer = stop(outer);
   }
   const arrival = flow.end === "served" ? chip(flow.to) : [];
-  const key = JSON.stringify([flow.from, flow.entry, flow.to, flow.outcome]);
   const points = [...chip(flow.from), ...outer, ...inner, ...arrival];
-  return { flow, key, outer, inner, points: points.length ? points : [port(entry, LANE)] };
+  return { flow, outer, inner, points: points.length ? points : [port(entry, LANE)] };
 }
-
-export const routes = (cluster: Cluster, layout: Layout) =>
-  (cluster.traffic?.flows ?? []).flatMap((flow) => routeOf(layout, flow) ?? []);
 
 const ARC_STEPS = 24;
 
