@@ -179,22 +179,23 @@ const compact = (count: number) => (count < 10_000 ? String(count) : `${Math.flo
 function TaskChip({ chip, host, colour }: { chip: Chip; host: string; colour?: number }) {
   const { task, x, y, width, height } = chip;
   const { version } = task;
-  const size = height >= 20 ? 12 : 10.5;
+  const size = height >= 20 ? 12 : Math.min(height - 1, 10.5);
   const glyph = STATUS_GLYPHS[task.status] ?? (version?.current ? "up" : null);
   const inset = width > 60 ? 7 : 2;
   const glyphSize = Math.min(height - 2, width - 2, 13);
   const indent = inset + (glyph ? glyphSize + 2 : 0);
   // The monospace font is 0.602 em wide.
-  const letters = height < 13 ? 0 : Math.floor((width - indent - inset) / (size * 0.602));
+  const letters = height < 9 ? 0 : Math.floor((width - indent - inset) / (size * 0.602));
   const local = task.name.replace(/^[^_]*_/, "");
   const service = local.replace(/\.\d+$/, "");
   const names = [task.name, local, service, ...(letters >= 5 ? [`${service.slice(0, letters - 1)}…`] : [])];
   const tagged = version ? [...names.slice(0, 2).map((name) => `${name} :${version.tag}`), version.tag] : [];
   const text = [...tagged, ...names, local.slice(0, 1)].find((text) => text.length <= letters) ?? "";
   const isCentred = width <= 60;
+  const queued = letters > 24 ? t("task_queued", { count: task.queued }) : `…${compact(task.queued)}`;
   const counts = [
     { kind: "failed", text: task.failed ? `✗${compact(task.failed)}` : "" },
-    { kind: "queued", text: task.queued ? `…${compact(task.queued)}` : "" },
+    { kind: "queued", text: task.queued ? queued : "" },
     { kind: "cpu", text: task.cpu ? `${task.cpu}%` : "" },
     { kind: "served", text: task.served ? `✓${compact(task.served)}` : "" },
   ].filter((count) => count.text);
