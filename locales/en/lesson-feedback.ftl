@@ -35,7 +35,7 @@ lesson_todo_detach = `docker run` is attached to its container, so the step cann
 
 lesson_solution_wait = No more commands are needed. Press Enter to advance time. This step now counts as assisted.
 lesson_solution_again = The solution does not work from this state. Type `again` first, then run these commands (this step now counts as assisted):
-lesson_solution_back = The solution does not work here, even after `again`, because of an earlier change. Type `back` to return to the previous step.
+lesson_solution_back = The solution does not work here, even after `again`, because of an earlier change. Type `back` to return to the previous step. These are the commands for this step (it now counts as assisted):
 lesson_went_back = Returned to the start of step { $number }.
 lesson_alias_back = back
 lesson_done_differently = You met the goal, but this run differed from the experiment that the step describes. Type `again` to repeat it.

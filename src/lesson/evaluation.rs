@@ -26,6 +26,8 @@ pub struct StepView<'a> {
     counted: Option<&'a BTreeSet<usize>>,
     /// What `kept` compares with, instead of the start of the step.
     baseline: Option<&'a Inventory>,
+    /// Whether commands that are still running count as having succeeded.
+    counts_running: bool,
 }
 
 /// Whether a command is read-only. `load` is excluded, because it takes too long to make the student repeat it.
@@ -43,6 +45,7 @@ impl<'a> StepView<'a> {
             commands_before: start.done(),
             counted: None,
             baseline: None,
+            counts_running: false,
         }
     }
 }
@@ -90,7 +93,8 @@ impl View for StepView<'_> {
     fn typed(&self, words: &str, printed: Option<&str>, success: Option<bool>) -> Result<bool, String> {
         let records = self.session.done_since(self.commands_before);
         let (first, counted) = (self.session.done() - records.len(), self.counted.filter(|_| is_read_only(words)));
-        Ok(records.iter().enumerate().any(|(number, record)| {
+        let running = self.counts_running.then(|| self.session.running_commands()).into_iter().flatten();
+        Ok(records.iter().map(|record| &**record).chain(running).enumerate().any(|(number, record)| {
             counted.is_none_or(|counted| counted.contains(&(first + number)))
                 && record.is(words)
                 && success.is_none_or(|success| record.is_well() == success)
@@ -187,16 +191,17 @@ impl StepEvaluator {
         }
     }
 
-    /// Like [`Self::begin`], for a step that must preserve `baseline`. It fails at once if something is already lost.
+    /// Like [`Self::begin`], for a step that must preserve `baseline`. It fails at once if there are `losses`.
     pub(super) fn begin_in_lesson(
         step: Arc<Step>,
         session: &Session,
-        baseline: Arc<Inventory>,
         teacher: TerminalId,
+        baseline: Arc<Inventory>,
+        losses: Vec<Loss>,
     ) -> Self {
         let awaits_fault = step.fault.is_some();
-        let mut evaluator = Self { teacher: Some(teacher), baseline, awaits_fault, ..Self::begin(step, session) };
-        evaluator.losses = evaluator.losses_in(session);
+        let mut evaluator =
+            Self { teacher: Some(teacher), baseline, awaits_fault, losses, ..Self::begin(step, session) };
         if evaluator.losses.is_empty() {
             // The student may have created objects since the previous step.
             evaluator.renew_baseline(session);
@@ -226,7 +231,7 @@ impl StepEvaluator {
     }
 
     /// What the step must preserve and `session` lacks.
-    pub(super) fn losses_in(&self, session: &Session) -> Vec<Loss> {
+    fn losses_in(&self, session: &Session) -> Vec<Loss> {
         let keep = self.step.rules.last().and_then(Keep::of_rule);
         keep.map(|keep| keep.losses(&self.baseline, &Inventory::of(session.world()))).unwrap_or_default()
     }
@@ -258,6 +263,11 @@ impl StepEvaluator {
     /// The session when the step was completed or failed.
     pub(super) fn end(&self) -> Option<&Session> {
         self.end_session.as_deref()
+    }
+
+    /// The view for a text about the end of the step. The command that ended it may not have returned yet.
+    pub(super) fn final_view(&self) -> Option<StepView<'_>> {
+        Some(StepView { counts_running: true, ..StepView::new(self.end()?, &self.start_session) })
     }
 
     /// When the step began.

@@ -4,7 +4,7 @@
 //! lesson's own terminal. Replaying a recording therefore reproduces the student's progress. A flow only reads the
 //! session; [`Guide`](super::Guide) types the notes.
 
-use super::keep::Inventory;
+use super::keep::{Inventory, Keep, Loss};
 use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::Time;
 use crate::observe::WorldView;
@@ -82,6 +82,11 @@ pub struct Flow {
     baseline: Arc<Inventory>,
     /// Number of session inputs at that moment.
     inputs_before_step: usize,
+    /// The first losses since then, if the next step has not begun. They count even if the student has reversed them,
+    /// because scaling up and back, for example, moves tasks.
+    early_losses: Vec<Loss>,
+    /// Number of finished commands when `early_losses` was last updated.
+    commands_checked: usize,
     /// The fault that the lesson must type next.
     pending_fault: Option<String>,
     /// The first unexpected input at the lesson's terminal, which indicates tampering.
@@ -109,6 +114,8 @@ impl Flow {
             evaluator: None,
             baseline: Arc::new(Inventory::of(session.world())),
             inputs_before_step: read,
+            early_losses: Vec::new(),
+            commands_checked: session.done(),
             pending_fault: None,
             foul: None,
             records,
@@ -148,9 +155,9 @@ impl Flow {
         &self.baseline
     }
 
-    /// Whether `session` lacks something that the current step must preserve.
-    pub(super) fn has_lost_anything(&self, session: &Session) -> bool {
-        self.evaluator.as_ref().is_some_and(|evaluator| !evaluator.losses_in(session).is_empty())
+    /// Whether something that the next step must preserve was lost before it began.
+    pub(super) fn has_early_losses(&self) -> bool {
+        !self.early_losses.is_empty()
     }
 
     /// Whether a recorded `next` would be accepted.
@@ -210,6 +217,9 @@ impl Flow {
 
     fn evaluate(&mut self, session: &Session) {
         if self.phase != Phase::Works {
+            if session.done() != self.commands_checked {
+                self.find_early_losses(session);
+            }
             return;
         }
         let (Some(evaluator), Some(record)) = (&mut self.evaluator, self.records.get_mut(self.step_index)) else {
@@ -244,6 +254,19 @@ impl Flow {
         }
     }
 
+    fn find_early_losses(&mut self, session: &Session) {
+        self.commands_checked = session.done();
+        let next = match self.phase {
+            Phase::Intro | Phase::Asks(_) | Phase::Ready => self.step_index,
+            Phase::Done => self.step_index + 1,
+            Phase::Works | Phase::Broken | Phase::Over => return,
+        };
+        let keep = self.lesson.steps.get(next).and_then(|step| step.rules.last()).and_then(Keep::of_rule);
+        if let Some(keep) = keep.filter(|_| self.early_losses.is_empty()) {
+            self.early_losses = keep.without_exceptions().losses(&self.baseline, &Inventory::of(session.world()));
+        }
+    }
+
     fn apply_note(&mut self, words: &[&str], session: &Session) {
         match (words, self.phase) {
             (["next", ..], Phase::Intro) => self.enter(0, session),
@@ -261,6 +284,7 @@ impl Flow {
             }
             (["answer", id, option, sure], Phase::Asks(index)) => self.answer(index, id, option, sure, session),
             (["release", ..], Phase::Ready) => {
+                self.find_early_losses(session);
                 self.pending_fault = self.lesson.steps[self.step_index]
                     .fault
                     .as_ref()
@@ -287,6 +311,7 @@ impl Flow {
     }
 
     fn enter(&mut self, step: usize, session: &Session) {
+        self.find_early_losses(session);
         (self.step_index, self.evaluator) = (step, None);
         if step >= self.lesson.steps.len() {
             self.phase = Phase::Over;
@@ -308,7 +333,8 @@ impl Flow {
 
     fn begin(&mut self, session: &Session) {
         let (step, baseline) = (self.lesson.steps[self.step_index].clone(), self.baseline.clone());
-        self.evaluator = Some(StepEvaluator::begin_in_lesson(step, session, baseline, self.lesson_terminal));
+        let losses = std::mem::take(&mut self.early_losses);
+        self.evaluator = Some(StepEvaluator::begin_in_lesson(step, session, self.lesson_terminal, baseline, losses));
         self.phase = Phase::Works;
     }
 }

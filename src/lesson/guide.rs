@@ -287,8 +287,8 @@ impl Guide {
 
     /// Renders a text about the end of the step, with the values that its expressions had then.
     pub(super) fn result_text(&self, timeline: &Timeline, line: &Line) -> String {
-        match self.flow.judging().and_then(|evaluator| Some((evaluator.end()?, evaluator.start()))) {
-            Some((end, start)) => line.filled(&StepView::new(end, start)),
+        match self.flow.judging().and_then(super::StepEvaluator::final_view) {
+            Some(view) => line.filled(&view),
             None => self.text(timeline, line),
         }
     }

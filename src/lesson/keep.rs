@@ -112,6 +112,11 @@ impl<'a> Keep<'a> {
         Self::parse(items, except).ok().filter(|_| rule.holds)
     }
 
+    /// The same items, as they apply before the step begins.
+    pub(super) fn without_exceptions(self) -> Self {
+        Self { except: Vec::new(), ..self }
+    }
+
     /// The items of `before` that `now` has lost.
     pub(super) fn losses(&self, before: &Inventory, now: &Inventory) -> Vec<Loss> {
         let is_in = |items: &[Item], loss: &Loss| items.iter().any(|item| item.covers(loss));

@@ -137,6 +137,11 @@ impl Session {
         terminal.follows() && terminal.running.as_deref().is_some_and(attaches)
     }
 
+    /// The commands that have started but not finished.
+    pub(crate) fn running_commands(&self) -> impl Iterator<Item = &CompletedCommand> {
+        self.terminals.iter().filter_map(|terminal| terminal.running.as_deref())
+    }
+
     /// Records the start of a command.
     pub(super) fn log_start(&mut self, id: TerminalId, words: Vec<String>) {
         let running = self.new_entry(id, self.terminals[id.0].host, words);
@@ -175,11 +180,7 @@ impl Session {
     /// Whether an input line had no effect: all its commands have finished and failed, and no daemon made a change for
     /// them.
     pub(crate) fn had_no_effect(&self, input: usize) -> bool {
-        let is_running = self
-            .terminals
-            .iter()
-            .filter_map(|terminal| terminal.running.as_ref())
-            .any(|commands| commands.input == input);
+        let is_running = self.running_commands().any(|command| command.input == input);
         let mut commands = self.command_log.commands.iter().filter(|entry| entry.input == input).peekable();
         !is_running && commands.peek().is_some() && commands.all(|entry| !entry.is_well() && !entry.changed)
     }

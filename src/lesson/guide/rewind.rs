@@ -25,14 +25,15 @@ impl Guide {
         if !self.flow.judging().is_some_and(StepEvaluator::has_failed_at_start) {
             return self.return_to(timeline, (self.restart_position, None), self.flow.place());
         }
-        if let Some(target) = self.before_input_since_last_step(timeline.present()) {
-            timeline.seek_position(target.0)?;
-            if !self.flow.has_lost_anything(timeline.session()) {
-                return self.return_to(timeline, target, self.flow.place());
-            }
+        let is_intact = |(position, _): &Target| {
+            let earlier = self.snapshots.iter().rfind(|(saved_at, _)| saved_at <= position);
+            earlier.is_some_and(|(_, flow)| !flow.has_early_losses())
+        };
+        match self.before_input_since_last_step(timeline.present()).filter(is_intact) {
+            Some(target) => self.return_to(timeline, target, self.flow.place()),
+            // The line that completed the previous step went on to cause the loss.
+            None => self.back(timeline),
         }
-        // The line that completed the previous step went on to cause the loss.
-        self.back(timeline)
     }
 
     /// Restarts the previous step, or from the first step the lesson. Answers, hints and shown solutions still count.

@@ -1,4 +1,4 @@
-//! Responds to a docker command that misses the step's goal: how it differs from the suggested one, what is left to do,
+//! Responds to a command that misses the step's goal: how it differs from the suggested one, what is left to do,
 //! and whether the student should restart.
 
 use super::LessonPresenter;
@@ -13,7 +13,10 @@ use crate::shell::syntax::List;
 /// Commands of these groups have the same effect on every manager.
 const CLUSTER_GROUPS: [&str; 6] = ["service", "node", "stack", "secret", "config", "network"];
 
-/// A docker command of the step's suggestions or solution.
+/// Lab commands that get a response when they fail.
+const LAB_COMMANDS: [&str; 6] = ["open", "load", "why", "look", "policy", "boot"];
+
+/// A command of the step's suggestions or solution.
 struct Expected {
     name: &'static str,
     /// `None` if the arguments depend on shell expansion.
@@ -34,7 +37,7 @@ impl Difference {
     fn between(typed: &CompletedCommand, expected: &Expected) -> Self {
         let is_cluster_wide = CLUSTER_GROUPS.iter().any(|group| expected.name.starts_with(group));
         let host = expected.host.clone().filter(|host| **host != *typed.host && !(is_cluster_wide && typed.is_well()));
-        let (Some(wanted), Some(given)) = (&expected.arguments, canonical_arguments(&typed.words)) else {
+        let (Some(wanted), Some(given)) = (&expected.arguments, arguments(&typed.words)) else {
             return Self { host, ..Self::default() };
         };
         // These flags only change how long the client waits and what it prints.
@@ -76,23 +79,25 @@ impl LessonPresenter {
         let commands = session.done_since(seen.max(evaluator.start().done())).iter();
         let commands: Vec<&CompletedCommand> = commands
             .map(|command| &**command)
-            .filter(|command| command.terminal == learner && command.words.first().is_some_and(|word| word == "docker"))
+            .filter(|command| command.terminal == learner && is_of_interest(command))
             .collect();
         if commands.is_empty() || evaluator.lasts_until().is_some() {
             return None;
         }
         let expected = self.expected_commands(timeline);
         let nearest = |typed: &CompletedCommand| {
-            let name = command_named(&typed.words[1..])?.0;
+            let name = name(&typed.words)?;
             let candidates = expected.iter().filter(|expected| expected.name == name);
             candidates.map(|expected| Difference::between(typed, expected)).min_by_key(Difference::size)
         };
         let (mut differences, mut has_strayed, mut has_failed) = (Vec::new(), false, false);
         for typed in commands {
             let words: Vec<Option<&str>> = typed.words.iter().map(|word| Some(word.as_str())).collect();
-            let (difference, is_query) = (nearest(typed), is_read_only_program(&words));
+            let (difference, is_query) = (nearest(typed), typed.words[0] != "docker" || is_read_only_program(&words));
             let has_effect = !is_query && (typed.is_well() || typed.changed);
-            has_strayed |= has_effect && difference.as_ref().is_none_or(|difference| difference.size() > 0);
+            // A challenge suggests nothing, so the student needs a response even to a command of its solution.
+            let is_suggested = !step.challenge && difference.as_ref().is_some_and(|difference| difference.size() == 0);
+            has_strayed |= has_effect && !is_suggested;
             has_failed |= !is_query && typed.status != 0;
             // A query with additional options still shows what the step is about.
             let matters = |it: &Difference| !is_query || !it.missing.is_empty() || it.host.is_some();
@@ -119,12 +124,35 @@ impl LessonPresenter {
         let (Some(step), Some(index)) = (flow.step(), flow.place()) else { return expected };
         for lines in [&step.suggested, &step.solution] {
             let mut host = seat::expected_host(&flow.lesson, index, lines);
-            for list in lines.iter().filter_map(|line| parse_script(&self.interpolate(timeline, line)).ok()) {
-                collect_expected(&list, &mut host, &mut expected);
+            for line in lines.iter().map(|line| self.interpolate(timeline, line)) {
+                let words: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
+                match (lab_command(&words), parse_script(&line)) {
+                    (Some(name), _) => expected.push(Expected { name, arguments: arguments(&words), host: None }),
+                    (None, Ok(list)) => collect_expected(&list, &mut host, &mut expected),
+                    (None, Err(_)) => {}
+                }
             }
         }
         expected
     }
+}
+
+fn is_of_interest(command: &CompletedCommand) -> bool {
+    let is_docker = command.words.first().is_some_and(|program| program == "docker");
+    is_docker || (!command.is_well() && lab_command(&command.words).is_some())
+}
+
+fn lab_command(words: &[String]) -> Option<&'static str> {
+    LAB_COMMANDS.into_iter().find(|name| words.first().is_some_and(|program| program == name))
+}
+
+/// The name of a lab command or of a docker subcommand.
+fn name(words: &[String]) -> Option<&'static str> {
+    lab_command(words).or_else(|| Some(command_named(words.get(1..)?)?.0))
+}
+
+fn arguments(words: &[String]) -> Option<Vec<String>> {
+    canonical_arguments(words).or_else(|| lab_command(words).map(|_| words[1..].to_vec()))
 }
 
 fn collect_expected(list: &List, host: &mut Option<String>, expected: &mut Vec<Expected>) {

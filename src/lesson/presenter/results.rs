@@ -42,7 +42,7 @@ impl LessonPresenter {
                             let restarted = Self { guide: player.guide, ..self.clone() };
                             (t!(lesson_solution_again), restarted.commands(&player.timeline, &route.lines))
                         }
-                        None => return format!("{}\n", self.message(t!(lesson_solution_back))),
+                        None => (t!(lesson_solution_back), self.commands(timeline, &step.solution)),
                     }
                 }
             },

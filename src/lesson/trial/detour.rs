@@ -14,49 +14,37 @@ const EXTRA_REPLICAS: u64 = 3;
 /// Lines that a simulated student types before following the solution.
 pub(super) struct Detour {
     pub lines: Vec<Line>,
-    pub cause: Cause,
     /// The lines are typed before the step is entered.
     pub is_early: bool,
 }
 
-/// Why a student takes a detour, which determines what the lesson owes them.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Cause {
-    /// They are slow.
-    Delay,
-    /// They try to type the solution. The lesson says what differs, and whether they must restart.
-    Slip,
-    /// They change something that the step is not about.
-    Damage,
-}
-
 impl Detour {
-    fn new(cause: Cause, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+    fn new(lines: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         let lines = lines.into_iter().filter_map(|line| Line::parse(line.as_ref()).ok()).collect();
-        Self { lines, cause, is_early: false }
+        Self { lines, is_early: false }
     }
 }
 
 /// The detours of a step that `player` has begun. `before` is the state in which the previous step ended.
 pub(super) fn detours(step: &Step, before: &Player, player: &Player) -> Vec<Detour> {
     let solution: Vec<&str> = step.solution.iter().map(Line::source).collect();
-    let mut all = vec![Detour::new(Cause::Delay, ["wait 10s"]), Detour::new(Cause::Delay, ["wait 2m"])];
+    let mut all = vec![Detour::new(["wait 10s"]), Detour::new(["wait 2m"])];
     if solution.len() > 1 {
-        all.push(Detour::new(Cause::Delay, solution.iter().flat_map(|line| ["wait 30s", *line]).skip(1)));
+        all.push(Detour::new(solution.iter().flat_map(|line| ["wait 30s", *line]).skip(1)));
     }
     let attached: Vec<String> = solution.iter().map(|line| without_detach(line)).collect();
     if attached != solution {
-        all.push(Detour::new(Cause::Slip, attached));
+        all.push(Detour::new(attached));
     }
-    all.extend(with_typo(&step.solution).map(|lines| Detour::new(Cause::Slip, lines)));
-    all.extend(on_another_host(step, player).map(|lines| Detour::new(Cause::Slip, lines)));
-    all.extend(damage(player, MAX_SERVICES));
-    all.extend(damage(before, 1).into_iter().map(|detour| Detour { is_early: true, ..detour }));
+    all.extend(with_typo(&step.solution).map(Detour::new));
+    all.extend(on_another_host(step, player).map(Detour::new));
+    all.extend(damage(player));
+    all.extend(damage(before).into_iter().map(|detour| Detour { is_early: true, ..detour }));
     all
 }
 
-/// Removes and rescales up to `services` services, and replaces the swarm.
-fn damage(player: &Player, services: usize) -> Vec<Detour> {
+/// Removes and rescales each service, and replaces the swarm.
+fn damage(player: &Player) -> Vec<Detour> {
     let session = player.timeline.present();
     let (view, here) = (WorldView(session.world()), seat::current_host(&player.guide, &player.timeline));
     let raft = view.raft();
@@ -65,17 +53,17 @@ fn damage(player: &Player, services: usize) -> Vec<Detour> {
         return Vec::new();
     };
     let on_manager = |lines: &[String]| match *manager.name == *here {
-        true => Detour::new(Cause::Damage, lines),
+        true => Detour::new(lines),
         false => {
             let (go, come_back) = ([format!("on {}", manager.name)], [format!("on {here}")]);
-            Detour::new(Cause::Damage, go.iter().chain(lines).chain(&come_back))
+            Detour::new(go.iter().chain(lines).chain(&come_back))
         }
     };
     let mut all = vec![on_manager(&["docker swarm leave --force".into(), "docker swarm init".into()])];
     if !raft.quorum {
         return all;
     }
-    for service in view.services().unwrap_or_default().iter().take(services) {
+    for service in view.services().unwrap_or_default().iter().take(MAX_SERVICES) {
         let scale = |replicas: u64| format!("docker service scale --detach {}={replicas}", service.name);
         all.push(on_manager(&[format!("docker service rm {}", service.name)]));
         if &*service.mode == "replicated" {

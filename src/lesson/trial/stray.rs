@@ -3,9 +3,8 @@
 //! The verdicts do not depend on what the lesson declares. Each detour is compared with the reference run, in which the
 //! student types only the solutions, because that is the run which the lesson's text describes.
 
-use super::detour::{Cause, Detour, detours};
+use super::detour::{Detour, detours};
 use crate::i18n::Locale;
-use crate::lesson::evaluation::StepView;
 use crate::lesson::keep::{Inventory, Kind, Loss};
 use crate::lesson::rehearsal::Player;
 use crate::lesson::{Guide, Lesson, LessonText, Line, Phase, Problem, Step, StepEvaluator};
@@ -102,9 +101,10 @@ impl StepResult {
         let flow = &player.guide.flow;
         let (step, evaluator) = (flow.step()?, flow.judging().filter(|_| flow.phase() == Phase::Done)?);
         let (start, end) = (evaluator.start(), evaluator.end()?);
-        let view = StepView::new(end, start);
+        let view = evaluator.final_view()?;
         let done = texts.iter().filter_map(|text| text.steps.get(&step.id));
-        let commands = end.done_since(start.done()).iter().filter(|command| command.terminal == player.guide.learner);
+        let commands = end.done_since(start.done()).iter().map(|command| &**command).chain(end.running_commands());
+        let commands = commands.filter(|command| command.terminal == player.guide.learner);
         let arguments = commands.filter_map(|command| crate::docker::canonical_arguments(&command.words)).flatten();
         Some(Self {
             inventory: flow.baseline().clone(),
@@ -160,9 +160,10 @@ impl Trial<'_> {
         let mut player = if self.detour.is_early { reference.before.clone() } else { reference.begun.clone() };
         let mut has_changed = false;
         for line in &self.detour.lines {
-            if self.detour.is_early || player.phase() == Phase::Works {
+            let is_open = self.detour.is_early && !player.guide.flow.has_early_losses();
+            if is_open || player.phase() == Phase::Works {
                 let text = player.guide.text(&player.timeline, line);
-                has_changed |= !is_read_only_line(&text);
+                has_changed |= text.contains("docker ") && !is_read_only_line(&text);
                 player.type_line(&text);
             }
         }
@@ -173,19 +174,21 @@ impl Trial<'_> {
             match player.find_route() {
                 Some(route) => player = route.end,
                 // After such a command the presenter rehearses the solution too, and tells the student to restart.
-                None if self.detour.cause == Cause::Slip && has_changed => {}
+                None if has_changed && !self.detour.is_early => {}
                 None => self.expect_failure(self.index, &mut player)?,
             }
         }
         if player.phase() == Phase::Done {
             return self.check_rest(player);
         }
-        // Every late detour restarts from the same state. Where an early one restarts depends on its damage.
-        if (self.detour.is_early || !*restart_works) && player.restart_and_find_route().is_none() {
+        // Every detour in the step restarts from the same state, and so does every early one that fails the step at once.
+        let is_usual =
+            !self.detour.is_early || player.guide.flow.judging().is_some_and(StepEvaluator::has_failed_at_start);
+        if !(is_usual && *restart_works) && player.restart_and_find_route().is_none() {
             let message = "the solution does not work even after `again`".to_owned();
             return Err(self.finding(self.index, Flaw::DeadEnd, message, KEEP));
         }
-        *restart_works = true;
+        *restart_works |= is_usual;
         Ok(())
     }
 

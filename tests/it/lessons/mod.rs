@@ -1,8 +1,10 @@
 //! Lessons: the bundled solutions work, sessions can be resumed, and grades match what was done.
 
 mod authoring;
+mod detours;
 mod dialogue;
 mod grading;
+mod straying;
 
 use crate::support::scratch_folder;
 use crate::support::{program, root, snapshot_settings};
@@ -130,7 +132,7 @@ fn again_and_undo_restart_a_step() {
     enter(&mut timeline, &mut presenter, "hint");
     enter(&mut timeline, &mut presenter, "docker service rm web");
     enter(&mut timeline, &mut presenter, "wait 5m; docker service ls");
-    assert_eq!(presenter.guide.flow.phase(), Phase::Works);
+    assert_eq!(presenter.guide.flow.phase(), Phase::Broken);
     enter(&mut timeline, &mut presenter, "again");
     assert_eq!(presenter.guide.flow.record().map(|record| record.hints), Some(1), "used hints still count");
     let output = enter(&mut timeline, &mut presenter, "wait 30s; docker service ls");
