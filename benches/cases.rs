@@ -61,6 +61,12 @@ fn trace() -> Option<String> {
     std::env::var_os("SWARMLAB_BENCH_TRACE")?.into_string().ok()
 }
 
+/// Steady heartbeats are skipped, so these take time only for what happens in them.
+#[divan::bench(args = ["shell benches/cases/idle-90-days.sh", "run -q benches/cases/idle-1523-nodes.toml"], sample_count = 1, sample_size = 1)]
+fn idle(arguments: &str) {
+    swarmlab(arguments);
+}
+
 #[divan::bench(sample_count = 1, sample_size = 1)]
 fn compare_policies() {
     let policies = ["swarm", "binpack", "least-allocated", "power-of-two", "zone-aware"].join(" --policy ");

@@ -80,6 +80,11 @@ pub const EPHEMERAL: u16 = 0;
 /// Latency of the loopback interface.
 pub const LOOPBACK: Duration = Duration::from_micros(20);
 
+/// The most jitter that a steady link has. See [`Net::steady_delay`].
+const MAX_STEADY_JITTER: Duration = Duration::from_millis(10);
+/// The longest delay of a steady link.
+pub(crate) const MAX_STEADY_DELAY: Duration = Duration::from_millis(200);
+
 /// The links, faults and connections of all hosts. Cloning is cheap, because large parts are behind `Arc`.
 #[derive(Clone, Debug)]
 pub struct Net {
@@ -296,6 +301,18 @@ impl Net {
         }
         let spec = self.links.get(a, b);
         self.link_state(a, b).stream(now, &spec)
+    }
+
+    /// The mean delay from `a` to `port` on `b`, if the link is steady: open, lossless, fast and nearly free of jitter.
+    ///
+    /// Heartbeats on such a link take this long and bypass [`Net::stream`], so that skipping them affects no other
+    /// packet.
+    #[inline]
+    pub(crate) fn steady_delay(&self, a: HostId, b: HostId, port: u16) -> Option<Duration> {
+        let spec = if a == b { LinkSpec { latency: LOOPBACK, ..LinkSpec::default() } } else { self.links.get(a, b) };
+        let delay = spec.latency + spec.jitter.max(Duration::ZERO) / 2;
+        let is_steady = spec.loss_per_million == 0 && spec.jitter <= MAX_STEADY_JITTER && delay <= MAX_STEADY_DELAY;
+        (is_steady && self.passable(a, b, port)).then_some(delay)
     }
 
     /// Sends a datagram and returns its outcome. Datagrams may be reordered.

@@ -55,6 +55,7 @@ mod progress;
 mod ready;
 mod replication;
 mod snapshot;
+mod steady;
 mod step;
 mod stored;
 #[cfg(test)]

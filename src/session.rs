@@ -147,8 +147,10 @@ impl Session {
 
     /// Like [`Self::new`], but keeps a trace only if `trace` is set.
     pub(crate) fn with_trace(config: &WorldConfig, trace: bool) -> Self {
+        let mut world = World::with_trace(config, trace);
+        world.skip_idle_rounds(true);
         Self {
-            world: World::with_trace(config, trace),
+            world,
             terminals: Vec::new(),
             busy: Vec::new(),
             clients: BTreeMap::new(),
@@ -215,6 +217,17 @@ impl Session {
     #[cfg(any(test, feature = "mutants"))]
     pub fn redraw(&mut self, seed: u64) {
         self.world.redraw(Seed(seed));
+    }
+
+    /// Injects a bug for mutation testing: see [`World::sleep_through_faults`].
+    #[cfg(any(test, feature = "mutants"))]
+    pub fn sleep_through_faults(&mut self) {
+        self.world.sleep_through_faults();
+    }
+
+    /// Recordings capture this only if an input caused it.
+    pub(crate) fn skip_idle_rounds(&mut self, on: bool) {
+        self.world.skip_idle_rounds(on);
     }
 
     fn record_input(&mut self, input: Input) {

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 /// A service that exits successfully and waits at least this long to restart is a periodic job.
 const PERIODIC_DELAY: Duration = Duration::from_secs(30);
 /// No event marks the moment when a server opens its port, so starting servers are polled.
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The result of one experiment with one seed.
 #[derive(Debug)]

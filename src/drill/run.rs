@@ -2,10 +2,10 @@
 //! nothing changes any more. Up to that moment its events are those of the experiment's scenario.
 
 use super::experiment::{Experiment, Kind, Step};
-use super::measure::{Measurement, Meter};
+use super::measure::{Measurement, Meter, POLL_INTERVAL};
 use crate::engine::{Duration, Time};
 use crate::scenario::Plan;
-use crate::scenario::run::{Options, Run};
+use crate::scenario::run::{Execution, Options, Run};
 use crate::session::{Session, Stop, TerminalId};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -38,8 +38,8 @@ impl Deployment {
     }
 
     fn run(&self, seed: u64, observer: &mut dyn FnMut(&Session)) -> Deployed {
-        let run =
-            self.plan.run_observed(&Options { seed: Some(seed), trace: false, ..Options::default() }, observer).run;
+        let execution = Execution::new(&self.plan, &Options { seed: Some(seed), trace: false, ..Options::default() });
+        let run = execution.finish_sampled(POLL_INTERVAL, observer).run;
         let error = self.error(&run);
         (run.session, error)
     }
@@ -126,7 +126,11 @@ impl Experiment {
         let (end, mut busy_until, mut failures) = (Time::ZERO + self.end, session.world().now(), 0);
         while session.world().now() < end {
             let now = (session.world().now() + CHECK_INTERVAL).min(end);
-            advance(session, now, |session| meter.observe(session.world()))?;
+            while session.world().now() < now {
+                let poll = (session.world().now() + POLL_INTERVAL).min(now);
+                advance(session, poll, |session| meter.observe(session.world()))?;
+                meter.observe(session.world());
+            }
             if session.is_idle(terminal) && session.terminal(terminal).status != 0 {
                 let output = session.take_output(terminal);
                 return Err(last_line(output.iter().rfind(|chunk| chunk.stderr).map(|chunk| chunk.text.as_str())));

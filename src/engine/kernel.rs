@@ -7,9 +7,13 @@ use std::fmt;
 use std::hash::Hash;
 
 use super::fingerprint::Fingerprint;
+use super::heap::Heap;
 use super::limits::{LimitReached, Limits};
 use super::queue::{Entry, EventQueue, Queue, QueueKind};
 use super::time::{Duration, Time};
+
+/// A periodic event's entry holds its rank above this many bits of its sequence number.
+const SEQUENCE_BITS: u32 = 44;
 
 /// An event's sequence number. Ids follow the order of scheduling, not the order of handling.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
@@ -66,6 +70,8 @@ struct Payload<E> {
 pub struct Kernel<E> {
     now: Time,
     queue: Queue,
+    /// See [`Kernel::schedule_periodic`].
+    periodic: Heap,
     payloads: Vec<Payload<E>>,
     free: Vec<u32>,
     /// The sequence number of the last event scheduled.
@@ -85,6 +91,7 @@ impl<E> Kernel<E> {
         Kernel {
             now: start,
             queue: Queue::new(queue),
+            periodic: Heap::default(),
             payloads: Vec::new(),
             free: Vec::new(),
             last_sequence: EventId::ROOT.0,
@@ -130,6 +137,22 @@ impl<E> Kernel<E> {
     /// If `at` has passed: that is a bug in the caller.
     #[inline]
     pub fn schedule(&mut self, at: Time, event: E) -> EventId {
+        let entry = self.store(at, event);
+        self.queue.push(entry);
+        EventId(entry.sequence)
+    }
+
+    /// Like [`Kernel::schedule`], but the event precedes the ordinary events of its instant, and periodic ones of a
+    /// higher `rank` (below 2^20). Its place therefore does not depend on when it was scheduled.
+    #[inline]
+    pub(crate) fn schedule_periodic(&mut self, at: Time, rank: u32, event: E) -> EventId {
+        let entry = self.store(at, event);
+        self.periodic.push(Entry { sequence: u64::from(rank) << SEQUENCE_BITS | entry.sequence, ..entry });
+        EventId(entry.sequence)
+    }
+
+    #[inline]
+    fn store(&mut self, at: Time, event: E) -> Entry {
         assert!(at >= self.now, "an event scheduled for {at}, which is past: it is {}", self.now);
         self.last_sequence += 1;
         let landmark = if self.notable { self.current } else { self.landmark };
@@ -141,8 +164,7 @@ impl<E> Kernel<E> {
             self.payloads.push(payload);
             u32::try_from(self.payloads.len() - 1).expect("fewer than 2^32 events wait; Limits::pending is far below")
         };
-        self.queue.push(Entry { at, sequence: self.last_sequence, slot });
-        EventId(self.last_sequence)
+        Entry { at, sequence: self.last_sequence, slot }
     }
 
     /// Schedules `event` after a delay. A negative delay counts as zero, as in Go's timers.
@@ -175,10 +197,22 @@ impl<E> Kernel<E> {
         before
     }
 
+    /// Like [`Kernel::follow`], and also replaces the current event.
+    pub(crate) fn swap_cause(
+        &mut self,
+        (event, landmark, notable): (EventId, EventId, bool),
+    ) -> (EventId, EventId, bool) {
+        let (landmark, notable) = self.follow((landmark, notable));
+        (std::mem::replace(&mut self.current, event), landmark, notable)
+    }
+
     /// When the next event is due.
     #[inline]
     pub fn next_time(&mut self) -> Option<Time> {
-        self.queue.peek()
+        match (self.periodic.peek(), self.queue.peek()) {
+            (Some(periodic), Some(ordinary)) => Some(periodic.min(ordinary)),
+            (periodic, ordinary) => periodic.or(ordinary),
+        }
     }
 
     /// Pops the next event, advances the clock to its time and makes it the [current](Kernel::current) event.
@@ -187,13 +221,14 @@ impl<E> Kernel<E> {
     where
         E: Hash,
     {
-        let entry = self.queue.pop()?;
+        let is_periodic = self.periodic.peek().is_some_and(|at| self.queue.peek().is_none_or(|other| at <= other));
+        let entry = if is_periodic { self.periodic.pop() } else { self.queue.pop() }?;
         let payload = &mut self.payloads[entry.slot as usize];
         let event = payload.event.take().expect("a queue entry has its payload");
         let (cause, landmark) = (payload.cause, payload.landmark);
         self.free.push(entry.slot);
         self.now = entry.at;
-        let id = EventId(entry.sequence);
+        let id = EventId(entry.sequence % (1 << SEQUENCE_BITS));
         self.enter(id, cause, landmark);
         event.hash(&mut self.fingerprint);
         Some(FiredEvent { id, cause, at: entry.at, event })
@@ -229,20 +264,22 @@ impl<E> Kernel<E> {
     /// Applies `pick` to the pending events and returns the results in firing order.
     pub fn waiting<'a, T>(&'a self, pick: impl Fn(&'a E) -> Option<T>) -> Vec<(Time, T)> {
         let mut found = Vec::new();
-        self.queue.each(|entry| {
+        let mut visit = |entry: Entry, is_ordinary: bool| {
             let event = self.payloads.get(entry.slot as usize).and_then(|payload| payload.event.as_ref());
             if let Some(picked) = event.and_then(&pick) {
-                found.push((entry, picked));
+                found.push(((entry.at, is_ordinary, entry.sequence), picked));
             }
-        });
-        found.sort_by_key(|(entry, _)| (entry.at, entry.sequence));
-        found.into_iter().map(|(entry, picked)| (entry.at, picked)).collect()
+        };
+        self.periodic.each(|entry| visit(entry, false));
+        self.queue.each(|entry| visit(entry, true));
+        found.sort_by_key(|(order, _)| *order);
+        found.into_iter().map(|((at, ..), picked)| (at, picked)).collect()
     }
 
     /// Number of pending events.
     #[inline]
     pub fn pending(&self) -> usize {
-        self.queue.len()
+        self.queue.len() + self.periodic.len()
     }
 
     /// The fingerprint of all that was handled or folded in so far.
@@ -279,7 +316,10 @@ impl<E> Kernel<E> {
 
     /// Approximate size of a clone in bytes, excluding heap data owned by payloads.
     pub fn weight(&self) -> usize {
-        size_of::<Self>() + self.queue.weight() + self.payloads.len() * (size_of::<Payload<E>>() + size_of::<u32>())
+        size_of::<Self>()
+            + self.queue.weight()
+            + self.periodic.weight()
+            + self.payloads.len() * (size_of::<Payload<E>>() + size_of::<u32>())
     }
 }
 

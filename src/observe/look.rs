@@ -81,6 +81,7 @@ pub(crate) fn summary_text(world: &World) -> Text {
 
 /// The Raft members, and the leader's replication progress for each follower.
 pub(crate) fn raft_text(world: &World) -> Text {
+    let world = &*world.awake();
     let view = WorldView(world);
     let raft = view.raft();
     if raft.members.is_empty() {
@@ -212,6 +213,7 @@ fn format_clock(clock: Clock, now: Time) -> Text {
 /// Clocks, heartbeat periods and election timers.
 pub(crate) fn time_text(world: &World) -> Text {
     let (settings, kernel, now) = (&world.env.settings, &world.env.kernel, world.now());
+    let world = &*world.awake();
     let skewed = world.hosts().iter().filter(|host| !host.clock.is_right()).count();
     let heading = Text::lines([
         t!(look_now, elapsed = now.since(Time::ZERO), handled = kernel.handled(), pending = kernel.pending(), now),

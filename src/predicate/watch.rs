@@ -53,9 +53,22 @@ impl Watcher {
         Vacuity { evaluator, source, flags_absence: absence }.reason(tree, true)
     }
 
+    /// Whether nothing but `time` has changed since the last evaluation.
+    pub(crate) fn only_time_passed(&self, view: &dyn View) -> bool {
+        let is_same = |&(root, seen): &(Root, u64)| root == Root::Time || view.stamp(root) == seen;
+        self.requests == Some(self.completed_requests(view)) && self.stamps.iter().all(is_same)
+    }
+
+    pub(crate) fn reads_time(&self) -> bool {
+        self.condition.roots.contains(&Root::Time)
+    }
+
+    fn completed_requests(&self, view: &dyn View) -> u64 {
+        if self.condition.reads_requests { view.requests(None).map_or(0, |stats| stats.total) } else { 0 }
+    }
+
     fn changed(&mut self, view: &dyn View) -> bool {
-        let requests = self.condition.reads_requests.then(|| view.requests(None).map_or(0, |stats| stats.total));
-        let requests = requests.unwrap_or(0);
+        let requests = self.completed_requests(view);
         let mut changed = self.requests.replace(requests) != Some(requests);
         for (root, seen) in &mut self.stamps {
             let stamp = view.stamp(*root);
@@ -76,6 +89,10 @@ impl Quantity {
 
     pub(crate) fn reads_requests(&self) -> bool {
         self.0.condition.reads_requests
+    }
+
+    pub(crate) fn reads_time(&self) -> bool {
+        self.0.reads_time()
     }
 
     /// Whether the value may have changed since the last call. True on the first call.

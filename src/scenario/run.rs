@@ -8,7 +8,7 @@ mod evidence;
 mod execution;
 mod runner;
 
-pub(super) use execution::Execution;
+pub(crate) use execution::Execution;
 
 use super::{ExpectationOutcome, HostRole, Measured, Plan, Scenario, Step, Ties, Warning, chaos};
 use crate::engine::{QueueKind, Time};

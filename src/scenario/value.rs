@@ -91,6 +91,11 @@ impl Sampler {
         }
     }
 
+    /// Whether the value can change at `now` through time alone.
+    pub(super) fn follows_time(&self, now: Time) -> bool {
+        self.quantity.reads_time() && (self.period[0]..self.period[1]).contains(&now)
+    }
+
     fn count_until(&mut self, end: Time) {
         let Some((value, since)) = self.current else { return };
         self.range = (self.range.0.min(value), self.range.1.max(value));

@@ -21,6 +21,9 @@ use std::sync::Arc;
 /// The timeout of a `wait until` without `for up to`.
 const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
 
+/// The start of the notes that a lesson records.
+const LESSON_NOTE: &str = "lesson:";
+
 impl Session {
     /// Runs a lab command whose variables have been expanded.
     pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
@@ -39,6 +42,10 @@ impl Session {
             }
             Ok(LabCommand::Ssh(destination)) => return self.ssh(id, &[&destination], None),
             Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
+            Ok(LabCommand::Heartbeats(skip)) => {
+                self.skip_idle_rounds(skip);
+                Ok(Some(if skip { t!(heartbeats_skipped) } else { t!(heartbeats_simulated) }.line()))
+            }
             Err(error) => Err(format!("{error}: {text}").into()),
         };
         match result {
@@ -301,6 +308,10 @@ impl Session {
             }
             Verb::Hosts => return Ok(Some(self.host_table().into())),
             Verb::Note { text } => {
+                // A lesson's checks read the time and are evaluated after each event, so they need a steady supply.
+                if text.starts_with(LESSON_NOTE) {
+                    self.skip_idle_rounds(false);
+                }
                 self.world.input(TraceEvent::Note { text: text.as_str().into() });
                 return Ok(None);
             }

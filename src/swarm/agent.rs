@@ -269,6 +269,19 @@ impl Agent {
         }
     }
 
+    /// Accounts for skipped heartbeats: the last response came at `answered`, and the next heartbeat was or will be
+    /// `sent`. Returns the timer that is pending at `now`.
+    pub(crate) fn catch_up(&mut self, answered: Option<Time>, sent: Time, now: Time) -> (Time, AgentTimer) {
+        self.heard = answered.unwrap_or(self.heard);
+        match &mut self.session {
+            Session::Open { heartbeat_in_flight, .. } if sent <= now => {
+                *heartbeat_in_flight = true;
+                (sent + CALL_TIMEOUT, AgentTimer::CallTimeout(self.generation))
+            }
+            _ => (sent, AgentTimer::Heartbeat(self.generation)),
+        }
+    }
+
     /// Sends an attachment request for a standalone container. It is dropped if there is no session.
     pub fn guest(&self, request: AttachmentRequest, out: &mut AgentOutbox) {
         if let Session::Open { manager, id, .. } = self.session {

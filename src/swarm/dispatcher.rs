@@ -10,11 +10,13 @@
 
 mod attachments;
 mod dependencies;
+mod heartbeat;
 mod outgoing;
 pub(crate) mod protocol;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use heartbeat::Periods;
 pub use protocol::{AttachmentRequest, CertificateUpdate, DispatcherError, Report, Route, ToAgent, ToDispatcher};
 
 #[doc(hidden)]
@@ -23,7 +25,7 @@ use super::ca::{IssuanceState, RootCa, RootId};
 use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
 use super::store::{ChangeReason, Event, State, Transaction};
-use crate::engine::{Duration, Key, Seed, Time};
+use crate::engine::{Duration, Seed, Time};
 use crate::net::HostId;
 use dependencies::Dependencies;
 use std::collections::BTreeMap;
@@ -58,6 +60,7 @@ pub struct Dispatcher {
     started_at: Time,
     flush_scheduled: bool,
     next_session: u64,
+    removed_nodes: u64,
     /// Boxed, so that a search among a thousand nodes touches few cache lines.
     sessions: BTreeMap<NodeKey, Box<Session>>,
     /// The next write must mark the nodes UNKNOWN.
@@ -87,9 +90,7 @@ struct Session {
     route: Route,
     /// The node is marked down if no heartbeat arrives by then.
     deadline: Time,
-    /// Number of heartbeat periods generated for this node so far.
-    jitter_count: u64,
-    jitter_key: Key,
+    periods: Periods,
     registrations: u32,
     last_registration: Time,
     /// Assignment changes not yet sent. `None` removes the task.
@@ -111,23 +112,10 @@ struct NodeUpdate {
 }
 
 impl Session {
-    /// The node's next heartbeat period: the cluster's period with ±500 ms of jitter.
-    fn next_period(&mut self, period: Duration) -> Duration {
-        let half = Duration::from_millis(500);
-        self.jitter_count += 1;
-        let spread = (half.as_nanos() * 2) as u64;
-        let jitter = self.jitter_key.below(self.jitter_count, spread) as i64;
-        period - half + Duration::from_nanos(jitter)
-    }
-
     /// Sets the node's heartbeat deadline to `grace` from now.
     fn reset_deadline(&mut self, node: NodeKey, now: Time, grace: Duration, out: &mut Outbox) {
-        // Each node has one pending timer, which rechecks the deadline when it fires.
-        let timer_pending = self.deadline > now;
         self.deadline = now + grace;
-        if !timer_pending {
-            out.alarm(self.deadline, LeaderTimer::Heartbeat(node));
-        }
+        out.alarm(self.deadline, LeaderTimer::Heartbeat(node));
     }
 }
 
@@ -141,6 +129,7 @@ impl Dispatcher {
             started_at: now,
             flush_scheduled: false,
             next_session: 1,
+            removed_nodes: 0,
             sessions: BTreeMap::new(),
             mark_unknown: false,
             node_updates: BTreeMap::new(),
@@ -176,8 +165,7 @@ impl Dispatcher {
                 id: 0,
                 route: Route { host: node.host, via: None },
                 deadline: now,
-                jitter_count: 0,
-                jitter_key,
+                periods: Periods::new(jitter_key),
                 registrations: 0,
                 last_registration: Time::MIN,
                 pending: BTreeMap::new(),
@@ -188,7 +176,7 @@ impl Dispatcher {
                 sequence: 0,
             })
         });
-        let period = session.next_period(self.period);
+        let period = session.periods.draw(self.period);
         session.reset_deadline(node.key, now, period * grace, out);
     }
 
@@ -214,7 +202,7 @@ impl Dispatcher {
             ToDispatcher::Heartbeat { node, session } => match self.sessions.get_mut(node) {
                 Some(entry) if entry.id == *session && *session != 0 => {
                     entry.route = route;
-                    let period = entry.next_period(self.period);
+                    let period = entry.periods.draw(self.period);
                     entry.reset_deadline(*node, now, period * GRACE_PERIODS, out);
                     self.outgoing.push((route, ToAgent::HeartbeatDone { session: *session, period }));
                 }
@@ -328,11 +316,7 @@ impl Dispatcher {
     }
 
     fn heartbeat_due(&mut self, node: NodeKey, state: &State, now: Time, out: &mut Outbox) {
-        let Some(session) = self.sessions.get(&node) else { return };
-        if session.deadline > now {
-            out.alarm(session.deadline, LeaderTimer::Heartbeat(node));
-            return;
-        }
+        let Some(session) = self.sessions.get(&node).filter(|session| session.deadline <= now) else { return };
         let message = if session.id == 0 { MESSAGE_DOWN_FROM_UNKNOWN } else { MESSAGE_DOWN };
         self.sessions.remove(&node);
         self.registering.retain(|&key| key != node);
@@ -362,6 +346,7 @@ impl Dispatcher {
             }
             Event::Node { old: Some(old), new: None } => {
                 self.sessions.remove(&old.key);
+                self.removed_nodes += 1;
                 self.down_since.remove(&old.key);
                 self.registering.retain(|&key| key != old.key);
                 self.node_updates.remove(&old.key);
@@ -471,7 +456,7 @@ impl Dispatcher {
             let Some(session) = self.sessions.get_mut(&key).filter(|_| !self.registering.contains(&key)) else {
                 continue;
             };
-            let period = session.next_period(self.period);
+            let period = session.periods.draw(self.period);
             let managers = managers(state);
             let role = state.nodes.get(key).map_or(Role::Worker, |node| node.spec.role);
             let tasks: Vec<_> =
@@ -511,7 +496,7 @@ impl Dispatcher {
         self.seed = seed;
         let term = self.term;
         for session in self.sessions.values_mut() {
-            session.jitter_key = seed.key("dispatcher.heartbeat", &(session.route.host.0, term));
+            session.periods.key = seed.key("dispatcher.heartbeat", &(session.route.host.0, term));
         }
     }
 

@@ -19,11 +19,13 @@ mod members;
 mod peers;
 mod relay;
 mod roles;
+mod steady;
 
 pub use disk::SwarmFailure;
 pub use leader::{Leader, LeaderCall, ReplyTarget};
 pub use members::MembersView;
 pub use peers::{Peer, Peers};
+pub(crate) use steady::SessionService;
 
 #[doc(hidden)]
 pub use self::{
@@ -124,6 +126,8 @@ pub struct Manager {
     pub leader: Option<Box<Leader>>,
     /// The agent sessions that it forwards, from the agent's host to the leader's.
     pub relayed: BTreeMap<HostId, HostId>,
+    /// The number of forwarded sessions that it has ended.
+    closed_relays: u64,
     pending_ready: Option<Ready<Arc<Proposal>>>,
     inbox: VecDeque<Input>,
     role: Role,
@@ -156,6 +160,7 @@ impl Manager {
             leaderless_ticks: 0,
             leader: None,
             relayed: BTreeMap::new(),
+            closed_relays: 0,
             pending_ready: None,
             inbox: VecDeque::new(),
             role: Role::Follower,

@@ -19,6 +19,7 @@ pub mod event;
 pub mod fault;
 mod gossip;
 mod host;
+mod idle;
 mod links;
 pub mod load;
 mod manager;
@@ -136,6 +137,9 @@ pub struct Env {
     engine_outbox: Option<Box<EngineOutbox>>,
     checks: Arc<Checks>,
     activity: activity::Activity,
+    idle: idle::Idle,
+    /// When the periodic invariant checks are due, however few events there are until then.
+    next_check: Time,
     pub(in crate::swarm) boots: Vec<Boot>,
     proposals: u64,
     calls: u64,
@@ -344,7 +348,13 @@ impl World {
     /// Handles the next event. Returns false if there is none.
     pub fn step(&mut self) -> bool {
         let Some(scheduled) = self.env.kernel.pop() else { return false };
-        self.handle(scheduled.event);
+        if !self.skips(&scheduled.event) {
+            self.handle(scheduled.event);
+            self.review_sessions();
+        }
+        if scheduled.at >= self.env.next_check {
+            self.run_periodic_checks();
+        }
         if self.env.kernel.handled().is_multiple_of(check::FULL_CHECK_INTERVAL_PER_HOST) {
             self.run_checks_if_due();
         }
@@ -366,6 +376,7 @@ impl World {
 
     /// Runs the periodic invariant checks on the most recent store, and on its leader's loops if they are idle.
     fn run_periodic_checks(&mut self) {
+        self.env.next_check = self.now() + check::FULL_CHECK_TIME_PER_HOST * self.hosts.len() as i64;
         self.check_views();
         self.check_quorum(self.quorum());
         let managers = self.hosts.iter().filter_map(|host| Some((host, host.manager.as_ref()?)));
@@ -429,6 +440,7 @@ impl World {
 
     #[inline]
     fn host_mut(&mut self, host: HostId) -> (&mut Host, &mut Env) {
+        self.wake_host(host);
         self.env.activity.touch(host);
         (Arc::make_mut(&mut self.hosts[host.index()]), &mut self.env)
     }
@@ -436,6 +448,7 @@ impl World {
     /// Calls `act` for each host.
     #[cfg(any(test, feature = "mutants"))]
     pub(in crate::swarm) fn each_host(&mut self, act: impl Fn(&mut Host, &mut Env)) {
+        self.wake_all();
         self.hosts.iter_mut().for_each(|host| act(Arc::make_mut(host), &mut self.env));
     }
 }

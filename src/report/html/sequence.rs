@@ -7,7 +7,7 @@ use crate::observe::entries::message_text;
 use crate::observe::events::describe;
 use crate::raft::MessageKind;
 use crate::scenario::Plan;
-use crate::scenario::run::{Options, Run};
+use crate::scenario::run::{Execution, Options, Run};
 use crate::swarm::world::World;
 use crate::swarm::world::event::{Body, Event, Packet};
 use crate::swarm::world::record::TraceEvent;
@@ -59,11 +59,13 @@ fn notes(world: &World, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
 /// The trace holds no messages, so this runs the seed again and watches them enter the event queue.
 fn messages(plan: &Plan, seed: u64, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
     let (mut sent, mut in_flight) = (Vec::new(), Vec::<(Time, Arc<Packet>)>::new());
-    plan.run_observed(&Options { seed: Some(seed), trace: false, ..Options::default() }, &mut |session| {
+    let mut execution = Execution::new(plan, &Options { seed: Some(seed), trace: false, ..Options::default() });
+    if *window.start() > Time::ZERO {
+        execution.run_until(*window.start(), &mut |_| {});
+    }
+    execution.stop_skipping();
+    execution.run_until((Time::ZERO + plan.duration).min(*window.end()), &mut |session| {
         let world = session.world();
-        if !window.contains(&world.now()) {
-            return;
-        }
         let queued = world.env.kernel.waiting(|event| match event {
             Event::Packet(packet) if matches!(packet.body, Body::Raft(_)) => Some(packet.clone()),
             _ => None,

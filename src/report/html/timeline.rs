@@ -3,7 +3,7 @@
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
 use crate::observe::{Root, View, WorldView};
-use crate::scenario::run::Options;
+use crate::scenario::run::{Execution, Options};
 use crate::scenario::{Outcome, Plan};
 use crate::swarm::object::UpdateState;
 use crate::swarm::world::World;
@@ -188,7 +188,8 @@ fn update_lanes(world: &World, axis: Axis) -> Vec<Value> {
 pub(super) fn record(plan: &Plan, seed: u64, failure: Option<Time>) -> (Outcome, Value) {
     let mut recorder = Recorder::default();
     let options = Options { seed: Some(seed), ..Options::default() };
-    let outcome = plan.run_observed(&options, &mut |session| recorder.observe(session.world(), plan.duration));
+    let outcome = Execution::new(plan, &options)
+        .finish_sampled(plan.duration / TASK_SAMPLES, &mut |session| recorder.observe(session.world(), plan.duration));
     let world = outcome.session.world();
     recorder.observe(world, Duration::ZERO);
     let axis = Axis(world.now());

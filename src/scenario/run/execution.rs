@@ -3,7 +3,7 @@
 use super::audit::Finished;
 use super::runner::Runner;
 use super::{Observations, Options, Outcome, Run, data_centre};
-use crate::engine::Time;
+use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Plan, chaos};
 use crate::session::Session;
 use std::collections::BTreeMap;
@@ -44,6 +44,21 @@ impl<'a> Execution<'a> {
             self.stop_reason = self.runner.run_until(&mut self.session, time, observer).err();
         }
         &self.session
+    }
+
+    /// Simulates every heartbeat from now on. The session's recording will not replay.
+    pub(crate) fn stop_skipping(&mut self) {
+        self.session.skip_idle_rounds(false);
+    }
+
+    /// Like [`Self::finish`], and also calls `observer` at this interval, since an idle cluster has no events.
+    pub(crate) fn finish_sampled(mut self, every: Duration, observer: &mut dyn FnMut(&Session)) -> Outcome {
+        let mut next = Time::ZERO + every;
+        while every > Duration::ZERO && next < Time::ZERO + self.plan.duration && self.stop_reason.is_none() {
+            self.run_until(next, observer);
+            next += every;
+        }
+        self.finish(observer)
     }
 
     /// Runs to the end.

@@ -6,8 +6,8 @@ use super::Printed;
 use super::arrivals::Arrivals;
 use super::audit::{Audit, Finished, StepAudit};
 use super::evidence::Evidence;
-use crate::engine::Time;
-use crate::observe::{Root, WorldView};
+use crate::engine::{Duration, Time};
+use crate::observe::WorldView;
 use crate::predicate::Watcher;
 use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
@@ -18,6 +18,9 @@ use crate::session::{Session, Stop, TerminalId, Transcript};
 use crate::swarm::world::ChangeCounters;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+
+/// The interval at which conditions that read `time` are evaluated when nothing else changes.
+const TIME_RESOLUTION: Duration = Duration::from_millis(100);
 
 /// The state of a running scenario.
 pub(super) struct Runner<'a> {
@@ -37,8 +40,6 @@ pub(super) struct Runner<'a> {
     evidence: Vec<Evidence>,
     /// The sum of the world's change counters when the expectations were last judged.
     revision: u64,
-    /// Whether an expectation reads `time`, and so can change with any event.
-    reads_time: bool,
     /// For each expectation that was undecided at the end of its window, its explanation at that time.
     final_explanations: Vec<Option<String>>,
     gauges: Vec<TrackedMeasure>,
@@ -122,7 +123,6 @@ impl<'a> Runner<'a> {
                 || gauges.iter().any(|tracked| tracked.begin.is_some() || tracked.end.is_some()),
             schedule_changed: false,
             revision: 0,
-            reads_time: expectations.clone().any(|e| e.condition.roots().contains(&Root::Time)),
             watchers: expectations.map(|e| Watcher::new(e.condition.clone())).collect(),
             terminals: vec![None; steps.len()],
             previous_results: vec![None; steps.len()],
@@ -155,6 +155,7 @@ impl<'a> Runner<'a> {
         loop {
             let due = self.schedule.first().map_or(end, |(at, _)| *at).min(self.arrivals.next_time().unwrap_or(end));
             let next_stop = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
+            let next_stop = self.next_poll(session.world().now()).map_or(next_stop, |poll| poll.min(next_stop));
             self.schedule_changed = false;
             let stop = session.run(next_stop, |session| {
                 self.update_checks(session, next_stop);
@@ -189,6 +190,19 @@ impl<'a> Runner<'a> {
                 return Ok(());
             }
         }
+    }
+
+    /// When to look at the clock again, if a condition or a measure is following it.
+    fn next_poll(&self, now: Time) -> Option<Time> {
+        let is_open = |judge: &Judge| judge.settled().is_none() && (judge.span().0..judge.span().1).contains(&now);
+        let follows = |tracked: &TrackedMeasure| {
+            tracked.gauge.wants(now).is_some() && tracked.begin.iter().chain(&tracked.end).any(Watcher::reads_time)
+        };
+        let polls =
+            self.watchers.iter().zip(&self.judges).any(|(watcher, judge)| watcher.reads_time() && is_open(judge))
+                || self.gauges.iter().any(follows)
+                || self.samplers.iter().any(|sampler| sampler.follows_time(now));
+        polls.then(|| Time::ZERO + TIME_RESOLUTION * (now.nanos() / TIME_RESOLUTION.as_nanos() + 1))
     }
 
     fn start_arrivals(&mut self, session: &mut Session, now: Time) {
@@ -258,11 +272,11 @@ impl<'a> Runner<'a> {
         let now = world.now();
         let ChangeCounters { belief, raft, hosts, containers, network } = world.env.changes;
         let revision = belief + raft + hosts + containers + network + world.requests().total;
-        if std::mem::replace(&mut self.revision, revision) != revision || self.reads_time || now >= next_stop {
+        if std::mem::replace(&mut self.revision, revision) != revision || now >= next_stop {
             self.judge(session);
-        }
-        if self.measures_each_event {
-            self.measure(session);
+            if self.measures_each_event {
+                self.measure(session);
+            }
         }
     }
 

@@ -69,6 +69,10 @@ impl Session {
                 }
                 None => Progress::Blocked,
             },
+            // Time is polled, so that the result does not depend on unrelated events.
+            Process::Until { watcher, .. } if event.is_none() && watcher.only_time_passed(&WorldView(&self.world)) => {
+                Progress::Blocked
+            }
             Process::Until { watcher, deadline, client } => {
                 let holds = *watcher.judge(&WorldView(&self.world)).0 == Verdict::True;
                 let timed_out = now >= *deadline;

@@ -37,7 +37,7 @@ pub(crate) fn lab_verb(command: &Command) -> Option<Verb> {
         LabCommand::Request(_, options) if options.from.is_some() => None,
         LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => Some(verb),
         LabCommand::Ssh(host) => Some(Verb::On { host }),
-        LabCommand::Scheduling(_) | LabCommand::Autoscale(_) => None,
+        LabCommand::Scheduling(_) | LabCommand::Autoscale(_) | LabCommand::Heartbeats(_) => None,
     }
 }
 

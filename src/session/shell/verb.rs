@@ -60,6 +60,8 @@ pub(crate) enum LabCommand {
     /// `policy` or `rebalance`.
     Scheduling(SchedulingCommand),
     Autoscale(AutoscaleCommand),
+    /// `heartbeats`: whether steady ones are skipped.
+    Heartbeats(bool),
 }
 
 /// A parsed lab command. The arguments of `policy` and `rebalance` are only partly represented.
@@ -414,6 +416,10 @@ pub(super) fn is_lab_command(line: &str, word: &str) -> bool {
         "autoscale" => {
             let mut words = line.split(['\n', ';', '|', '&', '(', '{']).next().unwrap_or_default().split_whitespace();
             words.next() == Some(word) && words.any(|word| word == "off" || word.contains('='))
+        }
+        "heartbeats" => {
+            let setting = line.split(['\n', ';', '|', '&', ')']).next().unwrap_or_default().split_whitespace().nth(1);
+            matches!(setting, Some("skip" | "all"))
         }
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),
         "docker-machine" => line[14..].trim_start().strip_prefix("ssh").is_some_and(has_no_remote_command),

@@ -112,7 +112,7 @@ impl Timeline {
         self.seek_until(number, |session| session.moment().event >= number)
     }
 
-    /// Steps back by one event or input.
+    /// Steps back by one event, input, or skipped Raft tick or heartbeat.
     ///
     /// # Errors
     ///
@@ -131,21 +131,48 @@ impl Timeline {
                 self.snapshot_near_target(&probe, current);
             }
         }
-        self.seek_position(before)
+        let now = self.now();
+        let skipped = if probe.position() == current { probe.world.last_skipped_times(now) } else { Vec::new() };
+        if !skipped.is_empty() {
+            let previous = skipped.into_iter().rfind(|at| *at < now).unwrap_or(probe.world.now());
+            probe.world.env.kernel.advance_to(previous);
+            probe.discard_output();
+            probe.marks = self.head.marks.clone();
+            self.view = Some(probe);
+            return Ok(());
+        }
+        self.seek_position(before)?;
+        let stepped_over = probe.world.now();
+        if let Some(view) = &mut self.view
+            && let Some(at) = view.world.last_skipped_times(stepped_over).into_iter().rfind(|at| *at < stepped_over)
+        {
+            view.world.env.kernel.advance_to(at);
+        }
+        Ok(())
     }
 
-    /// Steps forward by one event or input: replays it in the past, or simulates a new event in the present.
+    /// Steps forward by one event, input, or skipped Raft tick or heartbeat: replays it in the past, or simulates a new
+    /// one in the present.
     ///
     /// # Errors
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn step_on(&mut self) -> Result<(), TravelError> {
         let Some(mut session) = self.view.take() else {
-            self.head.step();
-            checkpoint_if_due(&mut self.checkpoints, &self.head);
+            let next = self.head.world.next_time().unwrap_or(Time::MAX);
+            if !step_to_skipped(&mut self.head, next) {
+                self.head.step();
+                checkpoint_if_due(&mut self.checkpoints, &self.head);
+            }
             return Ok(());
         };
-        if self.script().step(&mut session)? && session.position() < self.head.position() {
+        let (script, present) = (self.script(), self.head.world.now());
+        let next = script.next_at(&mut session).unwrap_or(present);
+        let is_past = |session: &Session| {
+            session.position() < self.head.position()
+                || session.world.next_skipped_time().is_some_and(|at| at <= present)
+        };
+        if step_to_skipped(&mut session, next) || (script.step(&mut session)? && is_past(&session)) {
             session.discard_output();
             self.view = Some(session);
         }
@@ -266,8 +293,14 @@ impl Timeline {
     /// Fails if no mark or branch has this name.
     pub fn seek_name(&mut self, name: &str) -> Result<(), TravelError> {
         if let Some(mark) = self.head.marks.iter().rev().find(|mark| mark.name == name) {
-            let position = mark.position;
-            return self.seek_position(position);
+            let (position, at) = (mark.position, mark.at.at);
+            self.seek_position(position)?;
+            // The mark may have been set long after the last event.
+            let Some(view) = &mut self.view else { return self.seek(at) };
+            if view.world.now() < at && view.world.next_time().is_none_or(|next| at <= next) {
+                view.world.env.kernel.advance_to(at);
+            }
+            return Ok(());
         }
         if name == NOW {
             self.seek_present();
@@ -419,6 +452,12 @@ impl Timeline {
         let mut other = Self { view: None, nearby_snapshot: None, ..self.clone() };
         other.switch(name).then_some(other)
     }
+}
+
+/// Advances the clock to the next skipped Raft tick or heartbeat, if there is one before `limit`.
+fn step_to_skipped(session: &mut Session, limit: Time) -> bool {
+    let next = session.world.next_skipped_time().filter(|at| *at < limit);
+    next.map(|at| session.world.env.kernel.advance_to(at)).is_some()
 }
 
 /// Returns the last position up to which two sessions have the same history.

@@ -114,6 +114,13 @@ impl Leader {
         self.turn.as_ref().map(|turn| turn.since)
     }
 
+    /// Whether a message or a free write turn waits for the next step, whatever triggers it.
+    pub(super) fn has_backlog(&self) -> bool {
+        let logs = self.broker.outgoing.is_empty() && self.broker.parts.is_empty();
+        let is_drained = logs && self.dispatcher.outgoing.is_empty() && self.ca.outgoing.is_empty();
+        !is_drained || (self.turn.is_none() && !self.waiting.is_empty())
+    }
+
     /// The trace event that caused a proposal, if it came from an API request.
     pub(super) fn proposal_cause(&self, proposal: u64) -> Option<EventId> {
         self.turn.as_ref().filter(|turn| turn.proposal == proposal).and_then(|turn| turn.cause)

@@ -37,6 +37,7 @@ impl Manager {
         self.relayed.retain(|agent, to| {
             let stays = leader.is_some_and(|leader| leader != *to);
             if !stays {
+                self.closed_relays += 1;
                 cx.send(*agent, no_leader(*agent));
             }
             stays

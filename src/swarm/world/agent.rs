@@ -42,7 +42,7 @@ impl Host {
     pub(super) fn on_agent_timer(&mut self, boot: Boot, timer: AgentTimer, env: &mut Env) {
         if self.is_paused() {
             self.defer(Event::Agent(self.id, boot, timer));
-        } else if self.is_current_boot(boot) && self.agent.as_ref().is_some_and(|agent| !agent.is_stale(timer)) {
+        } else if self.is_current_boot(boot) {
             self.agent_do(env, |agent, now, out| agent.alarm(timer, now, out));
         }
     }
@@ -74,7 +74,7 @@ impl Host {
     fn apply_agent_outputs(&mut self, out: &mut AgentOutbox, env: &mut Env) {
         let now = env.kernel.now();
         for &(at, timer) in &out.alarms {
-            env.kernel.schedule_in(self.clock.timer(at - now), Event::Agent(self.id, self.boot, timer));
+            env.schedule_ranked(now.max(now + self.clock.timer(at - now)), Event::Agent(self.id, self.boot, timer));
         }
         out.alarms.clear();
         for (manager, mut message) in out.sends.drain(..) {

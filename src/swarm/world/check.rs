@@ -33,6 +33,8 @@ use std::sync::Arc;
 pub(super) const FULL_CHECK_INTERVAL: u64 = 2_000;
 /// Additional events between full checks for each host.
 pub(super) const FULL_CHECK_INTERVAL_PER_HOST: u64 = 200;
+/// An idle cluster has few events, so a full check is also due after this much time for each host.
+pub(super) const FULL_CHECK_TIME_PER_HOST: crate::engine::Duration = crate::engine::Duration::from_secs(40);
 
 /// Maximum number of changes in one proposal from a control loop.
 const MAX_CHANGES: usize = 200;

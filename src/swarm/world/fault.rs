@@ -269,6 +269,7 @@ impl World {
     /// Fails if the fault does not apply to the host's current state.
     pub fn fault(&mut self, fault: Fault, text: &str) -> Result<(), FaultError> {
         self.check_fault(&fault)?;
+        self.wake_for(&fault);
         self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
         match fault {
             Fault::PowerCut(host) => self.power_off(host),
@@ -351,8 +352,8 @@ impl World {
             Fault::Restore { host, name } => self.restore(host, &name),
             Fault::Image { reference, behaviour, .. } => {
                 for host in 0..self.hosts.len() {
-                    let (host, _) = self.host_mut(HostId(u16::try_from(host).expect("hosts are limited")));
-                    if behaviour.preloaded.contain(&host.name) {
+                    if behaviour.preloaded.contain(&self.hosts[host].name) {
+                        let (host, _) = self.host_mut(self.hosts[host].id);
                         host.engine.keep_image(canonical(&reference), ImageNames::of(&reference));
                     }
                 }
@@ -366,6 +367,7 @@ impl World {
 
     /// Reconfigures a host's interface and records `text` in the trace.
     pub(crate) fn configure_interface(&mut self, host: HostId, mut new: Interface, text: &str) {
+        self.wake_all();
         if self.host(host).disk.node.is_none() {
             new.advertised = new.addresses.first().map(|(address, _)| *address);
         }

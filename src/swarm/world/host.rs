@@ -254,7 +254,7 @@ impl Host {
         if self.paused {
             self.defer(Event::Tick(self.id, boot));
         } else if self.is_current_boot(boot) && self.manager.is_some() {
-            env.kernel.schedule_in(self.clock.timer(env.settings.tick), Event::Tick(self.id, boot));
+            env.schedule_ranked(env.kernel.now() + self.clock.timer(env.settings.tick), Event::Tick(self.id, boot));
             self.with_manager(env, Manager::tick);
         }
     }
@@ -371,7 +371,7 @@ impl Host {
             env.note_manager(self.id);
             // Give each host's ticks a random phase.
             let phase = env.seed.key("raft.tick", &(&*self.name, self.boot)).below(0, settings.tick.as_nanos() as u64);
-            env.kernel.schedule_in(Duration::from_nanos(phase as i64), Event::Tick(self.id, self.boot));
+            env.schedule_ranked(env.kernel.now() + Duration::from_nanos(phase as i64), Event::Tick(self.id, self.boot));
             // Apply the entries already committed on disk first.
             self.manager_pass(env);
         }

@@ -88,7 +88,8 @@ impl Env {
             self.record(TraceEvent::Dropped { from, to });
             return;
         }
-        match self.net.stream(now, from, to, port) {
+        let steady = if packet.body.is_heartbeat() { self.net.steady_delay(from, to, port) } else { None };
+        match steady.map_or_else(|| self.net.stream(now, from, to, port), |delay| Transit::Arrives(now + delay)) {
             Transit::Arrives(at) => {
                 if to_server && from != to && !self.net.holds(from, from_boot, to) {
                     self.net.open(from, from_boot, to, self.boots[to.index()]);
@@ -98,7 +99,10 @@ impl Env {
                     self.kernel
                         .schedule(now + SEND_TIMEOUT, Event::SendFailed { host: from, boot: from_boot, peer: to });
                 }
-                self.kernel.schedule(at, Event::Packet(packet));
+                match steady {
+                    Some(_) => self.schedule_ranked(at, Event::Packet(packet)),
+                    None => _ = self.kernel.schedule(at, Event::Packet(packet)),
+                }
             }
             Transit::Vanishes => self.on_packet_lost(packet),
         }

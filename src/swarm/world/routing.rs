@@ -108,6 +108,10 @@ impl World {
         let (from, to) = (packet.from, packet.to);
         let assigns = matches!(packet.body, Body::ToAgent { message: ToAgent::Assignments { .. }, .. });
         self.env.changes.containers += u64::from(assigns);
+        if let Body::ToDispatcher { route, .. } = &packet.body {
+            // A delayed message of an earlier session can replace the current one.
+            self.wake_session(route.host);
+        }
         let to_server = packet.body.is_request();
         let port = if to_server { self.env.swarm_port(to) } else { EPHEMERAL };
         if !self.env.net.passable(from, to, port) {

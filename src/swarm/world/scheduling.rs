@@ -75,6 +75,7 @@ impl World {
         (self.env.scheduling.strategy, self.env.scheduling.measured) = (Some(strategy), None);
         self.env.refresh_score_inputs();
         if std::mem::replace(&mut self.env.scheduling.rebalancing, rebalancing) != rebalancing {
+            self.wake_all();
             for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {
                 Arc::make_mut(host).with_manager(&mut self.env, Manager::configure_rebalancer);
             }

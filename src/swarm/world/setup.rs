@@ -218,6 +218,8 @@ impl World {
             engine_outbox: Default::default(),
             checks: Arc::new(Checks::default()),
             activity: Default::default(),
+            idle: Default::default(),
+            next_check: Time::ZERO,
             proposals: 0,
             calls: 0,
             request_cause: None,

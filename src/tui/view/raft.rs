@@ -113,6 +113,8 @@ fn member_rows<'a>(cx: &ViewContext<'a>) -> Vec<MemberRow<'a>> {
 
 /// Draws the Raft view.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    let world = cx.world.awake();
+    let cx = &ViewContext { world: &world, ..*cx };
     let members = member_rows(cx);
     let count = u16::try_from(members.len()).unwrap_or(u16::MAX);
     if members.is_empty() {

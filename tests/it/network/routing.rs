@@ -88,7 +88,7 @@ fn killing_a_node_fails_requests_but_draining_does_not() {
 #[test]
 fn each_entry_node_has_its_own_round_robin() {
     let (mut selected_last, mut local_tasks) = (0, 0);
-    for seed in 0..5 {
+    for seed in 0..30 {
         let mut lab = TestCluster::swarm(seed, 1, 3);
         lab.control("image nginx start=1ms");
         lab.run("m1", "docker service create --detach --name web --replicas 3 --publish 8010:80 nginx");
@@ -106,7 +106,7 @@ fn each_entry_node_has_its_own_round_robin() {
             }
         }
     }
-    assert!(local_tasks == 15 && selected_last >= 12, "{selected_last} of {local_tasks} were selected last");
+    assert!(local_tasks == 90 && selected_last >= 72, "{selected_last} of {local_tasks} were selected last");
 }
 
 /// Connections to a VIP are also balanced round robin, by the client's node.

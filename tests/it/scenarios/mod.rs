@@ -6,5 +6,6 @@ mod incremental;
 mod mutants;
 mod run_output;
 mod shrinking;
+mod skipping;
 mod sweep;
 mod warnings;

@@ -116,6 +116,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
         doc("hosts", &[""], t!(help_hosts), "hosts"),
         doc("look", &["[raft|net|time]"], t!(help_look), "look raft"),
         doc("why", &["[SUBJECT] [--events]"], t!(help_why), "why web.1"),
+        doc("heartbeats", &["skip|all"], t!(heartbeats_help), "heartbeats all"),
         doc("mark", &["NAME"], t!(help_mark), "mark before-update"),
         doc("note", &["TEXT"], t!(help_note), "note now the quorum is lost"),
         doc("save", &["FILE"], t!(help_save), "save lab.rec"),
@@ -219,6 +220,7 @@ fn details(verb: &str) -> Option<Text> {
         }
         "rebalance" => t!(rebalance_help_details),
         "autoscale" => t!(autoscale_help_details),
+        "heartbeats" => t!(heartbeats_help_details),
         "image" => t!(help_image_details),
         "load" => t!(help_load_details),
         "why" => t!(help_why_details),

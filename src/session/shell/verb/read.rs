@@ -191,6 +191,10 @@ impl<'a> Reader<'a> {
         let command = match doc.name {
             "policy" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
             "autoscale" => LabCommand::Autoscale(self.autoscale()?),
+            "heartbeats" => match self.require("`skip` or `all`")? {
+                arg if matches!(arg.text.as_str(), "skip" | "all") => LabCommand::Heartbeats(arg.text == "skip"),
+                arg => return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text))),
+            },
             "open" => self.open()?,
             "load" => self.load()?,
             "image" => self.image()?,

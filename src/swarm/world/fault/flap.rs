@@ -65,6 +65,7 @@ impl World {
         };
         flap.down = !flap.down;
         let Flap { every, down, .. } = *flap;
+        self.wake_all();
         self.set_link_down(a, b, down);
         let state = if down { "down" } else { "up" };
         let text = format!("link {} {} {state}", self.env.name(a), self.env.name(b));
