@@ -88,6 +88,7 @@ fn limits() -> String {
         ("Replicas per service", limits::MAX_REPLICAS.to_string()),
         ("Desired tasks across all services", limits::MAX_TASKS.to_string()),
         ("Calls between services per request", limits::MAX_CALLS_PER_REQUEST.to_string()),
+        ("Requests in flight to images with CPU keys", limits::MAX_REQUESTS_IN_FLIGHT.to_string()),
         ("Virtual time per run", limits::MAX_DURATION.to_string()),
         ("Events per run", limits::Limits::default().events.to_string()),
         ("Pending events", limits::Limits::default().pending.to_string()),

@@ -24,7 +24,7 @@ pub const MAX_STORED_JOBS: u64 = 1_000_000;
 /// Calls between services that one request may cause, at any depth.
 pub const MAX_CALLS_PER_REQUEST: u32 = 1_000;
 /// Requests in flight at which a `load` stops sending to servers that queue. Each needs about 700 bytes.
-pub(crate) const MAX_REQUESTS_IN_FLIGHT: usize = 250_000;
+pub const MAX_REQUESTS_IN_FLIGHT: usize = 250_000;
 /// Maximum duration of a scenario in virtual time: 400 days.
 pub const MAX_DURATION: Duration = Duration::from_hours(400 * 24);
 /// The largest scenario or lesson file: 1 MiB.

@@ -4,7 +4,6 @@ use crate::docker::format::{bytes_size, truncate_id};
 use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::engine::limits::MAX_DURATION;
-use crate::i18n::t;
 use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::query::{Query, StatsQuery};
 use serde_json::Value;
@@ -71,9 +70,6 @@ pub fn stats(context: &mut Context) -> Result<Finish, Stop> {
     let count = if context.flags.is_set("no-stream") { 1 } else { FRAMES.len() };
     context.map(&FRAMES[..count], |context, (), heights: &[usize]| {
         let text = frame(context, if heights.is_empty() { 2 } else { 1 })?.unwrap_or_default();
-        if heights.is_empty() {
-            context.assume(t!(load_stats_assumed));
-        }
         let width = context.environment.terminal_width.map(|width| usize::from(width).max(1));
         let rows_of = |line: &str| line.chars().count().div_ceil(width.unwrap_or(usize::MAX)).max(1);
         let erased = heights.last().filter(|_| width.is_some()).copied().unwrap_or(0);

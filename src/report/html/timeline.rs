@@ -1,4 +1,4 @@
-//! The timeline of one run: faults, hosts, leaders, updates, running tasks and requests.
+//! The timeline of one run: faults, hosts, leaders, updates, running tasks, requests and their latency.
 
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
@@ -126,6 +126,24 @@ impl Recorder {
     }
 }
 
+/// The median and the 99th percentile of the latency, by the time at which the requests were sent.
+fn latency_lane(world: &World, axis: Axis) -> Option<Value> {
+    let timeline = &world.env.asking.traffic.timeline;
+    let percentiles = timeline
+        .intervals()
+        .filter_map(|(from, interval)| Some((from, interval?.latency(500)?, interval?.latency(990)?)));
+    let percentiles: Vec<(Time, Duration, Duration)> = percentiles.collect();
+    let peak = percentiles.iter().map(|(.., p99)| *p99).max()?;
+    let bars = percentiles.iter().flat_map(|&(from, p50, p99)| {
+        let to = (from + timeline.step()).min(axis.0);
+        let title = format!("{from} to {to}: p50 {p50}, p99 {p99}");
+        let height = |latency: Duration| latency.as_nanos() as f64 / peak.as_nanos() as f64;
+        [(p99, "warn"), (p50, "accent")]
+            .map(|(latency, class)| bar((axis.at(from), axis.at(to)), height(latency), class, &title))
+    });
+    Some(lane(&format!("Latency of successful requests: median, and p99 in amber (peak {peak})"), 60, bars.collect()))
+}
+
 fn fault_lane(world: &World, axis: Axis) -> Value {
     let bars = world.env.trace.iter().filter_map(|record| {
         let TraceEvent::Fault { text, fault } = &record.what else { return None };
@@ -205,5 +223,6 @@ pub(super) fn record(plan: &Plan, seed: u64, failure: Option<Time>) -> (Outcome,
         lanes.push(lane(&label, 40, series.bars(axis, "muted", false)));
     }
     lanes.extend(recorder.request_lane(axis));
+    lanes.extend(latency_lane(world, axis));
     (outcome, json!({"lanes": lanes, "ticks": axis.ticks(), "marker": failure.map(|at| percent(axis.at(at)))}))
 }

@@ -112,6 +112,12 @@ impl RequestTable {
         *calls
     }
 
+    /// Roughly the bytes that the requests in flight add to a checkpoint.
+    pub(crate) fn weight(&self) -> usize {
+        let servers = self.servers.hosts().flat_map(|(_, cpu)| cpu.servers());
+        700 * self.open.len() + 200 * servers.map(|server| server.requests().len()).sum::<usize>()
+    }
+
     pub(crate) fn next_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id

@@ -60,10 +60,10 @@ impl World {
         }
     }
 
-    /// Roughly the bytes that a checkpoint's hosts occupy once the run has changed them all.
+    /// Roughly the bytes that a checkpoint's hosts and requests occupy once the run has changed them all.
     pub(crate) fn hosts_weight(&self) -> usize {
         let containers: usize = self.hosts.iter().map(|host| host.engine.containers.len()).sum();
         let tasks = self.manager_hosts().filter_map(|host| Some(host.manager.as_ref()?.state.tasks.len()));
-        4096 * self.hosts.len() + TASK_WEIGHT * tasks.fold(containers, usize::max)
+        4096 * self.hosts.len() + TASK_WEIGHT * tasks.fold(containers, usize::max) + self.env.asking.weight()
     }
 }

@@ -3,6 +3,7 @@
 use super::event::{ClientId, Event};
 use super::{DaemonState, Env, Host};
 use crate::engine::{Duration, Time};
+use crate::i18n::t;
 use crate::swarm::api::distribution::ApiCall;
 use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{Failure, NoAnswer, Request, Response};
@@ -74,6 +75,9 @@ impl Host {
                     env.kernel.schedule(Time::ZERO + Duration::from_secs(second), event);
                 }
                 ApiCall::Query(query) => {
+                    if let Query::Stats(_) = query {
+                        env.assume(t!(load_stats_assumed));
+                    }
                     let document = self.with_daemon(env, |daemon| daemon.query(&query, client));
                     env.reply(
                         request_id,

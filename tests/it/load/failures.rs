@@ -123,3 +123,30 @@ fn a_described_health_check_keeps_its_result_without_load() {
         assert_eq!(run(&mut lab, &lines).trim(), status);
     }
 }
+
+#[test]
+fn every_request_ends_and_frees_its_worker_whatever_fails() {
+    let mut start = Lab::new(1, 2);
+    start.put_file("proxy.conf", "server { listen 80; location / { proxy_pass http://web; } }");
+    run(
+        &mut start,
+        "image nginx cpu=1ms concurrency=20 backlog=5\nimage store cpu=exponential(30ms) concurrency=2 backlog=3
+         image app cpu=5ms concurrency=4 calls=http://db/\ndocker network create -d overlay net
+         docker config create conf proxy.conf
+         create() { host=$1; shift; docker service create -q --network net --constraint node.hostname==$host --name $@; }
+         create w1 db store; create w2 web app
+         create m1 proxy -p 80:80 --config src=conf,target=/etc/nginx/conf.d/default.conf nginx",
+    );
+    let freeze =
+        |host: &str| format!("on {host}; docker pause {CONTAINER}; wait 2s; docker unpause {CONTAINER}; on m1");
+    let faults = ["true", "crash db.1", "crash web.1", "crash proxy.1", "partition w1 | w2; wait 3s; heal"];
+    for fault in faults.map(str::to_owned).into_iter().chain(["m1", "w1", "w2"].map(freeze)) {
+        let mut lab = start.clone();
+        lab.spawn("load m1 rate=50/s for=2s arrivals=poisson timeout=500ms retries=1").unwrap();
+        run(&mut lab, &format!("wait 1s\n{fault}\nwait 3m"));
+        assert!(lab.session().world().env.asking.loads.is_empty(), "{fault}");
+        lab.check("['db', 'web', 'proxy'].all(name, usage(name).in_progress + usage(name).queued == 0)").expect(&fault);
+        let failed = totals(&lab).failed;
+        assert_eq!(load(&mut lab, "m1 rate=5/s for=1s").failed, failed, "{fault}");
+    }
+}

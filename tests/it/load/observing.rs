@@ -171,3 +171,15 @@ fn a_recording_replays_a_load_exactly() {
     assert!(original.world().requests().latency(500).unwrap().as_millis() > 90);
     assert_eq!(format!("{:?}", replayed.world().requests()), format!("{:?}", original.world().requests()));
 }
+
+#[test]
+fn a_report_charts_the_latency() {
+    let sandbox = Sandbox::empty("load-report");
+    sandbox.write("s.toml", SCENARIO);
+    sandbox.ok("run s.toml --report r.html", "");
+    let report = sandbox.read("r.html");
+    let bars = crate::support::compiled(r"p50 ([\d.]+)ms, p99");
+    let medians: Vec<f64> = bars.captures_iter(&report).map(|bar| bar[1].parse().unwrap()).collect();
+    assert!(medians.len() > 20, "{medians:?}");
+    assert_near(medians[0], 100.0, 15.0);
+}

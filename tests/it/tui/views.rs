@@ -290,3 +290,20 @@ fn a_lesson_gives_its_unused_rows_to_a_long_table() {
     assert!(["w2 ", "Count the tasks.", "Prompt"].map(|part| position(&buffer, part).1).is_sorted());
     shows(&mut lab, SMALL, &["Lesson 5.", "Prompt"]);
 }
+
+#[test]
+fn cpu_use_and_latency_appear_under_load() {
+    let mut lab = open(WorldConfig::swarm(6, 1, 1), Config::default());
+    run(
+        &mut lab,
+        "image app cpu=50ms; docker service create -d --name web -p 80:80 --reserve-cpu 1 --limit-cpu 2 app",
+        9,
+    );
+    run(&mut lab, "load m1 rate=10..70/s for=40s timeout=1s", 35);
+    press(&mut lab, "esc 5");
+    let text = shows(&mut lab, NORMAL, &["CPU reserved", "CPU used"]);
+    assert!(text.lines().any(|line| line.split_once("25%").is_some_and(|(_, rest)| rest.contains("50%"))), "{text}");
+    press(&mut lab, "3");
+    let text = shows(&mut lab, NORMAL, &["p99 latency"]);
+    super::snapshot("latency-chart", &text.lines().skip(1).take(5).collect::<Vec<_>>().join("\n"));
+}

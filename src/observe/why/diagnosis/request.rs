@@ -222,7 +222,7 @@ fn waited_too_long(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
     let name = &attempt.steps.last()?.location;
     Some(current.unwrap_or_else(|| {
         let cause = match attempt.hop("load_hop_waiting") {
-            Some(waiting) => t!(cause_served_too_slowly, name, detail = Text::join([waiting, hop], "; ")),
+            Some(waiting) => t!(cause_served_too_slowly, name, detail = Text::join([waiting, hop], ". ")),
             None => t!(cause_served_too_slowly, name, detail = hop),
         };
         Finding::note(cause)

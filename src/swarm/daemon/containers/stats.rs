@@ -4,7 +4,7 @@
 
 use crate::engine::{Duration, Time};
 use crate::swarm::api::ApiError;
-use crate::swarm::api::query::StatsQuery;
+use crate::swarm::api::query::{StatsQuery, insert_before};
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::cpu::{CORE, HostCpu};
 use crate::swarm::daemon::Daemon;
@@ -63,8 +63,8 @@ impl Daemon<'_> {
         let memory =
             json!({ "usage": usage, "stats": { "anon": usage, "file": 0, "inactive_file": 0 }, "limit": limit });
         let lists = "io_service_bytes io_serviced io_queue io_service_time io_wait_time io_merged io_time sectors";
-        let block_io: Value = lists.split(' ').map(|list| (format!("{list}_recursive"), Value::Null)).collect();
-        json!({
+        let block_io: Value = lists.split(' ').map(|list| (format!("{list}_recursive"), json!([]))).collect();
+        let mut document = json!({
             "id": container.id.text(),
             "name": format!("/{}", container.name),
             "os_type": "linux",
@@ -77,7 +77,15 @@ impl Daemon<'_> {
             "storage_stats": {},
             "preread": preread,
             "precpu_stats": previous,
-        })
+        });
+        let counters = "rx_bytes rx_packets rx_errors rx_dropped tx_bytes tx_packets tx_errors tx_dropped";
+        let counters: Value = counters.split(' ').map(|counter| (counter, 0)).collect();
+        let interfaces = if runs { self.engine.interfaces(container) } else { Vec::new() };
+        if !interfaces.is_empty() {
+            let networks: Value = interfaces.iter().map(|it| (format!("eth{}", it.number), counters.clone())).collect();
+            insert_before(&mut document, "pids_stats", json!({ "networks": networks }));
+        }
+        document
     }
 
     /// Changes a container's CPU limit. Zero leaves it as it is.

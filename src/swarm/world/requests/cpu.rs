@@ -2,7 +2,6 @@
 //!
 //! Source: docs/load.md.
 
-use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::cpu::{CORE, Cgroup, CpuUsage, Server};
 use crate::swarm::daemon::engine::Container;
@@ -74,11 +73,6 @@ impl World {
     /// The nanocores that a container used during the last whole second.
     pub(crate) fn cpu_cores(&self, at: Endpoint) -> i64 {
         self.env.asking.servers.get(at).map_or(0, |server| server.meter.cores(self.now()))
-    }
-
-    /// The CPU time that all containers on a host have ever used.
-    pub(crate) fn host_cpu_time(&self, host: HostId) -> Duration {
-        self.env.asking.servers.host(host).map_or(Duration::ZERO, |cpu| cpu.meter.time(self.now()))
     }
 
     /// The nanocores that a host's containers used during the last whole second.

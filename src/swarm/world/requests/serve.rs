@@ -78,7 +78,12 @@ impl World {
         let (Some(container), Some(open)) = (self.running_container(at), self.env.asking.open.get(&number)) else {
             return;
         };
-        let (now, rng) = (self.now(), self.request_rng(&open.connection));
+        let rng = match open.attempt.retry {
+            0 => self.request_rng(&open.connection),
+            // A retry can start at the same instant as a new request.
+            _ => self.env.seed.key("request.retry", &(open.attempt.index, open.connection.begun.nanos())),
+        };
+        let now = self.now();
         let work = container.contents.server.cpu.per_request.as_ref().map_or(Duration::ZERO, |time| time.draw(rng));
         let sleep =
             if container.proxy().is_some() { Duration::ZERO } else { processing_time(&container.behaviour, rng) };
@@ -144,7 +149,7 @@ impl World {
         if container.proxy().is_some() {
             self.proxy_request(number, at, source);
         } else if is_unread && responds_alone(container, bottleneck) && !has_access_log(container) {
-            // Building the body would take a fifth of the request's time, and a load only counts the status.
+            // Building the body is slow, and a load only counts the status.
             let page = Arc::new(HttpPage { status: 200, text: String::new(), file: None, by: at, seen: source });
             if !self.loses_response(number, at) {
                 self.env.wait_in_stage(number, now + return_latency, Stage::Done(Outcome::Answered(page)));
