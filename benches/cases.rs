@@ -35,6 +35,11 @@ fn sweep(file: &str) {
     swarmlab(&format!("sweep {file} --seeds 1..{SEEDS} --jobs 1"));
 }
 
+#[divan::bench(args = ["steady", "overload"], sample_count = 3, sample_size = 1)]
+fn million_requests(variant: &str) {
+    swarmlab(&format!("run benches/cases/load-{variant}.toml"));
+}
+
 /// The shell also keeps checkpoints for time travel.
 #[divan::bench(sample_count = 1, sample_size = 1)]
 fn replicas_100000() {

@@ -8,7 +8,7 @@ use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::swarm::client::ClientId;
 use crate::swarm::cpu::ServiceTimes;
-use crate::swarm::network::connection::{ARP_TIMEOUT, Connection, Outcome};
+use crate::swarm::network::connection::{ARP_TIMEOUT, Connection, HttpPage, Outcome};
 use crate::swarm::network::path::{RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
 use std::collections::{BTreeMap, VecDeque};
@@ -90,6 +90,8 @@ pub(crate) enum Stage {
     InTransit { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration },
     /// The server is computing, or waiting for its subrequests, one at a time.
     Working { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration, responses: Vec<Outcome>, calls: u32 },
+    /// The response was lost. The server sends it again, and has first sent it at `since`.
+    Resending { endpoint: Endpoint, page: Arc<HttpPage>, return_latency: Duration, since: Time },
     /// The result is on its way to the client.
     Done(Outcome),
 }

@@ -179,6 +179,9 @@ impl World {
             }
             Stage::Working { .. } if timed_out => self.finish_request(number, Outcome::NoAnswer),
             working @ Stage::Working { .. } => open.stage = working,
+            Stage::Resending { endpoint, page, return_latency, since } => {
+                self.transmit_response(number, endpoint, page, return_latency, since);
+            }
             Stage::Done(outcome) => self.finish_request(number, outcome),
         }
     }
@@ -473,7 +476,12 @@ impl World {
             let asked = open.request.clone();
             self.log_access(server, AccessLogEntry { at, from: source, asked, status, bytes });
         }
-        if !self.expires_before(number, at) && !self.loses_response(number, server) {
+        if self.expires_before(number, at) {
+            return;
+        }
+        if self.env.asking.open.get(&number).is_some_and(|open| open.served.is_some()) {
+            self.transmit_response(number, server, page, processing + return_time, self.now());
+        } else {
             self.env.wait_in_stage(number, at + return_time, Stage::Done(Outcome::Answered(page)));
         }
     }

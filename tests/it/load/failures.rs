@@ -54,6 +54,15 @@ fn a_power_cut_leaves_the_clients_waiting() {
 }
 
 #[test]
+fn a_response_is_retransmitted_after_a_partition() {
+    let mut lab = on_a_worker();
+    run(&mut lab, "partition w1 | w2\nwait 3s\nheal\nwait 2s");
+    assert_eq!((totals(&lab).total, totals(&lab).failed), (4, 0));
+    // It is ready after 2 s, and is sent again 0.2, 0.6, 1.4 and 3 s later.
+    assert_near(mean_millis(&totals(&lab)), 5_000.0, 1.0);
+}
+
+#[test]
 fn requests_outlive_the_daemon() {
     for fault in ["kill w1 daemon", "pause w1"] {
         let mut lab = on_a_worker();

@@ -4,7 +4,7 @@
 //! Source: docs/load.md.
 
 use super::{MAX_CALL_DEPTH, OpenRequest, RETRANSMISSION_LIMIT, Stage, processing_time, responds_alone};
-use crate::engine::Duration;
+use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::{EPHEMERAL, HostId, HostState};
 use crate::swarm::cpu::{Server, ServiceTimes};
@@ -16,6 +16,10 @@ use crate::swarm::world::event::Event;
 use crate::swarm::world::{Env, Host, World};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
+
+/// The bounds of Linux's retransmission timeout.
+const MIN_RTO: Duration = Duration::from_millis(200);
+const MAX_RTO: Duration = Duration::from_secs(120);
 
 /// A hop in a container.
 fn server_step(host: &Host, server: &Server, description: Text) -> Step {
@@ -151,9 +155,7 @@ impl World {
         } else if is_unread && responds_alone(container, bottleneck) && !has_access_log(container) {
             // Building the body is slow, and a load only counts the status.
             let page = Arc::new(HttpPage { status: 200, text: String::new(), file: None, by: at, seen: source });
-            if !self.loses_response(number, at) {
-                self.env.wait_in_stage(number, now + return_latency, Stage::Done(Outcome::Answered(page)));
-            }
+            self.transmit_response(number, at, page, return_latency, now);
         } else if self.depth(number) >= MAX_CALL_DEPTH {
             self.build_response(number, at, source, return_latency, &[]);
         } else {
@@ -172,21 +174,34 @@ impl World {
         is_held
     }
 
-    /// Whether the node that forwarded a request has become unreachable while the request was being served. If so, the
-    /// client is left waiting.
-    pub(super) fn loses_response(&mut self, number: u64, at: Endpoint) -> bool {
-        let Some(open) = self.env.asking.open.get_mut(&number).filter(|open| open.served.is_some()) else {
-            return false;
-        };
+    /// Sends or retransmits a response, which was ready at `since`. The node that forwarded the request may have become
+    /// unreachable while the request was being served.
+    pub(super) fn transmit_response(
+        &mut self,
+        number: u64,
+        at: Endpoint,
+        page: Arc<HttpPage>,
+        return_latency: Duration,
+        since: Time,
+    ) {
+        let now = self.now();
+        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         let via = open.connection.entry.map_or(at.host, |entry| entry.host);
         if self.env.net.passable(at.host, via, EPHEMERAL) {
-            return false;
+            return self.env.wait_in_stage(number, now + return_latency, Stage::Done(Outcome::Answered(page)));
         }
-        let location = t!(why_hop_link, from = self.env.names[at.host.index()], to = self.env.names[via.index()]);
-        let cause = Some(DropCause::Lost(at.host, via, EPHEMERAL));
-        open.connection.record_step(Step { cause, ..Step::new(location, t!(load_hop_response_lost)) });
-        self.env.wait_in_stage(number, self.now() + RETRANSMISSION_LIMIT, Stage::Done(Outcome::NoAnswer));
-        true
+        if now == since {
+            let location = t!(why_hop_link, from = self.env.names[at.host.index()], to = self.env.names[via.index()]);
+            let cause = Some(DropCause::Lost(at.host, via, EPHEMERAL));
+            open.connection.record_step(Step { cause, ..Step::new(location, t!(load_hop_response_lost)) });
+        }
+        // The timeout doubles each time. A host that is off has forgotten the connection.
+        let (next, last) = (now + (now - since + MIN_RTO).min(MAX_RTO), since + RETRANSMISSION_LIMIT);
+        if next >= last || [at.host, via].into_iter().any(|host| self.env.net.host(host) == HostState::Off) {
+            self.env.wait_in_stage(number, last, Stage::Done(Outcome::NoAnswer));
+        } else {
+            self.env.wait_in_stage(number, next, Stage::Resending { endpoint: at, page, return_latency, since });
+        }
     }
 
     /// The hops in its server that a failed request has not recorded yet.
