@@ -149,6 +149,9 @@ pub struct GradeArgs {
     /// Write the grades as CSV, with LF line endings [default: stdout].
     #[arg(long, value_name = "F.csv")]
     pub out: Option<PathBuf>,
+    /// Write a CSV table with one row per student and columns for each lesson (`-` for stdout).
+    #[arg(long, value_name = "F.csv")]
+    pub students: Option<PathBuf>,
     /// Write the detailed results as JSON (`-` for stdout, instead of the CSV).
     #[arg(long, value_name = "F|-")]
     pub json: Option<PathBuf>,

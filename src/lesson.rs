@@ -5,6 +5,7 @@
 //! lesson's own commands, and [`trial`] validates a lesson by playing it. This module reads no files: it is given
 //! [`Sources`]. See docs/writing-lessons.md for the format.
 
+mod abandoned;
 mod attempt;
 mod course;
 pub mod draft;
@@ -23,6 +24,7 @@ mod read;
 mod rehearsal;
 mod replay;
 mod restore;
+mod saved_file;
 mod seat;
 mod student;
 mod text;

@@ -20,9 +20,12 @@ pub fn author(command: &LessonCommand) -> u8 {
         LessonCommand::Record { recording, id, lang } => {
             let read = read_text(recording, MAX_RECORDING_BYTES as u64)
                 .and_then(|text| Recording::parse(&text).map_err(|error| error.to_string()))
-                .and_then(|recording| draft::from_recording(&recording, id));
+                .and_then(|recording| draft::Draft::of_recording(&recording, id));
             match read {
-                Ok(text) => create_and_report(id, &text, *lang),
+                Ok(draft) => {
+                    draft.omitted.iter().for_each(|note| errln!("{}: {note}", recording.display()));
+                    create_and_report(id, &draft.text, *lang)
+                }
                 Err(problem) => {
                     errln!("{}: {problem}", recording.display());
                     2

@@ -36,10 +36,11 @@ pub fn grade(args: &GradeArgs) -> u8 {
             return 2;
         }
     }
-    if !output::check_reports(&[&args.out, &args.json, &args.junit], &files) {
+    if !output::check_reports(&[&args.out, &args.students, &args.json, &args.junit], &files) {
         return 2;
     }
-    let attempts = Attempt::group(files.iter().map(|file| worker::grade(args, file)).collect(), args.personal);
+    let graded = files.iter().map(|file| worker::grade(args, file)).collect();
+    let attempts = Attempt::group_localized(graded, args.personal, locale(args));
     let written = write_results(args, &course, &attempts);
     let outcomes = || attempts.iter().map(|attempt| &attempt.grade.outcome);
     if !written || outcomes().any(|outcome| matches!(outcome, Outcome::Unknown(_))) {
@@ -63,12 +64,12 @@ fn locale(args: &GradeArgs) -> Locale {
 /// Writes every requested format. Returns false if one could not be written.
 fn write_results(args: &GradeArgs, course: &TranslatedCourse, attempts: &[Attempt]) -> bool {
     let stdout = PathBuf::from("-");
-    let stdout_is_free = ![&args.json, &args.junit].into_iter().flatten().any(|path| *path == stdout);
-    let grades: Vec<_> = attempts.iter().map(|attempt| attempt.grade.clone()).collect();
+    let stdout_is_free = ![&args.students, &args.json, &args.junit].into_iter().flatten().any(|path| *path == stdout);
     let mut outputs = vec![
         (args.out.clone().or_else(|| stdout_is_free.then(|| stdout.clone())), marks::attempts_csv(attempts)),
+        (args.students.clone(), marks::students_csv(course, attempts)),
         (args.json.clone(), marks::attempts_json(attempts)),
-        (args.junit.clone(), marks::junit(&grades)),
+        (args.junit.clone(), marks::attempts_junit(attempts)),
     ];
     if let Some(folder) = &args.report {
         // Writing the pages reports a folder that cannot be created.

@@ -2,8 +2,11 @@
 //!
 //! This module does no I/O; [`marks`] and [`class`] format the results.
 
+mod activity;
 mod attempt;
 pub mod class;
+mod gradebook;
+mod group;
 mod incident;
 pub mod marks;
 

@@ -11,7 +11,7 @@ use crate::engine::limits::MAX_DURATION;
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
 use crate::scenario::run::{Options, data_centre};
-use crate::session::{EnterOutcome, Session, Stop, TerminalId, Timeline, TravelError};
+use crate::session::{EnterOutcome, Entry, Session, Stop, TerminalId, Timeline, TravelError};
 use std::sync::Arc;
 
 /// Timeout for each prelude command.
@@ -32,6 +32,8 @@ pub struct Guide {
     restart_position: u64,
     /// The last position observed.
     last_position: u64,
+    /// The inputs at that position.
+    inputs: Arc<[Entry]>,
 }
 
 /// Timeout for the commands of a fault.
@@ -74,9 +76,10 @@ impl Guide {
         let flow = Flow::new(lesson.clone(), teacher, &session);
         let from = session.position();
         let snapshots = vec![(from, flow.clone())];
+        let inputs = session.inputs().into();
         Ok((
             Timeline::new(session),
-            Self { flow, teacher, learner, snapshots, restart_position: from, last_position: from },
+            Self { flow, teacher, learner, snapshots, restart_position: from, last_position: from, inputs },
         ))
     }
 
@@ -92,6 +95,7 @@ impl Guide {
             snapshots: saved,
             restart_position: from,
             last_position: timeline.present().position(),
+            inputs: timeline.present().inputs().into(),
         })
     }
 
@@ -123,7 +127,8 @@ impl Guide {
 
     /// Syncs the flow after the timeline has advanced or been rewound.
     pub fn look(&mut self, timeline: &mut Timeline) {
-        if timeline.present().position() < self.last_position {
+        let abandoned = (timeline.present().position() < self.last_position).then(|| self.flow.clone());
+        if abandoned.is_some() {
             self.restore_snapshot(timeline.present().position());
             // Undoing a fault also undoes its request, so the student must inject it again.
             let fault_pending = self.flow.has_pending_fault();
@@ -140,6 +145,18 @@ impl Guide {
         }
         self.flow.follow(timeline.present());
         self.last_position = timeline.present().position();
+        let inputs = timeline.present().inputs();
+        if abandoned.is_some() || inputs.len() != self.inputs.len() {
+            let earlier = std::mem::replace(&mut self.inputs, inputs.into());
+            if let Some(abandoned) = abandoned {
+                self.record_discarded(timeline, &earlier, &abandoned);
+            }
+        }
+    }
+
+    /// The id of the student, if the lesson was started with one.
+    pub(super) fn student(&self) -> Option<String> {
+        super::student::stored_id(&self.inputs)
     }
 
     /// Restores the flow's latest snapshot at or before `position`.
@@ -282,7 +299,8 @@ impl Guide {
     /// A guide for a new timeline that starts at the present of this one.
     pub(super) fn without_history(&self) -> Self {
         let (flow, position) = (self.flow.clone(), self.last_position);
-        Self { snapshots: vec![(position, flow.clone())], flow, restart_position: position, ..*self }
+        let inputs = self.inputs.clone();
+        Self { snapshots: vec![(position, flow.clone())], flow, restart_position: position, inputs, ..*self }
     }
 
     /// Renders a text about the end of the step, with the values that its expressions had then.

@@ -70,6 +70,8 @@ pub struct LessonPresenter {
     width: usize,
     /// Running in the terminal UI, where time advances continuously.
     live: bool,
+    /// A person reads the text, rather than a script.
+    interactive: bool,
     /// The lesson was restarted because it changed since the last attempt.
     changed: bool,
     next: Next,
@@ -98,6 +100,7 @@ impl LessonPresenter {
             commands_seen: usize::MAX,
             width: DEFAULT_WIDTH,
             live: false,
+            interactive: false,
             changed: false,
             panel: None,
             incident: None,
@@ -159,10 +162,14 @@ impl LessonPresenter {
 
     /// Formats suggested commands. Plain mode leaves them unwrapped so that they can be copied.
     fn commands(&self, timeline: &Timeline, lines: &[Line]) -> String {
-        let format_line = |text: String| match self.live {
+        let format_line = |text: String| match (self.live, super::saved_file::parse(&text)) {
+            // A file is typed into the editor, with its line breaks and indentation.
+            (true, Some((path, content))) => {
+                content.lines().fold(format!("  nano {path}\n"), |text, line| format!("{text}     {line}\n"))
+            }
             // Indent continuation lines, so that they do not look like separate commands.
-            true => format!("  {}\n", wrap(&text, self.width.saturating_sub(5).max(10)).join("\n     ")),
-            false => format!("  {text}\n"),
+            (true, None) => format!("  {}\n", wrap(&text, self.width.saturating_sub(5).max(10)).join("\n     ")),
+            (false, _) => format!("  {text}\n"),
         };
         self.render_commands(timeline, lines).into_iter().map(format_line).collect()
     }

@@ -38,6 +38,10 @@ pub struct Follower {
     pub(super) snapshots: Vec<(u64, Flow)>,
     /// The position after the last lesson action, from which the step restarts.
     pub(super) restart_position: u64,
+    /// The last position observed. An input may advance it by several events.
+    last_position: u64,
+    /// The commands of a fault are still running.
+    is_in_fault: bool,
     /// The student's terminal.
     pub learner: TerminalId,
 }
@@ -45,11 +49,21 @@ pub struct Follower {
 impl Follower {
     /// Creates an observer for a lesson that starts at input `start_index`.
     pub fn new(lesson: Arc<Lesson>, start_index: usize) -> Self {
-        Self { lesson, start_index, flow: None, snapshots: Vec::new(), restart_position: 0, learner: TerminalId(0) }
+        Self {
+            lesson,
+            start_index,
+            flow: None,
+            snapshots: Vec::new(),
+            restart_position: 0,
+            last_position: 0,
+            is_in_fault: false,
+            learner: TerminalId(0),
+        }
     }
 
     /// Updates the progress. Call this after every input and event.
     pub fn follow(&mut self, session: &Session) {
+        let position_before = std::mem::replace(&mut self.last_position, session.position());
         let Some(flow) = &mut self.flow else {
             if session.inputs().len() > self.start_index
                 && let Input::Typed { terminal, .. } = session.inputs()[self.start_index].input
@@ -63,16 +77,30 @@ impl Follower {
             }
             return;
         };
+        let mut is_restart_point = self.is_in_fault;
         if session.inputs().len() > flow.inputs_read() {
-            self.snapshots.push((session.position() - 1, flow.clone()));
-            let is_help_note = |text: &str| [" hint", " solution"].iter().any(|word| text.ends_with(word));
-            if let Some(Input::Typed { terminal, text }) = session.inputs().last().map(|entry| &entry.input)
-                && *terminal == flow.teacher()
-                && !is_help_note(text)
-            {
-                self.restart_position = session.position();
+            self.snapshots.push((position_before, flow.clone()));
+            match session.inputs().last().map(|entry| &entry.input) {
+                Some(Input::Typed { terminal, text }) if *terminal == flow.teacher() => {
+                    (is_restart_point, self.is_in_fault) = (!is_annotation(text), !text.starts_with(NOTE_PREFIX));
+                }
+                _ => (is_restart_point, self.is_in_fault) = (false, false),
             }
         }
         flow.follow(session);
+        // As in `Guide::release`, a step restarts from the end of its fault.
+        self.is_in_fault &= !session.is_idle(flow.teacher()) && !session.is_loading(flow.teacher());
+        if is_restart_point {
+            self.restart_position = session.position();
+            if !self.is_in_fault {
+                self.snapshots.push((self.restart_position, flow.clone()));
+            }
+        }
     }
+}
+
+/// Whether a note only records help or discarded commands. A step does not restart from such a note.
+fn is_annotation(text: &str) -> bool {
+    let keyword = text.strip_prefix(NOTE_PREFIX).and_then(|note| note.split_whitespace().next());
+    matches!(keyword, Some("hint" | "solution" | "help" | super::abandoned::KEYWORD))
 }

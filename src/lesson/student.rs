@@ -2,17 +2,23 @@
 
 use super::NOTE_PREFIX;
 use super::grade::personal_seed;
-use crate::session::{Input, Recording};
+use crate::session::{Entry, Input, Recording};
 
-/// The note that stores an id. Characters that the shell could interpret are written as `%HEX%`.
+/// The note that stores an id.
 pub(super) fn id_note(student: &str) -> String {
+    format!("student {}", encode(student))
+}
+
+/// Makes text one word of a note. Characters that the shell could interpret are written as `%HEX%`.
+pub(super) fn encode(text: &str) -> String {
     let encode = |c: char| {
         if c.is_alphanumeric() || "-_.".contains(c) { c.to_string() } else { format!("%{:x}%", u32::from(c)) }
     };
-    format!("student {}", student.chars().map(encode).collect::<String>())
+    text.chars().map(encode).collect()
 }
 
-fn decode(encoded: &str) -> Option<String> {
+/// The inverse of [`encode`].
+pub(super) fn decode(encoded: &str) -> Option<String> {
     let part = |(index, part): (usize, &str)| match index % 2 {
         0 => Some(part.to_owned()),
         _ => char::from_u32(u32::from_str_radix(part, 16).ok()?).map(String::from),
@@ -20,14 +26,18 @@ fn decode(encoded: &str) -> Option<String> {
     encoded.split('%').enumerate().map(part).collect()
 }
 
-/// The student whose personal seed the recording uses. Recordings of 0.1.0 store no id, so the file name is tried too.
-pub(super) fn owner(recording: &Recording, lesson: &str, file_stem: &str) -> Option<String> {
-    let stored = recording.inputs.iter().find_map(|entry| match &entry.input {
+/// The id that these inputs store.
+pub(super) fn stored_id(inputs: &[Entry]) -> Option<String> {
+    inputs.iter().find_map(|entry| match &entry.input {
         Input::Typed { text, .. } => decode(text.strip_prefix(NOTE_PREFIX)?.strip_prefix(" student ")?),
         _ => None,
-    });
+    })
+}
+
+/// The student whose personal seed the recording uses. Recordings of 0.1.0 store no id, so the file name is tried too.
+pub(super) fn owner(recording: &Recording, lesson: &str, file_stem: &str) -> Option<String> {
     let named = name_parts(file_stem).into_iter().flat_map(|part| [part.to_owned(), part.to_lowercase()]);
-    stored.into_iter().chain(named).find(|id| personal_seed(id, lesson) == recording.start.seed.0)
+    stored_id(&recording.inputs).into_iter().chain(named).find(|id| personal_seed(id, lesson) == recording.start.seed.0)
 }
 
 /// Whether a file name such as `S1_lab9` contains the id.

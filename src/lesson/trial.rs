@@ -25,18 +25,22 @@ const QUOTED_LINES: usize = 8;
 /// Plays a lesson and returns its problems.
 pub fn validate(lesson: &Arc<Lesson>) -> Vec<Problem> {
     let mut problems = play(lesson, None, true);
-    for seed in 1..=SEEDS {
+    for seed in seeds(lesson).skip(1) {
         // Stop at the first seed that fails.
         if !problems.is_empty() {
             break;
         }
-        let seed = lesson.start.seed.wrapping_add(seed * 1_000);
         for mut problem in play(lesson, Some(seed), false) {
             problem.message = format!("with seed {seed}: {}", problem.message);
             problems.push(problem);
         }
     }
     problems
+}
+
+/// The seeds that a lesson must pass with, starting with its own.
+pub(super) fn seeds(lesson: &Lesson) -> impl Iterator<Item = u64> {
+    (0..=SEEDS).map(|index| lesson.start.seed.wrapping_add(index * 1_000))
 }
 
 fn problem(span: (usize, usize), message: String, help: &str) -> Problem {

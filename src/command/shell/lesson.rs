@@ -8,10 +8,13 @@ use swarmlab::lesson::{InputResult, LessonPresenter};
 use swarmlab::session::{EnterOutcome, Stop, Timeline, TravelError};
 
 /// Runs a lesson on a terminal or on piped input. Returns the exit status and the lesson's final state.
-pub fn learn(mut timeline: Timeline, presenter: LessonPresenter, autosave: Autosave) -> (u8, LessonPresenter) {
+pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, autosave: Autosave) -> (u8, LessonPresenter) {
     timeline.set_locale(presenter.locale());
     timeline.set_in_lesson(true);
     let interactive = std::io::stdin().is_terminal();
+    if interactive {
+        presenter.interactive();
+    }
     let mut front = ShellFrontend::with_terminal(
         timeline,
         presenter.guide.learner,

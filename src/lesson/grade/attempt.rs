@@ -1,10 +1,11 @@
 //! A graded recording with its student, its replay warnings, and the commands typed in each step.
 
+use super::activity::{Activity, activity};
 use super::{Grade, Outcome, score};
 use crate::i18n::{Locale, t};
 use crate::lesson::incident::Request;
-use crate::lesson::{Claim, Course, NOTE_PREFIX, Restored, Sources, revision, student};
-use crate::session::{Input, Recording};
+use crate::lesson::{Claim, Course, Restored, Sources, revision, student};
+use crate::session::Recording;
 use serde::{Deserialize, Serialize};
 
 /// A graded recording.
@@ -23,17 +24,14 @@ pub struct Attempt {
     pub best: bool,
     /// The revision of the lesson that it was graded against.
     pub revision: Option<u32>,
-    /// What the student did in each step that they reached.
+    /// The file that holds the same run of the same student. A duplicate is not counted.
+    pub duplicate_of: Option<String>,
+    /// The other students who typed exactly the same commands in this lesson.
+    pub same_history: Vec<String>,
+    /// The student whose attempt this is, if the file is named after them, as in `s1-2`.
+    pub(super) author: Option<String>,
+    /// What the student did in each step.
     pub(super) activity: Vec<Activity>,
-}
-
-/// What a student did in one step.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Activity {
-    /// Each line typed, and whether it failed.
-    pub lines: Vec<(String, bool)>,
-    /// Restarts of the step, plus failed commands other than its suggested and solution commands.
-    pub failed_attempts: usize,
 }
 
 impl From<Grade> for Attempt {
@@ -45,6 +43,9 @@ impl From<Grade> for Attempt {
             number: 1,
             best: true,
             revision: None,
+            duplicate_of: None,
+            same_history: Vec::new(),
+            author: None,
             activity: Vec::new(),
         }
     }
@@ -54,40 +55,6 @@ impl Attempt {
     /// An attempt that could not be graded.
     pub fn unknown(file: &str, reason: String) -> Self {
         Grade::ungraded(file, "", Outcome::Unknown(reason)).into()
-    }
-
-    /// Groups a class's attempts by student and lesson, numbers them and marks the best. With `personal`, a copy of a
-    /// student's recording under an unrelated file name is refused.
-    pub fn group(mut attempts: Vec<Self>, personal: bool) -> Vec<Self> {
-        let is_original = |attempt: &Self| student::is_named_after(&attempt.file, &attempt.grade.student);
-        let originals: Vec<_> = attempts
-            .iter()
-            .filter(|attempt| is_original(attempt))
-            .filter_map(|attempt| attempt.grade.fingerprint)
-            .collect();
-        for attempt in attempts.iter_mut().filter(|attempt| personal && !is_original(attempt)) {
-            if attempt.grade.fingerprint.is_some_and(|fingerprint| originals.contains(&fingerprint)) {
-                let reason = format!("a copy of a file recorded by {}", attempt.grade.student);
-                *attempt = Grade::ungraded(&attempt.file, &attempt.grade.lesson, Outcome::Refused(reason)).into();
-            }
-        }
-        let mut groups: Vec<Vec<Self>> = Vec::new();
-        for attempt in attempts {
-            let key = (&attempt.grade.student, &attempt.grade.lesson);
-            match groups.iter_mut().find(|group| (&group[0].grade.student, &group[0].grade.lesson) == key) {
-                Some(group) => group.push(attempt),
-                None => groups.push(vec![attempt]),
-            }
-        }
-        for group in &mut groups {
-            // Shorter names first: s1, s1-2, s1-10.
-            group.sort_by_key(|attempt| (attempt.file.len(), attempt.file.clone()));
-            let best = (0..group.len()).max_by_key(|index| group[*index].grade.points);
-            for (index, attempt) in group.iter_mut().enumerate() {
-                (attempt.number, attempt.best) = (index + 1, Some(index) == best);
-            }
-        }
-        groups.concat()
     }
 
     pub(super) fn failed_attempts(&self, step: usize) -> usize {
@@ -158,8 +125,9 @@ impl<'a> Grader<'a> {
         }
         grade.fingerprint = Some(restored.session.fingerprint());
         grade.student = file.to_owned();
-        if let Some(owner) = owner.filter(|owner| owner != file) {
-            restored.remarks.push(t!(grade_recorded_by, student = owner));
+        let author = owner.clone().filter(|owner| student::is_named_after(file, owner));
+        if let Some(owner) = owner {
+            restored.remarks.extend(author.is_none().then(|| t!(grade_recorded_by, student = owner)));
             if self.personal {
                 grade.student = owner;
             }
@@ -173,30 +141,9 @@ impl<'a> Grader<'a> {
             file: file.to_owned(),
             remarks,
             revision: Some(restored.flow.lesson.revision),
+            author,
             activity,
             ..grade.into()
         })
     }
-}
-
-/// Splits the student's input by step.
-fn activity(restored: &Restored) -> Vec<Activity> {
-    let Restored { session, flow, .. } = restored;
-    let mut steps: Vec<Activity> = Vec::new();
-    for (index, entry) in session.inputs().iter().enumerate() {
-        let Input::Typed { terminal, text } = &entry.input else { continue };
-        if *terminal == flow.teacher() {
-            match (text.strip_prefix(NOTE_PREFIX).and_then(|note| note.split_whitespace().next()), steps.last_mut()) {
-                (Some("next"), _) => steps.push(Activity::default()),
-                (Some("again"), Some(step)) => step.failed_attempts += 1,
-                _ => {}
-            }
-        } else if let Some((activity, step)) = steps.iter_mut().zip(&flow.lesson.steps).next_back() {
-            let failed = session.had_no_effect(index);
-            let expected = step.suggested.iter().chain(&step.solution).any(|line| line.source().trim() == text.trim());
-            activity.failed_attempts += usize::from(failed && !expected);
-            activity.lines.push((text.clone(), failed));
-        }
-    }
-    steps
 }

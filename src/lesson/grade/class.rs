@@ -1,5 +1,7 @@
 //! HTML reports: where a class struggled, which misconceptions it holds, and one page per recording.
 
+use super::activity::{LineStatus, TypedLine};
+use super::gradebook::Gradebook;
 use super::{Attempt, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Course, Language, LessonText, TranslatedCourse};
@@ -97,9 +99,12 @@ impl<'a> Report<'a> {
     }
 
     fn class(&self, attempts: &[Attempt]) -> String {
+        let counted: Vec<&Attempt> = attempts.iter().filter(|attempt| attempt.duplicate_of.is_none()).collect();
         let [passed, open, refused, unknown] = ["passed", "open", "refused", "unknown"]
-            .map(|word| attempts.iter().filter(|attempt| attempt.grade.outcome.word() == word).count());
-        let rows = attempts.iter().zip(file_names(attempts)).map(|(attempt, file)| {
+            .map(|word| counted.iter().filter(|attempt| attempt.grade.outcome.word() == word).count());
+        let (gradebook, files) = (Gradebook::of(attempts), file_names(attempts));
+        let (students, total) = (gradebook.0.len(), counted.len());
+        let rows = attempts.iter().zip(&files).map(|(attempt, file)| {
             let grade = &attempt.grade;
             json!([
                 {"href": file, "text": grade.student},
@@ -119,45 +124,75 @@ impl<'a> Report<'a> {
             t!(grade_remarks),
         ];
         let sections = [
-            json!({"text": self.text(&t!(grade_totals, total = attempts.len(), passed, open, refused, unknown))}),
+            json!({"text": self.text(&t!(grade_totals, students, total, passed, open, refused, unknown))}),
+            json!({"heading": self.text(&t!(grade_students)), "table": self.students(&gradebook, &files)}),
             json!({"heading": self.text(&t!(grade_struggles)), "text": self.text(&t!(grade_struggles_note))}),
-            json!({"table": self.steps(attempts)}),
-            json!({"heading": self.text(&t!(grade_misconceptions)), "table": self.misconceptions(attempts)}),
-            json!({"heading": self.text(&t!(grade_students)), "table": self.table(&head, rows)}),
+            json!({"table": self.steps(&counted, &gradebook)}),
+            json!({"heading": self.text(&t!(grade_misconceptions)), "table": self.misconceptions(&counted)}),
+            json!({"heading": self.text(&t!(grade_recordings)), "table": self.table(&head, rows)}),
         ];
         self.document(&self.text(&t!(grade_class)), &sections)
     }
 
-    /// Wrong predictions, the most common first.
-    fn misconceptions(&self, attempts: &[Attempt]) -> Value {
-        let mut chosen: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
-        for predicted in attempts.iter().flat_map(|attempt| &attempt.grade.steps).flat_map(|step| &step.predictions) {
-            if let (Some(name), Some(false)) = (&predicted.misconception, predicted.right) {
-                let (total, certain) = chosen.entry(name).or_default();
-                *total += 1;
-                *certain += usize::from(predicted.sure == 3);
+    /// Students by lesson. Each result links to the page of its attempt, which is in `files`.
+    fn students(&self, gradebook: &Gradebook, files: &[String]) -> Value {
+        let lessons = gradebook.lessons(self.course);
+        let rows = gradebook.0.iter().map(|(student, row)| {
+            let cells = lessons.iter().map(|lesson| match row.0.get(lesson) {
+                Some(cell) => {
+                    let grade = &cell.attempt.grade;
+                    let mut parts = vec![state(&grade.outcome)];
+                    parts.extend((grade.most > 0).then(|| Text::Verbatim(format!("{}/{}", grade.points, grade.most))));
+                    parts.extend((!cell.attempt.same_history.is_empty()).then(|| t!(grade_same_history_short)));
+                    json!({"href": files[cell.index], "text": self.text(&Text::join(parts, ", "))})
+                }
+                None => json!(""),
+            });
+            [json!(student), json!(row.passed()), json!(row.points())].into_iter().chain(cells).collect()
+        });
+        let titles = lessons.iter().map(|lesson| Text::Verbatim(self.lesson_title(lesson).to_owned()));
+        let head: Vec<Text> =
+            [t!(grade_student), t!(grade_lessons_passed), t!(grade_points)].into_iter().chain(titles).collect();
+        self.table(&head, rows)
+    }
+
+    /// Wrong predictions, by the number of students who made them.
+    fn misconceptions(&self, attempts: &[&Attempt]) -> Value {
+        // For each misconception, whether each student was ever certain of it.
+        let mut chosen: BTreeMap<&str, BTreeMap<&str, bool>> = BTreeMap::new();
+        for attempt in attempts {
+            for predicted in attempt.grade.steps.iter().flat_map(|step| &step.predictions) {
+                if let (Some(name), Some(false)) = (&predicted.misconception, predicted.right) {
+                    *chosen.entry(name).or_default().entry(attempt.student()).or_default() |= predicted.sure == 3;
+                }
             }
         }
         let mut chosen: Vec<_> = chosen.into_iter().collect();
-        chosen.sort_by_key(|(name, (total, _))| (Reverse(*total), *name));
-        let rows = chosen.into_iter().map(|(name, (total, certain))| {
+        chosen.sort_by_key(|(name, students)| (Reverse(students.len()), *name));
+        let rows = chosen.into_iter().map(|(name, students)| {
+            let (total, certain) = (students.len(), students.values().filter(|certain| **certain).count());
             let belief = self.course.belief(name, self.locale);
             json!([belief.unwrap_or(name), total, certain])
         });
         self.table(&[t!(grade_misconception), t!(grade_chosen), t!(grade_certain)], rows)
     }
 
-    /// All steps, the hardest first.
-    fn steps(&self, attempts: &[Attempt]) -> Value {
+    /// All steps, the hardest first. Failures and hints count in every attempt, and the rest only in each student's result.
+    fn steps(&self, attempts: &[&Attempt], gradebook: &Gradebook) -> Value {
         let mut steps: BTreeMap<(&str, usize, &str), (Difficulty, Vec<i64>)> = BTreeMap::new();
         for attempt in attempts {
+            for (index, step) in attempt.grade.steps.iter().enumerate() {
+                let (total, _) = steps.entry((&attempt.grade.lesson, index, &step.id)).or_default();
+                total.failed_attempts += attempt.failed_attempts(index);
+                total.hints += step.hints;
+            }
+        }
+        for attempt in gradebook.cells().map(|cell| cell.attempt) {
             let stopped_at = attempt.grade.steps.iter().position(|step| !step.done);
             for (index, step) in attempt.grade.steps.iter().enumerate() {
                 let (total, seconds) = steps.entry((&attempt.grade.lesson, index, &step.id)).or_default();
-                total.failed_attempts += attempt.failed_attempts(index);
                 total.stopped += usize::from(stopped_at == Some(index));
                 total.solutions += usize::from(step.assisted);
-                total.hints += step.hints;
                 seconds.extend(step.seconds);
             }
         }
@@ -229,8 +264,10 @@ impl<'a> Report<'a> {
         let steps =
             attempt.grade.steps.iter().zip(&attempt.activity).filter(|(_, activity)| !activity.lines.is_empty());
         let sections = steps.map(|(step, activity)| {
-            let line = |(line, failed): &(String, bool)| {
-                if *failed { t!(grade_failed_line, line) } else { Text::Verbatim(line.clone()) }
+            let line = |TypedLine { text: line, status, .. }: &TypedLine| match status {
+                LineStatus::Ran => Text::Verbatim(line.clone()),
+                LineStatus::Failed => t!(grade_failed_line, line),
+                LineStatus::Abandoned => t!(grade_abandoned_line, line),
             };
             let lines = self.text(&Text::join(activity.lines.iter().map(line), "\n"));
             json!({"title": self.step_title(&attempt.grade.lesson, &step.id), "lines": lines})

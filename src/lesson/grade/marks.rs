@@ -1,6 +1,10 @@
 //! Machine-readable grades: CSV, JSON and JUnit XML.
 
+use super::activity::LineStatus;
+use super::gradebook::Gradebook;
 use super::{Attempt, Grade, Outcome};
+use crate::i18n::Locale;
+use crate::lesson::Course;
 use crate::markup::junit::{self, Case, Status};
 use serde_json::{Value, json};
 
@@ -12,7 +16,7 @@ pub fn csv(grades: &[Grade]) -> String {
 /// One row per recording. Lines end with LF, and `minutes` is virtual time.
 pub fn attempts_csv(attempts: &[Attempt]) -> String {
     let head = "student,lesson,state,points,of,steps,of_steps,assisted,hints,predictions,right,commands,minutes,reason,\
-                attempt,best,failed_attempts,remarks\n";
+                attempt,best,failed_attempts,remarks,revision,duplicate_of,same_history,abandoned\n";
     let mut out = String::from(head);
     for attempt in attempts {
         let grade = &attempt.grade;
@@ -38,11 +42,33 @@ pub fn attempts_csv(attempts: &[Attempt]) -> String {
             attempt.best.to_string(),
             (0..grade.steps.len()).map(|step| attempt.failed_attempts(step)).sum::<usize>().to_string(),
             quoted(&attempt.remarks.join(" ")),
+            attempt.revision.map(|revision| revision.to_string()).unwrap_or_default(),
+            quoted(attempt.duplicate_of.as_deref().unwrap_or_default()),
+            quoted(&attempt.same_history.join("; ")),
+            attempt.lines().filter(|line| line.status == LineStatus::Abandoned).count().to_string(),
         ];
         out += &cells.join(",");
         out.push('\n');
     }
     out
+}
+
+/// One row per student: the lessons passed, the total points, and then three columns for each lesson.
+pub fn students_csv(course: &Course, attempts: &[Attempt]) -> String {
+    let gradebook = Gradebook::of(attempts);
+    let lessons = gradebook.lessons(course);
+    let mut out = String::from("student,passed,points");
+    for lesson in &lessons {
+        out.extend(["points", "of", "state"].map(|column| format!(",{}", quoted(&format!("{lesson} {column}")))));
+    }
+    for (student, row) in &gradebook.0 {
+        out += &format!("\n{},{},{}", quoted(student), row.passed(), row.points());
+        for grade in lessons.iter().map(|lesson| row.0.get(lesson).map(|cell| &cell.attempt.grade)) {
+            out += &grade
+                .map_or(",,,".into(), |grade| format!(",{},{},{}", grade.points, grade.most, grade.outcome.word()));
+        }
+    }
+    out + "\n"
 }
 
 /// Quotes a CSV cell, and escapes text that a spreadsheet would treat as a formula.
@@ -57,37 +83,67 @@ pub fn json(grades: &[Grade]) -> String {
     attempts_json(&Attempt::from_grades(grades))
 }
 
-/// The grades with their steps and predictions.
+/// The grades with their steps and predictions, and each student's result in each lesson.
 pub fn attempts_json(attempts: &[Attempt]) -> String {
     let predicted = |item: &super::Predicted| json!({"id": item.id, "option": item.option, "sure": item.sure, "right": item.right, "misconception": item.misconception});
-    let step = |step: &super::StepGrade, failed_attempts: usize| {
+    let step = |step: &super::StepGrade, attempt: &Attempt, index: usize| {
+        let lines = attempt.activity.get(index).into_iter().flat_map(|activity| &activity.lines);
+        let abandoned: Vec<&str> =
+            lines.filter(|line| line.status == LineStatus::Abandoned).map(|line| &*line.text).collect();
         json!({
             "id": step.id, "done": step.done, "assisted": step.assisted, "hints": step.hints, "commands": step.commands,
             "seconds": step.seconds, "predictions": step.predictions.iter().map(predicted).collect::<Vec<_>>(),
-            "failed_attempts": failed_attempts,
+            "failed_attempts": attempt.failed_attempts(index), "abandoned": abandoned,
         })
     };
     let grades: Vec<Value> = attempts
         .iter()
         .map(|attempt| {
             let grade = &attempt.grade;
-            let steps = grade.steps.iter().enumerate().map(|(index, item)| step(item, attempt.failed_attempts(index)));
+            let steps = grade.steps.iter().enumerate().map(|(index, item)| step(item, attempt, index));
             json!({
                 "student": grade.student, "lesson": grade.lesson, "state": grade.outcome.word(),
                 "reason": grade.outcome.reason(), "points": grade.points, "of": grade.most,
                 "fingerprint": grade.fingerprint.map(|item| item.to_string()),
                 "steps": steps.collect::<Vec<_>>(),
                 "file": attempt.file, "attempt": attempt.number, "best": attempt.best, "remarks": attempt.remarks,
-                "revision": attempt.revision,
+                "revision": attempt.revision, "duplicate_of": attempt.duplicate_of, "same_history": attempt.same_history,
             })
         })
         .collect();
-    serde_json::to_string_pretty(&json!({ "grades": grades })).unwrap_or_default() + "\n"
+    serde_json::to_string_pretty(&json!({ "grades": grades, "students": students_json(attempts) })).unwrap_or_default()
+        + "\n"
 }
 
-/// One test suite per recording, with one test case per step.
+fn students_json(attempts: &[Attempt]) -> Value {
+    let students = Gradebook::of(attempts).0.into_iter().map(|(student, row)| {
+        let lessons = row.0.iter().map(|(lesson, cell)| {
+            let Attempt { grade, file, .. } = cell.attempt;
+            let result = json!({
+                "state": grade.outcome.word(), "points": grade.points, "of": grade.most, "attempts": cell.attempts, "file": file,
+            });
+            (*lesson, result)
+        });
+        json!({"student": student, "passed": row.passed(), "points": row.points(), "lessons": lessons.collect::<Value>()})
+    });
+    students.collect()
+}
+
+/// [`attempts_junit`] for bare grades.
 pub fn junit(grades: &[Grade]) -> String {
-    let suite = |grade: &Grade| {
+    attempts_junit(&Attempt::from_grades(grades))
+}
+
+/// One test suite per recording, with one test case per step. A duplicate or an identical history is a skipped case.
+pub fn attempts_junit(attempts: &[Attempt]) -> String {
+    let suite = |attempt: &Attempt| {
+        let grade = &attempt.grade;
+        let name = format!("{} {}", grade.student, grade.lesson);
+        if let Some(file) = &attempt.duplicate_of {
+            return (name, vec![Case::new("duplicate", Status::Skipped, &format!("the same recording as {file}"))]);
+        }
+        let history = (!attempt.same_history.is_empty())
+            .then(|| Case::new("same-history", Status::Skipped, &attempt.history_remark().render(Locale::ENGLISH)));
         let overall = match &grade.outcome {
             Outcome::Refused(_) | Outcome::Unknown(_) => {
                 Some(Case::new("recording", Status::Error, grade.outcome.reason()))
@@ -101,9 +157,9 @@ pub fn junit(grades: &[Grade]) -> String {
             true => Case { seconds: step.seconds.or(Some(0)), ..Case::new(&step.id, Status::Passed, "") },
             false => Case::new(&step.id, Status::Failure, "not done"),
         });
-        (format!("{} {}", grade.student, grade.lesson), overall.into_iter().chain(steps).collect())
+        (name, overall.into_iter().chain(steps).chain(history).collect())
     };
-    junit::document("swarmlab grade", &grades.iter().map(suite).collect::<Vec<_>>())
+    junit::document("swarmlab grade", &attempts.iter().map(suite).collect::<Vec<_>>())
 }
 
 #[cfg(test)]

@@ -2,8 +2,8 @@
 
 use super::Guide;
 use crate::engine::{Duration, Time};
-use crate::lesson::{Flow, NOTE_PREFIX, Phase, StepEvaluator};
-use crate::session::{Input, Session, Timeline, TravelError};
+use crate::lesson::{Flow, NOTE_PREFIX, Phase, StepEvaluator, abandoned};
+use crate::session::{Entry, Input, Session, Timeline, TravelError};
 
 /// Time that a command gets to end after each Ctrl-C.
 const INTERRUPT_TIMEOUT: Duration = Duration::from_secs(15);
@@ -85,7 +85,6 @@ impl Guide {
             self.next(timeline);
         }
         self.repeat_answers(timeline, &abandoned);
-        self.carry_help(timeline, &abandoned);
         // The class report counts restarts.
         self.record_restart_point(timeline, "again");
         Ok(())
@@ -100,8 +99,12 @@ impl Guide {
         }
     }
 
-    /// Records the hints and solutions that the student saw in the discarded history.
-    fn carry_help(&mut self, timeline: &mut Timeline, abandoned: &Flow) {
+    /// Records the commands of a discarded history, and the hints and solutions that the student saw in it.
+    pub(super) fn record_discarded(&mut self, timeline: &mut Timeline, inputs: &[Entry], abandoned: &Flow) {
+        let kept = inputs.iter().zip(timeline.present().inputs()).take_while(|(old, new)| old == new).count();
+        for note in abandoned::notes(&abandoned.lesson, inputs, kept, self.teacher) {
+            self.record_note(timeline, &note);
+        }
         for (index, (step, seen)) in abandoned.lesson.steps.iter().zip(&abandoned.records).enumerate() {
             let kept = &self.flow.records[index];
             if seen.hints > kept.hints || (seen.assisted && !kept.assisted) {

@@ -3,7 +3,7 @@
 
 mod blocks;
 
-use super::{LessonPresenter, Next, letter, outcomes};
+use super::{LessonPresenter, Next, outcomes};
 use crate::i18n::{Text, t};
 use crate::lesson::{OptionText, Phase, PredictionText};
 use crate::session::Timeline;
@@ -180,11 +180,11 @@ impl LessonPresenter {
         let prediction = self.guide.flow.step().and_then(|step| step.predictions.get(index));
         let text = prediction.and_then(|prediction| self.lesson_text.predictions.get(&prediction.id));
         let Some((prediction, text)) = prediction.zip(text) else { return Vec::new() };
-        let choices = prediction.options.iter().enumerate().map(|(position, option)| Choice {
-            label: letter(position).to_string(),
-            line: letter(position).to_string(),
-            text: spans(text.options.get(&option.id).map_or("", |option| &option.text)),
-            chosen: self.answer == Some(position),
+        let choices = self.choices(prediction).into_iter().map(|(letter, option)| Choice {
+            label: letter.to_string(),
+            line: letter.to_string(),
+            text: spans(text.options.get(&prediction.options[option].id).map_or("", |option| &option.text)),
+            chosen: self.answer == Some(option),
         });
         let mut blocks = self.prose(&text.ask);
         blocks.push(Block::Options(choices.collect()));

@@ -2,6 +2,7 @@
 
 use super::{LessonPresenter, letter};
 use crate::i18n::{Text, t};
+use crate::lesson::grade::personal_seed;
 use crate::lesson::input::option_index;
 use crate::lesson::{OptionText, Prediction, PredictionText};
 use crate::session::Timeline;
@@ -10,6 +11,24 @@ impl LessonPresenter {
     fn prediction(&self, index: usize) -> Option<(&Prediction, &PredictionText)> {
         let prediction = self.guide.flow.step()?.predictions.get(index)?;
         Some((prediction, self.lesson_text.predictions.get(&prediction.id)?))
+    }
+
+    /// Declares that a person reads each question before answering, so that letters can follow the order on screen.
+    pub fn interactive(&mut self) {
+        self.interactive = true;
+    }
+
+    /// The letter and index of each option, in the order shown. A student with an id has their own order. A script cannot see
+    /// that order, so it finds each option under the letter of its position in `lesson.toml`.
+    pub(crate) fn choices(&self, prediction: &Prediction) -> Vec<(char, usize)> {
+        let mut order: Vec<usize> = (0..prediction.options.len()).collect();
+        if let Some(student) = self.guide.student() {
+            let question = format!("{student} {} {}", prediction.id, self.guide.flow.lesson.id);
+            order.sort_by_key(|index| personal_seed(&prediction.options[*index].id, &question));
+        }
+        let follows_screen = self.live || self.interactive;
+        let label = |(position, index)| (letter(if follows_screen { position } else { index }), index);
+        order.into_iter().enumerate().map(label).collect()
     }
 
     /// Handles an option letter or a confidence level. Returns `None` for any other input.
@@ -22,7 +41,10 @@ impl LessonPresenter {
             }
             // A mistyped confidence level keeps the chosen option.
             (Some(option), [b'0'..=b'9']) => option,
-            _ => option_index(typed)?,
+            _ => {
+                let typed = letter(option_index(typed)?);
+                self.choices(self.prediction(index)?.0).into_iter().find(|(letter, _)| *letter == typed)?.1
+            }
         };
         let (prediction, prediction_text) = self.prediction(index)?;
         let chosen = prediction_text.options.get(&prediction.options.get(option)?.id)?;
@@ -40,9 +62,10 @@ impl LessonPresenter {
 
     fn options(&self, prediction: &Prediction, prediction_text: &PredictionText) -> String {
         let mut text = format!("{}\n\n", self.wrapped(&prediction_text.ask));
-        for (index, option) in prediction.options.iter().enumerate() {
-            let label = prediction_text.options.get(&option.id).map_or("", |option| option.text.as_str());
-            text += &self.item(&format!("  {}  ", letter(index)), label);
+        for (letter, index) in self.choices(prediction) {
+            let label =
+                prediction_text.options.get(&prediction.options[index].id).map_or("", |option| option.text.as_str());
+            text += &self.item(&format!("  {letter}  "), label);
         }
         text
     }
@@ -52,7 +75,8 @@ impl LessonPresenter {
         let (prediction, prediction_text) = self.prediction(index)?;
         let correct = prediction.options.iter().position(|option| option.misconception.is_none())?;
         let explanation = &prediction_text.options.get(&prediction.options[correct].id)?.why;
-        let answer = self.message(t!(lesson_answer, letter = letter(correct), explanation));
+        let (letter, _) = self.choices(prediction).into_iter().find(|(_, index)| *index == correct)?;
+        let answer = self.message(t!(lesson_answer, letter, explanation));
         Some(format!("{}\n{answer}\n\n", self.options(prediction, prediction_text)))
     }
 

@@ -69,6 +69,11 @@ impl EditRequest {
         self.path.rsplit('/').next().unwrap_or_default()
     }
 
+    /// Whether a program opens the editor.
+    pub(crate) fn is_editor(program: &str) -> bool {
+        EDITORS.contains(&program)
+    }
+
     pub(crate) fn is_yaml(&self) -> bool {
         self.path.ends_with(".yml") || self.path.ends_with(".yaml")
     }
@@ -179,6 +184,11 @@ impl Session {
             Some(Process::Edit(request)) => Some(request),
             _ => None,
         }
+    }
+
+    /// The path that the input with this index saved, if it is a save.
+    pub(crate) fn saved_file(&self, input: usize) -> Option<&str> {
+        self.editing.saved_by(input)
     }
 
     /// The terminals that wait for an editor.

@@ -1,9 +1,12 @@
 //! Lessons: the bundled solutions work, sessions can be resumed, and grades match what was done.
 
 mod authoring;
+mod challenges;
 mod detours;
 mod dialogue;
+mod gradebook;
 mod grading;
+mod recorded;
 mod straying;
 
 use crate::support::scratch_folder;

@@ -1,0 +1,3 @@
+## Заготовки, которые записывает `swarmlab lesson record`
+
+lesson_draft_missing = опишите, что осталось сделать

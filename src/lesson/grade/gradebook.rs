@@ -1,0 +1,66 @@
+//! The table of students by lesson, with one result for each student in each lesson.
+
+use super::{Attempt, Outcome};
+use crate::lesson::Course;
+use std::collections::BTreeMap;
+
+/// A student's result in one lesson.
+#[derive(Clone, Copy)]
+pub(super) struct Cell<'a> {
+    /// The highest-scoring attempt that passed, or else the highest-scoring one.
+    pub attempt: &'a Attempt,
+    /// The position of that attempt in the class's list.
+    pub index: usize,
+    /// Number of attempts, without duplicates.
+    pub attempts: usize,
+}
+
+/// A student's results by lesson id.
+#[derive(Default)]
+pub(super) struct Row<'a>(pub BTreeMap<&'a str, Cell<'a>>);
+
+impl Row<'_> {
+    /// Number of lessons passed.
+    pub fn passed(&self) -> usize {
+        self.0.values().filter(|cell| cell.attempt.grade.outcome == Outcome::Passed).count()
+    }
+
+    pub fn points(&self) -> u32 {
+        self.0.values().map(|cell| cell.attempt.grade.points).sum()
+    }
+}
+
+/// The rows by student. A student whose files name no lesson has an empty row.
+pub(super) struct Gradebook<'a>(pub BTreeMap<&'a str, Row<'a>>);
+
+impl<'a> Gradebook<'a> {
+    pub fn of(attempts: &'a [Attempt]) -> Self {
+        let rank = |attempt: &Attempt| {
+            (attempt.grade.outcome == Outcome::Passed, attempt.grade.points, !attempt.grade.steps.is_empty())
+        };
+        let mut rows: BTreeMap<&str, Row> = BTreeMap::new();
+        for (index, attempt) in attempts.iter().enumerate().filter(|(_, attempt)| attempt.duplicate_of.is_none()) {
+            let row = rows.entry(attempt.student()).or_default();
+            if !attempt.grade.lesson.is_empty() {
+                let cell = row.0.entry(&attempt.grade.lesson).or_insert(Cell { attempt, index, attempts: 0 });
+                cell.attempts += 1;
+                if rank(attempt) >= rank(cell.attempt) {
+                    (cell.attempt, cell.index) = (attempt, index);
+                }
+            }
+        }
+        Self(rows)
+    }
+
+    /// The ids of the lessons that anyone attempted: those of the course in its order, then the others.
+    pub fn lessons(&self, course: &Course) -> Vec<&'a str> {
+        let mut lessons: Vec<&str> = self.0.values().flat_map(|row| row.0.keys().copied()).collect();
+        lessons.sort_by_key(|id| (course.lessons.iter().position(|entry| entry.id == *id).unwrap_or(usize::MAX), *id));
+        lessons.dedup();
+        lessons
+    }
+
+    pub fn cells(&self) -> impl Iterator<Item = &Cell<'a>> {
+        self.0.values().flat_map(|row| row.0.values())
+    }
+}

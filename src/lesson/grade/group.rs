@@ -1,0 +1,148 @@
+//! Compares the recordings of a class: finds copies, duplicates and identical histories, and numbers each student's attempts.
+
+use super::activity::TypedLine;
+use super::{Attempt, Grade, Outcome};
+use crate::i18n::{Locale, Text, t};
+use crate::lesson::student::is_named_after;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of other students that a remark names.
+const NAMED_STUDENTS: usize = 5;
+
+/// Minimum number of commands for which an unfinished history is compared.
+const MIN_HISTORY: usize = 5;
+
+impl Attempt {
+    /// Like [`Attempt::group_localized`], with remarks in English.
+    pub fn group(attempts: Vec<Self>, personal: bool) -> Vec<Self> {
+        Self::group_localized(attempts, personal, Locale::ENGLISH)
+    }
+
+    /// Groups a class's attempts by student and lesson, numbers them, and marks the best, the duplicates and identical
+    /// histories. With `personal`, a copy of a student's recording under an unrelated file name is refused.
+    pub fn group_localized(mut attempts: Vec<Self>, personal: bool, locale: Locale) -> Vec<Self> {
+        if personal {
+            refuse_copies(&mut attempts);
+        } else {
+            attribute_numbered_copies(&mut attempts);
+        }
+        let mut groups: Vec<Vec<Self>> = Vec::new();
+        for attempt in attempts {
+            let key = (attempt.student(), &attempt.grade.lesson);
+            match groups.iter_mut().find(|group| (group[0].student(), &group[0].grade.lesson) == key) {
+                Some(group) => group.push(attempt),
+                None => groups.push(vec![attempt]),
+            }
+        }
+        groups.iter_mut().for_each(|group| number(group, locale));
+        let mut attempts = groups.concat();
+        mark_identical_histories(&mut attempts, locale);
+        attempts
+    }
+
+    /// The student for whom the attempt counts. Several file names can stand for one student.
+    pub(super) fn student(&self) -> &str {
+        self.author.as_deref().unwrap_or(&self.grade.student)
+    }
+
+    pub(super) fn lines(&self) -> impl Iterator<Item = &TypedLine> {
+        self.activity.iter().flat_map(|activity| &activity.lines)
+    }
+
+    fn is_same_run(&self, other: &Self) -> bool {
+        self.grade.fingerprint.is_some()
+            && (&self.grade.lesson, self.grade.fingerprint) == (&other.grade.lesson, other.grade.fingerprint)
+    }
+}
+
+fn refuse_copies(attempts: &mut [Attempt]) {
+    let is_original = |attempt: &Attempt| is_named_after(&attempt.file, &attempt.grade.student);
+    let originals: Vec<_> = attempts
+        .iter()
+        .filter(|attempt| is_original(attempt))
+        .filter_map(|attempt| attempt.grade.fingerprint)
+        .collect();
+    for attempt in attempts.iter_mut().filter(|attempt| !is_original(attempt)) {
+        if attempt.grade.fingerprint.is_some_and(|fingerprint| originals.contains(&fingerprint)) {
+            let reason = format!("a copy of a file recorded by {}", attempt.grade.student);
+            *attempt = Grade::ungraded(&attempt.file, &attempt.grade.lesson, Outcome::Refused(reason)).into();
+        }
+    }
+}
+
+/// Counts `ann (1)` and `ann - Copy` for the student of `ann`, if they hold the same run.
+fn attribute_numbered_copies(attempts: &mut [Attempt]) {
+    let is_copy_suffix = |suffix: &str| {
+        let mut words = suffix.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty());
+        suffix.starts_with([' ', '(']) && words.all(|word| ["copy", "копия"].contains(&word.to_lowercase().as_str()))
+    };
+    for index in 0..attempts.len() {
+        let copy = &attempts[index];
+        let originals = attempts.iter().filter(|original| {
+            copy.file.strip_prefix(&original.file).is_some_and(is_copy_suffix) && original.is_same_run(copy)
+        });
+        if let Some(original) = originals.min_by_key(|original| original.file.len()) {
+            attempts[index].author = Some(original.student().to_owned());
+        }
+    }
+}
+
+/// Numbers one student's attempts at one lesson. A duplicate shares the number of its original.
+fn number(group: &mut [Attempt], locale: Locale) {
+    // Shorter names first: s1, s1-2, s1-10.
+    group.sort_by_key(|attempt| (attempt.file.len(), attempt.file.clone()));
+    let mut count = 0;
+    for index in 0..group.len() {
+        let (earlier, rest) = group.split_at_mut(index);
+        let attempt = &mut rest[0];
+        match earlier.iter().find(|original| original.is_same_run(attempt)) {
+            Some(original) => {
+                (attempt.number, attempt.duplicate_of) = (original.number, Some(original.file.clone()));
+                attempt.remarks.push(t!(grade_duplicate, file = original.file).render(locale));
+            }
+            None => {
+                count += 1;
+                attempt.number = count;
+            }
+        }
+    }
+    let counted = (0..group.len()).filter(|index| group[*index].duplicate_of.is_none());
+    let best = counted.max_by_key(|index| group[*index].grade.points);
+    group.iter_mut().enumerate().for_each(|(index, attempt)| attempt.best = Some(index) == best);
+}
+
+fn mark_identical_histories(attempts: &mut [Attempt], locale: Locale) {
+    let mut by_history: BTreeMap<(String, Vec<String>), Vec<usize>> = BTreeMap::new();
+    // Unfinished histories that are short, or only follow the lesson's suggestions, match by chance.
+    let is_comparable = |attempt: &Attempt| {
+        let is_complete = attempt.grade.steps.iter().all(|step| step.done);
+        let is_distinctive = attempt.lines().count() >= MIN_HISTORY && attempt.lines().any(|line| !line.is_given);
+        attempt.duplicate_of.is_none() && attempt.lines().next().is_some() && (is_complete || is_distinctive)
+    };
+    for (index, attempt) in attempts.iter().enumerate().filter(|(_, attempt)| is_comparable(attempt)) {
+        let history = attempt.lines().map(|line| line.text.split_whitespace().collect::<Vec<_>>().join(" "));
+        by_history.entry((attempt.grade.lesson.clone(), history.collect())).or_default().push(index);
+    }
+    for indices in by_history.into_values() {
+        let students: BTreeSet<String> = indices.iter().map(|index| attempts[*index].student().to_owned()).collect();
+        for index in indices.into_iter().filter(|_| students.len() > 1) {
+            let attempt = &mut attempts[index];
+            attempt.same_history = students.iter().filter(|other| *other != attempt.student()).cloned().collect();
+            let remark = attempt.history_remark().render(locale);
+            attempt.remarks.push(remark);
+        }
+    }
+}
+
+impl Attempt {
+    /// Names the students with the same history, and says how much of it the lesson does not show.
+    pub(super) fn history_remark(&self) -> Text {
+        let named = Text::join(self.same_history.iter().take(NAMED_STUDENTS), ", ");
+        let students = match self.same_history.len().saturating_sub(NAMED_STUDENTS) {
+            0 => named,
+            count => t!(grade_and_more, named, count),
+        };
+        let (total, own) = (self.lines().count(), self.lines().filter(|line| !line.is_given).count());
+        t!(grade_same_history, students, total, own)
+    }
+}

@@ -1,0 +1,30 @@
+//! A saved file as a shell command. Solutions, scripts and command histories express an editor's result as a here-document.
+
+use crate::session::{Input, Session};
+
+/// The command that writes `content` to `path`, or `None` if the content is not text.
+pub(super) fn command(path: &str, content: &[u8]) -> Option<String> {
+    let is_text = |text: &&str| !text.contains(|c: char| c.is_control() && !"\n\t\r".contains(c));
+    let text = std::str::from_utf8(content).ok().filter(is_text)?;
+    let mut end = "EOF".to_owned();
+    while text.lines().any(|line| line == end) {
+        end.push('_');
+    }
+    let is_plain = path.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
+    let path = if is_plain { path.to_owned() } else { format!("'{}'", path.replace('\'', r"'\''")) };
+    let body: String = text.lines().map(|line| format!("{line}\n")).collect();
+    Some(format!("cat > {path} <<'{end}'\n{body}{end}"))
+}
+
+/// The command for an input of `session`, if an editor saved a file with it.
+pub(super) fn of_input(session: &Session, index: usize) -> Option<String> {
+    let Input::HandIn { content: Ok(content), .. } = &session.inputs().get(index)?.input else { return None };
+    command(session.saved_file(index)?, content)
+}
+
+/// The path and the content that a command in the form of [`command`] writes.
+pub(super) fn parse(command: &str) -> Option<(&str, &str)> {
+    let (head, rest) = command.trim().split_once('\n')?;
+    let (path, end) = head.strip_prefix("cat > ")?.split_once(" <<")?;
+    Some((path, rest.strip_suffix(end.trim_matches('\''))?))
+}
