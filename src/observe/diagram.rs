@@ -90,6 +90,7 @@ struct Builder<'a> {
 
 impl Diagram {
     pub fn of(world: &World, options: Options<'_>) -> Self {
+        let world = &*world.awake();
         let reported = WorldView(world).leader().map(|(_, leader)| &*leader.state);
         let builder =
             Builder { world, options, reported, members: world.raft_members(), topology: Topology::of(world) };

@@ -76,7 +76,9 @@ fn any_argument_of_a_lab_command_can_be_a_variable() {
     ]
     .map(str::to_owned)
     .into();
-    for doc in shell::verb::table().iter().filter(|doc| !matches!(doc.name, "undo" | "fork" | "seek" | "wait")) {
+    for doc in
+        shell::verb::table().iter().filter(|doc| !matches!(doc.name, "undo" | "fork" | "seek" | "wait" | "heartbeats"))
+    {
         let words: Vec<&str> = doc.example.split(' ').collect();
         for index in (1..words.len()).filter(|index| words[*index] != "|") {
             let variable = words[index].split_once('=').map_or("$x".to_owned(), |(key, _)| format!("{key}=$x"));

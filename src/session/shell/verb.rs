@@ -417,9 +417,10 @@ pub(super) fn is_lab_command(line: &str, word: &str) -> bool {
             let mut words = line.split(['\n', ';', '|', '&', '(', '{']).next().unwrap_or_default().split_whitespace();
             words.next() == Some(word) && words.any(|word| word == "off" || word.contains('='))
         }
+        // Likewise. `on` and `off` are the likely mistakes, and get this command's error.
         "heartbeats" => {
             let setting = line.split(['\n', ';', '|', '&', ')']).next().unwrap_or_default().split_whitespace().nth(1);
-            matches!(setting, Some("skip" | "all"))
+            matches!(setting, Some("skip" | "all" | "on" | "off"))
         }
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),
         "docker-machine" => line[14..].trim_start().strip_prefix("ssh").is_some_and(has_no_remote_command),

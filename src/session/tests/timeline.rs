@@ -86,12 +86,13 @@ fn step_back_visits_every_moment() {
     let mut fixture = Fixture::new();
     fixture.run("docker service create -d nginx");
     fixture.run("wait 5s");
-    let mut before = fixture.timeline.present().position();
+    let mut before = (fixture.timeline.present().position(), fixture.timeline.now());
     for _ in 0..40 {
         fixture.timeline.step_back().unwrap();
-        let viewed = fixture.timeline.session().position();
-        assert!(viewed < before, "{viewed} {before}");
-        assert!(before - viewed < 4, "no moment is left out: {viewed} {before}");
+        // A skipped tick has a time but no position of its own.
+        let viewed = (fixture.timeline.session().position(), fixture.timeline.now());
+        assert!(viewed < before, "{viewed:?} {before:?}");
+        assert!(before.0 - viewed.0 < 4, "no moment is left out: {viewed:?} {before:?}");
         before = viewed;
     }
 }
@@ -227,6 +228,7 @@ fn running_from_the_past_reaches_the_present() {
 #[test]
 fn seeking_in_a_replay_matches_the_original() {
     let mut fixture = Fixture::new();
+    fixture.run("heartbeats all");
     fixture.run_sample_session();
     fixture.run("wait 2h");
     assert!(fixture.timeline.checkpoints() > 2, "{}", fixture.timeline.checkpoints());

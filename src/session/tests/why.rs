@@ -14,6 +14,7 @@ fn replay_from_a_checkpoint_gives_the_same_answer() {
         }
         timeline.take_output(terminal).into_iter().map(|chunk| chunk.text).collect::<String>()
     };
+    enter(&mut timeline, "heartbeats all");
     enter(&mut timeline, "docker service create --name never --constraint node.labels.x==1 nginx");
     enter(&mut timeline, "docker service create -d --name web nginx");
     enter(&mut timeline, "wait 30s");

@@ -89,6 +89,7 @@ mod tests {
         let mut lab = crate::Lab::new(3, 0);
         lab.run(script).unwrap();
         let mut world = lab.session().world().clone();
+        world.skip_idle_rounds(false);
         let end = world.now() + Duration::from_minutes(10);
         while world.now() < end && world.violation().is_none() {
             // `World::step` would also check the correct count.

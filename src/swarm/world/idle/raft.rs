@@ -7,6 +7,7 @@
 use super::rank;
 use crate::engine::{Duration, Kernel, Origin, QueueKind, Time};
 use crate::net::{Boot, HostId, MAX_STEADY_DELAY};
+use crate::swarm::manager::Manager;
 use crate::swarm::world::event::Event;
 use crate::swarm::world::{Host, World};
 
@@ -39,12 +40,14 @@ impl World {
             self.env.idle.groups.push(group);
         }
         let origin = self.env.kernel.origin();
-        let group = self.env.idle.groups.iter_mut().find(|group| group.includes(host));
-        group.map(|group| group.ticks.push((origin, Event::Tick(host, boot)))).is_some()
+        if let Some(group) = self.env.idle.groups.iter_mut().find(|group| group.includes(host)) {
+            group.ticks.push((origin, Event::Tick(host, boot)));
+        }
+        true
     }
 
     fn steady_group(&self, host: &Host) -> Option<Group> {
-        fn resting(host: &Host) -> Option<&crate::swarm::manager::Manager> {
+        fn resting(host: &Host) -> Option<&Manager> {
             let manager = host.manager.as_ref()?;
             (host.runs_steadily() && manager.is_at_rest(host.disk.credentials.as_ref())).then_some(manager)
         }
