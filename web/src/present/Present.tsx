@@ -73,7 +73,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
           <span>{t("present_leave")}</span>
         </button>
       </div>
-      {picture?.poll && <Votes lab={lab} poll={picture.poll} />}
+      {picture?.poll && <Votes key={picture.poll.question} lab={lab} poll={picture.poll} />}
       {picture && (
         <div class="present-stage">
           <Diagram lab={lab} picture={picture} onOutput={() => setShowsConsole(true)} />

@@ -1,5 +1,6 @@
 // The audience's votes on a prediction. The presenter counts the hands.
 
+import { useState } from "preact/hooks";
 import { Sign } from "../diagram/glyphs";
 import type { Poll } from "../diagram/types";
 import type { Lab } from "../lab";
@@ -10,6 +11,8 @@ const formatted = (text: string) =>
   text.split("`").map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part));
 
 export function Votes({ lab, poll }: { lab: Lab; poll: Poll }) {
+  // While a count is being typed, a reply to an earlier digit must not replace it.
+  const [typed, setTyped] = useState<{ index: number; text: string }>();
   const total = poll.options.reduce((sum, option) => sum + option.votes, 0);
   const most = Math.max(...poll.options.map((option) => option.votes), 1);
   return (
@@ -31,15 +34,22 @@ export function Votes({ lab, poll }: { lab: Lab; poll: Poll }) {
                 min={0}
                 max={9999}
                 placeholder="0"
-                value={votes || ""}
+                value={typed?.index === index ? typed.text : votes || ""}
                 aria-label={t("votes_for", { letter })}
-                onInput={({ currentTarget }) => set(currentTarget.valueAsNumber)}
+                onInput={({ currentTarget }) => {
+                  setTyped({ index, text: currentTarget.value });
+                  set(currentTarget.valueAsNumber);
+                }}
+                onBlur={() => setTyped(undefined)}
               />
               <button
                 type="button"
                 class="button"
                 aria-label={t("votes_add", { letter })}
-                onClick={() => set(votes + 1)}
+                onClick={() => {
+                  setTyped(undefined);
+                  set(votes + 1);
+                }}
               >
                 <Sign name="plus" />
               </button>
