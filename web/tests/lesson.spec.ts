@@ -55,7 +55,8 @@ async function enrol(page: Page, student: string) {
 
 /** Downloads the recording, and returns its row of the native program's grades. */
 async function grade(page: Page) {
-  const [head, row] = native("grade", "--personal", await downloaded(page, () => tool(page, "Download"))).split("\n");
+  const recording = await downloaded(page, () => tool(page, "Download"));
+  const [head, row] = native("grade", "--personal", "--timeout", "200", recording).split("\n");
   return Object.fromEntries(head?.split(",").map((name, column) => [name, row?.split(",")[column]]) ?? []);
 }
 

@@ -13,18 +13,20 @@ export function Lesson({ lab }: { lab: Lab }) {
   const view = lab.lessonView.value;
   const body = useRef<HTMLDivElement>(null);
   const page = `${view?.position} ${view?.phase}`;
-  const previous = useRef({ page, blocks: view?.blocks.length });
+  // Hints, the solution, responses and the confidence question are added at the end.
+  const last = view?.blocks.at(-1);
+  const addition = JSON.stringify(last === "confidence" || (last && "note" in last) ? last : null);
+  const shown = useRef({ page, addition });
   useLayoutEffect(() => {
-    const { current } = previous;
-    previous.current = { page, blocks: view?.blocks.length };
-    if (current.page !== page) {
+    if (shown.current.page !== page) {
       body.current?.scrollTo(0, 0);
       // In the stacked layout the whole page scrolls.
-      body.current?.parentElement?.firstElementChild?.scrollIntoView({ block: "nearest" });
-    } else if ((view?.blocks.length ?? 0) > (current.blocks ?? 0)) {
+      body.current?.previousElementSibling?.scrollIntoView({ block: "nearest" });
+    } else if (shown.current.addition !== addition && addition !== "null") {
       body.current?.lastElementChild?.scrollIntoView({ block: "nearest" });
     }
-  }, [page, view?.blocks.length]);
+    shown.current = { page, addition };
+  }, [page, addition]);
   if (!view) return null;
 
   const [done, total] = view.progress;
@@ -47,7 +49,8 @@ export function Lesson({ lab }: { lab: Lab }) {
             key={primary || kind}
             class={primary ? "primary" : ""}
             label={t(`action_${kind}`)}
-            onClick={() => lab.send({ lesson: line })}
+            // A double click would open the solution after the last hint, or confirm a submission.
+            onClick={(event) => event.detail < 2 && lab.send({ lesson: line })}
           />
         ))}
       </div>

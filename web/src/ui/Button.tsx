@@ -9,7 +9,7 @@ interface Props {
   class?: string;
   pressed?: boolean;
   disabled?: boolean;
-  onClick(): unknown;
+  onClick(event: MouseEvent): unknown;
 }
 
 export const Button = ({ label, icon, class: kind = "", pressed, disabled, onClick }: Props) => (
@@ -19,7 +19,7 @@ export const Button = ({ label, icon, class: kind = "", pressed, disabled, onCli
     title={icon && label}
     aria-pressed={pressed}
     disabled={disabled}
-    onClick={() => onClick()}
+    onClick={onClick}
   >
     {icon && <Icon name={icon} />}
     <span>{label}</span>
