@@ -47,9 +47,11 @@ test("a pasted stack gets the native findings, and a finding opens its run", asy
 
 test("an error is shown on its line, and a drill can be cancelled", async ({ page }) => {
   await page.goto("#drill");
-  await paste(page, "services:\n  web:\n    imag: <b>nginx</b>\n");
+  await paste(page, "services:\n  web:\n    <b>: nginx\n");
   await click(page, "Run the drill");
-  await expect(page.locator(".cm-error-line")).toHaveText("imag: <b>nginx</b>");
+  // Docker's message names the service.
+  await expect(page.locator(".cm-error-line")).toHaveText("web:");
+  await expect(page.locator(".cm-error-message")).toContainText("<b> is not allowed");
 
   await drop(page, inRepository("benches/cases/drill-10.yml"));
   await expect(page.locator("#drill-file")).toHaveText("drill-10.yml");
