@@ -62,7 +62,10 @@ impl Restored {
         });
         let (timeline, guide) =
             Guide::open(lesson, Some(recording.start.seed.0), width.flatten()).map_err(Outcome::Unknown)?;
-        let same_setup = has_setup(recording, start_index, &timeline.recording());
+        let setup = timeline.recording();
+        // Another model may reach the same setup at other times, or after another number of events.
+        let same_commands = has_setup(recording, start_index, &setup);
+        let same_setup = same_commands && recording.inputs.starts_with(&setup.inputs);
         let same_model = recording.model == MODEL;
 
         let mut remarks = Vec::new();
@@ -84,7 +87,7 @@ impl Restored {
                 _ => {}
             }
         }
-        remarks.push(if same_setup { t!(replay_not_exact) } else { t!(replay_other_setup) });
+        remarks.push(if same_commands { t!(replay_not_exact) } else { t!(replay_other_setup) });
         let mut restored = Self { session: timeline.present().clone(), flow: guide.flow, remarks };
         restored.replay_student(recording, start_index, claim.revision == lesson.revision)?;
         Ok(restored)
@@ -206,9 +209,9 @@ fn is_navigation(line: &str) -> bool {
         .all(|command| matches!(command.split_whitespace().next(), None | Some("wait" | "sleep" | "on")))
 }
 
-/// Whether the recording starts with exactly the cluster and the inputs of `setup`.
+/// Whether the recording starts with the cluster and the inputs of `setup`, whatever their times.
 fn has_setup(recording: &Recording, start_index: usize, setup: &Recording) -> bool {
-    recording.inputs.get(..=start_index) == Some(setup.inputs.as_slice())
+    recording.inputs[..=start_index].iter().map(|entry| &entry.input).eq(setup.inputs.iter().map(|entry| &entry.input))
         && Recording { start: recording.start.clone(), ..setup.clone() }.to_text() == setup.to_text()
 }
 
