@@ -11,6 +11,7 @@ mod diagram;
 mod docker;
 mod drill;
 mod drill_advice;
+mod incident;
 mod lessons;
 mod load;
 mod network;

@@ -95,6 +95,7 @@ fn unrestricted(session: &Session) -> Session {
     let mut copy = session.clone();
     copy.drop_restriction();
     copy.keep_trace(false);
+    copy.skip_idle_rounds(true);
     copy
 }
 

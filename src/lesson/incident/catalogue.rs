@@ -65,7 +65,7 @@ pub(crate) struct Cause {
     pub lesson: String,
     /// Placeholders whose values the seed chooses.
     pub(super) choose: BTreeMap<String, Vec<String>>,
-    /// The services that it breaks. Causes that share one are not combined.
+    /// The services that it breaks, and other things that it changes. Causes that share one are not combined.
     pub(super) uses: Vec<String>,
     /// It affects hosts or the quorum, so it is injected last and solved first. An incident has at most one such cause.
     pub(super) infrastructure: bool,

@@ -45,6 +45,7 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
     }
 
     let mut session = start.clone();
+    session.skip_idle_rounds(true);
     wait(&mut session, NEGLECT);
     if incident.symptoms(&session).is_empty() {
         problems.push(format!("the symptoms disappear by themselves within {NEGLECT}"));

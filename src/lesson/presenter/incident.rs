@@ -17,15 +17,15 @@ pub(crate) struct Dialogue {
     tracker: Tracker,
     /// What users reported.
     reports: Vec<Phrase>,
-    /// The last line was a `submit` that needs confirmation.
-    confirming: bool,
+    /// The last line was a `submit` that needs confirmation. Holds whether it found the service restored.
+    confirming: Option<bool>,
 }
 
 impl Dialogue {
     /// Returns `None` if the incident has not begun.
     pub(crate) fn new(tracker: Tracker) -> Option<Self> {
         let reports = tracker.incident.symptoms(tracker.start()?);
-        Some(Self { tracker, reports, confirming: false })
+        Some(Self { tracker, reports, confirming: None })
     }
 
     fn title(&self) -> Text {
@@ -133,7 +133,7 @@ impl LessonPresenter {
     }
 
     fn respond(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, typed: &str) -> Option<String> {
-        let confirmed = std::mem::take(&mut dialogue.confirming);
+        let confirmed = dialogue.confirming.take();
         let mut words = typed.split_whitespace();
         let first = words.next().unwrap_or_default();
         let command = command_alias(first).map(str::to_owned).or_else(|| other_layout(first));
@@ -257,16 +257,23 @@ impl LessonPresenter {
     }
 
     /// Ends the incident. An attempt that is known to be incomplete needs confirmation.
-    fn submit(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, confirmed: bool) -> String {
-        let recovery = self.check_recovery(dialogue, timeline);
+    fn submit(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, confirmed: Option<bool>) -> String {
+        if let Some(is_restored) = confirmed {
+            return self.end_incident(dialogue, timeline, is_restored);
+        }
+        let recovery = dialogue.tracker.incident.assess(timeline.present(), dialogue.tracker.reported());
         let (named, causes) = (dialogue.tracker.diagnosis.len(), dialogue.tracker.incident.causes.len());
-        if !confirmed && (recovery.is_err() || named < causes) {
-            dialogue.confirming = true;
+        if recovery.is_err() || named < causes {
+            dialogue.confirming = Some(recovery.is_ok());
             let unmet = recovery.err().map(|unmet| self.not_restored(&unmet)).unwrap_or_default();
             let unnamed = if named < causes { self.line(t!(incident_unnamed, named, causes)) } else { String::new() };
             return format!("{unmet}{unnamed}\n{}", self.line(t!(incident_confirm)));
         }
-        if recovery.is_err() {
+        self.end_incident(dialogue, timeline, true)
+    }
+
+    fn end_incident(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, is_restored: bool) -> String {
+        if !is_restored {
             self.guide.solution(timeline);
         }
         self.record(dialogue, timeline, RELEASE);

@@ -1,0 +1,99 @@
+//! Until the submission, no command, completion, view or file gives the cause away.
+
+use super::{Student, catalogue};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use swarmlab::engine::Time;
+use swarmlab::i18n::Locale;
+use swarmlab::lesson::incident::Exercise;
+use swarmlab::session::shell::verb::table;
+use swarmlab::session::{Recording, Timeline};
+use swarmlab::tui::config::Config;
+use swarmlab::tui::{Lab, export, keymap};
+
+const ALLOWED: [&str; 10] = ["on", "wait", "open", "load", "boot", "stop", "put", "save", "mark", "help"];
+
+#[test]
+fn lab_commands_are_refused_however_they_are_reached() {
+    let mut student = Student::with_cause("managers-powered-off");
+    let examples = table().iter().filter(|doc| !ALLOWED.contains(&doc.name)).map(|doc| doc.example);
+    let indirect = [
+        "wait until raft.quorum for up to 1s",
+        "wait until truth.hosts.exists(h, h.name == 'm2' && h.daemon) for up to 1s",
+        "w=why; $w quorum",
+        "echo quorum | xargs why",
+        "sudo why",
+        "bash -c 'look raft'",
+        "f() { heal; }; f",
+        "eval 'unblock'",
+        "ssh w1 hosts",
+        "seek healthy",
+    ];
+    for line in examples.chain(indirect) {
+        let output = student.say(line);
+        assert!(student.status() != 0 && output.contains("not available"), "{line}: {output}");
+    }
+    let now = student.timeline.now();
+    assert!(student.timeline.why("quorum").is_err() && student.timeline.undo().is_err());
+    student.timeline.seek(Time::ZERO).and_then(|()| student.timeline.step_back()).expect("no effect");
+    student.timeline.fork();
+    assert!(student.timeline.now() == now && !student.timeline.is_past() && student.timeline.branches().is_empty());
+    student.run("ssh w1 systemctl restart docker");
+
+    student.end();
+    assert!(student.say("why quorum").contains("boot"));
+    student.say("seek healthy");
+    assert!(student.timeline.is_past() && student.say("hosts").contains("POWER"));
+}
+
+#[test]
+fn completion_shows_no_actual_state() {
+    let student = Student::with_cause("worker-powered-off");
+    let complete = |text| student.timeline.complete(student.presenter.guide.learner, text).found;
+    assert!(complete("boot ").len() >= 6 && complete("boot ").iter().all(|host| host.description.is_empty()));
+    assert!(["crash ", "why ", "loo"].into_iter().all(|text| complete(text).is_empty()));
+}
+
+#[test]
+fn files_do_not_spell_out_the_setup() {
+    let mut student = Student::with_cause("label-removed");
+    student.run("docker node ls");
+    let text = student.recording();
+    assert!(!text.contains("label-r") && !text.contains("storage"), "{text}");
+    let recording = Recording::parse(&text).expect("a recording");
+    assert_eq!(recording.inputs, student.timeline.recording().inputs);
+    assert!(swarmlab::scenario::write::scenario(&recording, "x").is_err_and(|error| error.contains("incident")));
+    assert!(swarmlab::lesson::draft::from_recording(&recording, "x").is_err_and(|error| error.contains("incident")));
+    let (replayed, _) = Timeline::replay(&recording).expect("it replays");
+    let journal = format!("{:?}", replayed.journal().collect::<Vec<_>>());
+    assert!(replayed.is_restricted() && journal.contains("node ls") && !journal.contains("storage"), "{journal}");
+    assert!(!student.grade().remarks.concat().contains("label"));
+}
+
+fn screen(lab: &mut Lab) -> String {
+    let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: 120, height: 40 });
+    lab.resize(120, 40);
+    lab.show(&mut buffer);
+    export::text(&buffer)
+}
+
+#[test]
+fn no_key_reveals_a_view_until_the_submission() {
+    let student = Student::with_cause("managers-powered-off");
+    let reopened = Exercise::reopen(&catalogue(&student.sources), &student.timeline.recording(), Locale::ENGLISH);
+    let Exercise { timeline, presenter, .. } = reopened.expect("it reopens");
+    let mut lab = Lab::new(timeline, Config::default(), Vec::new());
+    lab.watch(presenter);
+    let keys = ('!'..='~').filter(|key| !"q?:".contains(*key)).map(String::from);
+    for name in keys.chain(["enter", "down", "left", "home", "end", "tab"].map(String::from)) {
+        lab.act(keymap::Action::View(0));
+        lab.act(keymap::Action::Back);
+        keymap::key(&name).inspect(|key| _ = lab.key(key));
+        let text = screen(&mut lab).to_lowercase();
+        assert!(!["quorum", "leader", "kill", "raft"].iter().any(|word| text.contains(word)), "{name}:\n{text}");
+        assert!(!lab.timeline().is_past() && serde_json::json!(lab.diagram()).is_null());
+    }
+    lab.enter("submit");
+    lab.enter("submit");
+    assert!(screen(&mut lab).contains("Quorum lost") && !serde_json::json!(lab.diagram()).is_null());
+}
