@@ -102,12 +102,12 @@ export const choose = (page: Page, name: string, content: string | Buffer) =>
 
 /** Returns a function that runs a built-in scenario in a worker of the site. */
 export async function scenarioRunner(page: Page) {
-  await page.goto("");
-  await page.locator("#offline").waitFor();
-  const url = await page.evaluate(() => new URL("simulator.js", document.scripts[0]?.src).href);
+  const assets = readdirSync(inRepository("web/dist")).find((name) => name.startsWith("assets"));
   // The site's own page may not start a worker from a string.
-  await page.goto("LICENSES.txt");
-  const worker = await page.evaluateHandle((url) => new Worker(url), url);
+  const body = `<link rel="icon" href="${assets}/icon.svg">`;
+  await page.route("**/blank", (route) => route.fulfill({ contentType: "text/html", body }));
+  await page.goto("blank");
+  const worker = await page.evaluateHandle((url) => new Worker(url), `${assets}/simulator.js`);
   return (name: string, seed?: string) =>
     worker.evaluate(
       async (worker, fingerprint) => {
