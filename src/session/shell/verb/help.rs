@@ -200,8 +200,8 @@ fn lesson_commands() -> [(&'static str, Text); 5] {
 
 /// The list of all commands. In a lesson, the lesson commands come first.
 pub(crate) fn overview(in_lesson: bool) -> Text {
-    let width = HELP_ENTRIES.iter().map(|entry| entry.name.len()).max().unwrap_or(0);
-    let row = |name: &str, about: &Text| Text::Joined(vec![format!("  {name:width$}").into(), about.clone()], "  ");
+    // Stored scenarios may match these rows, so a longer name must not move the second column.
+    let row = |name: &str, about: &Text| Text::Joined(vec![format!("  {name:10}").into(), about.clone()], " ");
     let lab = t!(help_lab_commands, rows = Text::lines(HELP_ENTRIES.iter().map(|entry| row(entry.name, &entry.about))));
     let lesson = t!(help_lesson_commands, rows = Text::lines(lesson_commands().map(|(name, about)| row(name, &about))));
     let (first, second) = if in_lesson { (lesson, lab) } else { (lab, lesson) };
