@@ -11,18 +11,18 @@ incident_menu_about = { $causes ->
     }
 incident_title = Incident { $seed }, level { $level }
 incident_commands = Type: check diagnose submit hint help
-incident_cluster = Managers: { $managers }. Workers: { $workers }.
+incident_cluster = Managers: { $managers }. Workers: { $workers }. You start on m1, where other operators may have left files (`ls`).
 incident_task = { $causes ->
         [one] There is one root cause. Repair it and type `check`, name it with `diagnose`, then `submit`.
        *[other] There are { $causes } root causes. Repair them and type `check`, name them with `diagnose`, then `submit`.
     } Read the rules first: `goal`.
-incident_goal_restore = Restore the service, with all replicas running and all nodes Ready and Active. `check` tests this at no cost.
+incident_goal_restore = Restore the service, with all replicas running and every entry in `docker node ls` Ready and Active. `check` tests this at no cost.
 incident_goal_restored = The service was restored. It is tested again when you submit.
-incident_goal_keep = Do not rebuild the swarm or remove the application's services. Keep their data, constraints, health checks, limits and secrets. There is no undo.
+incident_goal_keep = Do not replace the swarm with an empty one or remove the application's services; recovering the swarm from a manager's state is allowed. Keep the services' data, networks, constraints, health checks, limits and secrets. There is no undo.
 incident_goal_diagnose = Name each root cause with `diagnose` ({ $named } of { $causes } named).
-incident_goal_submit = Type `submit`. A long outage and needless restarts cost points, and a hint costs { $cost }. Time passes only while a command runs.
+incident_goal_submit = Type `submit`. A long outage and needless restarts or changes cost points. A hint costs { $cost }, and submitting before the service is restored costs { $refusal }. Time passes only while a command runs.
 incident_help =
-    Tools: `docker`, `curl`, `ssh HOST` (also `on HOST`), `systemctl`, `ufw`, `ip`, `nano`, `open URL`, `load` and `wait 30s`. `boot HOST` and `stop HOST` are a host's power button.
+    Tools: `docker`, `docker-machine ls`, `curl`, `ssh HOST` (also `on HOST`), `systemctl`, `ufw`, `ip`, `ls`, `cat`, `grep`, `nano`, `open URL`, `load` and `wait 30s`. `boot HOST` and `stop HOST` are a host's power button. `ssh` acts as a host's console, so it works even if the host's network is down.
 
     `task` shows the report and `goal` the rules. `check` tests the service, `diagnose` names a cause, and `hint` costs { $cost } points. `submit` ends the incident and shows the solution. Ctrl-D saves and quits.
 incident_hint = Hint (-{ $cost } points): { $hint }
@@ -41,6 +41,7 @@ incident_new_swarm = This is a new swarm. The original one must be restored, wit
 incident_service_removed = The service `{ $name }` was removed. Creating it again does not count as a repair.
 incident_managers = The swarm has fewer reachable managers than before the incident.
 incident_node = { $name } is not a Ready, Active node of the swarm.
+incident_stale_node = `docker node ls` still has an old entry for { $name }. Remove it by its ID with `docker node rm`.
 incident_replicas = `{ $name }` is not running all its replicas, or its update does not finish.
 incident_unstable = The service does not stay up: its containers keep stopping.
 
@@ -50,7 +51,12 @@ incident_choose_topic = Type `diagnose NUMBER` to list the causes of a topic:
 incident_choose_cause = To name a cause, type its number, as in `diagnose { $example }`:
 incident_no_option = There is no cause `{ $option }`. Type `diagnose` to list the topics.
 incident_diagnosis = Your diagnosis ({ $named } of { $causes }):
-incident_diagnosis_next = It is judged when you type `submit`. Until then, naming one cause too many replaces the oldest.
+incident_diagnosis_next = It is judged when you type `submit`.
+incident_withdrawn = { $causes ->
+        [one] There is only one root cause,
+       *[other] There are only { $causes } root causes,
+    } so this answer was withdrawn: { $name }
+incident_refused = This submission costs { $cost } points if you continue. `check` is free.
 incident_unnamed = You have named { $named } of { $causes } causes. Use `diagnose`.
 incident_confirm = Type `submit` again to give up and see the solution.
 incident_topic_quorum = Managers and quorum
@@ -67,7 +73,11 @@ incident_topic_resources = CPU and memory
 
 incident_passed = Passed: { $points } of { $most } points.
 incident_failed = Not passed: { $points } of { $most } points.
-incident_score_restored = Recovery { $points }: the service is restored.
+incident_score_restored = Recovery { $points }: { $refusals ->
+        [0] the service is restored.
+        [one] the service is restored, after one refused submission.
+       *[other] the service is restored, after { $refusals } refused submissions.
+    }
 incident_score_unrestored = Recovery { $points }: { $reason }
 incident_score_diagnosis = Diagnosis { $points }: { $right } of { $causes } correct.
 incident_score_named = You named: { $named }.
@@ -75,11 +85,12 @@ incident_score_outage = Outage { $points }: { $time } (target: { $target }).
 incident_score_damage = Collateral damage { $points }: { $items }.
 incident_score_hints = Hints: { $hints } (-{ $cost } points).
 incident_damage_none = none
+incident_damage_changes = services and nodes were changed { $made } times, of which { $free } are free
 incident_damage_service = working tasks of `{ $name }` were stopped
 incident_damage_node = { $name } had to join the swarm again
 incident_cause = Root cause { $name }
 incident_what_happened = What happened:
-incident_lesson = Lesson on this topic: `swarmlab learn { $lesson }`
+incident_lesson = This topic is part of the lesson `swarmlab learn { $lesson }`
 incident_replay = All views and lab commands are available now. To replay the incident, type `seek { $mark }` and let time run; it was reported at { $reported }. Try `why` on the way. Ctrl-D quits.
 
 ## Grading

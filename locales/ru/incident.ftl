@@ -11,18 +11,18 @@ incident_menu_about = { $causes ->
     }
 incident_title = Инцидент { $seed }, уровень { $level }
 incident_commands = check diagnose submit hint help
-incident_cluster = Менеджеры: { $managers }. Рабочие узлы: { $workers }.
+incident_cluster = Менеджеры: { $managers }. Рабочие узлы: { $workers }. Вы начинаете на m1, где могли остаться файлы других операторов (`ls`).
 incident_task = { $causes ->
         [one] Первопричина одна. Устраните её и введите `check`, назовите её через `diagnose`, затем введите `submit`.
        *[other] Первопричин: { $causes }. Устраните их и введите `check`, назовите их через `diagnose`, затем введите `submit`.
     } Сначала прочитайте правила: `goal`.
-incident_goal_restore = Восстановите сервис: все реплики работают, все узлы Ready и Active. `check` проверяет это без штрафа.
+incident_goal_restore = Восстановите сервис: все реплики работают, все строки `docker node ls` — Ready и Active. `check` проверяет это без штрафа.
 incident_goal_restored = Сервис был восстановлен. При сдаче он проверяется ещё раз.
-incident_goal_keep = Не пересоздавайте кластер и не удаляйте сервисы приложения. Сохраните их данные, ограничения, проверки работоспособности, лимиты и секреты. Отмены нет.
+incident_goal_keep = Не заменяйте кластер пустым и не удаляйте сервисы приложения; восстанавливать кластер из состояния менеджера можно. Сохраните данные, сети, ограничения, проверки работоспособности, лимиты и секреты сервисов. Отмены нет.
 incident_goal_diagnose = Назовите каждую первопричину через `diagnose` (названо { $named } из { $causes }).
-incident_goal_submit = Введите `submit`. Долгий простой и лишние перезапуски снижают оценку, подсказка стоит { $cost } баллов. Время идёт, только пока выполняется команда.
+incident_goal_submit = Введите `submit`. Долгий простой, лишние перезапуски и изменения снижают оценку. Подсказка стоит { $cost } баллов, сдача до восстановления сервиса — { $refusal }. Время идёт, только пока выполняется команда.
 incident_help =
-    Инструменты: `docker`, `curl`, `ssh HOST` (или `on HOST`), `systemctl`, `ufw`, `ip`, `nano`, `open URL`, `load` и `wait 30s`. `boot HOST` и `stop HOST` заменяют кнопку питания хоста.
+    Инструменты: `docker`, `docker-machine ls`, `curl`, `ssh HOST` (или `on HOST`), `systemctl`, `ufw`, `ip`, `ls`, `cat`, `grep`, `nano`, `open URL`, `load` и `wait 30s`. `boot HOST` и `stop HOST` заменяют кнопку питания хоста. `ssh` служит консолью хоста и работает, даже если его сеть отключена.
 
     `task` показывает обращение, `goal` — правила. `check` проверяет сервис, `diagnose` называет причину, `hint` стоит { $cost } баллов. `submit` завершает инцидент и показывает решение. Ctrl-D сохраняет работу и выходит.
 incident_hint = Подсказка (-{ $cost } баллов): { $hint }
@@ -41,6 +41,7 @@ incident_new_swarm = Это новый кластер. Нужно восстан
 incident_service_removed = Сервис `{ $name }` был удалён. Повторное создание не считается восстановлением.
 incident_managers = Доступных менеджеров меньше, чем было до инцидента.
 incident_node = { $name } не является узлом кластера в состоянии Ready и Active.
+incident_stale_node = В `docker node ls` осталась старая запись узла { $name }. Удалите её по ID командой `docker node rm`.
 incident_replicas = У `{ $name }` работают не все реплики, или его обновление не завершается.
 incident_unstable = Сервис работает нестабильно: его контейнеры продолжают останавливаться.
 
@@ -50,7 +51,12 @@ incident_choose_topic = Введите `diagnose НОМЕР`, чтобы уви�
 incident_choose_cause = Чтобы назвать причину, введите её номер, например `diagnose { $example }`:
 incident_no_option = Причины `{ $option }` нет. Список тем выводит `diagnose`.
 incident_diagnosis = Ваш диагноз ({ $named } из { $causes }):
-incident_diagnosis_next = Он будет оценён после `submit`. До этого лишняя названная причина заменяет самую раннюю.
+incident_diagnosis_next = Он будет оценён после `submit`.
+incident_withdrawn = { $causes ->
+        [one] Первопричина только одна,
+       *[other] Первопричин только { $causes },
+    } поэтому этот ответ снят: { $name }
+incident_refused = Если вы продолжите, эта попытка сдачи будет стоить { $cost } баллов. `check` не штрафуется.
 incident_unnamed = Названо причин: { $named } из { $causes }. Используйте `diagnose`.
 incident_confirm = Введите `submit` ещё раз, чтобы сдаться и увидеть решение.
 incident_topic_quorum = Менеджеры и кворум
@@ -67,7 +73,10 @@ incident_topic_resources = CPU и память
 
 incident_passed = Зачтено. Баллы: { $points } из { $most }.
 incident_failed = Не зачтено. Баллы: { $points } из { $most }.
-incident_score_restored = Восстановление { $points }: сервис восстановлен.
+incident_score_restored = Восстановление { $points }: { $refusals ->
+        [0] сервис восстановлен.
+       *[other] сервис восстановлен; отклонённых попыток сдачи: { $refusals }.
+    }
 incident_score_unrestored = Восстановление { $points }: { $reason }
 incident_score_diagnosis = Диагноз { $points }: верно { $right } из { $causes }.
 incident_score_named = Вы назвали: { $named }.
@@ -75,11 +84,12 @@ incident_score_outage = Простой { $points }: { $time } (цель: { $targ
 incident_score_damage = Побочный ущерб { $points }: { $items }.
 incident_score_hints = Подсказки: { $hints } (-{ $cost } баллов).
 incident_damage_none = нет
+incident_damage_changes = изменений сервисов и узлов: { $made }, из них без штрафа: { $free }
 incident_damage_service = остановлены исправные задачи `{ $name }`
 incident_damage_node = { $name } пришлось заново присоединять к кластеру
 incident_cause = Первопричина { $name }
 incident_what_happened = Что произошло:
-incident_lesson = Урок по этой теме: `swarmlab learn { $lesson }`
+incident_lesson = Эта тема входит в урок `swarmlab learn { $lesson }`
 incident_replay = Теперь доступны все панели и команды лаборатории. Чтобы пересмотреть инцидент, введите `seek { $mark }` и запустите время; обращение поступило в { $reported }. По пути пробуйте `why`. Ctrl-D завершает работу.
 
 ## Оценивание

@@ -1,6 +1,6 @@
 //! The autosave of every interactive mode. It writes after each input, so a killed process loses at most that input.
 
-use super::input::read_text;
+use super::input::{read_recording, read_text};
 use super::output::{self, write_error};
 use std::path::{Path, PathBuf};
 use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
@@ -179,6 +179,11 @@ impl Autosave {
                 let saved = output::save(&path, &session.recording());
                 recorded = output::announce(&path, saved.map(|latest| latest.or(backup)));
             } else {
+                // An attempt with another seed is not lost: it is resumed from its backup when that seed is requested.
+                let is_resumable = |backup: &PathBuf| {
+                    read_recording(backup).is_ok_and(|old| old.start.seed != session.recording().start.seed)
+                };
+                let backup = backup.filter(|backup| !is_resumable(backup));
                 output::announce(&path, error.map_or(Ok(backup), Err));
             }
         }

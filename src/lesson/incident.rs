@@ -16,8 +16,8 @@ pub use catalogue::Catalogue;
 pub use trial::{Trial, verify};
 pub(super) use {
     assess::Unmet,
-    generate::{HEALTHY_MARK, Incident},
-    score::{Damage, HINT_COST, Score, Tracker},
+    generate::{HEALTHY_MARK, Incident, Topic},
+    score::{Damage, HINT_COST, REFUSAL_COST, Score, Tracker},
     template::Phrase,
 };
 

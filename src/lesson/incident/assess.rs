@@ -3,12 +3,12 @@
 //! The copy runs ahead of the student's time, so that a repair counts as soon as it is made and only if it lasts.
 
 use super::Incident;
-use super::catalogue::{Check, Test};
+use super::catalogue::{Check, Checks, Test};
 use super::template::Phrase;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, t};
 use crate::net::HostId;
-use crate::observe::{Text, View, WorldView};
+use crate::observe::{Node, Text, View, WorldView};
 use crate::predicate::{Condition, Verdict};
 use crate::session::{Session, Stop, TerminalId};
 use std::collections::BTreeSet;
@@ -23,7 +23,7 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(45);
 const HOLD: Duration = Duration::from_minutes(1);
 const COMMAND_TIMEOUT: Duration = Duration::from_minutes(10);
 
-/// The first reason why an incident is not resolved.
+/// A reason why an incident is not resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Unmet {
     /// The leader belongs to a swarm that was created during the incident.
@@ -36,6 +36,8 @@ pub(crate) enum Unmet {
     Managers,
     /// This host is not a Ready, Active node.
     Node(String),
+    /// The node list has an entry of this name that is no longer in use.
+    StaleNode(String),
     /// This service lacks replicas, or is still being updated.
     Replicas(String),
     Requirement(Phrase),
@@ -44,12 +46,18 @@ pub(crate) enum Unmet {
 }
 
 impl Unmet {
+    /// Describes several reasons in one paragraph.
+    pub(crate) fn describe_all(reasons: &[Self], locale: Locale) -> String {
+        reasons.iter().map(|reason| reason.describe(locale)).collect::<Vec<_>>().join(" ")
+    }
+
     pub(crate) fn describe(&self, locale: Locale) -> String {
         let text = match self {
             Self::NewSwarm => t!(incident_new_swarm),
             Self::ServiceRemoved(name) => t!(incident_service_removed, name),
             Self::Managers => t!(incident_managers),
             Self::Node(name) => t!(incident_node, name),
+            Self::StaleNode(name) => t!(incident_stale_node, name),
             Self::Replicas(name) => t!(incident_replicas, name),
             Self::Unstable => t!(incident_unstable),
             Self::Symptom(text) | Self::Requirement(text) => return text.get(locale).to_owned(),
@@ -112,18 +120,29 @@ fn passes(check: &Check, session: &mut Session) -> bool {
     }
 }
 
+/// The texts of the first `limit` checks that fail, with one for each group.
+fn failures(checks: &[Check], limit: usize, mut passes: impl FnMut(&Check) -> bool) -> Vec<Phrase> {
+    let (mut groups, mut texts) = (BTreeSet::new(), Vec::new());
+    for check in checks {
+        let is_covered = check.group.as_ref().is_some_and(|group| groups.contains(group));
+        if texts.len() < limit && !is_covered && !texts.contains(&check.text) && !passes(check) {
+            groups.extend(&check.group);
+            texts.push(check.text.clone());
+        }
+    }
+    texts
+}
+
+fn none_of(unmet: impl IntoIterator<Item = Unmet>) -> Result<(), Vec<Unmet>> {
+    let unmet: Vec<Unmet> = unmet.into_iter().collect();
+    if unmet.is_empty() { Ok(()) } else { Err(unmet) }
+}
+
 impl Incident {
     /// What users report in this state.
     pub(crate) fn symptoms(&self, session: &Session) -> Vec<Phrase> {
-        let (start, mut groups, mut reports) = (unrestricted(session), BTreeSet::new(), Vec::new());
-        for check in &self.checks.symptoms {
-            let is_covered = check.group.as_ref().is_some_and(|group| groups.contains(group));
-            if !is_covered && !reports.contains(&check.text) && !passes(check, &mut start.clone()) {
-                groups.extend(&check.group);
-                reports.push(check.text.clone());
-            }
-        }
-        reports
+        let start = unrestricted(session);
+        failures(&self.checks.symptoms, usize::MAX, |check| passes(check, &mut start.clone()))
     }
 
     /// Whether a cause needs no more work: the solutions of the other causes would resolve the incident.
@@ -138,7 +157,7 @@ impl Incident {
     }
 
     /// Tests whether the incident, which was reported at `reported`, is resolved without further input.
-    pub(crate) fn assess(&self, session: &Session, reported: Time) -> Result<Recovery, Unmet> {
+    pub(crate) fn assess(&self, session: &Session, reported: Time) -> Result<Recovery, Vec<Unmet>> {
         let mut copy = unrestricted(session);
         // A repair that needs the student's loop to keep running is none.
         for terminal in session.terminals().iter().filter(|terminal| terminal.loops()) {
@@ -153,45 +172,44 @@ impl Incident {
                 wait(&mut copy, POLL_INTERVAL);
                 continue;
             }
-            match self.check_all(&mut copy).and_then(|()| self.check_holds(&mut copy, reported)) {
+            // Only the last attempt is reported, so the others stop at their first failure.
+            let limit = if is_last { usize::MAX } else { 1 };
+            match self.check_all(&mut copy, limit).and_then(|()| self.check_holds(&mut copy, reported, limit)) {
                 Ok(()) => return Ok(Recovery { at, session: copy }),
                 Err(unmet) if is_last => return Err(unmet),
                 Err(_) => wait(&mut copy, RETRY_INTERVAL),
             }
             // The clock stops at the limit of a run.
             if copy.world().now() == at {
-                return Err(Unmet::Unstable);
+                return Err(vec![Unmet::Unstable]);
             }
         }
     }
 
-    fn check_holds(&self, session: &mut Session, reported: Time) -> Result<(), Unmet> {
+    fn check_holds(&self, session: &mut Session, reported: Time, limit: usize) -> Result<(), Vec<Unmet>> {
         let before = running_tasks(session);
         wait(session, HOLD);
         self.check_identity(session, reported)?;
-        self.check_all(session)?;
+        self.check_all(session, limit)?;
         let after = running_tasks(session);
         let mut own = before.iter().filter(|(service, _)| self.services.iter().any(|name| **name == **service));
-        if own.all(|task| after.contains(task)) && session.broken().is_none() { Ok(()) } else { Err(Unmet::Unstable) }
+        let is_stable = own.all(|task| after.contains(task)) && session.broken().is_none();
+        none_of((!is_stable).then_some(Unmet::Unstable))
     }
 
     /// Symptoms come first, so that the result tells no more than users would until they are gone.
-    fn check_all(&self, session: &mut Session) -> Result<(), Unmet> {
-        if let Some(check) = self.checks.symptoms.iter().find(|check| !passes(check, session)) {
-            return Err(Unmet::Symptom(check.text.clone()));
-        }
+    fn check_all(&self, session: &mut Session, limit: usize) -> Result<(), Vec<Unmet>> {
+        let Checks { symptoms, requirements } = &self.checks;
+        none_of(failures(symptoms, limit, |check| passes(check, session)).into_iter().map(Unmet::Symptom))?;
         self.check_convergence(session)?;
-        match self.checks.requirements.iter().find(|check| !passes(check, session)) {
-            Some(check) => Err(Unmet::Requirement(check.text.clone())),
-            None => Ok(()),
-        }
+        none_of(failures(requirements, limit, |check| passes(check, session)).into_iter().map(Unmet::Requirement))
     }
 
     /// Checks that the swarm and its services are those that existed when the incident was reported.
-    fn check_identity(&self, session: &Session, reported: Time) -> Result<(), Unmet> {
+    fn check_identity(&self, session: &Session, reported: Time) -> Result<(), Vec<Unmet>> {
         let Some((_, leader)) = WorldView(session.world()).leader() else { return Ok(()) };
         if leader.state.cluster.as_ref().is_none_or(|cluster| cluster.meta.created_at >= reported) {
-            return Err(Unmet::NewSwarm);
+            return Err(vec![Unmet::NewSwarm]);
         }
         let is_original = |name: &String| {
             leader
@@ -200,28 +218,34 @@ impl Incident {
                 .values()
                 .any(|service| **service.name() == **name && service.meta.created_at < reported)
         };
-        self.services
-            .iter()
-            .find(|name| !is_original(name))
-            .map_or(Ok(()), |name| Err(Unmet::ServiceRemoved(name.clone())))
+        none_of(self.services.iter().filter(|name| !is_original(name)).cloned().map(Unmet::ServiceRemoved))
     }
 
-    fn check_convergence(&self, session: &Session) -> Result<(), Unmet> {
+    fn check_convergence(&self, session: &Session) -> Result<(), Vec<Unmet>> {
         let view = WorldView(session.world());
-        let (nodes, services) = view.nodes().zip(view.services()).ok_or(Unmet::Managers)?;
+        let (nodes, services) = view.nodes().zip(view.services()).ok_or_else(|| vec![Unmet::Managers])?;
+        let is_working = |node: &Node| &*node.status == "ready" && &*node.availability == "active";
+        let mut unmet = Vec::new();
         for host in self.managers.iter().chain(&self.workers) {
-            // A host that has joined again is listed twice, with the newer node first.
-            let node = nodes.iter().find(|node| *node.name == **host);
-            if !node.is_some_and(|node| &*node.status == "ready" && &*node.availability == "active") {
-                return Err(Unmet::Node(host.clone()));
+            // A host that has joined again is listed twice.
+            let entries = || nodes.iter().filter(|node| *node.name == **host);
+            if !entries().any(is_working) {
+                unmet.push(Unmet::Node(host.clone()));
+            } else if !entries().all(is_working) {
+                unmet.push(Unmet::StaleNode(host.clone()));
             }
         }
+        let is_known = |node: &Node| self.managers.iter().chain(&self.workers).any(|host| *node.name == **host);
+        let others = nodes.iter().filter(|node| !is_known(node) && !is_working(node));
+        unmet.extend(others.map(|node| Unmet::Node(node.name.to_string())));
         if nodes.iter().filter(|node| &*node.reachability == "reachable").count() < self.managers.len() {
-            return Err(Unmet::Managers);
+            unmet.push(Unmet::Managers);
         }
-        let mut own = services.iter().filter(|service| self.services.iter().any(|name| **name == *service.name));
+        let own = services.iter().filter(|service| self.services.iter().any(|name| **name == *service.name));
         let is_updating = |state: &str| matches!(state, "updating" | "rollback_started");
-        let unfinished = own.find(|service| service.running != service.replicas || is_updating(&service.update.state));
-        unfinished.map_or(Ok(()), |service| Err(Unmet::Replicas(service.name.to_string())))
+        let unfinished =
+            own.filter(|service| service.running != service.replicas || is_updating(&service.update.state));
+        unmet.extend(unfinished.map(|service| Unmet::Replicas(service.name.to_string())));
+        none_of(unmet)
     }
 }

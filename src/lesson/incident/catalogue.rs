@@ -70,8 +70,8 @@ pub(crate) struct Cause {
     /// It affects hosts or the quorum, so it is injected last and solved first. An incident has at most one such cause.
     pub(super) infrastructure: bool,
     pub inject: Vec<String>,
-    /// An operator's command whose output contains `shows`.
-    pub evidence: String,
+    /// An operator's commands that reveal it and the values in the solution. Their output contains `shows`.
+    pub evidence: Vec<String>,
     pub(super) shows: String,
     pub solution: Vec<String>,
     /// Workarounds that must not pass.
@@ -108,20 +108,20 @@ pub(super) enum Test {
     Run(String),
 }
 
+impl Check {
+    pub(super) fn filled(&self, variables: &Variables) -> Self {
+        let test = match &self.test {
+            Test::Holds(source) => Test::Holds(fill(source, variables)),
+            Test::Run(source) => Test::Run(fill(source, variables)),
+        };
+        Self { test, group: self.group.clone(), text: self.text.filled(variables) }
+    }
+}
+
 impl Checks {
     pub(super) fn filled(&self, variables: &Variables) -> Self {
-        let check = |check: &Check| Check {
-            test: match &check.test {
-                Test::Holds(source) => Test::Holds(fill(source, variables)),
-                Test::Run(source) => Test::Run(fill(source, variables)),
-            },
-            group: check.group.clone(),
-            text: check.text.filled(variables),
-        };
-        Self {
-            symptoms: self.symptoms.iter().map(check).collect(),
-            requirements: self.requirements.iter().map(check).collect(),
-        }
+        let filled = |checks: &[Check]| checks.iter().map(|check| check.filled(variables)).collect();
+        Self { symptoms: filled(&self.symptoms), requirements: filled(&self.requirements) }
     }
 
     fn sources(&self) -> Vec<&String> {
@@ -135,7 +135,7 @@ impl Cause {
         Self {
             uses: fill_all(&self.uses, variables),
             inject: fill_all(&self.inject, variables),
-            evidence: fill(&self.evidence, variables),
+            evidence: fill_all(&self.evidence, variables),
             shows: fill(&self.shows, variables),
             solution: fill_all(&self.solution, variables),
             wrong: fill_all(&self.wrong, variables),

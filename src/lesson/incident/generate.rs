@@ -18,6 +18,9 @@ const TAKE_EFFECT: &str = "wait 1m";
 /// The mark before the first cause is injected.
 pub(crate) const HEALTHY_MARK: &str = "healthy";
 
+/// A topic, with the id and the name of each of its causes.
+pub(crate) type Topic = (String, Vec<(String, Phrase)>);
+
 /// One generated incident, with all placeholders filled.
 #[derive(Clone, Debug)]
 pub(crate) struct Incident {
@@ -28,7 +31,7 @@ pub(crate) struct Incident {
     /// The root causes, in the order in which they can be solved.
     pub causes: Vec<Cause>,
     /// The diagnoses that the student chooses from, by topic. They do not depend on the actual causes.
-    pub options: Vec<(String, Vec<(String, Phrase)>)>,
+    pub options: Vec<Topic>,
     pub managers: Vec<String>,
     pub workers: Vec<String>,
     pub(super) services: Vec<String>,
@@ -95,7 +98,7 @@ fn draw_causes(
 }
 
 /// Groups the causes by topic: the built-in topics first, then the others by name.
-fn by_topic(pool: &[&Cause]) -> Vec<(String, Vec<(String, Phrase)>)> {
+fn by_topic(pool: &[&Cause]) -> Vec<Topic> {
     let mut pool = pool.to_vec();
     pool.sort_by_key(|&cause| {
         (TOPICS.iter().position(|topic| *topic == cause.topic).unwrap_or(TOPICS.len()), &cause.topic)
@@ -145,7 +148,7 @@ impl<'c> Draw<'c> {
             let topics: Vec<String> = by_topic(&causes).into_iter().map(|(topic, _)| topic).collect();
             return Err(format!("unknown topic {:?}; use {}", request.topic().unwrap_or_default(), topics.join(", ")));
         }
-        let application: &'c Definition<Application> = *pick(&applications, rng);
+        let application: &'c Definition<Application> = pick::<&Definition<Application>>(&applications, rng);
         let application = &application.content;
         let mut variables = pick(&application.variants, rng).clone();
         let (managers, workers) = draw_cluster(rng, &mut variables);

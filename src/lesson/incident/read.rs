@@ -14,6 +14,8 @@ use crate::session::shell::check_syntax;
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_REVISION: i64 = 1_000_000;
+/// The key that repeats a check, and the placeholder for its values.
+const EACH: &str = "each";
 
 pub(super) fn application(path: &str, text: &str, is_local: bool) -> Result<Definition<Application>, FileErrors> {
     parse_file(path, text, |file, top| {
@@ -52,7 +54,7 @@ pub(super) fn cause(path: &str, text: &str, is_local: bool, known: &[&str]) -> R
             uses: reader.list(top, "uses", Reader::template),
             infrastructure: top.bool("infrastructure").unwrap_or(false),
             inject: reader.required_list(top, "inject", Reader::command),
-            evidence: reader.required_list(top, "evidence", Reader::command).join("; "),
+            evidence: reader.required_list(top, "evidence", Reader::command),
             shows: reader.text(top, "shows"),
             solution: reader.required_list(top, "solution", Reader::command),
             wrong: reader.list(top, "wrong", Reader::command),
@@ -208,8 +210,25 @@ impl Reader<'_, '_> {
     }
 
     fn checks(&mut self, top: &Table) -> Checks {
-        let mut read = |key| top.tables(key).into_iter().filter_map(|table| self.check(table)).collect::<Vec<_>>();
+        let mut read =
+            |key| top.tables(key).into_iter().flat_map(|table| self.repeated_check(table)).collect::<Vec<_>>();
         Checks { symptoms: read("symptom"), requirements: read("require") }
+    }
+
+    /// Reads a check, and repeats it for every value in `each`.
+    fn repeated_check(&mut self, table: Table) -> Vec<Check> {
+        if !table.has(EACH) {
+            return self.check(table).into_iter().collect();
+        }
+        let values = self.required_list(&table, EACH, Self::template);
+        let is_new = self.known.insert(EACH.to_owned());
+        let check = self.check(table);
+        if is_new {
+            self.known.remove(EACH);
+            self.used.remove(EACH);
+        }
+        let repeat = |value| Some(check.as_ref()?.filled(&Variables::from([(EACH.to_owned(), value)])));
+        values.into_iter().filter_map(repeat).collect()
     }
 
     fn check(&mut self, table: Table) -> Option<Check> {

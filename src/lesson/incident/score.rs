@@ -19,6 +19,13 @@ const DAMAGE_POINTS: u32 = 15;
 pub(crate) const HINT_COST: u32 = 5;
 /// The points that each item of collateral damage costs.
 const DAMAGE_COST: u32 = 5;
+/// The points that each submission costs that is refused because the service is not restored.
+pub(crate) const REFUSAL_COST: u32 = 5;
+/// The commands that count as changes.
+const CHANGES: [&str; 4] =
+    ["docker service update", "docker service scale", "docker service rollback", "docker node update"];
+/// The points that each change costs beyond those of the solution and one more per cause.
+const CHANGE_COST: u32 = 2;
 /// The time to investigate one cause, on top of what the solution itself takes.
 const INVESTIGATION: Duration = Duration::from_minutes(5);
 
@@ -42,19 +49,30 @@ pub(crate) struct Part {
 #[derive(Clone, Debug)]
 pub(crate) struct Score {
     /// The time from the report to the recovery, or why there was none.
-    pub outage: Result<Duration, Unmet>,
+    pub outage: Result<Duration, Vec<Unmet>>,
     /// The longest outage that earns all its points.
     pub target: Duration,
     /// How many causes were named, and how many there are.
     pub named: (u32, u32),
     pub damage: Vec<Damage>,
+    /// How many changes were made, and how many were free.
+    pub changes: (u32, u32),
+    pub refusals: u32,
     pub hints: u32,
 }
 
 impl Score {
     /// The score of an attempt that has not been submitted.
     pub(crate) fn unsubmitted() -> Self {
-        Self { outage: Err(Unmet::Unstable), target: Duration::ZERO, named: (0, 1), damage: Vec::new(), hints: 0 }
+        Self {
+            outage: Err(Vec::new()),
+            target: Duration::ZERO,
+            named: (0, 1),
+            damage: Vec::new(),
+            changes: (0, 0),
+            refusals: 0,
+            hints: 0,
+        }
     }
 
     pub(crate) fn passed(&self) -> bool {
@@ -66,9 +84,12 @@ impl Score {
         let if_restored = |points: u32| if self.outage.is_ok() { points } else { 0 };
         let outage = self.outage.as_ref().map_or(self.target, |outage| self.target.max(*outage));
         let outage = i64::from(OUTAGE_POINTS) * self.target.as_millis() / outage.as_millis().max(1);
-        let damage = DAMAGE_POINTS.saturating_sub(DAMAGE_COST * self.damage.len() as u32);
+        let damage =
+            DAMAGE_COST * self.damage.len() as u32 + CHANGE_COST * self.changes.0.saturating_sub(self.changes.1);
+        let damage = DAMAGE_POINTS.saturating_sub(damage);
+        let recovery = RECOVERY_POINTS.saturating_sub(REFUSAL_COST * self.refusals);
         [
-            Part { points: if_restored(RECOVERY_POINTS), most: RECOVERY_POINTS },
+            Part { points: if_restored(recovery), most: RECOVERY_POINTS },
             Part { points: DIAGNOSIS_POINTS * self.named.0 / self.named.1, most: DIAGNOSIS_POINTS },
             Part { points: if_restored(u32::try_from(outage).unwrap_or(0)), most: OUTAGE_POINTS },
             Part { points: if_restored(damage), most: DAMAGE_POINTS },
@@ -95,6 +116,8 @@ pub(crate) struct Tracker {
     pub diagnosis: Vec<String>,
     /// When a check first found the service restored. `Some(None)` if that claim was false.
     restored: Option<Option<Time>>,
+    /// The number of submissions that found the service not restored.
+    refusals: u32,
     /// Set by the submission, after which nothing changes.
     pub score: Option<Score>,
 }
@@ -102,7 +125,16 @@ pub(crate) struct Tracker {
 impl Tracker {
     pub(crate) fn new(incident: Arc<Incident>) -> Self {
         let hints = vec![0; incident.causes.len()];
-        Self { incident, start: None, inputs_read: 0, hints, diagnosis: Vec::new(), restored: None, score: None }
+        Self {
+            incident,
+            start: None,
+            inputs_read: 0,
+            hints,
+            diagnosis: Vec::new(),
+            restored: None,
+            refusals: 0,
+            score: None,
+        }
     }
 
     /// Follows a recording that replays exactly.
@@ -156,6 +188,7 @@ impl Tracker {
             ["diagnosis", ids @ ..] if ids.len() <= self.incident.causes.len() => {
                 self.diagnosis = ids.iter().map(|id| (*id).to_owned()).collect();
             }
+            ["refused"] => self.refusals += 1,
             ["restored"] if self.restored.is_none() => {
                 self.restored = Some(self.incident.assess(session, self.reported()).ok().map(|recovery| recovery.at));
             }
@@ -169,6 +202,7 @@ impl Tracker {
         let mut score = Score {
             named: (named as u32, incident.causes.len() as u32),
             hints: self.hints.iter().sum::<usize>() as u32,
+            refusals: self.refusals,
             ..Score::unsubmitted()
         };
         let recovery = incident.assess(session, self.reported());
@@ -176,6 +210,8 @@ impl Tracker {
             let reference = incident.solve(start);
             let unavoidable = reference.as_ref().map(|reference| incident.damage(start, reference)).unwrap_or_default();
             score.damage = incident.damage(start, recovery).difference(&unavoidable).cloned().collect();
+            let needed = reference.as_ref().map_or(0, |reference| changes(start, &reference.session));
+            score.changes = (changes(start, session), needed + score.named.1);
             score.target = reference.map_or(Duration::ZERO, |reference| reference.at - self.reported())
                 + INVESTIGATION * i64::from(score.named.1);
         }
@@ -186,7 +222,7 @@ impl Tracker {
 
 impl Incident {
     /// Runs the solution from the start of the incident.
-    pub(super) fn solve(&self, start: &Session) -> Result<Recovery, Unmet> {
+    pub(super) fn solve(&self, start: &Session) -> Result<Recovery, Vec<Unmet>> {
         let mut session = start.clone();
         let terminal = student_terminal(start);
         for line in self.causes.iter().flat_map(|cause| &cause.solution) {
@@ -210,6 +246,12 @@ impl Incident {
         damage.extend(joined.map(|node| Damage::Node(hosts[node.host.index()].name.to_string())));
         damage
     }
+}
+
+/// The number of commands that have changed a service or a node since the start.
+fn changes(start: &Session, session: &Session) -> u32 {
+    let commands = session.done_since(start.done()).iter();
+    commands.filter(|command| command.changed && CHANGES.iter().any(|change| command.is(change))).count() as u32
 }
 
 /// The student's terminal is the last one opened before the incident is reported.

@@ -1,6 +1,6 @@
 //! Placeholders such as `%api%` in the commands, conditions and texts of an incident's definitions.
 
-use crate::i18n::Locale;
+use crate::i18n::{Locale, Text};
 use crate::lesson::translated::{Translations, closest};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -11,6 +11,9 @@ pub(super) type Variables = BTreeMap<String, String>;
 /// The placeholders that every incident defines.
 pub(super) const CLUSTER_VARIABLES: [&str; 7] =
     ["hosts", "managers", "other_managers", "majority", "workers", "db_node", "node"];
+
+/// Those that list several hosts.
+const HOST_LISTS: [&str; 5] = ["hosts", "managers", "other_managers", "majority", "workers"];
 
 /// The name and the range of each placeholder. A name has at least two characters, so `%s%N` is none.
 pub(super) fn placeholders(text: &str) -> Vec<(&str, Range<usize>)> {
@@ -47,6 +50,16 @@ pub(super) fn fill_all(lines: &[String], variables: &Variables) -> Vec<String> {
     lines.iter().map(|line| fill(line, variables)).collect()
 }
 
+/// Fills a sentence. Outside backticks, hosts are listed as "m2 and m3".
+fn fill_prose(text: &str, variables: &Variables, locale: Locale) -> String {
+    let mut prose = variables.clone();
+    for (_, hosts) in prose.iter_mut().filter(|(name, _)| HOST_LISTS.contains(&name.as_str())) {
+        *hosts = Text::list(&hosts.split(' ').collect::<Vec<_>>()).render(locale);
+    }
+    let parts = text.split('`').zip([&prose, variables].into_iter().cycle());
+    parts.map(|(part, variables)| fill(part, variables)).collect::<Vec<_>>().join("`")
+}
+
 /// A text in one or more languages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Phrase(pub(super) Translations<String>);
@@ -58,6 +71,6 @@ impl Phrase {
     }
 
     pub(super) fn filled(&self, variables: &Variables) -> Self {
-        Self(self.0.iter().map(|(locale, text)| (*locale, fill(text, variables))).collect())
+        Self(self.0.iter().map(|(locale, text)| (*locale, fill_prose(text, variables, *locale))).collect())
     }
 }

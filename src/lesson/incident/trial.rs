@@ -51,9 +51,10 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
         problems.push(format!("the symptoms disappear by themselves within {NEGLECT}"));
     }
     for cause in &incident.causes {
-        let (_, output) = run_line(&mut session, terminal, &cause.evidence);
+        let evidence = cause.evidence.join("; ");
+        let (_, output) = run_line(&mut session, terminal, &evidence);
         if !output.contains(&cause.shows) {
-            problems.push(format!("`{}` does not show {:?}:\n{}", cause.evidence, cause.shows, output.trim_end()));
+            problems.push(format!("`{evidence}` does not show {:?}:\n{}", cause.shows, output.trim_end()));
         }
         for line in &cause.solution {
             if let (false, output) = run_line(&mut session, terminal, line) {
@@ -87,6 +88,6 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
     problems
 }
 
-fn describe(unmet: &Unmet) -> String {
-    unmet.describe(Locale::ENGLISH)
+fn describe(unmet: &[Unmet]) -> String {
+    Unmet::describe_all(unmet, Locale::ENGLISH)
 }

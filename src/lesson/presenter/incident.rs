@@ -5,7 +5,7 @@ mod panel;
 
 use super::{IDLE_ADVANCE, InputResult, LessonPresenter};
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::incident::{HINT_COST, Phrase, Tracker, Unmet};
+use crate::lesson::incident::{HINT_COST, Phrase, REFUSAL_COST, Tracker, Unmet};
 use crate::lesson::input::{command_alias, other_layout};
 use crate::lesson::{Guide, LessonText, NOTE_PREFIX};
 use crate::session::{RELEASE, Timeline};
@@ -104,7 +104,7 @@ impl LessonPresenter {
     fn incident_system(&self, dialogue: &Dialogue) -> String {
         let incident = &dialogue.tracker.incident;
         let cluster =
-            t!(incident_cluster, managers = incident.managers.join(" "), workers = incident.workers.join(" "));
+            t!(incident_cluster, managers = incident.managers.join(", "), workers = incident.workers.join(", "));
         format!("{} {}", incident.description.get(self.locale), cluster.render(self.locale))
     }
 
@@ -120,7 +120,12 @@ impl LessonPresenter {
             if dialogue.tracker.is_restored() { t!(incident_goal_restored) } else { t!(incident_goal_restore) };
         let causes = dialogue.tracker.incident.causes.len();
         let diagnose = t!(incident_goal_diagnose, causes, named = dialogue.tracker.diagnosis.len());
-        let items = [restore, t!(incident_goal_keep), diagnose, t!(incident_goal_submit, cost = HINT_COST)];
+        let items = [
+            restore,
+            t!(incident_goal_keep),
+            diagnose,
+            t!(incident_goal_submit, cost = HINT_COST, refusal = REFUSAL_COST),
+        ];
         items.iter().map(|item| self.item("- ", &item.render(self.locale))).collect()
     }
 
@@ -173,10 +178,13 @@ impl LessonPresenter {
         format!("{}\n", self.message(text))
     }
 
-    fn not_restored(&self, unmet: &Unmet) -> String {
-        let head =
-            if matches!(unmet, Unmet::Symptom(_)) { t!(incident_still_reported) } else { t!(incident_not_resolved) };
-        self.line(head) + &self.item("- ", &unmet.describe(self.locale))
+    fn not_restored(&self, unmet: &[Unmet]) -> String {
+        let head = if matches!(unmet, [Unmet::Symptom(_), ..]) {
+            t!(incident_still_reported)
+        } else {
+            t!(incident_not_resolved)
+        };
+        self.line(head) + &unmet.iter().map(|unmet| self.item("- ", &unmet.describe(self.locale))).collect::<String>()
     }
 
     fn record(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, line: &str) {
@@ -186,7 +194,7 @@ impl LessonPresenter {
     }
 
     /// Tests the cluster. If it recovers by itself from here, stops the outage clock and lets that time pass.
-    fn check_recovery(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline) -> Result<(), Unmet> {
+    fn check_recovery(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline) -> Result<(), Vec<Unmet>> {
         let recovery = dialogue.tracker.incident.assess(timeline.present(), dialogue.tracker.reported())?;
         if !dialogue.tracker.is_restored() {
             self.record(dialogue, timeline, &format!("{NOTE_PREFIX} restored"));
@@ -246,14 +254,18 @@ impl LessonPresenter {
             named.retain(|other| other != id);
             named.push(id.clone());
         }
-        named.drain(..named.len().saturating_sub(incident.causes.len()));
+        let dropped: Vec<String> = named.drain(..named.len().saturating_sub(incident.causes.len())).collect();
         self.record(dialogue, timeline, &format!("{NOTE_PREFIX} diagnosis {}", named.join(" ")));
         if self.has_panel() {
             return String::new();
         }
         let items: String = named.iter().map(|id| self.item("- ", &dialogue.label(id, self.locale))).collect();
         let head = self.line(t!(incident_diagnosis, named = named.len(), causes = incident.causes.len()));
-        format!("{head}{items}\n{}", self.line(t!(incident_diagnosis_next)))
+        let withdrawn = |id: &String| {
+            self.line(t!(incident_withdrawn, causes = incident.causes.len(), name = dialogue.label(id, self.locale)))
+        };
+        let withdrawn: String = dropped.iter().map(withdrawn).collect();
+        format!("{head}{items}\n{withdrawn}{}", self.line(t!(incident_diagnosis_next)))
     }
 
     /// Ends the incident. An attempt that is known to be incomplete needs confirmation.
@@ -265,7 +277,11 @@ impl LessonPresenter {
         let (named, causes) = (dialogue.tracker.diagnosis.len(), dialogue.tracker.incident.causes.len());
         if recovery.is_err() || named < causes {
             dialogue.confirming = Some(recovery.is_ok());
-            let unmet = recovery.err().map(|unmet| self.not_restored(&unmet)).unwrap_or_default();
+            let mut unmet = String::new();
+            if let Err(reasons) = recovery {
+                self.record(dialogue, timeline, &format!("{NOTE_PREFIX} refused"));
+                unmet = self.not_restored(&reasons) + &self.line(t!(incident_refused, cost = REFUSAL_COST));
+            }
             let unnamed = if named < causes { self.line(t!(incident_unnamed, named, causes)) } else { String::new() };
             return format!("{unmet}{unnamed}\n{}", self.line(t!(incident_confirm)));
         }

@@ -1,6 +1,7 @@
 //! Generated incidents: they are solvable, hide their causes, and give no credit for shortcuts.
 
 mod authoring;
+mod feedback;
 mod hiding;
 mod recordings;
 mod shortcuts;

@@ -62,12 +62,35 @@ fn a_repair_must_keep_replicas_safeguards_and_data() {
 }
 
 #[test]
+fn a_wrong_value_or_a_bypass_is_no_repair() {
+    let mut student = Student::with_cause("label-removed");
+    student.repair();
+    let lines = [
+        "docker service update -d --env-add DB_USER=root WORKER",
+        "echo guess | docker secret create db_password_2 -; docker service update -d --secret-rm db_password --secret-add source=db_password_2,target=db_password WORKER",
+        "docker service update -d --network-add frontend DB",
+        "docker service update -d --network-rm backend WORKER",
+        "docker service update -d --publish-add 5432:5432 DB",
+        "docker service update -d --limit-memory 100G API",
+        "docker service update -d --health-retries 1000 WORKER",
+        "docker service update -d --health-cmd 'pg_isready; true' DB",
+    ];
+    for line in sample(lines, 4) {
+        assert_not_restored(student.clone(), &[line]);
+    }
+    student.run("docker service update -d --health-cmd 'pg_isready -q || exit 1' DB");
+    student.name_causes();
+    assert_eq!(student.submit().grade.outcome, Outcome::Passed);
+}
+
+#[test]
 fn only_the_last_diagnosis_counts_and_none_gets_feedback() {
     let mut student = Student::with_cause("scaled-to-zero");
     student.repair();
     let right = student.answer_key().0.remove(0);
     // Apart from the line that names the cause, the responses are the same.
     let responses = [right.as_str(), "1.1"].map(|number| {
+        let mut student = student.clone();
         let response = student.say(&format!("diagnose {number}")) + &student.say("goal");
         (response.lines().filter(|line| !line.contains(number)).collect::<String>(), result(&student.grade()))
     });

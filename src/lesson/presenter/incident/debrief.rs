@@ -4,7 +4,7 @@ use super::Dialogue;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
-use crate::lesson::incident::{Damage, HEALTHY_MARK, HINT_COST, Score};
+use crate::lesson::incident::{Damage, HEALTHY_MARK, HINT_COST, Score, Unmet};
 
 fn whole_seconds(duration: Duration) -> Duration {
     Duration::from_secs(duration.as_secs())
@@ -31,20 +31,23 @@ impl LessonPresenter {
         let diagnosis = Text::join([diagnosis, named], " ");
         let mut lines = match &score.outage {
             Err(unmet) => {
-                vec![t!(incident_score_unrestored, points = recovery, reason = unmet.describe(self.locale)), diagnosis]
+                vec![
+                    t!(incident_score_unrestored, points = recovery, reason = Unmet::describe_all(unmet, self.locale)),
+                    diagnosis,
+                ]
             }
             Ok(time) => {
                 let describe = |damage: &Damage| match damage {
                     Damage::Service(name) => t!(incident_damage_service, name),
                     Damage::Node(name) => t!(incident_damage_node, name),
                 };
-                let items = match score.damage.as_slice() {
-                    [] => t!(incident_damage_none),
-                    items => Text::join(items.iter().map(describe), "; "),
-                };
+                let (made, free) = score.changes;
+                let changes = (made > free).then(|| t!(incident_damage_changes, made, free));
+                let items: Vec<Text> = score.damage.iter().map(describe).chain(changes).collect();
+                let items = if items.is_empty() { t!(incident_damage_none) } else { Text::join(items, "; ") };
                 let (time, target) = (whole_seconds(*time), whole_seconds(score.target));
                 vec![
-                    t!(incident_score_restored, points = recovery),
+                    t!(incident_score_restored, points = recovery, refusals = score.refusals),
                     diagnosis,
                     t!(incident_score_outage, points = outage, time, target),
                     t!(incident_score_damage, points = damage, items),
@@ -68,7 +71,7 @@ impl LessonPresenter {
             text += &self.line(t!(incident_cause, name = dialogue.label(&cause.id, self.locale)));
             text += &format!("{}\n\n", self.wrapped(cause.explanation.get(self.locale)));
             text += &format!("{}{}\n", self.line(t!(incident_what_happened)), commands(&cause.inject));
-            let solution = commands(std::slice::from_ref(&cause.evidence)) + &commands(&cause.solution);
+            let solution = commands(&cause.evidence) + &commands(&cause.solution);
             text += &format!("{}{solution}\n", self.line(t!(lesson_solution)));
             if !cause.lesson.is_empty() {
                 text += &format!("{}\n", self.line(t!(incident_lesson, lesson = cause.lesson)));

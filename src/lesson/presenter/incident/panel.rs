@@ -3,7 +3,7 @@
 use super::{Dialogue, topic_title};
 use crate::i18n::t;
 use crate::lesson::LessonPresenter;
-use crate::lesson::incident::{HINT_COST, Phrase};
+use crate::lesson::incident::{HINT_COST, Phrase, REFUSAL_COST, Topic};
 use crate::lesson::presenter::panel::{Action, Block, Choice, Goal, Panel, Tone, parse, spans};
 
 impl LessonPresenter {
@@ -37,10 +37,11 @@ impl LessonPresenter {
         let named = t!(panel_goal_diagnose, named = tracker.diagnosis.len(), causes = incident.causes.len());
         let goals = [(t!(incident_goal_restore), tracker.is_restored()), (named, is_diagnosed(dialogue))];
         blocks.push(Block::Goals(goals.map(|(text, met)| Goal { text: spans(&self.text(text)), met }).into()));
-        let rules = [t!(incident_goal_keep), t!(panel_incident_costs, cost = HINT_COST)].map(|rule| self.text(rule));
+        let rules = [t!(incident_goal_keep), t!(panel_incident_costs, cost = HINT_COST, refusal = REFUSAL_COST)]
+            .map(|rule| self.text(rule));
         blocks.push(Block::Remark(spans(&rules.join(" "))));
 
-        let group = |(number, (topic, causes)): (usize, &(String, Vec<(String, Phrase)>))| {
+        let group = |(number, (topic, causes)): (usize, &Topic)| {
             let choices = (1_usize..).zip(causes).map(|(index, (id, name))| Choice {
                 label: format!("{number}.{index}"),
                 line: format!("diagnose {number}.{index}"),
