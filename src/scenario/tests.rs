@@ -137,7 +137,7 @@ fn invalid_input_is_reported_with_its_location() {
         ("a step in the past", scenario_with("", "[[step]]\nat = \"-5s\"\nrun = \"hosts\"\n")),
         ("a step after the end", scenario_with("", "[[step]]\nat = \"6m\"\nrun = \"hosts\"\n")),
         ("a thousand years", scenario_with("", "").replace("\"5m\"", "\"8760000h\"")),
-        ("two months", scenario_with("", "").replace("\"5m\"", "\"1440h\"")),
+        ("401 days", scenario_with("", "").replace("\"5m\"", "\"9624h\"")),
         ("a duration without a unit", scenario_with("", "").replace("\"5m\"", "300")),
         ("a million replicas", step("docker service create --replicas 1000000 nginx")),
         ("a million replicas by scale", step("docker service scale db=2 web=1000000")),

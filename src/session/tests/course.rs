@@ -47,6 +47,6 @@ fn excessive_waits_are_rejected() {
     let mut lab = TestShell::new();
     let (_, err, status) = lab.run("wait 1000000h");
     assert!(err.contains("cannot wait that long") && status == 1, "{err}");
-    let (_, err, status) = lab.run("load http://h1:80 rate=1/s for=1000h");
+    let (_, err, status) = lab.run("load http://h1:80 rate=1/s for=10000h");
     assert!(err.contains("cannot wait that long") && status == 1, "{err}");
 }

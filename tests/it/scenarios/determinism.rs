@@ -6,7 +6,7 @@ use crate::support::{bundled_scenarios, cases, fingerprint, parse_scenario, root
 use proptest::prelude::*;
 use std::sync::Arc;
 use swarmlab::engine::{Checkpoints, QueueKind, Replay, Seed, Time};
-use swarmlab::scenario::run::{Options, data_centre, run};
+use swarmlab::scenario::run::{Options, run};
 use swarmlab::scenario::{Plan, Scenario};
 use swarmlab::session::{Session, Stop};
 
@@ -95,7 +95,10 @@ struct Stepper {
 
 impl Stepper {
     fn new(scenario: &Plan, options: &Options) -> Self {
-        let config = data_centre(scenario, options);
+        // A run's own configuration also has the image keys that only a plan holds.
+        let mut empty = scenario.clone();
+        empty.duration = swarmlab::engine::Duration::ZERO;
+        let config = empty.run(options).session.recording().start;
         let mut session = Session::new(&config);
         session.keep_trace(options.trace);
         for (path, content) in &scenario.files {
