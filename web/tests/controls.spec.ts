@@ -64,10 +64,11 @@ test("Ctrl-C interrupts a long wait", async ({ page }) => {
 test("Stop ends a scenario that takes long to load", async ({ page }) => {
   await page.goto("");
   await page.locator("#offline").waitFor();
+  // Heartbeats on lossy links are not skipped.
   await choose(
     page,
     "long.toml",
-    'format = 1\nname = "long"\nduration = "240h"\n[cluster]\nmanagers = 7\nworkers = 500',
+    'format = 1\nname = "long"\nduration = "240h"\n[cluster]\nmanagers = 7\nworkers = 500\nnetwork.loss = "1%"',
   );
   await click(page, "Stop");
   await expect(page.getByRole("alert")).toContainText("stopped");

@@ -2,13 +2,13 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { click, downloaded, drop, expect, inRepository, native, paused, test } from "./support";
+import { click, downloaded, drop, expect, inRepository, native, paused, replaceText, test } from "./support";
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: Compose has the same syntax
 const STACK = 'services:\n  web:\n    image: "nginx:${TAG:?}"\n    ports: ["8080:80"]\n';
 
 async function paste(page: Page, text: string) {
-  await page.getByRole("textbox", { name: "Stack file" }).fill(text);
+  await replaceText(page.getByRole("textbox", { name: "Stack file" }), text);
   await page.getByText("Options").click();
   await page.getByLabel("Seeds per experiment").selectOption("1");
 }
@@ -41,7 +41,7 @@ test("a pasted stack gets the native findings, and a finding opens its run", asy
   await expect(page.locator(".stage")).toContainText("web");
   await page.goBack();
   await expect(page.locator("#verdict")).toBeVisible();
-  await page.getByRole("textbox", { name: "Stack file" }).fill(`${STACK}    user: nobody\n`);
+  await replaceText(page.getByRole("textbox", { name: "Stack file" }), `${STACK}    user: nobody\n`);
   await expect(page.getByText("The input has changed")).toBeVisible();
 });
 

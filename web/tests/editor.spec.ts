@@ -1,6 +1,19 @@
 // The editor behind `nano`.
 
-import { click, downloaded, expect, keys, native, openSandbox, paused, prompt, run, shows, test } from "./support";
+import {
+  click,
+  downloaded,
+  expect,
+  keys,
+  native,
+  openSandbox,
+  paused,
+  prompt,
+  replaceText,
+  run,
+  shows,
+  test,
+} from "./support";
 
 test("a stack file is written, corrected and deployed, and replays natively", async ({ page }) => {
   await openSandbox(page);
@@ -10,7 +23,7 @@ test("a stack file is written, corrected and deployed, and replays natively", as
   await keys(page, "services:\n\tshop:\n\timag: nginx");
   await expect(page.locator(".cm-error-line")).toHaveText("imag: nginx");
   await expect(page.locator(".cm-error-message")).toContainText("imag is not allowed");
-  await text.fill("services:\n  shop:\n    image: nginx\n");
+  await replaceText(text, "services:\n  shop:\n    image: nginx\n");
   await expect(page.locator(".cm-error-line")).toHaveCount(0);
   await page.keyboard.press("Control+x");
   await page.getByRole("dialog").getByRole("button", { name: "Save and close" }).click();
@@ -18,7 +31,7 @@ test("a stack file is written, corrected and deployed, and replays natively", as
   await paused(page);
 
   await run(page, "edit stack.yml");
-  await text.fill("discarded");
+  await replaceText(text, "discarded");
   await click(page, "Close the editor");
   await click(page, "Discard");
   await expect(prompt(page)).toBeFocused();

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { test as base, expect, type Page } from "@playwright/test";
+import { test as base, expect, type Locator, type Page } from "@playwright/test";
 import { serve } from "../scripts/server";
 
 export { expect };
@@ -120,4 +120,10 @@ export async function scenarioRunner(page: Page) {
       },
       { name, seed },
     );
+}
+
+/** Replaces an editor's text. `fill` selects through the DOM, which CodeMirror undoes if it redraws meanwhile. */
+export async function replaceText(editor: Locator, text: string) {
+  await editor.press("Control+a");
+  await editor.page().keyboard.insertText(text);
 }
