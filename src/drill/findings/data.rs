@@ -30,7 +30,10 @@ fn not_persisted(service: &Service, contents: &Contents) -> Option<Finding> {
     let may_be_elsewhere = service.stateful
         && (service.has_configs
             || settings.into_iter().any(|text| ["pgdata", "datadir", "dbpath"].iter().any(|it| text.contains(it))));
-    let has_backend = service.role.clustered || spec.env.iter().any(|variable| variable.contains("STORAGE"));
+    // A registry's configuration file may name an object store.
+    let has_backend = service.role.clustered
+        || (service.replicable && service.has_configs)
+        || spec.env.iter().any(|variable| variable.contains("STORAGE"));
     let is_store = service.runs_server && (service.role.exclusive || service.replicable);
     if is_stored || may_be_elsewhere || !is_store || (has_backend && !service.stateful) {
         return None;

@@ -134,7 +134,15 @@ impl Advisor<'_> {
                 let settings = [vec![(REPLICAS, json!(1))], self.stop_first(ORDER), self.stop_first(ROLLBACK_ORDER)];
                 hint(self.fix(&settings.concat()).map(|fix| Fix { manual, ..fix }).into_iter().collect())
             }
-            "volume-left-behind" | "data-split" => hint(pin::fixes(self.drill, service, &result.hosts_before)),
+            "volume-left-behind" | "data-split" => {
+                let mut fixes = pin::fixes(self.drill, service, &result.hosts_before);
+                if service.data.iter().any(|mount| mount.shared && mount.writable) {
+                    let reason =
+                        "its other data is shared so that it can move, which a pin prevents; share this data too";
+                    fixes.iter_mut().for_each(|fix| fix.manual = Some(reason.into()));
+                }
+                hint(fixes)
+            }
             "concurrent-writers" => {
                 let settings = [self.stop_first(ORDER), self.stop_first(ROLLBACK_ORDER)].concat();
                 hint(self.fix(&settings).into_iter().collect())

@@ -1,6 +1,6 @@
 //! Data that is left behind, split, opened twice or never stored.
 
-use super::{assert_findings, case, ids, prepare, run};
+use super::{assert_findings, case, ids, prepare, report, run};
 
 const PINNED: &str = "placement: { constraints: [node.hostname == w1] }";
 
@@ -121,4 +121,14 @@ fn a_client_in_a_database_image_has_no_data_to_lose() {
     let command = "[sh, -c, 'while true; do /usr/bin/mysqldump -h db > /backup/a.sql; sleep 3600; done']";
     let stack = format!("services:\n  backup: {{ image: 'mysql:8', command: {command} }}");
     assert_findings(&stack, "update", &[]);
+}
+
+#[test]
+fn a_registry_with_a_configuration_file_may_store_its_data_elsewhere() {
+    let stack = |extra: &str| {
+        format!("services:\n  hub: {{ image: 'registry:2'{extra} }}\nconfigs: {{ settings: {{ external: true }} }}")
+    };
+    let is_reported = |stack: String| ids(&report(&stack, "update")).iter().any(|id| id.contains("data-not-persisted"));
+    assert!(is_reported(stack("")));
+    assert!(!is_reported(stack(", configs: [{ source: settings, target: /etc/docker/registry/config.yml }]")));
 }

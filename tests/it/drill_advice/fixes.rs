@@ -117,6 +117,15 @@ fn services_that_share_a_volume_are_pinned_together() {
 }
 
 #[test]
+fn a_service_with_shared_storage_is_not_pinned_by_the_patch() {
+    let stack = "services:
+  ci: { image: a/ci, volumes: ['home:/home/ci', 'repository:/repository'] }
+volumes: { home: { driver: 'cloudstor:aws' }, repository: }";
+    let report = candidates(&workers(1), stack, "drain");
+    assert!(finding(&report, "ci", "volume-left-behind")["manual"].is_string(), "{report:#}");
+}
+
+#[test]
 fn a_reader_of_local_data_gets_no_replica_on_another_node() {
     let stack = "services:
   app: { image: a/app, volumes: ['files:/files'] }
