@@ -16,8 +16,8 @@ struct Signature {
 }
 
 fn main() {
-    // `include_dir!` does not notice added files.
-    for folder in ["docs", "incidents", "locales", "lessons", "scenarios"] {
+    // Only the folders that the library embeds: a change in one recompiles it. `include_dir!` does not notice added files.
+    for folder in ["incidents", "locales"] {
         println!("cargo::rerun-if-changed={folder}");
     }
     let (_, english) = read_locale(Path::new("locales/en"));

@@ -12,15 +12,15 @@ pub use drill::DrillArgs;
 pub use incident::IncidentArgs;
 pub use serve::{CtlArgs, ServeArgs};
 
+use crate::engine::Duration;
+use crate::i18n::Locale;
+use crate::scenario::Override;
+use crate::scenario::sweep::{Seeds, Shard};
+use crate::session::Pace;
+use crate::tui::theme::{PALETTES, Palette};
 use clap::{Args, Parser, Subcommand};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::scenario::Override;
-use swarmlab::scenario::sweep::{Seeds, Shard};
-use swarmlab::session::Pace;
-use swarmlab::tui::theme::{PALETTES, Palette};
 
 /// A deterministic cluster simulator and teaching lab for Docker Swarm.
 #[derive(Debug, Parser)]

@@ -31,7 +31,7 @@ macro_rules! errln {
 
 /// Escapes every control character except newlines and tabs.
 fn printable(text: &str) -> String {
-    text.split('\t').map(swarmlab::report::escaped).collect::<Vec<_>>().join("\t")
+    text.split('\t').map(crate::report::escaped).collect::<Vec<_>>().join("\t")
 }
 
 /// Exits if output could not be written, for example on a full disk. A closed pipe (`| head`) is not an error.
@@ -46,34 +46,87 @@ fn exit_on_write_error(result: std::io::Result<()>) {
 }
 
 mod artifacts;
-pub mod author;
+mod author;
 mod autosave;
-pub mod check;
-pub mod compare;
-pub mod docs;
-pub mod drill;
+mod check;
+mod compare;
+mod docs;
+mod drill;
 mod github;
-pub mod grade;
+mod grade;
 mod input;
-pub mod learn;
-pub mod lesson;
-pub mod man;
-pub mod merge;
-pub mod new;
+mod learn;
+mod lesson;
+mod man;
+mod merge;
+mod new;
 mod output;
-pub mod play;
+mod play;
 mod results;
-pub mod run;
+mod run;
 mod scenarios;
-pub mod serve;
-pub mod shell;
-pub mod sweep;
-pub mod why;
+mod serve;
+mod shell;
+mod sweep;
+mod why;
 mod workers;
 
+use crate::args::{Cli, Command};
+use crate::embedded::Embedded;
+use clap::{CommandFactory, Parser};
 use input::read_text;
 use output::write;
 use scenarios::{is_scenario, load};
+use std::process::ExitCode;
+use std::sync::OnceLock;
+
+static EMBEDDED: OnceLock<Embedded> = OnceLock::new();
+
+/// The files that the binary passed to [`command_line`].
+fn embedded() -> &'static Embedded {
+    EMBEDDED.get_or_init(Embedded::default)
+}
+
+/// Runs the `swarmlab` program with the arguments of this process. It may exit the process instead of returning.
+///
+/// `files` are the built-in manual, lessons and scenarios, by their paths in the repository, such as `docs/ci.md`.
+pub fn command_line(files: Vec<(String, &'static str)>) -> ExitCode {
+    EMBEDDED.get_or_init(|| Embedded::new(files));
+    let cli = Cli::parse();
+    let status = match cli.command {
+        Some(Command::Run(args)) => run::run(&args),
+        Some(Command::Sweep(args)) => sweep::sweep(&args),
+        Some(Command::Drill(args)) => drill::drill(&args),
+        Some(Command::Compare(args)) => compare::compare(&args),
+        Some(Command::Merge(args)) => merge::merge(&args),
+        Some(Command::New(args)) => new::new(&args),
+        Some(Command::Man) => man::man(),
+        Some(Command::Learn(args)) => learn::learn(&args),
+        Some(Command::Incident(args)) => learn::incident::incident(&args),
+        Some(Command::Present(args)) => learn::present(&args),
+        Some(Command::Grade(args)) => grade::grade(&args),
+        Some(Command::Lesson { command }) => author::author(&command),
+        Some(Command::Why(args)) => why::why(&args),
+        Some(Command::Shell(args)) => shell::shell(&args),
+        Some(Command::Serve(args)) => serve::serve(&args),
+        Some(Command::Ctl(args)) => serve::ctl::ctl(&args),
+        Some(Command::Completions { shell }) => {
+            clap_complete::generate(shell, &mut Cli::command(), "swarmlab", &mut std::io::stdout());
+            0
+        }
+        Some(Command::Docs { page }) => docs::docs(page.as_deref()),
+        Some(Command::Check { paths }) => check::check(&paths),
+        Some(Command::Play(args)) => play::play(&args),
+        Some(Command::Shot(args)) => play::shot(&args),
+        None if cli.plain => play::plain(),
+        None if play::is_tui_available() => play::welcome(),
+        None => {
+            let _ = Cli::command().print_help();
+            2
+        }
+    };
+    ExitCode::from(status)
+}
 
 /// Whether the terminal cannot move its cursor. Windows consoles can, although they do not set `TERM`.
 fn is_dumb_terminal() -> bool {

@@ -16,20 +16,26 @@
 //! # Ok::<(), swarmlab::LabError>(())
 //! ```
 //!
-//! `examples/leader_failover.rs` repeats a test over many seeds. To run a TOML scenario, use [`scenario::Plan`].
+//! # Where to start
 //!
-//! # Design
+//! | To | Use |
+//! | --- | --- |
+//! | Write a failure test in Rust | [`Lab`]. `examples/leader_failover.rs` repeats a test over many seeds. |
+//! | Run a TOML scenario | [`Plan`](scenario::Plan) |
 //!
-//! A [`World`](swarm::world::World) is a simulated data centre: hosts that each run a Docker Engine, the network between
-//! them, a virtual clock and a seed. It does no real I/O and can be cloned. A [`Session`](session::Session) adds
-//! terminals. It changes only through inputs applied at virtual times, so the seed and the inputs reproduce every event.
-//!
-//! Use [`session`] to drive a swarm with commands, [`scenario`] to run TOML scenarios, and [`observe`] or [`predicate`]
-//! to inspect the result. The design and the layers of modules are described in docs/architecture.md (`swarmlab docs architecture`).
+//! `swarmlab docs library` is the guide to both. The other modules are the simulator's internals. They are kept public for
+//! compatibility with programs written against earlier releases, and gain no new items. `swarmlab docs architecture`
+//! describes them.
 
+#[cfg(feature = "native")]
+mod args;
+mod browser;
+#[cfg(feature = "native")]
+mod command;
 mod compat;
 pub mod docker;
 pub mod drill;
+mod embedded;
 pub mod engine;
 pub mod i18n;
 mod lab;
@@ -47,4 +53,9 @@ mod shell;
 pub mod swarm;
 pub mod tui;
 
+#[doc(hidden)]
+pub use browser::Browser;
+#[cfg(feature = "native")]
+#[doc(hidden)]
+pub use command::command_line;
 pub use lab::{Lab, LabError};

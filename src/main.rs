@@ -1,48 +1,47 @@
-//! The entry point: parses the arguments and runs a subcommand.
+//! The binary: embeds the manual, lessons and scenarios, and runs the library's command line.
 
-mod args;
-mod command;
-
-use args::{Cli, Command};
-use clap::{CommandFactory, Parser};
+use include_dir::{Dir, include_dir};
 use std::process::ExitCode;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+/// Cargo notices edits to these files, but not added files. After adding one, run `touch src/main.rs`.
+static FOLDERS: [(&str, Dir); 3] = [
+    ("docs", include_dir!("$CARGO_MANIFEST_DIR/docs")),
+    ("lessons", include_dir!("$CARGO_MANIFEST_DIR/lessons")),
+    ("scenarios", include_dir!("$CARGO_MANIFEST_DIR/scenarios")),
+];
+
 fn main() -> ExitCode {
-    let cli = Cli::parse();
-    let status = match cli.command {
-        Some(Command::Run(args)) => command::run::run(&args),
-        Some(Command::Sweep(args)) => command::sweep::sweep(&args),
-        Some(Command::Drill(args)) => command::drill::drill(&args),
-        Some(Command::Compare(args)) => command::compare::compare(&args),
-        Some(Command::Merge(args)) => command::merge::merge(&args),
-        Some(Command::New(args)) => command::new::new(&args),
-        Some(Command::Man) => command::man::man(),
-        Some(Command::Learn(args)) => command::learn::learn(&args),
-        Some(Command::Incident(args)) => command::learn::incident::incident(&args),
-        Some(Command::Present(args)) => command::learn::present(&args),
-        Some(Command::Grade(args)) => command::grade::grade(&args),
-        Some(Command::Lesson { command }) => command::author::author(&command),
-        Some(Command::Why(args)) => command::why::why(&args),
-        Some(Command::Shell(args)) => command::shell::shell(&args),
-        Some(Command::Serve(args)) => command::serve::serve(&args),
-        Some(Command::Ctl(args)) => command::serve::ctl::ctl(&args),
-        Some(Command::Completions { shell }) => {
-            clap_complete::generate(shell, &mut Cli::command(), "swarmlab", &mut std::io::stdout());
-            0
+    swarmlab::command_line(FOLDERS.iter().flat_map(|(name, folder)| files(name, folder)).collect())
+}
+
+/// The text files in `folder` and below, with `prefix` before their paths.
+fn files(prefix: &str, folder: &'static Dir) -> Vec<(String, &'static str)> {
+    let here =
+        folder.files().filter_map(|file| Some((format!("{prefix}/{}", file.path().to_str()?), file.contents_utf8()?)));
+    here.chain(folder.dirs().flat_map(|folder| files(prefix, folder))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::path::Path;
+
+    fn assert_complete(root: &Path, folder: &Dir) {
+        for entry in std::fs::read_dir(root.join(folder.path())).unwrap().map(Result::unwrap) {
+            let is_hidden = entry.file_name().as_encoded_bytes().starts_with(b".");
+            let is_embedded = folder.contains(folder.path().join(entry.file_name()));
+            assert!(is_hidden || is_embedded, "{} is not embedded; run `touch src/main.rs`", entry.path().display());
         }
-        Some(Command::Docs { page }) => command::docs::docs(page.as_deref()),
-        Some(Command::Check { paths }) => command::check::check(&paths),
-        Some(Command::Play(args)) => command::play::play(&args),
-        Some(Command::Shot(args)) => command::play::shot(&args),
-        None if cli.plain => command::play::plain(),
-        None if command::play::is_tui_available() => command::play::welcome(),
-        None => {
-            let _ = Cli::command().print_help();
-            2
+        folder.dirs().for_each(|folder| assert_complete(root, folder));
+    }
+
+    #[test]
+    fn every_page_lesson_and_scenario_is_embedded() {
+        for (name, folder) in &FOLDERS {
+            assert_complete(&Path::new(env!("CARGO_MANIFEST_DIR")).join(name), folder);
         }
-    };
-    ExitCode::from(status)
+    }
 }

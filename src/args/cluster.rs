@@ -1,10 +1,10 @@
 //! The cluster that `shell` and `serve` start with.
 
+use crate::engine::limits;
+use crate::scenario::MAX_MANAGERS;
+use crate::scenario::run::built_in_images;
+use crate::swarm::world::WorldConfig;
 use clap::Args;
-use swarmlab::engine::limits;
-use swarmlab::scenario::MAX_MANAGERS;
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::swarm::world::WorldConfig;
 
 /// The size and seed of a new cluster.
 #[derive(Debug, Args)]

@@ -1,10 +1,10 @@
 //! The command line of `compare`.
 
+use crate::scenario::compare::Axis;
+use crate::scenario::sweep::{Seeds, Shard};
+use crate::session::scheduling::POLICIES;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
-use swarmlab::scenario::compare::Axis;
-use swarmlab::scenario::sweep::{Seeds, Shard};
-use swarmlab::session::scheduling::POLICIES;
 
 /// Arguments of `compare`.
 #[derive(Debug, clap::Args)]

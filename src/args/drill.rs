@@ -1,11 +1,11 @@
 //! Arguments of `drill`.
 
 use super::{parse_jobs, parse_time};
+use crate::engine::Duration;
+use crate::scenario::sweep::Seeds;
 use clap::Args;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
-use swarmlab::engine::Duration;
-use swarmlab::scenario::sweep::Seeds;
 
 /// Arguments of `drill`.
 #[derive(Clone, Debug, Args)]

@@ -1,12 +1,12 @@
 //! The arguments of `swarmlab incident`.
 
 use super::{parse_jobs, parse_locale};
+use crate::i18n::Locale;
+use crate::lesson::incident::MAX_LEVEL;
+use crate::scenario::sweep::Seeds;
 use clap::Args;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::incident::MAX_LEVEL;
-use swarmlab::scenario::sweep::Seeds;
 
 /// Arguments of `incident`.
 #[derive(Clone, Debug, Default, Args)]

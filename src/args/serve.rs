@@ -1,10 +1,10 @@
 //! Arguments of `serve` and `ctl`.
 
 use super::{ClusterArgs, parse_time};
+use crate::engine::Duration;
 use clap::Args;
 use std::ffi::OsString;
 use std::path::PathBuf;
-use swarmlab::engine::Duration;
 
 /// Arguments of `serve`.
 #[derive(Debug, Args)]

@@ -2,12 +2,12 @@
 
 use super::output;
 use super::workers::catch_panic;
+use crate::report::{RunReport, Summary, shell_word, trace_lines};
+use crate::scenario::run::Options;
+use crate::scenario::shrink::shrink;
+use crate::scenario::{Override, Plan};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use swarmlab::report::{RunReport, Summary, shell_word, trace_lines};
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::shrink::shrink;
-use swarmlab::scenario::{Override, Plan};
 
 /// Creates the folder, or prints why it cannot be used.
 pub fn prepare(folder: Option<&Path>, plans: &[Plan]) -> Option<()> {
@@ -80,7 +80,7 @@ pub fn write_seed(folder: &Path, plan: &Plan, overrides: &[Override], seed: u64)
         let outcome = plan.run(&Options { seed: Some(seed), ..Options::default() });
         vec![("json", RunReport::new(plan, overrides, &outcome).to_json()), ("trace.jsonl", trace_lines(&outcome))]
     });
-    let replay = swarmlab::report::sweep::replay(plan, seed);
+    let replay = crate::report::sweep::replay(plan, seed);
     for (extension, text) in files.unwrap_or_else(|panic| vec![("panic.txt", format!("{panic}\n{replay}\n"))]) {
         let path = seed_file(folder, plan, seed, extension);
         output::write_report(&path, &text).map_err(|problem| format!("{}: {problem}", path.display()))?;

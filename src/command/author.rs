@@ -3,12 +3,12 @@
 use super::lesson::{COURSE, check, course_of, sources};
 use super::{learn, read_text};
 use crate::args::LessonCommand;
+use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::i18n::Locale;
+use crate::lesson::{Course, FORMAT, Sources, draft, parse_lesson};
+use crate::session::path::replace;
+use crate::session::{MAX_RECORDING_BYTES, Recording};
 use std::path::{Path, PathBuf};
-use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::{Course, FORMAT, Sources, draft, parse_lesson};
-use swarmlab::session::path::replace;
-use swarmlab::session::{MAX_RECORDING_BYTES, Recording};
 
 /// The folder in which new lessons are created.
 const LESSONS: &str = "lessons";

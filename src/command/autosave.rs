@@ -2,15 +2,13 @@
 
 use super::input::{read_recording, read_text};
 use super::output::{self, write_error};
+use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::i18n::Locale;
+use crate::lesson::progress::Progress;
+use crate::lesson::{Flow, Phase};
+use crate::session::path::{Access, is_stream, last_lab, lessons_folder, replace, storage_warning, write_atomically};
+use crate::session::{Entry, Input, Recording, Session};
 use std::path::{Path, PathBuf};
-use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::progress::Progress;
-use swarmlab::lesson::{Flow, Phase};
-use swarmlab::session::path::{
-    Access, is_stream, last_lab, lessons_folder, replace, storage_warning, write_atomically,
-};
-use swarmlab::session::{Entry, Input, Recording, Session};
 
 /// The file in which a lesson's latest attempt is stored.
 pub fn stored_lesson(id: &str) -> Option<PathBuf> {

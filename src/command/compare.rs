@@ -4,15 +4,15 @@ use super::merge::{Part, TOO_OLD_FOR_STRICT};
 use super::workers::{INTERRUPTED, Next, Workers};
 use super::{github, scenarios};
 use crate::args::{CompareArgs, MergeArgs};
+use crate::engine::limits::LINE_BYTES;
+use crate::observe::nearest;
+use crate::report::compare as report;
+use crate::scenario::compare::{Candidate, Comparison, Grid};
+use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
+use crate::session::scheduling::scheduling_changes;
+use crate::session::scheduling::{POLICIES, score_line};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use swarmlab::engine::limits::LINE_BYTES;
-use swarmlab::observe::nearest;
-use swarmlab::report::compare as report;
-use swarmlab::scenario::compare::{Candidate, Comparison, Grid};
-use swarmlab::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
-use swarmlab::session::scheduling::scheduling_changes;
-use swarmlab::session::scheduling::{POLICIES, score_line};
 
 /// The `--policy` that keeps the scenario's `[policy]` table.
 const OWN_POLICY: &str = "scenario";

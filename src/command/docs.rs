@@ -1,13 +1,10 @@
 //! `swarmlab docs`: prints the manual in `docs/`, and reference pages that are generated from the code.
 
-use include_dir::{Dir, include_dir};
+use crate::engine::limits;
+use crate::observe::nearest;
+use crate::tui::{keymap, messages};
+use crate::{docker, observe, predicate, scenario, session};
 use std::fmt::Write as _;
-use swarmlab::engine::limits;
-use swarmlab::observe::nearest;
-use swarmlab::tui::{keymap, messages};
-use swarmlab::{docker, observe, predicate, scenario, session};
-
-static MANUAL: Dir = include_dir!("$CARGO_MANIFEST_DIR/docs");
 
 /// The name, description and generator of a reference page.
 type Reference = (&'static str, &'static str, fn() -> String);
@@ -22,10 +19,10 @@ const REFERENCES: &[Reference] = &[
     ("limits", "Size and time limits", limits),
 ];
 
-/// The name and text of each page of the manual.
+/// The name and text of each page of the manual. Pages in subfolders come last.
 fn manual() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let files = MANUAL.files().chain(MANUAL.dirs().flat_map(Dir::files));
-    files.filter_map(|file| Some((file.path().to_str()?.strip_suffix(".md")?, file.contents_utf8()?)))
+    let pages = || super::embedded().folder("docs").filter_map(|(path, text)| Some((path.strip_suffix(".md")?, text)));
+    pages().filter(|(name, _)| !name.contains('/')).chain(pages().filter(|(name, _)| name.contains('/')))
 }
 
 fn list_pages() {

@@ -8,9 +8,9 @@ use super::output::{self, shell_word};
 use super::results::{check_outputs, is_stdout, write_output};
 use super::workers::{INTERRUPTED, Next, Workers};
 use crate::args::{DrillArgs, OverrideArgs, PlayArgs};
+use crate::drill::{Drill, Experiment, Measurement, Options, Report};
 use inputs::Inputs;
 use std::path::{Path, PathBuf};
-use swarmlab::drill::{Drill, Experiment, Measurement, Options, Report};
 
 const MAX_RUNS: usize = 1_000_000;
 

@@ -3,9 +3,9 @@
 //! It accepts `::` at the start of a line, after any spaces, and `##[` anywhere. See `TryParseV2` and `TryParse` in
 //! `src/Runner.Common/ActionCommand.cs` of <https://github.com/actions/runner>.
 
+use crate::scenario::sweep::digest;
 use std::borrow::Cow;
 use std::io::Write as _;
-use swarmlab::scenario::sweep::digest;
 
 pub fn is_active() -> bool {
     std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| value == "true")

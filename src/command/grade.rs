@@ -4,10 +4,10 @@ mod worker;
 
 use super::{lesson, output, write};
 use crate::args::GradeArgs;
+use crate::i18n::Locale;
+use crate::lesson::grade::{Attempt, Outcome, class, marks};
+use crate::lesson::{Sources, TranslatedCourse};
 use std::path::{Path, PathBuf};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::{Attempt, Outcome, class, marks};
-use swarmlab::lesson::{Sources, TranslatedCourse};
 
 /// Maximum depth of subfolders that are searched for recordings.
 const MAX_DEPTH: usize = 4;

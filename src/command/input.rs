@@ -1,10 +1,10 @@
 //! Reads real files within a size limit. Errors are worded to follow the file name.
 
+use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::scenario::MAX_FILES;
+use crate::session::{FileRequest, MAX_RECORDING_BYTES, Recording, Session};
 use std::io::Read as _;
 use std::path::Path;
-use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::scenario::MAX_FILES;
-use swarmlab::session::{FileRequest, MAX_RECORDING_BYTES, Recording, Session};
 
 /// Reads at most `limit` bytes, so that an endless device is an error too.
 pub fn read(path: &Path, limit: u64) -> Result<Vec<u8>, String> {

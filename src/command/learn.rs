@@ -10,15 +10,15 @@ use super::autosave::Autosave;
 use super::output::{create_parent, shell_word};
 use super::{play, shell};
 use crate::args::{LearnArgs, PresentArgs};
+use crate::i18n::Locale;
+use crate::lesson::grade::personal_seed;
+use crate::lesson::incident::Request;
+use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice, Phase};
+use crate::session::path::lessons_folder;
+use crate::session::{Recording, Timeline};
 use select::Selected;
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::personal_seed;
-use swarmlab::lesson::incident::Request;
-use swarmlab::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice, Phase};
-use swarmlab::session::path::lessons_folder;
-use swarmlab::session::{Recording, Timeline};
 
 /// Replays a recording with its lesson, if the course has that lesson.
 pub fn recorded(recording: &Recording, locale: impl Into<Locale>) -> Option<(Timeline, LessonPresenter)> {

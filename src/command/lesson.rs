@@ -2,10 +2,9 @@
 
 use super::check::lessons::Loaded;
 use super::read_text;
-use include_dir::{Dir, include_dir};
+use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::lesson::{Course, FileErrors, Sources, TranslatedCourse};
 use std::path::{Path, PathBuf};
-use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::lesson::{Course, FileErrors, Sources, TranslatedCourse};
 
 /// The file that makes a folder a course.
 pub const COURSE: &str = "course.toml";
@@ -24,9 +23,6 @@ pub fn course_of(path: &Path) -> Option<(PathBuf, Option<String>)> {
     let name = folder.file_name()?.to_str()?.to_owned();
     (folder.join("lesson.toml").is_file() && course.join(COURSE).is_file()).then(|| (course.to_owned(), Some(name)))
 }
-
-/// The built-in lessons.
-static BUILT_IN: Dir = include_dir!("$CARGO_MANIFEST_DIR/lessons");
 
 /// Whether the working directory has a course in `lessons`.
 fn has_local_course() -> bool {
@@ -53,17 +49,7 @@ pub fn containing(name: &str) -> (String, Sources) {
 
 /// The files of the built-in course.
 pub fn built_in() -> Sources {
-    let mut texts = Sources::new();
-    let mut folders = vec![&BUILT_IN];
-    while let Some(folder) = folders.pop() {
-        folders.extend(folder.dirs());
-        for file in folder.files() {
-            if let (Some(path), Some(text)) = (file.path().to_str(), file.contents_utf8()) {
-                texts.insert(path.replace('\\', "/"), text.to_owned());
-            }
-        }
-    }
-    texts
+    super::embedded().sources("lessons")
 }
 
 /// Reads a course's files. Those that are not text are skipped, and reported as missing if they are needed.

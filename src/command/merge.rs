@@ -3,13 +3,13 @@
 use super::results::{Destinations, sweep_json};
 use super::{read_text, scenarios};
 use crate::args::MergeArgs;
+use crate::report::Summary;
+use crate::report::sweep::SeedSelection;
+use crate::scenario::sweep::{Seeds, Shard};
+use crate::scenario::{Override, Plan};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use swarmlab::report::Summary;
-use swarmlab::report::sweep::SeedSelection;
-use swarmlab::scenario::sweep::{Seeds, Shard};
-use swarmlab::scenario::{Override, Plan};
 
 const MAX_SHARD_BYTES: u64 = 512 << 20;
 pub const TOO_OLD_FOR_STRICT: &str =
@@ -71,7 +71,7 @@ fn try_merge(args: &MergeArgs, destinations: &Destinations) -> Result<u8, String
 fn find_plan(summary: &Summary) -> Option<Plan> {
     let (file, set) = summary.source();
     let overrides: Vec<Override> = set.iter().map(|text| text.parse().ok()).collect::<Option<_>>()?;
-    let path = Some(Path::new(file)).filter(|path| !swarmlab::session::path::is_stream(path))?;
+    let path = Some(Path::new(file)).filter(|path| !crate::session::path::is_stream(path))?;
     scenarios::read(path, &overrides).ok()
 }
 

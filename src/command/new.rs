@@ -3,10 +3,10 @@
 use super::output;
 use super::scenarios::{Source, names};
 use crate::args::NewArgs;
+use crate::scenario::Plan;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use swarmlab::scenario::Plan;
 
 const STARTER: &str = include_str!("new/starter.toml");
 

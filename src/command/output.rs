@@ -4,13 +4,13 @@
 //! kept as `NAME~`, `NAME~2` and so on. Errors are worded to follow the file name.
 
 use super::input::read_recording;
+use crate::scenario;
+use crate::session::path::{Access, is_stream, write_atomically};
+use crate::session::{Input, RECORDING_HEAD, Recording};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
-use swarmlab::scenario;
-use swarmlab::session::path::{Access, is_stream, write_atomically};
-use swarmlab::session::{Input, RECORDING_HEAD, Recording};
 
-pub use swarmlab::report::shell_word;
+pub use crate::report::shell_word;
 
 /// Bytes of an existing file that are read to recognise its kind.
 const HEAD_BYTES: u64 = 4096;

@@ -3,10 +3,10 @@
 use super::github;
 use super::output::{self, write_error};
 use crate::args::TestArgs;
+use crate::report::{Summary, ci, html};
+use crate::scenario::Plan;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use swarmlab::report::{Summary, ci, html};
-use swarmlab::scenario::Plan;
 
 /// Where the results go.
 pub struct Destinations<'a> {

@@ -4,9 +4,9 @@ use super::results::{Destinations, json_document};
 use super::workers::Progress;
 use super::{artifacts, scenarios, write};
 use crate::args::{RunArgs, TestArgs};
+use crate::report::{RunReport, trace_lines};
+use crate::scenario::run::Options;
 use std::io::IsTerminal;
-use swarmlab::report::{RunReport, trace_lines};
-use swarmlab::scenario::run::Options;
 
 /// Events between updates of the progress bar.
 const PROGRESS_INTERVAL: u64 = 1024;

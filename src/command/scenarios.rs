@@ -3,24 +3,22 @@
 use super::input::{escapes, read_folder, read_text};
 use super::results::Destinations;
 use crate::args::TestArgs;
-use include_dir::{Dir, include_dir};
+use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::observe::nearest;
+use crate::scenario::{Override, Plan};
+use crate::session::{MAX_RECORDING_BYTES, RECORDING_HEAD, Recording};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use swarmlab::engine::limits::SCENARIO_FILE_BYTES;
-use swarmlab::observe::nearest;
-use swarmlab::scenario::{Override, Plan};
-use swarmlab::session::{MAX_RECORDING_BYTES, RECORDING_HEAD, Recording};
-
-static BUILT_IN: Dir = include_dir!("$CARGO_MANIFEST_DIR/scenarios");
 
 /// The names of the built-in scenarios.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    BUILT_IN.files().filter_map(|file| file.path().to_str()?.strip_suffix(".toml"))
+    super::embedded().scenarios().map(|(name, _)| name)
 }
 
 /// The built-in scenario of this name, unless a file has the name too.
 fn built_in(name: &Path) -> Option<&'static str> {
-    BUILT_IN.get_file(format!("{}.toml", name.to_str()?)).filter(|_| !name.is_file())?.contents_utf8()
+    let (_, text) = super::embedded().scenarios().find(|(known, _)| name.as_os_str() == *known)?;
+    (!name.is_file()).then_some(text)
 }
 
 /// Whether an argument names a scenario rather than a recording, which may end in `.toml` too.
@@ -80,13 +78,13 @@ impl Source {
 
     /// Reads a CSV file beside the scenario.
     pub fn trace(&self, name: &str) -> Result<String, String> {
-        self.file(name, swarmlab::scenario::MAX_TRACE_BYTES)
+        self.file(name, crate::scenario::MAX_TRACE_BYTES)
     }
 
     fn file(&self, name: &str, limit: u64) -> Result<String, String> {
         let Some(folder) = &self.folder else {
-            let text = BUILT_IN.get_file(name).and_then(|file| file.contents_utf8());
-            return text.map(str::to_owned).ok_or_else(|| "is not built in".into());
+            let found = super::embedded().folder("scenarios").find(|(path, _)| Path::new(path) == Path::new(name));
+            return found.map(|(_, text)| text.to_owned()).ok_or_else(|| "is not built in".into());
         };
         if escapes(folder, &folder.join(name)) {
             return Err("links to a file outside the scenario's folder; copy the file into the folder".into());

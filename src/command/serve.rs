@@ -14,6 +14,8 @@ mod simulation;
 
 use super::autosave::Autosave;
 use crate::args::ServeArgs;
+use crate::report::shell_word;
+use crate::session::Session;
 use listener::Endpoints;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use simulation::Simulation;
@@ -21,8 +23,6 @@ use std::process::{Child, Command, ExitStatus};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
-use swarmlab::report::shell_word;
-use swarmlab::session::Session;
 
 /// How long the command may keep using the server after Ctrl-C, for example to clean up.
 const GRACE_PERIOD: Duration = Duration::from_secs(5);

@@ -6,11 +6,11 @@ use super::results::{Destinations, sweep_json};
 use super::workers::{INTERRUPTED, Next, Workers, catch_panic};
 use super::{artifacts, scenarios};
 use crate::args::SweepArgs;
+use crate::report::Summary;
+use crate::report::sweep::SeedSelection;
+use crate::scenario::Plan;
+use crate::scenario::sweep::Trial;
 use journal::Journal;
-use swarmlab::report::Summary;
-use swarmlab::report::sweep::SeedSelection;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::sweep::Trial;
 
 /// Sweeps the scenarios in order. The worst outcome is the exit status.
 pub fn sweep(args: &SweepArgs) -> u8 {

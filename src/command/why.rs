@@ -3,11 +3,11 @@
 
 use crate::args::WhyArgs;
 use crate::command::scenarios::load_with;
+use crate::engine::Time;
+use crate::observe::why::{Error, Explanation};
+use crate::scenario::run::Options;
+use crate::session::{MAX_RECORDING_BYTES, Recording, Timeline};
 use std::path::Path;
-use swarmlab::engine::Time;
-use swarmlab::observe::why::{Error, Explanation};
-use swarmlab::scenario::run::Options;
-use swarmlab::session::{MAX_RECORDING_BYTES, Recording, Timeline};
 
 /// Returns 0 if the subject was explained, 1 if it is unknown, and 2 if the file is invalid.
 pub fn why(args: &WhyArgs) -> u8 {

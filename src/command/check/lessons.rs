@@ -1,9 +1,9 @@
 //! Plays the lessons of a course in parallel, and prints what their solutions and detours reveal.
 
 use crate::command::workers::{INTERRUPTED, Next, Workers};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::trial::{DetourReport, Finding, try_detours, validate};
-use swarmlab::lesson::{Entry, FileErrors, LessonText, Problem, Sources, TranslatedCourse};
+use crate::i18n::Locale;
+use crate::lesson::trial::{DetourReport, Finding, try_detours, validate};
+use crate::lesson::{Entry, FileErrors, LessonText, Problem, Sources, TranslatedCourse};
 
 /// A course whose files have been read.
 pub struct Loaded<'a> {

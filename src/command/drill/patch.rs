@@ -4,8 +4,8 @@ use super::portable;
 use crate::command::input::read_text;
 use crate::command::output::{self, shell_word};
 use crate::command::results::{is_stdout, write_output};
+use crate::drill::Report;
 use std::path::{Path, PathBuf};
-use swarmlab::drill::Report;
 
 const MAX_PATCH_BYTES: u64 = 16 << 20;
 

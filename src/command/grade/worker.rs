@@ -3,13 +3,13 @@
 
 use crate::args::GradeArgs;
 use crate::command::read_text;
+use crate::lesson::grade::{Attempt, Grader};
+use crate::lesson::{Claim, Course};
+use crate::session::{MAX_RECORDING_BYTES, Recording};
 use std::io::Write;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
-use swarmlab::lesson::grade::{Attempt, Grader};
-use swarmlab::lesson::{Claim, Course};
-use swarmlab::session::{MAX_RECORDING_BYTES, Recording};
 
 /// Maximum resident memory of a worker. Only Linux reports it.
 const MAX_MEMORY_MIB: u64 = 1024;

@@ -7,13 +7,13 @@ use crate::args::{IncidentArgs, PresentArgs};
 use crate::command::autosave::Autosave;
 use crate::command::output::{create_parent, is_toml, shell_word};
 use crate::command::{lesson, play, shell};
+use crate::i18n::Locale;
+use crate::lesson::grade::personal_seed;
+use crate::lesson::incident::{Catalogue, Exercise, Request};
+use crate::lesson::{Notice, Phase, Sources};
+use crate::session::Recording;
+use crate::session::path::lessons_folder;
 use std::path::Path;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::personal_seed;
-use swarmlab::lesson::incident::{Catalogue, Exercise, Request};
-use swarmlab::lesson::{Notice, Phase, Sources};
-use swarmlab::session::Recording;
-use swarmlab::session::path::lessons_folder;
 
 /// Random seeds are below this, so that they are easy to pass on.
 const RANDOM_SEEDS: u64 = 100_000;

@@ -3,9 +3,9 @@
 use crate::command::autosave::stored_lesson;
 use crate::command::input::read_recording;
 use crate::command::output::backups;
+use crate::lesson::{Claim, Lesson, NOTE_PREFIX};
+use crate::session::{Input, Recording};
 use std::path::Path;
-use swarmlab::lesson::{Claim, Lesson, NOTE_PREFIX};
-use swarmlab::session::{Input, Recording};
 
 /// What identifies the attempts at one lesson or kind of incident.
 #[derive(Clone, Copy)]

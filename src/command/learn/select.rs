@@ -1,13 +1,11 @@
 //! Lists lessons and finds one in the local or the built-in course.
 
 use crate::command::{autosave, lesson};
+use crate::i18n::Locale;
+use crate::lesson::progress::State;
+use crate::lesson::{Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Sources, TranslatedCourse};
 use std::io::{BufRead, IsTerminal};
 use std::sync::Arc;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::progress::State;
-use swarmlab::lesson::{
-    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Sources, TranslatedCourse,
-};
 
 /// A lesson that is ready to be opened.
 pub struct Selected {

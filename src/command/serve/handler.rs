@@ -4,14 +4,14 @@ use super::connection::IDLE_TIMEOUT;
 use super::exec::Instances;
 use super::reply::{HttpError, Reply, Response};
 use super::simulation::{Job, Work};
+use crate::docker::ApiCall;
+use crate::engine::Duration;
+use crate::net::HostId;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::body::Incoming;
 use hyper::{HeaderMap, Request};
 use serde_json::Value;
 use std::sync::{Arc, mpsc};
-use swarmlab::docker::ApiCall;
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
 
 /// A request must fit in one input of the lab shell.
 const MAX_BODY_BYTES: usize = 1_000_000;

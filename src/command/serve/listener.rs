@@ -3,11 +3,11 @@
 use super::handler::{Peer, Server};
 use super::{PORT_VARIABLE, connection};
 use crate::args::ServeArgs;
+use crate::net::HostId;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use swarmlab::net::HostId;
 
 /// The pause after a failed `accept`, which usually means that no file descriptor is free.
 const ACCEPT_RETRY: Duration = Duration::from_millis(50);

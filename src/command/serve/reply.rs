@@ -1,5 +1,6 @@
 //! Turns the output of a job into an HTTP response.
 
+use crate::docker::{BodyFormat, ResponsePart};
 use http_body_util::{Either, Full};
 use hyper::body::{Body, Bytes, Frame};
 use hyper::header::HeaderValue;
@@ -9,7 +10,6 @@ use serde_json::{Value, json};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
-use swarmlab::docker::{BodyFormat, ResponsePart};
 use tokio::sync::mpsc::Receiver;
 
 pub type Response = hyper::Response<Either<Full<Bytes>, Reply>>;

@@ -1,14 +1,14 @@
 //! Runs jobs on the session's terminals and ties its clock to the real one.
 
 use crate::command::autosave::Autosave;
+use crate::docker::{ApiCall, BodyFormat, ResponsePart};
+use crate::engine::{Duration, Time};
+use crate::net::HostId;
+use crate::session::{MAX_RECORDING_BYTES, Session, Stop, TerminalId};
+use crate::swarm::api::time::EPOCH_UNIX_SECONDS;
 use serde_json::json;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration as RealDuration, Instant, UNIX_EPOCH};
-use swarmlab::docker::{ApiCall, BodyFormat, ResponsePart};
-use swarmlab::engine::{Duration, Time};
-use swarmlab::net::HostId;
-use swarmlab::session::{MAX_RECORDING_BYTES, Session, Stop, TerminalId};
-use swarmlab::swarm::api::time::EPOCH_UNIX_SECONDS;
 use tokio::sync::mpsc::Sender;
 
 /// Maximum real time that the simulation runs or sleeps before serving clients again.

@@ -1,8 +1,8 @@
 //! The real-time clock that paces the interactive shell. Simulations never read it.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits by the real clock")]
 
+use crate::engine::Duration;
 use std::time::{Duration as RealDuration, Instant};
-use swarmlab::engine::Duration;
 
 /// Interval between output updates of a running command.
 const FRAME: RealDuration = RealDuration::from_millis(20);

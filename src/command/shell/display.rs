@@ -2,10 +2,10 @@
 
 use super::ShellFrontend;
 use crate::command::printable;
+use crate::session::Chunk;
 use regex::Regex;
 use std::io::Write;
 use std::sync::LazyLock;
-use swarmlab::session::Chunk;
 
 /// Removes and returns an unterminated last line, which is the prompt of a command that reads input.
 pub(super) fn last_line(output: &mut [Chunk]) -> String {

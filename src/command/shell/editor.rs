@@ -2,9 +2,9 @@
 
 use super::ShellFrontend;
 use crate::command::input::read;
+use crate::session::{EditRequest, EditorNotice, FileCheck, MAX_EDIT_BYTES};
 use std::path::Path;
 use std::process::Command;
-use swarmlab::session::{EditRequest, EditorNotice, FileCheck, MAX_EDIT_BYTES};
 
 /// Used when neither `VISUAL` nor `EDITOR` is set.
 const DEFAULT_EDITOR: &str = if cfg!(windows) { "notepad" } else { "vi" };

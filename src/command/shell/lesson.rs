@@ -2,10 +2,10 @@
 //! command.
 
 use super::{Autosave, ShellFrontend, Terminal};
+use crate::engine::Time;
+use crate::lesson::{InputResult, LessonPresenter};
+use crate::session::{EnterOutcome, Stop, Timeline, TravelError};
 use std::io::IsTerminal;
-use swarmlab::engine::Time;
-use swarmlab::lesson::{InputResult, LessonPresenter};
-use swarmlab::session::{EnterOutcome, Stop, Timeline, TravelError};
 
 /// Runs a lesson on a terminal or on piped input. Returns the exit status and the lesson's final state.
 pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, autosave: Autosave) -> (u8, LessonPresenter) {

@@ -6,6 +6,11 @@
 
 mod keys;
 
+use crate::net::HostId;
+use crate::session::history::MAX_ENTRIES;
+use crate::session::path::HistoryFile;
+use crate::session::shell::is_complete;
+use crate::session::{Prompt, Session};
 use crossterm::event::{self, DisableBracketedPaste, Event, KeyCode, KeyModifiers};
 use crossterm::{cursor, execute, terminal};
 use keys::{DETACH, EndOfLineHinter, KeyHandler};
@@ -20,11 +25,6 @@ use std::borrow::Cow;
 use std::io::IsTerminal;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
-use swarmlab::net::HostId;
-use swarmlab::session::history::MAX_ENTRIES;
-use swarmlab::session::path::HistoryFile;
-use swarmlab::session::shell::is_complete;
-use swarmlab::session::{Prompt, Session};
 
 /// Interval between checks for a termination signal while reading hidden input.
 const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_millis(100);
@@ -375,7 +375,7 @@ impl Completer for SessionCompleter {
         let (Some((session, host)), Some(text)) = (&*completion_source, line.get(..cursor)) else { return Vec::new() };
         let completions = session.complete(*host, text);
         let span = Span::new(completions.start, cursor);
-        let suggestion = |found: swarmlab::docker::Completion| Suggestion {
+        let suggestion = |found: crate::docker::Completion| Suggestion {
             // No space after a word that needs a continuation.
             append_whitespace: !found.word.ends_with(['=', '.']),
             value: found.word,

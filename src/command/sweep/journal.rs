@@ -5,12 +5,12 @@
 
 use crate::args::SweepArgs;
 use crate::command::results::{Destinations, is_stdout};
+use crate::scenario::sweep::{Trial, digest};
+use crate::session::path::is_stream;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
-use swarmlab::scenario::sweep::{Trial, digest};
-use swarmlab::session::path::is_stream;
 
 const HEADER: &str = "swarmlab sweep journal 1";
 

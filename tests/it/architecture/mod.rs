@@ -12,6 +12,7 @@ use std::path::Path;
 
 /// The layer of each top-level module. A module may use only lower layers, except as listed in [`ALLOWED`].
 const LAYERS: &[(&str, i32)] = &[
+    ("embedded", -1),
     ("memo", -1),
     ("i18n", -1),
     ("markup", 0),
@@ -31,28 +32,23 @@ const LAYERS: &[(&str, i32)] = &[
     ("drill", 6),
     ("tui", 6),
     ("compat", 7),
-    ("main", 7),
     ("args", 7),
+    ("browser", 7),
     ("command", 7),
-    ("lib", 7),
+    ("lib", 8),
+    ("main", 8),
 ];
 
 /// Permitted dependencies within a layer.
-const ALLOWED: &[(&str, &str)] = &[
-    ("net", "engine"),
-    ("shell", "engine"),
-    ("predicate", "observe"),
-    ("command", "args"),
-    ("main", "args"),
-    ("main", "command"),
-];
+const ALLOWED: &[(&str, &str)] =
+    &[("net", "engine"), ("shell", "engine"), ("predicate", "observe"), ("command", "args")];
 
 /// Files longer than [`MAX_LINES`] lines, each with its reason.
 const LONG_FILES: &[(&str, &str)] = &[];
 const MAX_LINES: usize = 600;
 
 /// The files that may use the operating system.
-const IO_FILES: &[&str] = &["main.rs", "args.rs", "command.rs", "command/", "session/path.rs", "tui/terminal.rs"];
+const IO_FILES: &[&str] = &["args.rs", "command.rs", "command/", "session/path.rs", "tui/terminal.rs"];
 
 struct Source {
     /// Path relative to `src/`.
@@ -195,8 +191,6 @@ fn modules_depend_only_on_lower_layers() {
             continue;
         };
         for (number, line) in source.code() {
-            // The binary is a separate crate and imports the library by name.
-            let line = line.replace("swarmlab::", "crate::");
             for used in modules_named(&line) {
                 let Some(&used_layer) = layers.get(used.as_str()) else { continue };
                 let same = used == module;

@@ -1,19 +1,15 @@
 //! The WebAssembly interface of swarmlab: one JSON request in, one JSON reply out.
 //!
-//! `web/src/workers/simulator.ts` is the caller, and `web/src/protocol.ts` has the same types in TypeScript. An interface this
-//! narrow needs no binding generator, so cargo alone builds it.
+//! `web/src/workers/simulator.ts` is the caller. An interface this narrow needs no binding generator, so cargo alone builds it.
 
 #![cfg(target_arch = "wasm32")]
 
-mod app;
-mod content;
-mod courses;
-mod drill;
-mod open;
-mod protocol;
-mod running;
-
+use include_dir::{Dir, include_dir};
 use std::cell::RefCell;
+use swarmlab::Browser;
+
+static LESSONS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../lessons");
+static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 
 #[link(wasm_import_module = "host")]
 unsafe extern "C" {
@@ -27,10 +23,18 @@ unsafe extern "C" {
 
 thread_local! {
     static REQUEST: RefCell<Vec<u8>> = RefCell::default();
-    static APP: RefCell<app::App> = {
+    static BROWSER: RefCell<Browser> = {
         std::panic::set_hook(Box::new(|panic| send(&panic.to_string())));
-        RefCell::default()
+        let files = [files("lessons", &LESSONS), files("scenarios", &SCENARIOS)].concat();
+        RefCell::new(Browser::new(files, || now(), |verifying, done, total| progress(verifying, done, total)))
     };
+}
+
+/// The text files in `folder` and below, with `prefix` before their paths.
+fn files(prefix: &str, folder: &'static Dir) -> Vec<(String, &'static str)> {
+    let here =
+        folder.files().filter_map(|file| Some((format!("{prefix}/{}", file.path().to_str()?), file.contents_utf8()?)));
+    here.chain(folder.dirs().flat_map(|folder| files(prefix, folder))).collect()
 }
 
 fn send(text: &str) {
@@ -49,7 +53,5 @@ extern "C" fn reserve(length: usize) -> *mut u8 {
 /// Handles the request, and passes the reply to `output`.
 #[unsafe(no_mangle)]
 extern "C" fn handle() {
-    let request = serde_json::from_slice(&REQUEST.take()).map_err(|error| protocol::Problem::new("bad_request", error));
-    let reply = request.and_then(|request| APP.with_borrow_mut(|app| app.handle(request)));
-    send(&serde_json::json!(reply).to_string());
+    send(&BROWSER.with_borrow_mut(|browser| browser.handle(&REQUEST.take())));
 }

@@ -2,9 +2,9 @@
 
 use crate::args::IncidentArgs;
 use crate::command::workers::{INTERRUPTED, Next, Workers};
+use crate::lesson::incident::{self, Catalogue, MAX_LEVEL, Request};
+use crate::scenario::sweep::Seeds;
 use std::collections::BTreeMap;
-use swarmlab::lesson::incident::{self, Catalogue, MAX_LEVEL, Request};
-use swarmlab::scenario::sweep::Seeds;
 
 /// Returns 0 if every incident is sound, and 1 if not.
 pub(super) fn verify(catalogue: &Catalogue, args: &IncidentArgs, seeds: Seeds) -> Result<u8, String> {

@@ -1,17 +1,13 @@
 //! The built-in course and the user's own. Parsing every lesson's conditions would delay the first screen, so a lesson
 //! is parsed when it is opened.
 
-use crate::content::sources;
-use crate::protocol::Problem;
-use include_dir::{Dir, include_dir};
+use super::protocol::Problem;
+use crate::i18n::Locale;
+use crate::lesson::incident::Catalogue;
+use crate::lesson::{Entry, FileErrors, Lesson, Sources, TranslatedCourse, Words};
 use serde_json::{Value, json};
-use std::cell::{LazyCell, OnceCell};
+use std::cell::OnceCell;
 use std::sync::Arc;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::incident::Catalogue;
-use swarmlab::lesson::{Entry, FileErrors, Lesson, Sources, TranslatedCourse, Words};
-
-static LESSONS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../lessons");
 
 struct Course {
     sources: Sources,
@@ -42,7 +38,7 @@ fn read_part(sources: &Sources, folder: &str) -> TranslatedCourse {
 /// As on the command line, the user's course takes precedence over the built-in one.
 pub struct Courses {
     custom: Option<Course>,
-    built_in: LazyCell<Course>,
+    built_in: Course,
 }
 
 pub struct Found<'a> {
@@ -54,13 +50,11 @@ pub struct Found<'a> {
     pub next: Option<&'a str>,
 }
 
-impl Default for Courses {
-    fn default() -> Self {
-        Self { custom: None, built_in: LazyCell::new(|| Course::new(sources(&LESSONS))) }
-    }
-}
-
 impl Courses {
+    pub fn new(built_in: Sources) -> Self {
+        Self { custom: None, built_in: Course::new(built_in) }
+    }
+
     pub fn has_custom(&self) -> bool {
         self.custom.is_some()
     }
@@ -95,7 +89,7 @@ impl Courses {
     /// Finds a lesson by number or id.
     pub fn find(&self, name: &str, locale: Locale) -> Option<Found<'_>> {
         let custom = self.custom.as_ref().filter(|course| course.outline.find(name).is_some());
-        let course = custom.unwrap_or_else(|| &self.built_in);
+        let course = custom.unwrap_or(&self.built_in);
         let (index, listed) = course.outline.find(name)?;
         let parsed = course.parsed[index].get_or_init(|| read_part(&course.sources, &listed.folder));
         let (entry, later) = parsed.lessons[index..].split_first()?;
@@ -106,7 +100,7 @@ impl Courses {
 
     /// The lessons that the start page lists.
     pub fn list(&self, locale: Locale) -> Value {
-        let course = self.custom.as_ref().unwrap_or_else(|| &self.built_in);
+        let course = self.custom.as_ref().unwrap_or(&self.built_in);
         let describe = |(index, entry): (usize, &Entry)| {
             let minutes = course.file(entry, "lesson")?.get("minutes")?.as_integer()?;
             let mut locales = [locale, Locale::ENGLISH].into_iter().chain(Locale::all());

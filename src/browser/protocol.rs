@@ -1,9 +1,9 @@
 //! The requests of the page, and the form of errors.
 
-use crate::drill::DrillRequest;
+use super::drill::DrillRequest;
+use crate::lesson::Sources;
+use crate::tui::{DiagramInput, DiagramSubject, PaneInput};
 use serde::{Deserialize, Serialize};
-use swarmlab::lesson::Sources;
-use swarmlab::tui::{DiagramInput, DiagramSubject, PaneInput};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -1,13 +1,14 @@
 //! Runs a drill, as `swarmlab drill` does with its default options.
 
-use crate::protocol::Problem;
+use super::Progress;
+use super::protocol::Problem;
+use crate::drill::{Drill, Experiment, Measurement, Options, Report};
+use crate::lesson::Sources;
+use crate::report::shell_word;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
-use swarmlab::drill::{Drill, Experiment, Measurement, Options, Report};
-use swarmlab::lesson::Sources;
-use swarmlab::report::shell_word;
 
 #[derive(Deserialize)]
 pub struct DrillRequest {
@@ -20,7 +21,7 @@ pub struct DrillRequest {
     seeds: u8,
 }
 
-pub fn run(request: DrillRequest) -> Result<Value, Problem> {
+pub fn run(request: DrillRequest, progress: Progress) -> Result<Value, Problem> {
     let mut options = Options::default();
     (options.name, options.directory) = ("app".into(), "/".into());
     (options.files, options.variables) = (vec![request.path], variables(&request.variables)?);
@@ -36,12 +37,12 @@ pub fn run(request: DrillRequest) -> Result<Value, Problem> {
     let seeds = fixed_seed.map_or(1..=u64::from(request.seeds.max(1)), |seed| seed..=seed);
     let runs: Vec<_> = drill.experiments.iter().flat_map(|it| seeds.clone().map(move |seed| (it, seed))).collect();
     let mut report = Report::new(&drill);
-    for ((experiment, seed), measurement) in runs.iter().zip(run_all(false, &runs)) {
+    for ((experiment, seed), measurement) in runs.iter().zip(run_all(false, &runs, progress)) {
         let command =
             format!("swarmlab drill {} --play {} --seed {seed}", shell_word(&options.files[0]), experiment.name);
         report.add(experiment, &measurement, &command);
     }
-    report.verify_fixes(&options, &read, &|_, runs| Ok(run_all(true, runs))).map_err(failed)?;
+    report.verify_fixes(&options, &read, &|_, runs| Ok(run_all(true, runs, progress))).map_err(failed)?;
 
     let starts = drill.experiments.iter().map(|it| (it.name.clone(), it.start.to_string().into()));
     Ok(json!({
@@ -53,9 +54,9 @@ pub fn run(request: DrillRequest) -> Result<Value, Problem> {
     }))
 }
 
-fn run_all(verifying: bool, runs: &[(&Experiment, u64)]) -> Vec<Measurement> {
+fn run_all(verifying: bool, runs: &[(&Experiment, u64)], progress: Progress) -> Vec<Measurement> {
     let run = |(done, (experiment, seed)): (usize, &(&Experiment, u64))| {
-        crate::progress(verifying, done, runs.len());
+        progress(verifying, done, runs.len());
         experiment.run(*seed)
     };
     runs.iter().enumerate().map(run).collect()

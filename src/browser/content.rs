@@ -1,18 +1,11 @@
 //! Scenarios, and the sets of files that stand in for folders.
 
-use crate::protocol::Problem;
-use include_dir::{Dir, include_dir};
+use super::protocol::Problem;
+use crate::embedded::Embedded;
+use crate::lesson::Sources;
+use crate::scenario::Plan;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use swarmlab::lesson::Sources;
-use swarmlab::scenario::Plan;
-
-static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
-
-pub fn sources(folder: &Dir) -> Sources {
-    let files = folder.files().filter_map(|file| Some((file.path().to_str()?.into(), file.contents_utf8()?.into())));
-    files.chain(folder.dirs().flat_map(sources)).collect()
-}
 
 /// The file at `path` with an empty name, or the files in that folder with their relative paths.
 pub fn lookup<T: Clone>(files: &BTreeMap<String, T>, path: &str) -> Vec<(String, T)> {
@@ -25,18 +18,17 @@ pub fn lookup<T: Clone>(files: &BTreeMap<String, T>, path: &str) -> Vec<(String,
 }
 
 /// The scenarios that the start page lists.
-pub fn list_scenarios() -> Value {
-    Value::from_iter(SCENARIOS.files().filter_map(|file| {
-        let name = file.path().to_str()?.strip_suffix(".toml")?;
-        let table: toml::Table = file.contents_utf8()?.parse().ok()?;
+pub fn list_scenarios(embedded: &Embedded) -> Value {
+    Value::from_iter(embedded.scenarios().filter_map(|(name, text)| {
+        let table: toml::Table = text.parse().ok()?;
         Some(json!({ "name": name, "about": table.get("about").and_then(toml::Value::as_str).unwrap_or_default() }))
     }))
 }
 
 /// Reads a built-in scenario, or one of `files`.
-pub fn scenario(name: &str, files: Option<Sources>) -> Result<Plan, Problem> {
+pub fn scenario(name: &str, files: Option<Sources>, embedded: &Embedded) -> Result<Plan, Problem> {
     let path = if files.is_some() { name.to_owned() } else { format!("{name}.toml") };
-    let files = files.unwrap_or_else(|| sources(&SCENARIOS));
+    let files = files.unwrap_or_else(|| embedded.sources("scenarios"));
     let text = files.get(&path).ok_or_else(|| Problem::new("unknown_scenario", name))?;
     let missing = "is missing or is not UTF-8 text; open it together with the scenario";
     let read = |name: &str| files.get(name.trim_start_matches("./")).cloned().ok_or_else(|| missing.to_owned());

@@ -1,21 +1,22 @@
 //! Builds the lab that a link, a file or a saved recording describes.
 
-use crate::content;
-use crate::courses::{Courses, Found};
-use crate::protocol::{Problem, Source, Target};
-use swarmlab::engine::{Duration, Time};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::personal_seed;
-use swarmlab::lesson::incident::{self, Exercise};
-use swarmlab::lesson::{Attempt, Claim, LessonPresenter, Sources};
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::{Recording, Timeline};
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::Action;
-use swarmlab::tui::messages::Messages;
-use swarmlab::tui::view::VIEWS;
-use swarmlab::tui::{Lab, Sandbox};
+use super::content;
+use super::courses::{Courses, Found};
+use super::protocol::{Problem, Source, Target};
+use crate::embedded::Embedded;
+use crate::engine::{Duration, Time};
+use crate::i18n::Locale;
+use crate::lesson::grade::personal_seed;
+use crate::lesson::incident::{self, Exercise};
+use crate::lesson::{Attempt, Claim, LessonPresenter, Sources};
+use crate::scenario::Plan;
+use crate::scenario::run::Options;
+use crate::session::{Recording, Timeline};
+use crate::tui::config::Config;
+use crate::tui::keymap::Action;
+use crate::tui::messages::Messages;
+use crate::tui::view::VIEWS;
+use crate::tui::{Lab, Sandbox};
 
 /// A timeline, its lesson, and warnings for the user.
 type Loaded = (Timeline, Option<LessonPresenter>, Vec<Problem>);
@@ -24,6 +25,7 @@ type Loaded = (Timeline, Option<LessonPresenter>, Vec<Problem>);
 pub fn lab(
     target: Target,
     history: Vec<String>,
+    embedded: &Embedded,
     courses: &Courses,
     locale: Locale,
 ) -> Result<(Lab, Vec<Problem>), Problem> {
@@ -47,7 +49,7 @@ pub fn lab(
         }
         Source::Scenario { name, files } => {
             at.get_or_insert(Duration::ZERO);
-            let plan = scenario.insert(content::scenario(&name, files)?);
+            let plan = scenario.insert(content::scenario(&name, files, embedded)?);
             replay(&run(plan, seed)?, courses, locale)?
         }
         _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),
@@ -85,11 +87,7 @@ pub fn lab(
     Ok((lab, warnings))
 }
 
-pub fn run_scenario(name: &str, files: Option<Sources>, seed: Option<String>) -> Result<Recording, Problem> {
-    run(&content::scenario(name, files)?, seed)
-}
-
-fn run(plan: &Plan, seed: Option<String>) -> Result<Recording, Problem> {
+pub fn run(plan: &Plan, seed: Option<String>) -> Result<Recording, Problem> {
     let options = Options { seed: parse_seed(seed)?, ..Options::default() };
     Ok(plan.run(&options).session.recording())
 }

@@ -1,21 +1,21 @@
 //! An open lab: applies the page's input, and answers with what to draw, save and download.
 
-use crate::content::lookup;
-use crate::protocol::{Input, Problem};
+use super::content::lookup;
+use super::protocol::{Input, Problem};
+use crate::docker::TERMINAL;
+use crate::engine::Time;
+use crate::lesson::progress::Progress;
+use crate::lesson::{LessonPresenter, Phase};
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use crate::tui::keymap::{self, Action};
+use crate::tui::{Lab, TerminalAction, export};
+use crate::{scenario, session};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
-use swarmlab::docker::TERMINAL;
-use swarmlab::engine::Time;
-use swarmlab::lesson::progress::Progress;
-use swarmlab::lesson::{LessonPresenter, Phase};
-use swarmlab::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use swarmlab::tui::keymap::{self, Action};
-use swarmlab::tui::{Lab, TerminalAction, export};
-use swarmlab::{scenario, session};
 
 /// Real milliseconds that one tick may spend simulating.
 const TICK_BUDGET: f64 = 30.0;
@@ -48,6 +48,8 @@ impl SaveMarker {
 
 pub struct Running {
     pub lab: Lab,
+    /// Milliseconds on a monotonic clock.
+    now: fn() -> f64,
     area: Rect,
     /// In graphical mode, the panes as they were last sent.
     panes: Option<Map<String, Value>>,
@@ -57,8 +59,8 @@ pub struct Running {
 }
 
 impl Running {
-    pub fn new(lab: Lab) -> Self {
-        Self { saved: SaveMarker::of(&lab), lab, area: Rect::default(), panes: None, uploads: BTreeMap::new() }
+    pub fn new(lab: Lab, now: fn() -> f64) -> Self {
+        Self { saved: SaveMarker::of(&lab), lab, now, area: Rect::default(), panes: None, uploads: BTreeMap::new() }
     }
 
     pub fn handle(&mut self, input: Input) -> Result<Value, Problem> {
@@ -106,8 +108,8 @@ impl Running {
                 lab.resize(width, height);
             }
             Input::Tick(elapsed) => {
-                let deadline = crate::now() + TICK_BUDGET;
-                lab.advance(Duration::from_millis(elapsed), &|| crate::now() < deadline);
+                let deadline = (self.now)() + TICK_BUDGET;
+                lab.advance(Duration::from_millis(elapsed), &|| (self.now)() < deadline);
             }
             Input::Upload(_) if lab.timeline().is_past() => return Err(Problem::new("upload_in_past", "")),
             Input::Upload(files) => {

@@ -1,0 +1,95 @@
+//! The library's side of the web lab: one JSON request in, one JSON reply out.
+//!
+//! `web/wasm` exports it from WebAssembly, and `web/src/protocol.ts` has the same types in TypeScript.
+
+mod content;
+mod courses;
+mod drill;
+mod open;
+mod protocol;
+mod running;
+
+use crate::embedded::Embedded;
+use crate::i18n::Locale;
+use crate::lesson::Claim;
+use content::list_scenarios;
+use courses::Courses;
+use protocol::{Problem, Request};
+use running::Running;
+use serde_json::{Value, json};
+
+/// Reports whether a drill is verifying fixes, how many runs of its current batch are done, and their total.
+type Progress = fn(bool, usize, usize);
+
+/// The simulator behind the web lab. Its requests and replies belong to the page of the same version, and may change.
+pub struct Browser {
+    embedded: Embedded,
+    now: fn() -> f64,
+    progress: Progress,
+    locale: Locale,
+    courses: Courses,
+    running: Option<Running>,
+}
+
+impl Browser {
+    /// `files` are the built-in lessons and scenarios, by their paths in the repository. `now` reads a monotonic clock in
+    /// milliseconds. `progress` is called during a drill with whether it is verifying fixes, the runs done and their total.
+    pub fn new(files: Vec<(String, &'static str)>, now: fn() -> f64, progress: fn(bool, usize, usize)) -> Self {
+        let embedded = Embedded::new(files);
+        let courses = Courses::new(embedded.sources("lessons"));
+        Self { embedded, now, progress, locale: Locale::default(), courses, running: None }
+    }
+
+    /// Answers a JSON request with `{"Ok": ...}` or `{"Err": ...}`.
+    pub fn handle(&mut self, request: &[u8]) -> String {
+        let request = serde_json::from_slice(request).map_err(|error| Problem::new("bad_request", error));
+        json!(request.and_then(|request| self.dispatch(request))).to_string()
+    }
+
+    fn dispatch(&mut self, request: Request) -> Result<Value, Problem> {
+        Ok(match request {
+            Request::Locale(code) => {
+                self.set_locale(Locale::find(&code).unwrap_or_default());
+                Value::Null
+            }
+            Request::Course(sources) => self.courses.set_custom(sources)?.into(),
+            Request::Catalogue => json!({
+                "custom": self.courses.has_custom(),
+                "lessons": self.courses.list(self.locale),
+                "scenarios": list_scenarios(&self.embedded),
+            }),
+            Request::Open { target, history } => {
+                let (lab, warnings) = open::lab(target, history, &self.embedded, &self.courses, self.locale)?;
+                let recording = lab.timeline().recording();
+                let lesson = lab.lesson().and(Claim::of(&recording)).map(|(_, claim)| {
+                    let next = self.courses.find(&claim.id, self.locale).and_then(|found| found.next);
+                    json!({ "id": claim.id, "student": claim.student(&recording), "next": next })
+                });
+                let needs_terminal = lab.needs_terminal();
+                self.running = Some(Running::new(lab, self.now));
+                json!({ "lesson": lesson, "warnings": warnings, "needsTerminal": needs_terminal })
+            }
+            Request::Input(input) => self.running()?.handle(input)?,
+            Request::Snapshot => self.running()?.snapshot(),
+            Request::Menu(subject) => json!(self.running()?.lab.diagram_menu(&subject)),
+            Request::Drill(request) => drill::run(request, self.progress)?,
+            Request::Fingerprint { name, seed } => {
+                let recording = open::run(&content::scenario(&name, None, &self.embedded)?, seed)?;
+                recording.fingerprint.map(|fingerprint| fingerprint.to_string()).into()
+            }
+        })
+    }
+
+    fn running(&mut self) -> Result<&mut Running, Problem> {
+        self.running.as_mut().ok_or_else(|| Problem::new("bad_request", "no lab is open"))
+    }
+
+    fn set_locale(&mut self, locale: Locale) {
+        self.locale = locale;
+        let Some(Running { lab, .. }) = &mut self.running else { return };
+        lab.set_locale(locale);
+        if let Some(found) = lab.lesson().and_then(|teller| self.courses.find(&teller.guide.flow.lesson.id, locale)) {
+            lab.translate_lesson(found.words.clone());
+        }
+    }
+}
