@@ -46,10 +46,11 @@ pub use self::{
 #[allow(deprecated)]
 pub use crate::compat::phrases::{Phrases, phrases};
 pub use crate::scenario::{Problem, ScenarioErrors as FileErrors};
+pub use crate::session::directive::NOTE_PREFIX;
 pub use attempt::Attempt;
 pub use course::{Course, Entry, Misconception, Path, Points, Term};
 pub use evaluation::{PredictionOutcome, StepEvaluator};
-pub use flow::{Answer, Flow, NOTE_PREFIX, Phase, StepRecord};
+pub use flow::{Answer, Flow, Phase, StepRecord};
 pub use guide::Guide;
 pub use input::other_layout;
 pub use line::Line;

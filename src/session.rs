@@ -11,6 +11,7 @@ mod command_log;
 mod complete;
 mod decision;
 mod diagnosis;
+pub(crate) mod directive;
 mod failures;
 mod files;
 mod firewall;
@@ -43,6 +44,7 @@ pub use crate::compat::shell::is_reading;
 pub(crate) use crate::shell::Transcript;
 pub use command_log::CompletedCommand;
 pub use complete::Completions;
+pub(crate) use directive::{Directive, Marker};
 pub(crate) use failures::FailedCommand;
 use interpreter::editor::EDITORS;
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
@@ -56,7 +58,6 @@ pub use recording::{
 };
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
-pub(crate) use restriction::{RELEASE, RESTRICT};
 pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
@@ -290,6 +291,21 @@ impl Session {
 
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
+        match Directive::parse(text) {
+            Some(Directive::Restrict) => self.start_lines(id, &Marker::PlainNote.append_to(text)),
+            _ => self.start_lines(id, text),
+        }
+    }
+
+    /// Types lines from a lesson's setup or a recording. They may start a restriction, and may not access real files.
+    pub(crate) fn type_stored_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
+        self.distrust_next_line(id);
+        shell::check_syntax(text)?;
+        self.start_lines(id, text);
+        Ok(())
+    }
+
+    fn start_lines(&mut self, id: TerminalId, text: &str) {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
         self.update_restriction(id, text);

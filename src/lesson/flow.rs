@@ -8,11 +8,8 @@ use super::keep::{Inventory, Keep, Loss};
 use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::Time;
 use crate::observe::WorldView;
-use crate::session::{Input, Session, TerminalId};
+use crate::session::{Directive, Input, Session, TerminalId};
 use std::sync::Arc;
-
-/// The prefix of the notes that record lesson actions.
-pub const NOTE_PREFIX: &str = "note lesson:";
 
 /// The student's current phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -201,10 +198,8 @@ impl Flow {
                 // Evaluate the state so far before applying this input.
                 self.evaluate(session);
                 let due = self.pending_fault.take();
-                match text.strip_prefix(NOTE_PREFIX) {
-                    Some(words) if due.is_none() => {
-                        self.apply_note(&words.split_whitespace().collect::<Vec<_>>(), session)
-                    }
+                match Directive::parse(text) {
+                    Some(directive) if due.is_none() => self.apply(directive, session),
                     None if due.as_deref() == Some(text) => {}
                     _ => {
                         self.foul.get_or_insert_with(|| text.clone());
@@ -267,23 +262,25 @@ impl Flow {
         }
     }
 
-    fn apply_note(&mut self, words: &[&str], session: &Session) {
-        match (words, self.phase) {
-            (["next", ..], Phase::Intro) => self.enter(0, session),
-            (["next", ..], Phase::Done) => self.enter(self.step_index + 1, session),
-            (["next", ..], Phase::Works) if self.was_held() => {
+    fn apply(&mut self, directive: Directive, session: &Session) {
+        match (directive, self.phase) {
+            (Directive::Next(_), Phase::Intro) => self.enter(0, session),
+            (Directive::Next(_), Phase::Done) => self.enter(self.step_index + 1, session),
+            (Directive::Next(_), Phase::Works) if self.was_held() => {
                 self.evaluator.iter_mut().for_each(|evaluator| evaluator.complete(session));
                 self.evaluate(session);
                 self.enter(self.step_index + 1, session);
             }
-            (["help", id, hints, assisted], _) => {
-                if let Some(record) = self.lesson.step(id).and_then(|(index, _)| self.records.get_mut(index)) {
-                    record.hints = record.hints.max(hints.parse::<u16>().map_or(0, usize::from));
-                    record.assisted |= *assisted == "true";
+            (Directive::Help { step, hints, assisted }, _) => {
+                if let Some(record) = self.lesson.step(&step).and_then(|(index, _)| self.records.get_mut(index)) {
+                    record.hints = record.hints.max(hints);
+                    record.assisted |= assisted;
                 }
             }
-            (["answer", id, option, sure], Phase::Asks(index)) => self.answer(index, id, option, sure, session),
-            (["release", ..], Phase::Ready) => {
+            (Directive::Answer { prediction, option, confidence }, Phase::Asks(index)) => {
+                self.answer(index, &prediction, &option, confidence, session);
+            }
+            (Directive::Release(_), Phase::Ready) => {
                 self.find_early_losses(session);
                 self.pending_fault = self.lesson.steps[self.step_index]
                     .fault
@@ -291,19 +288,21 @@ impl Flow {
                     .map(|fault| fault.filled(&WorldView(session.world())));
                 self.begin(session);
             }
-            (["hint", ..], Phase::Done) => self.records[self.step_index].late += 1,
-            (["hint", ..], _) => self.records.get_mut(self.step_index).into_iter().for_each(|record| record.hints += 1),
-            (["solution", ..], Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken) => {
+            (Directive::Hint(_), Phase::Done) => self.records[self.step_index].late += 1,
+            (Directive::Hint(_), _) => {
+                self.records.get_mut(self.step_index).into_iter().for_each(|record| record.hints += 1)
+            }
+            (Directive::Solution, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken) => {
                 self.records.get_mut(self.step_index).into_iter().for_each(|record| record.assisted = true);
             }
             _ => {}
         }
     }
 
-    fn answer(&mut self, index: usize, id: &str, option: &str, confidence: &str, session: &Session) {
+    fn answer(&mut self, index: usize, id: &str, option: &str, confidence: u8, session: &Session) {
         let Some(prediction) = self.step().and_then(|step| step.predictions.get(index)) else { return };
         let option = prediction.options.iter().position(|choice| choice.id == option);
-        let confidence = confidence.parse().ok().filter(|confidence| (1..=3).contains(confidence));
+        let confidence = Some(confidence).filter(|confidence| (1..=3).contains(confidence));
         if let (true, Some(option), Some(confidence)) = (prediction.id == id, option, confidence) {
             self.records[self.step_index].answers[index] = Some(Answer { option, sure: confidence });
             self.prepare(session);

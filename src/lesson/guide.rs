@@ -5,12 +5,12 @@
 mod rewind;
 
 use super::evaluation::StepView;
-use super::flow::NOTE_PREFIX;
 use super::{Flow, Follower, Lesson, Line, Phase};
 use crate::engine::limits::MAX_DURATION;
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
 use crate::scenario::run::{Options, data_centre};
+use crate::session::Directive;
 use crate::session::{EnterOutcome, Entry, Session, Stop, TerminalId, Timeline, TravelError};
 use std::sync::Arc;
 
@@ -57,8 +57,7 @@ impl Guide {
         let teacher = session.open(host, None);
         for line in &lesson.prelude {
             let text = line.filled(&WorldView(session.world()));
-            session.distrust_next_line(teacher);
-            session.type_lines(teacher, &text).map_err(|error| error.render(&text))?;
+            session.type_stored_lines(teacher, &text).map_err(|error| error.render(&text))?;
             let until = session.world().now() + PRELUDE_TIMEOUT;
             let stop = session.run_terminal(teacher, until);
             let printed: String = session.take_output(teacher).into_iter().map(|chunk| chunk.text).collect();
@@ -71,7 +70,7 @@ impl Guide {
             return Err(text);
         }
         let learner = session.open(host, width);
-        let text = format!("{NOTE_PREFIX} {} revision {}", lesson.id, lesson.revision);
+        let text = Directive::Begin { lesson: lesson.id.clone(), revision: lesson.revision }.to_string();
         session.type_lines(teacher, &text).map_err(|error| error.render(&text))?;
         let flow = Flow::new(lesson.clone(), teacher, &session);
         let from = session.position();
@@ -228,14 +227,14 @@ impl Guide {
     }
 
     /// Records a lesson action as a note for the flow.
-    fn record_note(&mut self, timeline: &mut Timeline, note: &str) {
+    fn record_note(&mut self, timeline: &mut Timeline, note: &Directive) {
         // Lesson actions are ignored while the student is viewing the past.
         if !timeline.is_past() {
-            let _ = self.enter(timeline, self.teacher, &format!("{NOTE_PREFIX} {note}"));
+            let _ = self.enter(timeline, self.teacher, &note.to_string());
         }
     }
 
-    fn record_restart_point(&mut self, timeline: &mut Timeline, note: &str) {
+    fn record_restart_point(&mut self, timeline: &mut Timeline, note: &Directive) {
         self.record_note(timeline, note);
         self.restart_position = timeline.present().position();
         self.save_snapshot(self.restart_position);
@@ -246,7 +245,7 @@ impl Guide {
         if matches!(self.flow.phase(), Phase::Intro | Phase::Done) {
             let index = if self.flow.phase() == Phase::Intro { 0 } else { self.flow.place().map_or(0, |at| at + 1) };
             let name = self.flow.lesson.steps.get(index).map_or("end", |step| step.id.as_str()).to_owned();
-            self.record_restart_point(timeline, &format!("next {name}"));
+            self.record_restart_point(timeline, &Directive::Next(name));
         }
     }
 
@@ -256,7 +255,7 @@ impl Guide {
         let prediction = self.flow.step().and_then(|step| step.predictions.get(index));
         let note = prediction.and_then(|prediction| {
             let option = prediction.options.get(option)?;
-            Some(format!("answer {} {} {confidence}", prediction.id, option.id))
+            Some(Directive::Answer { prediction: prediction.id.clone(), option: option.id.clone(), confidence })
         });
         if let Some(note) = note {
             self.record_restart_point(timeline, &note);
@@ -268,7 +267,7 @@ impl Guide {
         let Some(step) = self.flow.step().cloned().filter(|_| self.flow.phase() == Phase::Ready) else { return };
         let Some(fault) = &step.fault else { return };
         let text = fault.filled(&WorldView(timeline.present().world()));
-        self.record_note(timeline, &format!("release {}", step.id));
+        self.record_note(timeline, &Directive::Release(step.id.clone()));
         let _ = self.enter(timeline, self.teacher, &text);
         // Wait for the fault to finish, except for a load test, which continues while the student works.
         let (until, teacher, flow) = (timeline.now() + FAULT_TIMEOUT, self.teacher, &mut self.flow);
@@ -283,17 +282,17 @@ impl Guide {
 
     /// Stores the student's id in the recording.
     pub fn identify(&mut self, timeline: &mut Timeline, student: &str) {
-        self.record_restart_point(timeline, &super::student::id_note(student));
+        self.record_restart_point(timeline, &Directive::Student(student.into()));
     }
 
     /// Records that a hint was opened.
     pub fn hint(&mut self, timeline: &mut Timeline) {
-        self.record_note(timeline, "hint");
+        self.record_note(timeline, &Directive::Hint(None));
     }
 
     /// Records that the solution was shown.
     pub fn solution(&mut self, timeline: &mut Timeline) {
-        self.record_note(timeline, "solution");
+        self.record_note(timeline, &Directive::Solution);
     }
 
     /// A guide for a new timeline that starts at the present of this one.

@@ -1,8 +1,7 @@
 //! Tracks a student's progress while a lesson recording is replayed.
 
-use super::flow::NOTE_PREFIX;
 use super::{Flow, Lesson};
-use crate::session::{Input, Session, TerminalId};
+use crate::session::{Directive, Input, Session, TerminalId};
 use std::sync::Arc;
 
 /// The lesson ID and revision that a recording declares.
@@ -18,10 +17,8 @@ impl Claim {
     /// Finds the claim and its index among the inputs.
     pub fn find<'a>(inputs: impl IntoIterator<Item = &'a Input>) -> Option<(usize, Self)> {
         inputs.into_iter().enumerate().find_map(|(index, input)| {
-            let Input::Typed { text, .. } = input else { return None };
-            let words: Vec<&str> = text.strip_prefix(NOTE_PREFIX)?.split_whitespace().collect();
-            let [id, "revision", revision] = words.as_slice() else { return None };
-            Some((index, Self { id: (*id).to_owned(), revision: revision.parse().ok()? }))
+            let Directive::Begin { lesson, revision } = Directive::of(input)? else { return None };
+            Some((index, Self { id: lesson, revision }))
         })
     }
 }
@@ -82,7 +79,9 @@ impl Follower {
             self.snapshots.push((position_before, flow.clone()));
             match session.inputs().last().map(|entry| &entry.input) {
                 Some(Input::Typed { terminal, text }) if *terminal == flow.teacher() => {
-                    (is_restart_point, self.is_in_fault) = (!is_annotation(text), !text.starts_with(NOTE_PREFIX));
+                    let directive = Directive::parse(text);
+                    (is_restart_point, self.is_in_fault) =
+                        (!directive.as_ref().is_some_and(is_annotation), directive.is_none());
                 }
                 _ => (is_restart_point, self.is_in_fault) = (false, false),
             }
@@ -100,7 +99,6 @@ impl Follower {
 }
 
 /// Whether a note only records help or discarded commands. A step does not restart from such a note.
-fn is_annotation(text: &str) -> bool {
-    let keyword = text.strip_prefix(NOTE_PREFIX).and_then(|note| note.split_whitespace().next());
-    matches!(keyword, Some("hint" | "solution" | "help" | super::abandoned::KEYWORD))
+fn is_annotation(directive: &Directive) -> bool {
+    matches!(directive, Directive::Hint(_) | Directive::Solution | Directive::Help { .. } | Directive::Abandoned { .. })
 }

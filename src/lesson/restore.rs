@@ -5,10 +5,11 @@
 //! an old version therefore gains nothing: points come only from checks that pass.
 
 use super::grade::Outcome;
-use super::{Claim, Entry, Flow, Follower, Guide, Lesson, NOTE_PREFIX, Phase, Sources, parse_lesson};
+use super::{Claim, Entry, Flow, Follower, Guide, Lesson, Phase, Sources, parse_lesson};
 use crate::engine::Duration;
 use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::i18n::{Locale, Text, t};
+use crate::session::Directive;
 use crate::session::{self, Input, MODEL, Pacer, Recording, Session, TerminalId, is_read_only_line};
 use std::sync::Arc;
 
@@ -113,7 +114,8 @@ impl Restored {
             let mut entry = entry.clone();
             match &mut entry.input {
                 Input::Typed { terminal, text } if *terminal == self.flow.teacher() => {
-                    if text.strip_prefix(NOTE_PREFIX).is_some_and(|note| note.starts_with(" next")) {
+                    let directive = Directive::parse(text);
+                    if matches!(directive, Some(Directive::Next(_))) {
                         if !self.finish_step(&mut pacer, &entry, last_query.take()).map_err(Outcome::Unknown)? {
                             return Ok(());
                         }
@@ -122,7 +124,7 @@ impl Restored {
                         if !same_revision || fault.split_whitespace().next() == text.split_whitespace().next() {
                             fault.clone_into(text);
                         }
-                    } else if !same_revision && !text.starts_with(NOTE_PREFIX) {
+                    } else if !same_revision && directive.is_none() {
                         continue;
                     }
                 }

@@ -1,35 +1,12 @@
 //! The student id of a lesson recording. It is stored as a note, so the file format does not change.
 
-use super::NOTE_PREFIX;
 use super::grade::personal_seed;
-use crate::session::{Entry, Input, Recording};
-
-/// The note that stores an id.
-pub(super) fn id_note(student: &str) -> String {
-    format!("student {}", encode(student))
-}
-
-/// Makes text one word of a note. Characters that the shell could interpret are written as `%HEX%`.
-pub(super) fn encode(text: &str) -> String {
-    let encode = |c: char| {
-        if c.is_alphanumeric() || "-_.".contains(c) { c.to_string() } else { format!("%{:x}%", u32::from(c)) }
-    };
-    text.chars().map(encode).collect()
-}
-
-/// The inverse of [`encode`].
-pub(super) fn decode(encoded: &str) -> Option<String> {
-    let part = |(index, part): (usize, &str)| match index % 2 {
-        0 => Some(part.to_owned()),
-        _ => char::from_u32(u32::from_str_radix(part, 16).ok()?).map(String::from),
-    };
-    encoded.split('%').enumerate().map(part).collect()
-}
+use crate::session::{Directive, Entry, Recording};
 
 /// The id that these inputs store.
 pub(super) fn stored_id(inputs: &[Entry]) -> Option<String> {
-    inputs.iter().find_map(|entry| match &entry.input {
-        Input::Typed { text, .. } => decode(text.strip_prefix(NOTE_PREFIX)?.strip_prefix(" student ")?),
+    inputs.iter().find_map(|entry| match Directive::of(&entry.input)? {
+        Directive::Student(id) => Some(id),
         _ => None,
     })
 }
@@ -56,15 +33,6 @@ fn name_parts(name: &str) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn any_id_survives_encoding() {
-        for id in ["s1", "студент 7", "a'b; kill m1\n%41%"] {
-            let note = id_note(id);
-            assert_eq!(note.split([' ', ';', '\n', '\'']).count(), 2);
-            assert_eq!(decode(note.strip_prefix("student ").unwrap()).as_deref(), Some(id));
-        }
-    }
 
     #[test]
     fn file_names_match_on_whole_words() {

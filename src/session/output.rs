@@ -3,13 +3,11 @@
 //! Pipes, files and checks see English, so a run never depends on the locale. The locale applies only when output is taken
 //! for display. Checks also see the wording of release 0.1.0, so that older scenarios and lessons keep their verdicts.
 
+use super::Marker;
 use super::terminal::{Process, notice};
 use super::{Chunk, Input, Session, TerminalId};
 use crate::i18n::{Locale, Text, t};
 use std::sync::Arc;
-
-/// A marker comment that disables matching against the 0.1.0 wording for a stored script.
-const CURRENT_WORDING: &str = "# swarmlab: current wording";
 
 /// A piece of terminal output.
 #[derive(Clone, Debug)]
@@ -33,15 +31,15 @@ impl Session {
     /// Whether the running line may use the result of a filter that succeeds only on the wording of release 0.1.0.
     ///
     /// Stored lines may, so that they take the same branch as in that release. An interactive line may not;
-    /// [`CURRENT_WORDING`] is appended to its recorded text so that a replay behaves the same.
+    /// [`Marker::CurrentWording`] is appended to its recorded text so that a replay behaves the same.
     pub(super) fn accept_legacy_match(&mut self, id: TerminalId) -> bool {
         let is_stored = !self.terminals[id.0].may_access_real_files();
         let Some((index, text)) = self.running_input(id) else { return false };
-        if text.lines().any(|line| line.trim() == CURRENT_WORDING) {
+        if Marker::CurrentWording.is_in(text) {
             return false;
         }
         if !is_stored {
-            let text = format!("{text}\n{CURRENT_WORDING}");
+            let text = Marker::CurrentWording.append_to(text);
             Arc::make_mut(&mut self.inputs)[index].input = Input::Typed { terminal: id, text };
         }
         is_stored

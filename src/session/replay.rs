@@ -158,8 +158,7 @@ impl Session {
             }
             Input::Resize { terminal, width } => self.resize(*terminal, *width),
             Input::Typed { terminal, text } => {
-                self.distrust_next_line(*terminal);
-                self.type_lines(*terminal, text).map_err(|error| format!("has a syntax error: {error}"))?;
+                self.type_stored_lines(*terminal, text).map_err(|error| format!("has a syntax error: {error}"))?;
             }
             Input::Interrupt { terminal } => self.interrupt(*terminal),
             Input::Put { path, content } => self.put_file(path, content),

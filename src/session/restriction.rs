@@ -1,17 +1,13 @@
 //! Restricts a session to the tools of a real operator, for troubleshooting exercises.
 //!
 //! A restricted session refuses the lab commands that inject or lift faults or that show the actual state, and its
-//! timeline cannot be rewound. Two notes start and end the restriction. They are inputs, so a replay refuses the same
-//! commands. Front ends must not draw the world while [`Timeline::is_restricted`] holds.
+//! timeline cannot be rewound. [`Directive::Restrict`] starts the restriction, if a lesson or a replay types it at the only
+//! terminal, and [`Directive::Submit`] at that terminal ends it. They are inputs, so a replay refuses the same commands.
+//! Front ends must not draw the world while [`Timeline::is_restricted`] holds.
 
 use super::shell::verb::{LabCommand, Verb, parse_command};
-use super::{Input, Recording, Session, TerminalId, Timeline};
+use super::{Directive, Input, Recording, Session, TerminalId, Timeline};
 use crate::i18n::{Text, t};
-
-/// The line that starts the restriction. It has this effect only while the session has a single terminal.
-pub(crate) const RESTRICT: &str = "note lesson: restrict";
-/// The line that ends the restriction, at the terminal that started it.
-pub(crate) const RELEASE: &str = "note lesson: submit";
 
 /// The lab commands that remain: moving between hosts, waiting, sending requests, and a host's power button.
 const ALLOWED: [&str; 11] = ["on", "ssh", "wait", "open", "load", "boot", "stop", "put", "save", "mark", "help"];
@@ -40,11 +36,13 @@ impl Session {
     /// Starts or ends the restriction if the input that was just recorded asks for that.
     pub(super) fn update_restriction(&mut self, id: TerminalId, text: &str) {
         let position = self.position();
-        match &mut self.restriction {
-            None if text == RESTRICT && self.terminals.len() == 1 => {
+        match (&mut self.restriction, Directive::parse(text)) {
+            (None, Some(Directive::Restrict)) if self.terminals.len() == 1 => {
                 self.restriction = Some(Restriction { supervisor: id, began: position, ended: None });
             }
-            Some(Restriction { supervisor, ended: ended @ None, .. }) if text == RELEASE && *supervisor == id => {
+            (Some(Restriction { supervisor, ended: ended @ None, .. }), Some(Directive::Submit))
+                if *supervisor == id =>
+            {
                 *ended = Some(position);
             }
             _ => {}
@@ -108,18 +106,18 @@ impl Timeline {
 impl Recording {
     /// The number of inputs that precede a restriction, or 0 if there is none.
     pub(crate) fn hidden_inputs(&self) -> usize {
-        self.inputs.iter().position(|entry| is_line(&entry.input, RESTRICT)).unwrap_or(0)
+        self.inputs.iter().position(|entry| starts_restriction(&entry.input)).unwrap_or(0)
     }
 
     /// Whether the recording ends while it is [restricted](Session::is_restricted), so that its setup must not be shown.
     pub fn is_restricted(&self) -> bool {
-        let mut inputs = self.inputs.iter().map(|entry| &entry.input).skip_while(|input| !is_line(input, RESTRICT));
+        let mut inputs = self.inputs.iter().map(|entry| &entry.input).skip_while(|input| !starts_restriction(input));
         let Some(Input::Typed { terminal, .. }) = inputs.next() else { return false };
-        let release = Input::Typed { terminal: *terminal, text: RELEASE.into() };
+        let release = Input::Typed { terminal: *terminal, text: Directive::Submit.to_string() };
         !inputs.any(|input| *input == release)
     }
 }
 
-fn is_line(input: &Input, line: &str) -> bool {
-    matches!(input, Input::Typed { text, .. } if text == line)
+fn starts_restriction(input: &Input) -> bool {
+    Directive::of(input) == Some(Directive::Restrict)
 }

@@ -5,7 +5,7 @@ use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, 
 use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command};
 use super::terminal::Process;
 use super::timeline::NOW;
-use super::{HOME, Mark, Session, TerminalId, files};
+use super::{Directive, HOME, Mark, Session, TerminalId, files};
 use crate::docker::{Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
@@ -20,9 +20,6 @@ use std::sync::Arc;
 
 /// The timeout of a `wait until` without `for up to`.
 const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
-
-/// The start of the notes that a lesson records.
-const LESSON_NOTE: &str = "lesson:";
 
 impl Session {
     /// Runs a lab command whose variables have been expanded.
@@ -309,7 +306,7 @@ impl Session {
             Verb::Hosts => return Ok(Some(self.host_table().into())),
             Verb::Note { text } => {
                 // A lesson's checks read the time and are evaluated after each event, so they need a steady supply.
-                if text.starts_with(LESSON_NOTE) {
+                if Directive::is_note(text) {
                     self.skip_idle_rounds(false);
                 }
                 self.world.input(TraceEvent::Note { text: text.as_str().into() });

@@ -6,9 +6,9 @@ use super::canvas::Subject;
 use super::messages::Messages;
 use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
-use crate::lesson::NOTE_PREFIX;
 use crate::net::HostId;
 use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event, is_repair};
+use crate::session::Directive;
 use crate::swarm::object::{NodeState, TaskState};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
@@ -39,8 +39,8 @@ pub enum Kind {
 /// Whether the record is a lesson's internal note.
 fn is_lesson_note(event: &TraceEvent) -> bool {
     match event {
-        TraceEvent::Typed { line, .. } => line.starts_with(NOTE_PREFIX),
-        TraceEvent::Note { text } => NOTE_PREFIX.strip_prefix("note ").is_some_and(|mark| text.starts_with(mark)),
+        TraceEvent::Typed { line, .. } => Directive::parse(line).is_some(),
+        TraceEvent::Note { text } => Directive::is_note(text),
         _ => false,
     }
 }

@@ -7,7 +7,8 @@ use super::popup::Popup;
 use crate::docker::TERMINAL;
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::lesson::{LessonPresenter, NOTE_PREFIX, is_error_output};
+use crate::lesson::{LessonPresenter, is_error_output};
+use crate::session::Directive;
 use crate::session::{EnterOutcome, JournalItem, Session, Stop, TerminalId, TravelError, is_immediate};
 
 /// Virtual-time limit for a read-only command that runs in the past.
@@ -32,7 +33,9 @@ impl Lab {
             let line = match entry {
                 // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
                 // answer.
-                JournalItem::Typed(_, line) if line.starts_with(NOTE_PREFIX) || Some(terminal) == lesson_terminal => {
+                JournalItem::Typed(_, line)
+                    if Directive::parse(line).is_some() || Some(terminal) == lesson_terminal =>
+                {
                     continue;
                 }
                 JournalItem::Printed(chunk) if Some(terminal) == lesson_terminal && is_error_output(&chunk.text) => {

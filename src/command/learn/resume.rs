@@ -3,8 +3,8 @@
 use crate::command::autosave::stored_lesson;
 use crate::command::input::read_recording;
 use crate::command::output::backups;
-use crate::lesson::{Claim, Lesson, NOTE_PREFIX};
-use crate::session::{Input, Recording};
+use crate::lesson::{Claim, Lesson};
+use crate::session::{Directive, Recording};
 use std::path::Path;
 
 /// What identifies the attempts at one lesson or kind of incident.
@@ -42,8 +42,7 @@ fn attempt(path: &Path, lesson: Key<'_>, seed: Option<u64>) -> Option<Recording>
 }
 
 fn is_finished(recording: &Recording, lesson: Key<'_>) -> bool {
-    let end = format!("{NOTE_PREFIX} next end");
-    let ends =
-        recording.inputs.iter().filter(|entry| matches!(&entry.input, Input::Typed { text, .. } if *text == end));
+    let end = Some(Directive::Next("end".into()));
+    let ends = recording.inputs.iter().filter(|entry| Directive::of(&entry.input) == end);
     ends.count() > usize::from(lesson.has_end_step)
 }

@@ -1,7 +1,8 @@
 //! What a student typed in each step, including the commands that they took back.
 
-use crate::lesson::{NOTE_PREFIX, Restored, Step, abandoned, saved_file};
+use crate::lesson::{Restored, Step, saved_file};
 use crate::session::Input;
+use crate::session::{Directive, Marker};
 use serde::{Deserialize, Serialize};
 
 /// What a student did in one step.
@@ -32,15 +33,10 @@ pub(super) enum LineStatus {
 
 impl TypedLine {
     fn new(text: &str, status: LineStatus, step: &Step) -> Self {
-        let text = without_markers(text);
+        let text = Marker::strip_all(text).trim();
         let is_given = step.suggested.iter().chain(&step.solution).any(|line| line.source().trim() == text);
         Self { text: text.to_owned(), status, is_given }
     }
-}
-
-/// Removes the comments that a recording appends to a typed line.
-fn without_markers(text: &str) -> &str {
-    text.split("\n# swarmlab: ").next().unwrap_or_default().trim()
 }
 
 /// Splits the student's input by step.
@@ -53,20 +49,16 @@ pub(super) fn activity(restored: &Restored) -> Vec<Activity> {
         let current = entered.saturating_sub(1).min(last);
         let Some((activity, step)) = steps.get_mut(current).zip(flow.lesson.steps.get(current)) else { break };
         match &entry.input {
-            Input::Typed { terminal, text } if *terminal == flow.teacher() => {
-                match text.strip_prefix(NOTE_PREFIX).and_then(|note| note.split_whitespace().next()) {
-                    Some("next") => entered += 1,
-                    Some("again") => activity.failed_attempts += 1,
-                    _ => {}
+            Input::Typed { terminal, text } if *terminal == flow.teacher() => match Directive::parse(text) {
+                Some(Directive::Next(_)) => entered += 1,
+                Some(Directive::Again) => activity.failed_attempts += 1,
+                Some(Directive::Abandoned { step, lines }) => {
+                    let Some((index, step)) = flow.lesson.step(&step) else { continue };
+                    let lines = lines.iter().map(|line| TypedLine::new(line, LineStatus::Abandoned, step));
+                    steps[index].lines.extend(lines);
                 }
-                if let Some((id, lines)) = abandoned::parse_note(text)
-                    && let Some((index, step)) = flow.lesson.step(id)
-                {
-                    steps[index]
-                        .lines
-                        .extend(lines.iter().map(|line| TypedLine::new(line, LineStatus::Abandoned, step)));
-                }
-            }
+                _ => {}
+            },
             Input::Typed { text, .. } => {
                 let status = if session.had_no_effect(index) { LineStatus::Failed } else { LineStatus::Ran };
                 let line = TypedLine::new(text, status, step);

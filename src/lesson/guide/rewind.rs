@@ -2,7 +2,8 @@
 
 use super::Guide;
 use crate::engine::{Duration, Time};
-use crate::lesson::{Flow, NOTE_PREFIX, Phase, StepEvaluator, abandoned};
+use crate::lesson::{Flow, Phase, StepEvaluator, abandoned};
+use crate::session::Directive;
 use crate::session::{Entry, Input, Session, Timeline, TravelError};
 
 /// Time that a command gets to end after each Ctrl-C.
@@ -45,7 +46,7 @@ impl Guide {
         let previous = self.flow.place().unwrap_or(self.flow.lesson.steps.len()).checked_sub(1);
         let target = match previous {
             Some(index) => {
-                let note = format!("{NOTE_PREFIX} next {}", self.flow.lesson.steps[index].id);
+                let note = Directive::Next(self.flow.lesson.steps[index].id.clone()).to_string();
                 let inputs = timeline.present().inputs();
                 let entered = inputs.iter().rposition(|entry| {
                     matches!(&entry.input, Input::Typed { terminal, text } if *terminal == self.teacher && *text == note)
@@ -86,7 +87,7 @@ impl Guide {
         }
         self.repeat_answers(timeline, &abandoned);
         // The class report counts restarts.
-        self.record_restart_point(timeline, "again");
+        self.record_restart_point(timeline, &Directive::Again);
         Ok(())
     }
 
@@ -108,7 +109,8 @@ impl Guide {
         for (index, (step, seen)) in abandoned.lesson.steps.iter().zip(&abandoned.records).enumerate() {
             let kept = &self.flow.records[index];
             if seen.hints > kept.hints || (seen.assisted && !kept.assisted) {
-                self.record_note(timeline, &format!("help {} {} {}", step.id, seen.hints, seen.assisted));
+                let help = Directive::Help { step: step.id.clone(), hints: seen.hints, assisted: seen.assisted };
+                self.record_note(timeline, &help);
             }
         }
     }

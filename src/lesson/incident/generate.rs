@@ -7,8 +7,8 @@ use super::catalogue::{Application, Catalogue, Cause, Checks, Definition, Revisi
 use super::template::{CLUSTER_VARIABLES, Phrase, Variables, fill, fill_all};
 use super::{Request, TOPICS};
 use crate::engine::{Seed, Stream};
-use crate::lesson::{Claim, FORMAT, Lesson, NOTE_PREFIX, parse_lesson};
-use crate::session::{Input, RELEASE, RESTRICT, Recording};
+use crate::lesson::{Claim, FORMAT, Lesson, parse_lesson};
+use crate::session::{Directive, Recording};
 use std::sync::Arc;
 
 /// The host of the student's terminal. No cause takes it down.
@@ -109,11 +109,6 @@ fn by_topic(pool: &[&Cause]) -> Vec<Topic> {
     pool.chunk_by(|a, b| a.topic == b.topic).map(group).collect()
 }
 
-/// The prefix of the note that names the local revision and its digest.
-fn local_note() -> String {
-    format!("{NOTE_PREFIX} causes ")
-}
-
 /// The random choices of an incident.
 pub(super) struct Draw<'c> {
     application: &'c Application,
@@ -174,9 +169,10 @@ impl Incident {
             prelude.extend(cause.inject.iter().cloned().chain([TAKE_EFFECT.to_owned()]));
         }
         if revision.local > 0 {
-            prelude.push(format!("{}{} {}", local_note(), revision.local, catalogue.local_digest(revision)));
+            let digest = catalogue.local_digest(revision);
+            prelude.push(Directive::Causes { revision: revision.local, digest }.to_string());
         }
-        prelude.push(RESTRICT.to_owned());
+        prelude.push(Directive::Restrict.to_string());
         let lesson = lesson(request, revision, (managers.len(), workers.len()), &prelude)?;
 
         let mut checks = application.checks.filled(&variables);
@@ -202,14 +198,12 @@ impl Incident {
     pub(crate) fn of_recording(catalogue: &Catalogue, recording: &Recording) -> Result<Self, String> {
         let ((start, claim), request) =
             Claim::of(recording).zip(Request::of(recording)).ok_or("not a recording of an incident")?;
-        let prefix = local_note();
-        let local = recording.inputs[..start].iter().find_map(|entry| {
-            let Input::Typed { text, .. } = &entry.input else { return None };
-            let (number, digest) = text.strip_prefix(&prefix)?.split_once(' ')?;
-            Some((number.parse::<u32>().ok()?, digest))
+        let local = recording.inputs[..start].iter().find_map(|entry| match Directive::of(&entry.input)? {
+            Directive::Causes { revision, digest } => Some((revision, digest)),
+            _ => None,
         });
         let current = catalogue.revision();
-        let revision = Revision { built_in: claim.revision, local: local.map_or(0, |(number, _)| number) };
+        let revision = Revision { built_in: claim.revision, local: local.as_ref().map_or(0, |(number, _)| *number) };
         if !(1..=current.built_in).contains(&revision.built_in) {
             return Err(format!(
                 "recorded with revision {} of the built-in causes, but this swarmlab has revisions 1 to {}",
@@ -248,7 +242,7 @@ fn lesson(
         "on": HOME_HOST,
         "prelude": prelude,
         "cluster": { "managers": managers, "workers": workers },
-        "step": [{ "id": "restore", "challenge": true, "check": format!("ran({RELEASE:?})"), "stable": "0s", "solution": [] }],
+        "step": [{ "id": "restore", "challenge": true, "check": format!("ran({:?})", Directive::Submit.to_string()), "stable": "0s", "solution": [] }],
     });
     let text = toml::to_string_pretty(&file).map_err(|error| error.to_string())?;
     parse_lesson(&request.id(), &text).map_err(|errors| errors.render())

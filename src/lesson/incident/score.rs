@@ -5,8 +5,8 @@
 use super::Incident;
 use super::assess::{Recovery, Unmet, run_line, running_tasks};
 use crate::engine::{Duration, Time};
-use crate::lesson::{Claim, NOTE_PREFIX};
 use crate::observe::{View, WorldView};
+use crate::session::Directive;
 use crate::session::{Input, Recording, Session, TerminalId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -165,31 +165,22 @@ impl Tracker {
         while let Some(entry) = session.inputs().get(self.inputs_read).filter(|_| self.score.is_none()) {
             self.inputs_read += 1;
             let Input::Typed { terminal, text } = &entry.input else { continue };
-            match &self.start {
-                None if Claim::find([&entry.input]).is_some() => {
-                    self.start = Some((Arc::new(session.clone()), *terminal))
-                }
-                Some((_, supervisor)) if supervisor == terminal => {
-                    let note = text.strip_prefix(NOTE_PREFIX).unwrap_or_default();
-                    self.apply_note(&note.split_whitespace().collect::<Vec<_>>(), session);
-                }
+            match (&self.start, Directive::parse(text)) {
+                (None, Some(Directive::Begin { .. })) => self.start = Some((Arc::new(session.clone()), *terminal)),
+                (Some((_, supervisor)), Some(directive)) if supervisor == terminal => self.apply(directive, session),
                 _ => {}
             }
         }
     }
 
-    fn apply_note(&mut self, words: &[&str], session: &Session) {
-        match words {
+    fn apply(&mut self, directive: Directive, session: &Session) {
+        match directive {
             // The restriction ends only with the submission.
             _ if !session.is_restricted() => self.score = Some(self.grade(session)),
-            ["hint", cause] => {
-                cause.parse().ok().and_then(|cause: usize| self.hints.get_mut(cause)).into_iter().for_each(|n| *n += 1);
-            }
-            ["diagnosis", ids @ ..] if ids.len() <= self.incident.causes.len() => {
-                self.diagnosis = ids.iter().map(|id| (*id).to_owned()).collect();
-            }
-            ["refused"] => self.refusals += 1,
-            ["restored"] if self.restored.is_none() => {
+            Directive::Hint(Some(cause)) => self.hints.get_mut(cause).into_iter().for_each(|n| *n += 1),
+            Directive::Diagnosis(ids) if ids.len() <= self.incident.causes.len() => self.diagnosis = ids,
+            Directive::Refused => self.refusals += 1,
+            Directive::Restored if self.restored.is_none() => {
                 self.restored = Some(self.incident.assess(session, self.reported()).ok().map(|recovery| recovery.at));
             }
             _ => {}

@@ -7,8 +7,8 @@ use super::{IDLE_ADVANCE, InputResult, LessonPresenter};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::incident::{HINT_COST, Phrase, REFUSAL_COST, Tracker, Unmet};
 use crate::lesson::input::{command_alias, other_layout};
-use crate::lesson::{Guide, LessonText, NOTE_PREFIX};
-use crate::session::{RELEASE, Timeline};
+use crate::lesson::{Guide, LessonText};
+use crate::session::{Directive, Timeline};
 use std::sync::Arc;
 
 /// The state of an incident's dialogue.
@@ -187,9 +187,9 @@ impl LessonPresenter {
         self.line(head) + &unmet.iter().map(|unmet| self.item("- ", &unmet.describe(self.locale))).collect::<String>()
     }
 
-    fn record(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, line: &str) {
+    fn record(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, note: &Directive) {
         // A note has no syntax errors.
-        let _ = self.guide.enter(timeline, self.guide.teacher, line);
+        let _ = self.guide.enter(timeline, self.guide.teacher, &note.to_string());
         dialogue.tracker.follow(timeline.present());
     }
 
@@ -197,7 +197,7 @@ impl LessonPresenter {
     fn check_recovery(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline) -> Result<(), Vec<Unmet>> {
         let recovery = dialogue.tracker.incident.assess(timeline.present(), dialogue.tracker.reported())?;
         if !dialogue.tracker.is_restored() {
-            self.record(dialogue, timeline, &format!("{NOTE_PREFIX} restored"));
+            self.record(dialogue, timeline, &Directive::Restored);
         }
         self.guide.run(timeline, recovery.at);
         Ok(())
@@ -210,7 +210,7 @@ impl LessonPresenter {
             (0..incident.causes.len()).filter(|at| dialogue.tracker.hints[*at] < incident.causes[*at].hints.len());
         let next = left.min_by_key(|at| incident.causes.len() > 1 && incident.is_repaired(*at, timeline.present()));
         let Some(next) = next else { return self.line(t!(incident_no_hint)) + &self.opened_hints(dialogue, None) };
-        self.record(dialogue, timeline, &format!("{NOTE_PREFIX} hint {next}"));
+        self.record(dialogue, timeline, &Directive::Hint(Some(next)));
         if self.has_panel() {
             return String::new();
         }
@@ -255,7 +255,7 @@ impl LessonPresenter {
             named.push(id.clone());
         }
         let dropped: Vec<String> = named.drain(..named.len().saturating_sub(incident.causes.len())).collect();
-        self.record(dialogue, timeline, &format!("{NOTE_PREFIX} diagnosis {}", named.join(" ")));
+        self.record(dialogue, timeline, &Directive::Diagnosis(named.clone()));
         if self.has_panel() {
             return String::new();
         }
@@ -279,7 +279,7 @@ impl LessonPresenter {
             dialogue.confirming = Some(recovery.is_ok());
             let mut unmet = String::new();
             if let Err(reasons) = recovery {
-                self.record(dialogue, timeline, &format!("{NOTE_PREFIX} refused"));
+                self.record(dialogue, timeline, &Directive::Refused);
                 unmet = self.not_restored(&reasons) + &self.line(t!(incident_refused, cost = REFUSAL_COST));
             }
             let unnamed = if named < causes { self.line(t!(incident_unnamed, named, causes)) } else { String::new() };
@@ -292,7 +292,7 @@ impl LessonPresenter {
         if !is_restored {
             self.guide.solution(timeline);
         }
-        self.record(dialogue, timeline, RELEASE);
+        self.record(dialogue, timeline, &Directive::Submit);
         self.guide.next(timeline);
         self.incident_text(dialogue)
     }

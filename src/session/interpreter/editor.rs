@@ -7,6 +7,7 @@ use super::host::HostSystem;
 use crate::docker::compose;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
+use crate::session::Marker;
 use crate::session::files::resolve_path;
 use crate::session::shell::parse_script;
 use crate::session::terminal::Process;
@@ -21,10 +22,6 @@ pub(crate) const EDITORS: [&str; 4] = ["edit", "nano", "vi", "vim"];
 
 /// The largest file that can be edited, in bytes. Every save is stored in the recording.
 pub const MAX_EDIT_BYTES: usize = 256 << 10;
-
-/// Appended to a recorded line that opened an editor. Without it, a replayed editor command fails, as it did in the
-/// releases and front ends that have no editor.
-pub(in crate::session) const EDITOR_MARKER: &str = "\n# swarmlab: editor";
 
 /// The error with which a front end ends a command's input normally.
 const END_OF_INPUT: &str = "end of input";
@@ -139,13 +136,13 @@ impl Session {
         let Some((index, text)) = self.running_input(id).filter(|_| terminal.stdout_width().is_some()) else {
             return false;
         };
-        if text.contains(EDITOR_MARKER) {
+        if Marker::Editor.is_in(text) {
             return true;
         }
         if !self.editing.available || !terminal.may_access_real_files() {
             return false;
         }
-        let text = format!("{text}{EDITOR_MARKER}");
+        let text = Marker::Editor.append_to(text);
         Arc::make_mut(&mut self.inputs)[index].input = Input::Typed { terminal: id, text };
         true
     }

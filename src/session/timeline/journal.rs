@@ -4,7 +4,7 @@ use super::Timeline;
 use crate::docker::PromptKind;
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
-use crate::session::interpreter::editor::EDITOR_MARKER;
+use crate::session::Marker;
 use crate::session::output::Output;
 use crate::session::shell::verb::overview;
 use crate::session::terminal::notice;
@@ -155,7 +155,7 @@ impl Timeline {
                 Input::Typed { terminal, text } => {
                     let host =
                         before(terminal).map_or_else(|| session.terminal(*terminal).host, |previous| previous.host);
-                    let item = JournalItem::Typed(Prompt::of(&session.world, host), text.replace(EDITOR_MARKER, ""));
+                    let item = JournalItem::Typed(Prompt::of(&session.world, host), Marker::strip_all(text).into());
                     self.journal.push(Entry { position, terminal: *terminal, item, message: None });
                 }
                 Input::HandIn { terminal, content: Ok(line) }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
 use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Timeline};
+use swarmlab::session::{Input, Session, Timeline};
 use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::{DiagramInput, DiagramSubject, Lab};
@@ -196,6 +196,12 @@ fn an_incident_has_no_diagram_menus_or_seeking_until_it_is_submitted() {
     let mut lab = swarm(3, 1);
     run(&mut lab, "kill w1", 5);
     run(&mut lab, "note lesson: restrict", 5);
+    assert!(!lab.timeline().is_restricted(), "only a lesson or a replay starts a restriction");
+    let mut recording = lab.timeline().recording();
+    assert!(!Timeline::replay(&recording).unwrap().0.is_restricted());
+    let Input::Typed { text, .. } = &mut recording.inputs.last_mut().unwrap().input else { panic!("a typed line") };
+    *text = "note lesson: restrict".into();
+    let mut lab = Lab::new(Timeline::replay(&recording).unwrap().0, Config::default(), Vec::new());
     assert!(lab.timeline().is_restricted());
     assert_eq!(json!(lab.diagram()), Value::Null);
     for subject in [DiagramSubject::Host("w1".into()), DiagramSubject::Quorum, DiagramSubject::Network] {
