@@ -8,7 +8,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{self, Exercise};
-use crate::lesson::{Attempt, Claim, LessonPresenter, Sources};
+use crate::lesson::{Attempt, Claim, LessonPresenter};
 use crate::scenario::Plan;
 use crate::scenario::run::Options;
 use crate::session::{Recording, Timeline};
