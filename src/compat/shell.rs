@@ -9,7 +9,7 @@ pub mod syntax;
 
 use crate::session::shell::verb::{self, LabCommand, SchedulingCommand, Verb};
 use crate::session::shell::{LAB, join_lines, lab_command};
-use crate::session::{Session, TerminalId, is_read_only_program, is_read_only_verb};
+use crate::session::{Session, TerminalId, is_read_only_program};
 use crate::shell::syntax::{self as full, Kind, Mode};
 use crate::shell::{self, Grammar, ShellError};
 use crate::swarm::scheduler::Strategy;
@@ -67,7 +67,7 @@ pub fn is_reading(list: &List) -> bool {
                 && is_read_only_program(&command.words.iter().map(Word::literal).collect::<Vec<_>>())
         }
         Command::Compound(compound) => has_no_side_effect(&compound.head),
-        Command::Verb(command) => is_read_only_verb(&command.verb),
+        Command::Verb(command) => command.verb.is_read_only(),
     })
 }
 

@@ -2,7 +2,7 @@
 
 use super::{Guide, Lesson, Line};
 use crate::session::Timeline;
-use crate::session::shell::{Verb, lab_verb, parse_script};
+use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::sync::Arc;
 
@@ -13,10 +13,13 @@ fn parse_line(line: &Line) -> Option<Arc<List>> {
     parse_script(&line.filled_with(UNKNOWN_HOST)).ok()
 }
 
+fn destination(command: &Command) -> Option<String> {
+    lab_command(command)?.destination().map(str::to_owned)
+}
+
 /// Whether a line is a single `on HOST`.
 pub(super) fn only_switches_host(line: &Line) -> bool {
-    parse_line(line)
-        .is_some_and(|list| matches!(list.commands()[..], [only] if matches!(lab_verb(only), Some(Verb::On { .. }))))
+    parse_line(line).is_some_and(|list| matches!(list.commands()[..], [only] if destination(only).is_some()))
 }
 
 /// The host of the student's terminal.
@@ -39,15 +42,17 @@ pub(super) fn switch_host(guide: &Guide, timeline: &Timeline, lines: &[Line]) ->
 pub(super) fn expected_host(lesson: &Lesson, step: usize, lines: &[Line]) -> Option<String> {
     let lists: Vec<_> = lines.iter().filter_map(parse_line).collect();
     let uses_host = |command: &&Command| {
-        command.kind != Kind::Raw || matches!(lab_verb(command), Some(Verb::On { .. } | Verb::Put { .. }))
+        command.kind != Kind::Raw
+            || destination(command).is_some()
+            || matches!(lab_command(command), Some(LabCommand::Verb(Verb::Put { .. })))
     };
-    if let Some(Verb::On { .. }) = lab_verb(lists.iter().flat_map(|list| list.commands()).find(uses_host)?) {
+    if destination(lists.iter().flat_map(|list| list.commands()).find(uses_host)?).is_some() {
         return None;
     }
     let mut current = lesson.on.clone();
     for list in lesson.steps[..step].iter().flat_map(|step| &step.solution).filter_map(parse_line) {
         for command in list.commands() {
-            if let Some(Verb::On { host }) = lab_verb(command) {
+            if let Some(host) = destination(command) {
                 current = host;
             }
         }

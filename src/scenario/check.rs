@@ -19,7 +19,7 @@ use crate::engine::limits::{MAX_DURATION, MAX_REPLICAS, SCENARIO_FILE_BYTES, STE
 use crate::observe::nearest;
 use crate::predicate::Condition;
 use crate::session::shell::verb::{KillTarget, variables};
-use crate::session::shell::{self, Span, Verb};
+use crate::session::shell::{self, LabCommand, Span, Verb};
 use crate::shell::syntax::{Command, List};
 
 /// Returns the text of a file next to the scenario, or the reason why it cannot be read.
@@ -367,17 +367,17 @@ impl CommandChecker<'_, '_> {
 
     fn check_list(&self, run: &SpannedText, list: &List) {
         for command in list.commands() {
-            match shell::lab_verb(command) {
-                Some(verb) => self.check_verb(run, &verb, &command.text, command.span),
+            match shell::lab_command(command) {
+                Some(parsed) => self.check_lab_command(run, &parsed, &command.text, command.span),
                 None if command.is_compound() => {}
                 None => self.check_simple(run, command),
             }
         }
     }
 
-    fn check_verb(&self, run: &SpannedText, verb: &Verb, text: &str, span: Span) {
+    fn check_lab_command(&self, run: &SpannedText, command: &LabCommand, text: &str, span: Span) {
         let command_span = run.range(span.start, span.end);
-        if !verb.in_scenarios() {
+        if matches!(command, LabCommand::Verb(verb) if !verb.in_scenarios()) {
             let word = text.split_whitespace().next().unwrap_or("");
             let problem =
                 Problem::new(command_span, format!("the time-travel command `{word}` cannot be used in a scenario"));
@@ -399,12 +399,10 @@ impl CommandChecker<'_, '_> {
                 None => self.check_host(name, command_span),
             }
         };
-        verb.hosts().into_iter().for_each(check_host);
+        command.hosts().into_iter().for_each(check_host);
+        let LabCommand::Verb(verb) = command else { return };
         match verb {
             Verb::Kill { target: KillTarget::Named(name) } if !is_task(name) => check_host(name),
-            Verb::Open { host, .. } | Verb::Load { host, .. } => {
-                host.split(',').filter(|name| name.parse::<std::net::IpAddr>().is_err()).for_each(check_host);
-            }
             Verb::WaitUntil { condition, at, .. } => {
                 // An error at a variable depends on its value, so it is reported when the step runs.
                 if let Err(error) = Condition::parse(condition)

@@ -5,7 +5,7 @@
 
 use super::Session;
 use super::replay::Script;
-use super::shell::{Verb, lab_verb};
+use super::shell::{LabCommand, Verb, lab_command};
 use crate::engine::{EventId, Time};
 use crate::observe::decision::{self, NodeScores, Placement, Table};
 use crate::shell::syntax::List;
@@ -89,7 +89,7 @@ impl Session {
     /// The earliest time from which the `why` commands in `list` must replay, if any.
     pub(super) fn replay_start_for(&self, list: &List) -> Option<Time> {
         let times = list.commands().into_iter().filter_map(|command| {
-            let Verb::Why { subject } = &lab_verb(command)? else { return None };
+            let LabCommand::Verb(Verb::Why { subject }) = &lab_command(command)? else { return None };
             let named = why::task_named(&self.world, &super::diagnosis::parse_query(subject).0)?;
             let made = decision::newest(&self.world, &named)?.made?;
             Some(made.waited.unwrap_or(made.decision.at))

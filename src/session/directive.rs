@@ -87,7 +87,7 @@ impl Directive {
     fn from_words(words: &[&str]) -> Option<Self> {
         Some(match *words {
             // A lesson's id may equal a keyword.
-            [lesson, "revision", revision] if lesson != "abandoned" || revision.parse::<u32>().is_ok() => {
+            [lesson, "revision", revision] if revision.parse::<u32>().is_ok() => {
                 Self::Begin { lesson: lesson.into(), revision: revision.parse().ok()? }
             }
             ["causes", revision, digest] => Self::Causes { revision: revision.parse().ok()?, digest: digest.into() },

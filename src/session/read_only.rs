@@ -2,7 +2,7 @@
 //!
 //! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
 
-use super::shell::{FILTERS, NETWORK_CLIENTS, Verb, lab_verb, parse_script};
+use super::shell::{FILTERS, NETWORK_CLIENTS, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List, Mode, Redirect};
 
 /// Shell built-ins that do not modify the world.
@@ -30,7 +30,7 @@ pub(super) fn is_read_only_script(list: &List) -> bool {
     list.commands().into_iter().all(|command| {
         let in_redirects = command.redirects.iter().flat_map(|redirect| redirect.target.substitutions());
         let is_read_only = match command.kind {
-            Kind::Raw => lab_verb(command).is_some_and(|verb| is_read_only_verb(&verb)),
+            Kind::Raw => lab_command(command).is_some_and(|command| command.is_read_only()),
             Kind::Arithmetic => false,
             _ => is_read_only_program(&command.literal_words()),
         };
@@ -59,35 +59,8 @@ pub fn is_known_line(text: &str) -> bool {
 /// Whether these lines only inject faults or control the lab. They take no time, so they need not wait for a running
 /// command.
 pub fn is_immediate(text: &str) -> bool {
-    let immediate = |command: &Command| match lab_verb(command) {
-        Some(
-            Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
-        ) => true,
-        Some(verb) => !is_read_only_verb(&verb),
-        None => command.kind == Kind::Raw,
-    };
+    let immediate = |command: &Command| lab_command(command).map_or(command.kind == Kind::Raw, |it| it.is_immediate());
     parse_script(text).is_ok_and(|list| list.commands().into_iter().all(immediate))
-}
-
-pub(crate) fn is_read_only_verb(verb: &Verb) -> bool {
-    matches!(
-        verb,
-        Verb::On { .. }
-            | Verb::Wait(_)
-            | Verb::WaitUntil { .. }
-            | Verb::Open { .. }
-            | Verb::Load { .. }
-            | Verb::Hosts
-            | Verb::Look { .. }
-            | Verb::Why { .. }
-            | Verb::Mark { .. }
-            | Verb::Note { .. }
-            | Verb::Save { .. }
-            | Verb::Help { .. }
-            | Verb::Undo
-            | Verb::Fork
-            | Verb::Seek { .. }
-    )
 }
 
 fn writes_file(redirect: &Redirect) -> bool {

@@ -13,7 +13,7 @@ pub use journal::JournalItem;
 
 use super::read_only::is_read_only_script;
 use super::replay::Script;
-use super::shell::{ShellError, Verb, lab_verb, parse_script};
+use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
 use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
@@ -424,9 +424,10 @@ fn travel_verb(list: &List) -> Option<Verb> {
     only_verb(list).filter(|verb| matches!(verb, Verb::Undo | Verb::Fork | Verb::Seek { .. }))
 }
 
-/// Returns the lab command that makes up the line, if any.
+/// Returns the released lab command that makes up the line, if any.
 fn only_verb(list: &List) -> Option<Verb> {
     let [chain] = list.items.as_slice() else { return None };
     let [pipeline] = chain.pipelines.as_slice() else { return None };
-    lab_verb(pipeline.commands.first()?)
+    let LabCommand::Verb(verb) = lab_command(pipeline.commands.first()?)? else { return None };
+    Some(verb)
 }

@@ -1,13 +1,13 @@
 //! Derives a `lesson.toml` from a recording: groups its commands into steps, and checks each step by the state it leads to.
 
 use super::rehearsal::{Effects, Rehearsal};
-use super::script::{Script, verb};
+use super::script::{Script, only_lab_command};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::lesson::course::docker_command;
 use crate::lesson::{MAX_STEPS, parse_lesson, saved_file};
 use crate::scenario::built_in_images;
-use crate::session::shell::{Verb, parse_script};
+use crate::session::shell::parse_script;
 use crate::session::{Recording, is_read_only_line};
 use crate::shell::syntax::{Kind, List};
 use crate::swarm::object::Role;
@@ -164,7 +164,9 @@ fn action(command: &str) -> Action {
         parse_script(command).is_ok_and(|list| list.top_level().all(|command| command.kind == Kind::Raw));
     let only_assigns = parse_script(command).is_ok_and(|list| list.top_level().all(|command| command.words.is_empty()));
     match is_read_only_line(command) {
-        _ if matches!(verb(command), Some(Verb::On { .. })) || saved_file::parse(command).is_some() => {
+        _ if only_lab_command(command).is_some_and(|it| it.destination().is_some())
+            || saved_file::parse(command).is_some() =>
+        {
             Action::Preparation
         }
         true if only_assigns && !is_lab_command => Action::Preparation,

@@ -2,7 +2,7 @@
 
 use crate::lesson::saved_file;
 use crate::observe::{View, WorldView};
-use crate::session::shell::{Verb, lab_verb, parse_script};
+use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::session::{EditRequest, Input, Recording, Session, TerminalId};
 use crate::swarm::daemon::image::{familiar, repository};
 use std::collections::BTreeSet;
@@ -39,9 +39,16 @@ impl Script {
                 Input::Typed { terminal, text } => {
                     let host = &mut hosts[terminal.0];
                     for command in commands_of(&session, index, *terminal, text) {
-                        match verb(&command) {
-                            Some(Verb::On { host: to }) if session.world().host_named(&to).is_some() => *host = to,
-                            Some(Verb::Note { .. } | Verb::Mark { .. } | Verb::Save { .. } | Verb::Help { .. }) => {}
+                        let parsed = only_lab_command(&command);
+                        let destination = parsed.as_ref().and_then(LabCommand::destination);
+                        if let Some(to) = destination.filter(|to| session.world().host_named(to).is_some()) {
+                            to.clone_into(host);
+                            continue;
+                        }
+                        match parsed {
+                            Some(LabCommand::Verb(
+                                Verb::Note { .. } | Verb::Mark { .. } | Verb::Save { .. } | Verb::Help { .. },
+                            )) => {}
                             Some(_) => script.commands.push(command),
                             None if matches!(command.as_str(), "exit" | "clear") => {}
                             None => {
@@ -67,9 +74,9 @@ impl Script {
 }
 
 /// The lab command, if the text is exactly one.
-pub(super) fn verb(text: &str) -> Option<Verb> {
+pub(super) fn only_lab_command(text: &str) -> Option<LabCommand> {
     match parse_script(text).ok()?.commands()[..] {
-        [command] => lab_verb(command),
+        [command] => lab_command(command),
         _ => None,
     }
 }
@@ -87,7 +94,7 @@ fn commands_of(session: &Session, index: usize, terminal: TerminalId, text: &str
     let mut uploads = uploads.into_iter().map(|(_, content)| content.as_ref().ok());
     let mut commands = Vec::new();
     for command in split(text) {
-        if let Some(Verb::Put { path, .. }) = verb(command) {
+        if let Some(LabCommand::Verb(Verb::Put { path, .. })) = only_lab_command(command) {
             let written = uploads.next().flatten().and_then(|content| saved_file::command(&path, content));
             commands.push(written.unwrap_or_else(|| command.to_owned()));
         } else if command.split_whitespace().find(|word| *word != "sudo").is_some_and(EditRequest::is_editor)

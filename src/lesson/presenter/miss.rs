@@ -6,7 +6,7 @@ use crate::docker::{canonical_arguments, command_named};
 use crate::i18n::{Text, t};
 use crate::lesson::rehearsal::Player;
 use crate::lesson::{Phase, seat};
-use crate::session::shell::{Verb, lab_verb, parse_script};
+use crate::session::shell::{LabCommand, lab_command as parse_lab_command, parse_script};
 use crate::session::{CompletedCommand, Timeline, is_read_only_program};
 use crate::shell::syntax::List;
 
@@ -157,8 +157,8 @@ fn arguments(words: &[String]) -> Option<Vec<String>> {
 
 fn collect_expected(list: &List, host: &mut Option<String>, expected: &mut Vec<Expected>) {
     for command in list.commands() {
-        if let Some(Verb::On { host: name }) = lab_verb(command) {
-            *host = Some(name);
+        if let Some(name) = parse_lab_command(command).as_ref().and_then(LabCommand::destination) {
+            *host = Some(name.to_owned());
         }
         command.substitutions().into_iter().for_each(|list| collect_expected(list, host, expected));
         if let Some(name) = crate::lesson::course::docker_command(command) {

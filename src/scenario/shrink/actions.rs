@@ -5,7 +5,7 @@ use crate::net::LinkSpec;
 use crate::scenario::run::{Options, data_centre};
 use crate::scenario::{Plan, Step, chaos};
 use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState, variables};
-use crate::session::shell::{Verb, lab_command, lab_verb, parse_script};
+use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::collections::BTreeMap;
 
@@ -27,7 +27,7 @@ pub(super) struct Action {
     pub(super) text: String,
     pub(super) role: Role,
     /// The parsed lab command, if the action consists of exactly one.
-    pub(super) verb: Option<Verb>,
+    pub(super) command: Option<LabCommand>,
     /// The actions that must be kept if this one is.
     pub(super) requires: Vec<usize>,
     effects: Vec<(Change, Scope)>,
@@ -72,9 +72,9 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
         for (text, list) in parts {
             let commands = list.commands();
             let effects: Vec<_> = commands.iter().flat_map(|command| effects(command, healthy)).collect();
-            let verb = if let [only] = commands[..] { lab_verb(only) } else { None };
-            let role = match verb {
-                Some(Verb::Wait(length)) if !has_variables(commands[0]) => Role::Wait(length),
+            let command = if let [only] = commands[..] { lab_command(only) } else { None };
+            let role = match command {
+                Some(LabCommand::Verb(Verb::Wait(length))) if !has_variables(commands[0]) => Role::Wait(length),
                 _ if random.contains(&index) => Role::Fault,
                 _ if effects.iter().any(|(change, _)| matches!(change, Change::Breaks | Change::Adjusts)) => {
                     Role::Fault
@@ -86,7 +86,7 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
                 at,
                 text: text.trim().into(),
                 role,
-                verb,
+                command,
                 requires: Vec::new(),
                 effects,
             });
@@ -128,8 +128,8 @@ fn link_shell_state(actions: &mut [Action], steps: usize) {
         let used =
             variables[action.step].iter().filter(|(name, _)| action.text.contains('$') && action.text.contains(*name));
         action.requires.extend(used.map(|(_, assignment)| *assignment));
-        match action.verb {
-            Some(Verb::On { .. }) => hosts[action.step] = Some(index),
+        match &action.command {
+            Some(command) if command.destination().is_some() => hosts[action.step] = Some(index),
             Some(_) => {}
             None => action.requires.extend(hosts[action.step]),
         }
@@ -142,7 +142,13 @@ fn link_shell_state(actions: &mut [Action], steps: usize) {
 /// Whether a step can act later than its position says, because it repeats or waits for a slow command.
 fn may_be_delayed(step: &Step, list: &List) -> bool {
     let is_slow = |command: &&Command| {
-        lab_command(command).is_none() || matches!(lab_verb(command), Some(Verb::WaitUntil { .. } | Verb::Load { .. }))
+        matches!(
+            lab_command(command),
+            None | Some(
+                LabCommand::Verb(Verb::WaitUntil { .. } | Verb::Load { .. })
+                    | LabCommand::Request(Verb::Load { .. }, _)
+            )
+        )
     };
     step.repeat.is_some() || (list.items.len() > 1 && list.commands().iter().any(is_slow))
 }
@@ -164,7 +170,7 @@ fn link_recoveries(actions: &mut [Action], fault: usize, steps: &[Step], delayed
             requires.push(index);
             if *change == Change::Repairs && index > fault {
                 open.retain(|open| repeats || !covers(scope, open));
-                if action.verb.is_some() {
+                if action.command.is_some() {
                     action.role = Role::Recovery;
                 }
             }
@@ -178,8 +184,8 @@ fn has_variables(command: &Command) -> bool {
 }
 
 fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
-    if let Some(verb) = lab_verb(command) {
-        let mut effects = verb_effects(&verb, &command.text, healthy);
+    if let Some(parsed) = lab_command(command) {
+        let mut effects = parsed.effects(&command.text, healthy);
         if has_variables(command) {
             // Its target and values are known only at run time.
             for (change, scope) in &mut effects {
@@ -209,6 +215,18 @@ fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
         _ => return Vec::new(),
     };
     vec![(change, Scope::new())]
+}
+
+impl LabCommand {
+    /// What the command breaks or repairs. `text` is its source.
+    fn effects(&self, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {
+        match self {
+            Self::Verb(verb) | Self::Image(verb, _) => verb_effects(verb, text, healthy),
+            Self::Request(..) | Self::Ssh(_) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => {
+                Vec::new()
+            }
+        }
+    }
 }
 
 fn verb_effects(verb: &Verb, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {

@@ -5,6 +5,7 @@ use super::actions::{Action, Role, actions};
 use crate::engine::Duration;
 use crate::observe::Root;
 use crate::scenario::{Expectation, HostRole, Plan, Step, When};
+use crate::session::shell::LabCommand;
 use crate::session::shell::Verb;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -154,7 +155,8 @@ impl<'a> Original<'a> {
         let actions = self.included_actions(draft);
         let is_used = |name: &str| {
             let uses = |action: &&Action| {
-                let lists_hosts = matches!(action.verb, Some(Verb::Partition { .. } | Verb::Heal { .. }));
+                let lists_hosts =
+                    matches!(action.command, Some(LabCommand::Verb(Verb::Partition { .. } | Verb::Heal { .. })));
                 self.steps[action.step].on == name || !lists_hosts && mentions(&action.text, name)
             };
             mentions(self.checked_text(), name) || actions.iter().any(uses)
@@ -168,8 +170,8 @@ impl<'a> Original<'a> {
         // Fewer than three managers tolerate no fault, which would replace the original cause. Pairs keep the parity.
         let managers = hosts.clone().filter(|host| host.role == HostRole::Manager);
         let mut faults = actions.iter().filter(|action| action.role == Role::Fault);
-        let involved =
-            faults.any(|fault| fault.verb.is_none() || managers.clone().any(|host| mentions(&fault.text, &host.name)));
+        let involved = faults
+            .any(|fault| fault.command.is_none() || managers.clone().any(|host| mentions(&fault.text, &host.name)));
         let (size, limit) = if involved { (2, managers.count().saturating_sub(3) / 2) } else { (1, usize::MAX) };
         groups.extend(unused(true).rchunks_exact(size).take(limit).rev().map(<[String]>::to_vec));
         groups
@@ -299,12 +301,12 @@ fn without_hosts(action: &Action, removed: &BTreeSet<String>) -> String {
         let remaining: Vec<&str> = hosts.iter().filter(|host| !removed.contains(*host)).map(String::as_str).collect();
         if remaining.is_empty() { hosts.join(" ") } else { remaining.join(" ") }
     };
-    match &action.verb {
+    match &action.command {
         _ if action.text.contains('$') => action.text.clone(),
-        Some(Verb::Partition { groups }) => {
+        Some(LabCommand::Verb(Verb::Partition { groups })) => {
             format!("partition {}", groups.iter().map(list).collect::<Vec<_>>().join(" | "))
         }
-        Some(Verb::Heal { hosts }) if !hosts.is_empty() => format!("heal {}", list(hosts)),
+        Some(LabCommand::Verb(Verb::Heal { hosts })) if !hosts.is_empty() => format!("heal {}", list(hosts)),
         _ => action.text.clone(),
     }
 }

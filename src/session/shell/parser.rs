@@ -1,6 +1,6 @@
 //! The lab's grammar, which adds lab commands to the shell's.
 
-use super::verb::{self, LabCommand, Verb};
+use super::verb::{self, LabCommand};
 use crate::shell::syntax::{Command, Kind, List};
 use crate::shell::{self, Grammar, ShellError};
 use std::sync::Arc;
@@ -28,17 +28,6 @@ pub fn check_syntax(source: &str) -> Result<(), ShellError> {
 /// The lab command that a node of the syntax tree holds. See [`verb::parse_unexpanded`] for variables.
 pub(crate) fn lab_command(command: &Command) -> Option<LabCommand> {
     (command.kind == Kind::Raw).then(|| verb::parse_unexpanded(&join_lines(&command.text)).ok()?)?
-}
-
-/// Like [`lab_command`], for the commands that are a [`Verb`].
-pub(crate) fn lab_verb(command: &Command) -> Option<Verb> {
-    match lab_command(command)? {
-        // The host in its URL is not one of the cluster.
-        LabCommand::Request(_, options) if options.from.is_some() => None,
-        LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => Some(verb),
-        LabCommand::Ssh(host) => Some(Verb::On { host }),
-        LabCommand::Scheduling(_) | LabCommand::Autoscale(_) | LabCommand::Heartbeats(_) => None,
-    }
 }
 
 /// Replaces each line continuation with blanks of the same length, so that error positions stay right.

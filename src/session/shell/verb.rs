@@ -3,6 +3,7 @@
 //! This module only parses them. Help, error messages and completion all derive from [`table`]. See
 //! docs/architecture.md §4.
 
+mod command;
 mod help;
 mod image;
 mod read;
@@ -17,6 +18,7 @@ use crate::swarm::scheduler::Policy;
 #[doc(hidden)]
 pub use self::expand_variables as filled_in;
 pub use crate::compat::shell::parse_verb as parse;
+pub(crate) use command::LabCommand;
 pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
@@ -45,23 +47,6 @@ pub(crate) struct LoadOptions {
     pub timeout: Option<Duration>,
     pub retries: u32,
     pub backoff: Duration,
-}
-
-/// A parsed lab command.
-#[derive(Clone, Debug)]
-pub(crate) enum LabCommand {
-    Verb(Verb),
-    /// `open` or `load` with options that [`Verb`] lacks.
-    Request(Verb, RequestOptions),
-    /// `image` with CPU keys and their valid values, which [`ImageChange`] lacks.
-    Image(Verb, Vec<(String, String)>),
-    /// `ssh HOST` without options or a command.
-    Ssh(String),
-    /// `policy` or `rebalance`.
-    Scheduling(SchedulingCommand),
-    Autoscale(AutoscaleCommand),
-    /// `heartbeats`: whether steady ones are skipped.
-    Heartbeats(bool),
 }
 
 /// A parsed lab command. The arguments of `policy` and `rebalance` are only partly represented.

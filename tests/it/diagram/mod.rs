@@ -199,7 +199,10 @@ fn an_incident_has_no_diagram_menus_or_seeking_until_it_is_submitted() {
     assert!(!lab.timeline().is_restricted(), "only a lesson or a replay starts a restriction");
     let mut recording = lab.timeline().recording();
     assert!(!Timeline::replay(&recording).unwrap().0.is_restricted());
-    let Input::Typed { text, .. } = &mut recording.inputs.last_mut().unwrap().input else { panic!("a typed line") };
+    let Input::Typed { text, .. } = &mut std::sync::Arc::make_mut(&mut recording.inputs).last_mut().unwrap().input
+    else {
+        panic!("a typed line")
+    };
     *text = "note lesson: restrict".into();
     let mut lab = Lab::new(Timeline::replay(&recording).unwrap().0, Config::default(), Vec::new());
     assert!(lab.timeline().is_restricted());

@@ -1,0 +1,93 @@
+//! The private form of a lab command, which wraps the released [`Verb`].
+//!
+//! No method here has a wildcard arm for [`LabCommand`], so the compiler lists what a new command must declare.
+
+use super::{AutoscaleCommand, RequestOptions, SchedulingCommand, Verb};
+use std::net::IpAddr;
+
+/// A parsed lab command.
+#[derive(Clone, Debug)]
+pub(crate) enum LabCommand {
+    Verb(Verb),
+    /// `open` or `load` with options that [`Verb`] lacks.
+    Request(Verb, RequestOptions),
+    /// `image` with CPU keys and their valid values, which [`super::ImageChange`] lacks.
+    Image(Verb, Vec<(String, String)>),
+    /// `ssh HOST` without options or a command.
+    Ssh(String),
+    /// `policy` or `rebalance`.
+    Scheduling(SchedulingCommand),
+    Autoscale(AutoscaleCommand),
+    /// `heartbeats`: whether steady ones are skipped.
+    Heartbeats(bool),
+}
+
+impl LabCommand {
+    /// The hosts that must exist for the command to run. Excludes the target of `kill NAME`, which may be a task.
+    pub(crate) fn hosts(&self) -> Vec<&str> {
+        match self {
+            // The name in its URL is resolved inside a container.
+            Self::Request(_, RequestOptions { from: Some(_), .. }) => Vec::new(),
+            Self::Verb(verb) | Self::Request(verb, _) | Self::Image(verb, _) => match verb {
+                Verb::Open { host, .. } | Verb::Load { host, .. } => {
+                    host.split(',').filter(|name| name.parse::<IpAddr>().is_err()).collect()
+                }
+                _ => verb.hosts(),
+            },
+            Self::Ssh(host) => vec![host],
+            Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => Vec::new(),
+        }
+    }
+
+    /// The host on which the commands that follow run, if this one moves the terminal.
+    pub(crate) fn destination(&self) -> Option<&str> {
+        if let Self::Verb(Verb::On { host }) | Self::Ssh(host) = self { Some(host) } else { None }
+    }
+
+    /// Whether the command leaves the world unchanged, apart from letting time pass.
+    pub(crate) fn is_read_only(&self) -> bool {
+        match self {
+            Self::Verb(verb) => verb.is_read_only(),
+            Self::Request(..)
+            | Self::Ssh(_)
+            | Self::Scheduling(SchedulingCommand::Policy(None) | SchedulingCommand::Rebalance(None))
+            | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => true,
+            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => false,
+        }
+    }
+
+    /// Whether the command only injects a fault or controls the lab, so that it need not wait for a running command.
+    pub(crate) fn is_immediate(&self) -> bool {
+        match self {
+            Self::Verb(
+                Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
+            ) => true,
+            Self::Verb(verb) => !verb.is_read_only(),
+            Self::Request(..) | Self::Ssh(_) => false,
+            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => true,
+        }
+    }
+}
+
+impl Verb {
+    pub(crate) fn is_read_only(&self) -> bool {
+        matches!(
+            self,
+            Self::On { .. }
+                | Self::Wait(_)
+                | Self::WaitUntil { .. }
+                | Self::Open { .. }
+                | Self::Load { .. }
+                | Self::Hosts
+                | Self::Look { .. }
+                | Self::Why { .. }
+                | Self::Mark { .. }
+                | Self::Note { .. }
+                | Self::Save { .. }
+                | Self::Help { .. }
+                | Self::Undo
+                | Self::Fork
+                | Self::Seek { .. }
+        )
+    }
+}
