@@ -232,11 +232,7 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
 
 /// Why `host` became a candidate in `term`.
 pub(crate) fn election_reason(world: &World, host: HostId, term: u64) -> Text {
-    if world.env.transfer_elections.contains(&(host, term)) {
-        t!(event_leadership_transfer)
-    } else {
-        t!(event_election_timeout)
-    }
+    if world.env.is_transfer_election(host, term) { t!(event_leadership_transfer) } else { t!(event_election_timeout) }
 }
 
 /// Strips the task id from a container name.

@@ -268,11 +268,13 @@ struct History<'a> {
 impl<'a> History<'a> {
     fn of(world: &'a World) -> Self {
         let records: Vec<_> = world.env.trace.iter().collect();
-        let indices = |wanted: fn(&Record<TraceEvent>) -> bool| -> Vec<usize> {
+        let indices = |wanted: &dyn Fn(&Record<TraceEvent>) -> bool| -> Vec<usize> {
             (0..records.len()).filter(|index| wanted(records[*index])).collect()
         };
-        let faults = indices(|record| matches!(record.what, TraceEvent::Fault { .. }));
-        let memberships = indices(|record| match record.what {
+        let faults = indices(&|record| {
+            matches!(record.what, TraceEvent::Fault { .. }) || world.env.private_fault(record).is_some()
+        });
+        let memberships = indices(&|record| match record.what {
             TraceEvent::Leads { .. }
             | TraceEvent::NewCluster { .. }
             | TraceEvent::MemberAdded { .. }
@@ -397,7 +399,7 @@ impl<'a> History<'a> {
 
     /// Names the host on which a fault was typed: ` (typed at m1)`.
     fn typed_at(&self, index: usize) -> Option<Text> {
-        let TraceEvent::Fault { text, .. } = self.event_at(index) else { return None };
+        let text = self.fault_command(index)?;
         let event = self.records[index].event;
         let host = self.records[index..].iter().take_while(|record| record.event == event).find_map(|record| {
             if let TraceEvent::Command { host, line } = &record.what { (line == text).then_some(*host) } else { None }

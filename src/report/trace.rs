@@ -5,6 +5,9 @@
 //! startup), `at` (virtual nanoseconds since the start, negative while the cluster boots) and `kind`. The remaining
 //! keys depend on the kind, and spell hosts, services and states as Docker and SwarmKit do.
 //!
+//! The record of `policy`, `rebalance` or `ip` names that command's effect in `fault`. A task that the rebalancer moves has
+//! `"by":"rebalancer"`.
+//!
 //! Events are numbered when they are scheduled, so lines are ordered by `at` but not by `event`.
 
 use crate::scenario::run::Run;
@@ -35,6 +38,8 @@ pub fn trace_lines(run: &Run) -> String {
         });
         if let (Some(object), Value::Object(fields)) = (object.as_object_mut(), fields(world, &record.what)) {
             object.extend(fields);
+            object.extend(world.env.private_fault(record).map(|(_, fault)| ("fault".into(), fault.name().into())));
+            object.extend(record.what.is_migration().then(|| ("by".into(), "rebalancer".into())));
         }
         let _ = writeln!(text, "{object}");
     }

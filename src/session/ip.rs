@@ -5,6 +5,7 @@ use super::{Session, TerminalId};
 use crate::i18n::{Text, t};
 use crate::net::{HostId, Interface};
 use crate::swarm::object::Subnet;
+use crate::swarm::world::PrivateFault;
 use std::net::Ipv4Addr;
 
 /// An exit status and the lines for stderr.
@@ -73,7 +74,10 @@ impl Session {
         if self.pinned.fault_terminal.is_none_or(|only| only == id) {
             // `why` reruns faults from another host.
             let text = format!("ssh {} ip {}", self.world.env.name(host), args.join(" "));
-            self.world.configure_interface(host, interface, &text);
+            if self.world.host(host).disk.node.is_none() {
+                interface.advertised = interface.addresses.first().map(|(address, _)| *address);
+            }
+            self.world.inject(PrivateFault::Interface(host, interface), &text).map_err(|error| (1, notice(error)))?;
         }
         Ok(String::new())
     }

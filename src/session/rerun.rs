@@ -57,7 +57,10 @@ impl Rerun {
         let original = Session::new(&source.start);
         let mut variant = original.clone();
         variant.pinned = pinned.clone();
-        variant.set_scheduling(original.world.env.strategy(), Rebalancing::default(), "policy");
+        variant.set_policy(original.world.env.strategy(), "policy");
+        if let Some(rebalancing) = pinned.rebalancing {
+            variant.set_rebalancer(rebalancing, "rebalance");
+        }
         // Pinned settings are not inputs, so the search for a past decision must start from here.
         variant.keep_replay_base(&variant.clone());
         Self { original, variant, terminals: Vec::new() }

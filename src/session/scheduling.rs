@@ -9,6 +9,7 @@ use crate::predicate::score::Score;
 use crate::shell::syntax::Kind;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::Strategy;
+use crate::swarm::world::PrivateFault;
 use std::sync::Arc;
 
 /// The names of the built-in scheduling policies, the default first.
@@ -87,28 +88,32 @@ pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionErro
 }
 
 impl Session {
-    /// Applies the settings, except those that are pinned.
-    pub(super) fn set_scheduling(&mut self, strategy: Strategy, rebalancing: Rebalancing, line: &str) {
-        let strategy = self.pinned.strategy.clone().unwrap_or(strategy);
-        self.world.set_scheduling(strategy, self.pinned.rebalancing.unwrap_or(rebalancing), line);
+    /// Sets the policy, unless another is pinned.
+    pub(super) fn set_policy(&mut self, strategy: Strategy, line: &str) {
+        let setting = PrivateFault::Policy(self.pinned.strategy.clone().unwrap_or(strategy));
+        self.world.inject(setting, line).expect("a policy can be set in any state");
+    }
+
+    /// Configures the rebalancer, unless its settings are pinned.
+    pub(super) fn set_rebalancer(&mut self, rebalancing: Rebalancing, line: &str) {
+        let setting = PrivateFault::Rebalancer(self.pinned.rebalancing.unwrap_or(rebalancing));
+        self.world.inject(setting, line).expect("the rebalancer can be set in any state");
     }
 
     /// Runs a command that was parsed from `line`, and describes the resulting setting.
     pub(super) fn run_scheduling(&mut self, id: TerminalId, command: SchedulingCommand, line: &str) -> Text {
-        let (mut strategy, mut rebalancing) = (self.world.env.strategy(), self.world.env.scheduling.rebalancing);
         let description = match command {
-            SchedulingCommand::Policy(None) => return strategy.description(),
-            SchedulingCommand::Rebalance(None) => return rebalancing.description(),
+            SchedulingCommand::Policy(None) => return self.world.env.strategy().description(),
+            SchedulingCommand::Rebalance(None) => return self.world.env.scheduling.rebalancing.description(),
             SchedulingCommand::Policy(Some(chosen)) => {
-                strategy = chosen;
-                strategy.description()
+                self.set_policy(chosen.clone(), line);
+                chosen.description()
             }
             SchedulingCommand::Rebalance(Some(chosen)) => {
-                rebalancing = chosen;
-                rebalancing.description()
+                self.set_rebalancer(chosen, line);
+                chosen.description()
             }
         };
-        self.set_scheduling(strategy, rebalancing, line);
         let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
         self.world.env.remark_command(event, host, line.into());
         description

@@ -15,7 +15,7 @@ use crate::predicate::{Condition, Verdict, Watcher};
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::ContainerId;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{DaemonState, Fault, SWARM_PORT};
+use crate::swarm::world::{AnyFault, DaemonState, Fault, SWARM_PORT};
 use std::sync::Arc;
 
 /// The timeout of a `wait until` without `for up to`.
@@ -129,12 +129,17 @@ impl Session {
         Ok(())
     }
 
-    pub(super) fn inject(&mut self, id: TerminalId, fault: Fault, text: &str) -> Result<Option<Text>, Text> {
+    /// Injects a fault that was typed at a terminal. The reruns of `why` can leave it out.
+    pub(super) fn inject(
+        &mut self,
+        id: TerminalId,
+        fault: impl Into<AnyFault>,
+        text: &str,
+    ) -> Result<Option<Text>, Text> {
         if self.pinned.fault_terminal.is_some_and(|only| only != id) {
             return Ok(None);
         }
-        self.world.check_unblock(&fault)?;
-        self.world.fault(fault, text).map_err(|error| error.text())?;
+        self.world.inject(fault, text)?;
         // Record the host on which the command was typed.
         let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
         self.world.env.remark_command(event, host, text.into());

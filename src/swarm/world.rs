@@ -12,6 +12,7 @@ pub mod check;
 pub(crate) mod cluster;
 mod daemon;
 pub(crate) mod dataplane;
+mod detail;
 mod disk;
 mod distribution;
 mod engine;
@@ -41,6 +42,7 @@ pub use super::settings::Settings;
 pub use check::InvariantViolation;
 pub use disk::{Disk, NodeIdentity};
 pub use fault::Flaps;
+pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::step_process;
@@ -145,8 +147,7 @@ pub struct Env {
     calls: u64,
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
-    /// Candidate and term of each election started by a leadership transfer. Read only by the event log.
-    pub(crate) transfer_elections: Vec<(HostId, u64)>,
+    details: Trace<detail::Detail>,
     /// See [`Env::assume`].
     pub(crate) assumptions: Arc<Vec<Text>>,
 }

@@ -102,7 +102,7 @@ impl TaskEvent {
 pub(crate) fn task_reason(world: &World, record: &Record<TraceEvent>) -> Option<Text> {
     if let TraceEvent::Task { why: ChangeReason::Placed(decision), state: TaskState::Assigned, .. } = &record.what
         && decision.policy != Policy::Swarm
-        && let Some(strategy) = world.env.scheduling.decided_by(record.at)
+        && let Some(strategy) = world.env.decided_by(record.at)
     {
         return Some(t!(event_reason_policy, policy = strategy.description()));
     }

@@ -152,8 +152,8 @@ impl History<'_> {
 
     /// The line that names a fault as a contributing cause.
     pub(super) fn fault_line(&self, fault: usize) -> Option<Line> {
-        let TraceEvent::Fault { text, fault: action } = self.event_at(fault) else { return None };
-        let event = with_reason(self.describe_fault(text, action), self.typed_at(fault));
+        let text = self.fault_command(fault)?;
+        let event = with_reason(self.describe_fault(fault, text), self.typed_at(fault));
         Some(Line::event(self.records[fault].at, t!(why_also_fault, event)))
     }
 
@@ -211,7 +211,7 @@ impl History<'_> {
 
     /// The line that names the command that fixed a failure.
     fn repair_line(&self, fix: usize) -> Option<Line> {
-        let TraceEvent::Fault { text, .. } = self.event_at(fix) else { return None };
+        let text = self.fault_command(fix)?;
         let event = with_reason(t!(why_repair, command = text), self.typed_at(fix));
         Some(Line::event(self.records[fix].at, t!(why_until, event)))
     }
@@ -352,8 +352,7 @@ impl History<'_> {
                 }
             }
             TraceEvent::ContainerHealth { healthy: false, .. } => {
-                let caused_by_fault =
-                    chain.get(link + 1).is_some_and(|next| matches!(self.event_at(*next), TraceEvent::Fault { .. }));
+                let caused_by_fault = chain.get(link + 1).is_some_and(|next| self.is_fault(*next));
                 (!caused_by_fault).then_some(FailureCause::Unhealthy)
             }
             _ => None,

@@ -13,6 +13,7 @@ use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState}
 use crate::swarm::scheduler::Filter;
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
+use crate::swarm::world::PrivateFault;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +22,7 @@ impl History<'_> {
     pub(super) fn cause(&self, at: usize) -> Option<usize> {
         match self.event_at(at) {
             TraceEvent::Typed { .. } | TraceEvent::Command { .. } => None,
-            TraceEvent::Fault { .. } => self.cause_of_fault(at),
+            _ if self.is_fault(at) => self.cause_of_fault(at),
             TraceEvent::Task { .. } => self.cause_of_task(at),
             TraceEvent::ContainerStarted { .. }
             | TraceEvent::ContainerEnded { .. }
@@ -59,10 +60,7 @@ impl History<'_> {
         let (mut at, mut event) = (at, event);
         loop {
             at = self.record_of_event(at, event)?;
-            if matches!(
-                self.event_at(at),
-                TraceEvent::Typed { .. } | TraceEvent::Command { .. } | TraceEvent::Fault { .. }
-            ) {
+            if self.is_fault(at) || matches!(self.event_at(at), TraceEvent::Typed { .. } | TraceEvent::Command { .. }) {
                 return Some(at);
             }
             event = self.records[at].landmark;
@@ -73,19 +71,14 @@ impl History<'_> {
     fn record_of_event(&self, at: usize, event: EventId) -> Option<usize> {
         let newest = self.records[..at].iter().rposition(|record| record.event == event)?;
         let same_event = (0..=newest).rev().take_while(|index| self.records[*index].event == event);
-        Some(
-            same_event
-                .filter(|index| matches!(self.event_at(*index), TraceEvent::Fault { .. }))
-                .last()
-                .unwrap_or(newest),
-        )
+        Some(same_event.filter(|index| self.is_fault(*index)).last().unwrap_or(newest))
     }
 
     /// For a flapping link, the fault that started the flapping.
     fn cause_of_fault(&self, at: usize) -> Option<usize> {
         let before = |at: usize| {
             let index = self.record_of_event(at, self.records[at].landmark)?;
-            matches!(self.event_at(index), TraceEvent::Fault { .. }).then_some(index)
+            self.is_fault(index).then_some(index)
         };
         std::iter::successors(before(at), |index| before(*index)).last()
     }
@@ -120,7 +113,10 @@ impl History<'_> {
         let (key, id) = (*task, *id);
         let cause = match (from, why) {
             _ if self.event_at(at).is_migration() => self
-                .before(at, |event| matches!(event, TraceEvent::Fault { text, .. } if text.starts_with("rebalance"))),
+                .faults_before(at)
+                .iter()
+                .copied()
+                .rfind(|index| matches!(self.private_fault(*index), Some(PrivateFault::Rebalancer(_)))),
             // A change of desired state after a task has terminated is not a new cause.
             (Some((before, _)), _) if before == state && state.is_terminal() => None,
             // A start request follows the task's assignment or, if it has none, its creation.

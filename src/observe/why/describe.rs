@@ -15,7 +15,7 @@ use crate::observe::words::{docker_name, docker_name_of};
 use crate::swarm::object::{NodeState, Task, TaskKey, TaskState, UpdateFailures, UpdateState};
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{ChangeReason, Decision};
-use crate::swarm::world::Fault;
+use crate::swarm::world::FaultRole;
 use crate::swarm::world::record::TraceEvent;
 
 impl History<'_> {
@@ -30,13 +30,15 @@ impl History<'_> {
             TraceEvent::Command { host: host_id, line } | TraceEvent::Typed { host: host_id, line } => {
                 (t!(why_command, node = host(host_id), command = line), None)
             }
-            TraceEvent::Fault { text, fault } => (self.describe_fault(text, fault), None),
+            TraceEvent::Fault { text, .. } | TraceEvent::Note { text } if self.is_fault(at) => {
+                (self.describe_fault(at, text), None)
+            }
             TraceEvent::Node { name, joined: true, .. } => (t!(why_node_joined, node = name), None),
             TraceEvent::Node { name, availability: Some(availability), .. } => {
                 (t!(why_availability_set, node = name, availability = state_name(availability)), None)
             }
             TraceEvent::Node { name, state: NodeState::Ready, .. }
-                if self.cause(at).and_then(|cause| self.fault(cause)).is_some_and(|fault| !self.is_repair(fault)) =>
+                if self.cause(at).and_then(|cause| self.fault_role(cause)) == Some(FaultRole::Failure) =>
             {
                 let host_id = self.world.host_named(name);
                 if host_id.and_then(|host_id| self.heartbeat_fault(self.records.len(), host_id, Time::MAX))
@@ -72,7 +74,7 @@ impl History<'_> {
             }
             TraceEvent::SteppedDown { host: member, no_quorum, .. } => because(
                 t!(why_stepped_down, node = host(member)),
-                match self.cause(at).and_then(|cause| self.fault(cause)) {
+                match self.cause(at).filter(|cause| self.is_fault(*cause)) {
                     _ if *no_quorum => t!(why_no_quorum_contact),
                     Some(_) => t!(why_rejoined_with_higher_term),
                     None => t!(why_higher_term),
@@ -252,7 +254,7 @@ impl History<'_> {
             (TaskEvent::Update, _) => (t!(why_task_created_by, task = name, by = self.update_or_rollback(at)), reason),
             (TaskEvent::Replacement, ChangeReason::NodeInvalid(old)) => {
                 // If the next link is a fault, the trace has no record of the node's state.
-                let by_fault = self.cause(at).is_some_and(|cause| self.fault(cause).is_some());
+                let by_fault = self.cause(at).is_some_and(|cause| self.is_fault(cause));
                 let desired = initial_state_note(*desired);
                 let reason = match self.node_of(at, *old).filter(|_| by_fault) {
                     Some(node) => t!(why_reschedule_from, node, desired),
@@ -292,8 +294,11 @@ impl History<'_> {
     }
 
     /// Describes an injected fault or repair.
-    pub(super) fn describe_fault(&self, text: &str, fault: &Fault) -> Text {
-        if self.is_repair(fault) { t!(why_repair, command = text) } else { t!(why_fault, command = text) }
+    pub(super) fn describe_fault(&self, at: usize, command: &str) -> Text {
+        match self.fault_role(at) {
+            Some(FaultRole::Repair) => t!(why_repair, command),
+            _ => t!(why_fault, command),
+        }
     }
 
     /// The reason for a start request, based on why the task was held back at its creation.

@@ -43,7 +43,7 @@ impl History<'_> {
         }
         out.note(t!(why_election_pending));
         for repair in repairs {
-            if let TraceEvent::Fault { text, .. } = self.event_at(repair) {
+            if let Some(text) = self.fault_command(repair) {
                 out.event(self.records[repair].at, t!(why_quorum_since, command = text));
             }
         }
@@ -79,7 +79,7 @@ impl History<'_> {
 
     /// The repairs that reconnected the electable managers after the last reported fault.
     fn quorum_repairs(&self, electable: &[HostId], reported: &[usize]) -> BTreeSet<usize> {
-        let Some(lost) = reported.iter().copied().filter(|index| self.fault(*index).is_some()).max() else {
+        let Some(lost) = reported.iter().copied().filter(|index| self.is_fault(*index)).max() else {
             return BTreeSet::new();
         };
         let pairs = electable.iter().flat_map(|member| electable.iter().map(|other| between(*member, *other)));

@@ -14,8 +14,9 @@ use crate::observe::events::is_repair;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, SWARM_PORT};
+use crate::swarm::world::{Fault, FaultRole, PrivateFault, SWARM_PORT};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// The minimum loss rate, per million, at which a link counts as cut.
 const CUT_LOSS_RATE: u32 = 500_000;
@@ -65,6 +66,32 @@ struct FaultState {
 }
 
 impl History<'_> {
+    /// Whether a record is a fault, a repair or a setting, released or private.
+    pub(super) fn is_fault(&self, index: usize) -> bool {
+        self.faults.binary_search(&index).is_ok()
+    }
+
+    /// The command that injected the fault at `index`.
+    pub(super) fn fault_command(&self, index: usize) -> Option<&Arc<str>> {
+        let (TraceEvent::Fault { text, .. } | TraceEvent::Note { text }) = self.event_at(index) else { return None };
+        self.is_fault(index).then_some(text)
+    }
+
+    pub(super) fn private_fault(&self, index: usize) -> Option<&PrivateFault> {
+        self.world.env.private_fault(self.records[index]).map(|(_, fault)| fault)
+    }
+
+    /// `None` unless the record is a fault, a repair or a setting.
+    pub(super) fn fault_role(&self, index: usize) -> Option<FaultRole> {
+        match self.fault(index) {
+            Some(Fault::Policy(_)) => Some(FaultRole::Setting),
+            Some(fault) if self.is_repair(fault) => Some(FaultRole::Repair),
+            Some(_) => Some(FaultRole::Failure),
+            None => self.private_fault(index).map(PrivateFault::role),
+        }
+    }
+
+    /// The released fault at `index`.
     pub(super) fn fault(&self, index: usize) -> Option<&Fault> {
         match self.event_at(index) {
             TraceEvent::Fault { fault, .. } => Some(fault),
@@ -196,7 +223,8 @@ impl History<'_> {
                 {
                     None
                 }
-                (_, fault) => fault.and_then(|fault| self.fault_effect(fault, component)),
+                (_, Some(fault)) => self.fault_effect(fault, component),
+                (_, None) => self.private_fault(index).and_then(|fault| private_effect(fault, component)),
             };
             match change {
                 Some(true) => {
@@ -455,7 +483,7 @@ impl History<'_> {
         let mut repairs: Vec<Option<usize>> = intact.map(|components| self.last_repair(at, &components)).collect();
         repairs.sort_unstable();
         let repair = repairs.get(peers_needed.checked_sub(1)?).copied().flatten()?;
-        let is_fault = |index: &usize| self.fault(*index).is_some();
+        let is_fault = |index: &usize| self.is_fault(*index);
         let lost = std::iter::successors(Some(at), |index| self.cause(*index)).take(6).find(is_fault)?;
         // If there has been a leader since the repair, this election has another cause.
         let last_election = self.before(at, |event| matches!(event, TraceEvent::Leads { .. }));
@@ -464,6 +492,15 @@ impl History<'_> {
         self.majority_lost(repair, member, Time::MAX).map(|_| repair).filter(is_new)?;
         repairs.truncate(peers_needed);
         Some((repairs, lost))
+    }
+}
+
+/// Whether a private fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
+fn private_effect(fault: &PrivateFault, _component: FaultTarget) -> Option<bool> {
+    match fault {
+        // The released fault in its public record has the same effect.
+        PrivateFault::Interface(..) => None,
+        PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) => None,
     }
 }
 

@@ -40,7 +40,7 @@ impl History<'_> {
         let end = self.records.len();
         let TraceEvent::NotStarted { text, .. } = self.event_at(self.swarm_ended(end, host)?) else { return None };
         let repair = self.last_repair(end, &[FaultTarget::Clock(host)]).filter(|_| text.contains("certificate"))?;
-        let TraceEvent::Fault { text, .. } = self.event_at(repair) else { return None };
+        let text = self.fault_command(repair)?;
         let (name, at) = (self.world.env.name(host), self.records[repair].at);
         Some(t!(why_clock_corrected, node = name, command = text, time = at))
     }

@@ -197,7 +197,7 @@ impl History<'_> {
                 }
             } else if let Some(repair) = reconnection() {
                 let active_fault = host.and_then(|host| self.cut_off(end, host, Time::MAX));
-                if let Some(TraceEvent::Fault { text, .. }) = active_fault.map(|fault| self.event_at(fault)) {
+                if let Some(text) = active_fault.and_then(|fault| self.fault_command(fault)) {
                     out.note(t!(why_cannot_reconnect, node, command = text));
                 } else {
                     out.note(t!(why_can_reconnect, node));
@@ -253,7 +253,7 @@ impl History<'_> {
         let since = cause.or(lost).or(last_ready).or(joined).unwrap_or(0);
         let leader = match (lost, last_ready) {
             (Some(lost), _) => std::iter::successors(Some(lost), |index| self.cause(*index))
-                .take_while(|index| !matches!(self.event_at(*index), TraceEvent::Fault { .. }))
+                .take_while(|index| !self.is_fault(*index))
                 .take(3)
                 .find(|index| matches!(self.event_at(*index), TraceEvent::Leads { .. })),
             (None, Some(last_ready)) => {
@@ -268,7 +268,7 @@ impl History<'_> {
         let unlocks = |event: &TraceEvent| matches!(event, TraceEvent::Command { host: command_host, line } if *command_host == host && line.contains("swarm unlock") && !line.contains("unlock-key"));
         let unlocked = self.before(at, unlocks).filter(|unlock| *unlock > since);
         // If the fault is still active, heartbeats get through intermittently.
-        let active_fault = cause.filter(|cause| self.fault(*cause).is_some());
+        let active_fault = cause.filter(|cause| self.is_fault(*cause));
         let new_leader = || lost.and_then(|lost| self.reachable_new_leader(at, lost, host));
         let recovery =
             reconnected.max(leader).max(unlocked).or_else(|| up.filter(|up| *up > since)).or_else(new_leader);

@@ -252,7 +252,7 @@ fn pull_abandoned_note(history: &History<'_>, task: &Task) -> Option<Text> {
     }
     let up = history.last_repair(history.records.len(), &[FaultTarget::Registries, FaultTarget::RegistriesOf(host)]);
     let since = up.max(history.image_reachable_since(&stored.spec.image, node)).map_or_else(Text::default, |up| {
-        let TraceEvent::Fault { text, .. } = history.event_at(up) else { return Text::default() };
+        let Some(text) = history.fault_command(up) else { return Text::default() };
         t!(why_by_command_at, command = text, time = history.records[up].at)
     });
     Some(t!(why_pull_not_retried, node, since, service = task.service))

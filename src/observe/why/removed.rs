@@ -108,7 +108,7 @@ impl Subject {
         let (on, at) = (history.world.env.name(host), history.records[removed].at);
         let mut out = Explanation::from(t!(why_outlives_service, task = name, node = on, time = at));
         let cut = history.cut_off(history.records.len(), host, Time::MAX);
-        if let Some(TraceEvent::Fault { text, .. }) = cut.map(|cut| history.event_at(cut)) {
+        if let Some(text) = cut.and_then(|cut| history.fault_command(cut)) {
             out.detail(t!(why_removal_not_received, node = on, command = text));
             return Some(out);
         }

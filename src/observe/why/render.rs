@@ -64,13 +64,13 @@ impl History<'_> {
                 last = Some(text);
             }
             if let Some(repair) = self.delayed_by_reconnection(at)
-                && let TraceEvent::Fault { text, .. } = self.event_at(repair)
+                && let Some(text) = self.fault_command(repair)
             {
                 out.event(self.records[repair].at, t!(why_after_repair, command = text));
                 self.render_cleared_fault(repair, out);
             }
             if let Some(repair) = self.reporting_boot(at)
-                && let TraceEvent::Fault { text, .. } = self.event_at(repair)
+                && let Some(text) = self.fault_command(repair)
             {
                 let since = self.records[repair].at;
                 out.event(since, t!(why_reported_after, command = text));
@@ -78,7 +78,7 @@ impl History<'_> {
             self.render_cleared_fault(at, out);
             if let TraceEvent::Elected { host, .. } = &record.what {
                 for (index, repair) in self.majority_repairs(at, *host).into_iter().enumerate() {
-                    let TraceEvent::Fault { text, .. } = self.event_at(repair) else { continue };
+                    let Some(text) = self.fault_command(repair) else { continue };
                     let since = self.records[repair].at;
                     let text = if index == 0 {
                         t!(why_quorum_restored, command = text)
@@ -89,7 +89,7 @@ impl History<'_> {
                 }
             }
             if let Some(start) = self.failed_start(at)
-                && let TraceEvent::Fault { text, .. } = self.event_at(start)
+                && let Some(text) = self.fault_command(start)
             {
                 out.event(self.records[start].at, t!(why_after_repair, command = text));
             }
@@ -118,7 +118,7 @@ impl History<'_> {
     /// Adds a line for the fault that a repair cleared.
     fn render_cleared_fault(&self, repair: usize, out: &mut Explanation) {
         if let Some(ended) = self.fault_cleared_by(repair)
-            && let TraceEvent::Fault { text, .. } = self.event_at(ended)
+            && let Some(text) = self.fault_command(ended)
         {
             let since = self.records[ended].at;
             out.event(since, t!(why_cleared_fault, command = text));

@@ -9,8 +9,7 @@ use super::subject::Subject;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::observe::{View, WorldView};
-use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, World};
+use crate::swarm::world::{Fault, FaultRole, World};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -96,13 +95,14 @@ impl History<'_> {
     fn injections(&self) -> Vec<Injection> {
         let typed = self.faults.iter().filter(|index| self.typed_at(**index).is_some());
         let injections = typed.filter_map(|&index| {
-            let TraceEvent::Fault { text, fault } = self.event_at(index) else { return None };
-            let is_fault = match &**fault {
-                Fault::Policy(_) => return None,
-                Fault::Image { .. } | Fault::Backup { .. } | Fault::Restore { .. } => false,
-                fault => !self.is_repair(fault),
+            let is_setup =
+                matches!(self.fault(index), Some(Fault::Image { .. } | Fault::Backup { .. } | Fault::Restore { .. }));
+            let is_fault = match self.fault_role(index)? {
+                FaultRole::Setting => return None,
+                FaultRole::Failure => !is_setup,
+                FaultRole::Repair => false,
             };
-            Some(Injection { at: self.records[index].at, command: text.clone(), is_fault })
+            Some(Injection { at: self.records[index].at, command: self.fault_command(index)?.clone(), is_fault })
         });
         injections.collect()
     }

@@ -6,6 +6,7 @@ use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::{Execution, Options};
 use crate::scenario::{Outcome, Plan};
 use crate::swarm::object::UpdateState;
+use crate::swarm::world::FaultRole;
 use crate::swarm::world::World;
 use crate::swarm::world::fault::Fault;
 use crate::swarm::world::record::TraceEvent;
@@ -146,29 +147,44 @@ fn latency_lane(world: &World, axis: Axis) -> Option<Value> {
 
 fn fault_lane(world: &World, axis: Axis) -> Value {
     let bars = world.env.trace.iter().filter_map(|record| {
-        let TraceEvent::Fault { text, fault } = &record.what else { return None };
-        let (height, class) = match **fault {
-            Fault::Policy(_) | Fault::Backup { .. } => return None,
-            Fault::Boot(_)
-            | Fault::Resume(_)
-            | Fault::Heal
-            | Fault::HealHosts(_)
-            | Fault::Unblock(_)
-            | Fault::UnblockPort { .. }
-            | Fault::Restore { .. }
-            | Fault::LinkDown { down: false, .. }
-            | Fault::LinkFlaps { every: None, .. } => (0.4, "good"),
-            Fault::Disk { .. }
-            | Fault::Link { .. }
-            | Fault::ClockJump { .. }
-            | Fault::ClockDrift { .. }
-            | Fault::Registry { .. }
-            | Fault::Image { .. } => (0.7, "warn"),
-            _ => (1.0, "bad"),
+        let (text, (height, class)) = match &record.what {
+            TraceEvent::Fault { text, fault } => (&**text, fault_style(fault)?),
+            _ => match world.env.private_fault(record).map(|(text, fault)| (text, fault.role()))? {
+                (text, FaultRole::Failure) => (text, FAILURE),
+                (text, FaultRole::Repair) => (text, RECOVERY),
+                (_, FaultRole::Setting) => return None,
+            },
         };
         Some(bar((axis.at(record.at), axis.at(record.at)), height, class, &format!("{}: {text}", record.at)))
     });
     lane("Faults (red), recoveries (green), and link, disk, clock or registry changes (amber)", 28, bars.collect())
+}
+
+/// The height and class of a bar in the lane of faults.
+type Style = (f64, &'static str);
+const FAILURE: Style = (1.0, "bad");
+const RECOVERY: Style = (0.4, "good");
+
+fn fault_style(fault: &Fault) -> Option<Style> {
+    Some(match fault {
+        Fault::Policy(_) | Fault::Backup { .. } => return None,
+        Fault::Boot(_)
+        | Fault::Resume(_)
+        | Fault::Heal
+        | Fault::HealHosts(_)
+        | Fault::Unblock(_)
+        | Fault::UnblockPort { .. }
+        | Fault::Restore { .. }
+        | Fault::LinkDown { down: false, .. }
+        | Fault::LinkFlaps { every: None, .. } => RECOVERY,
+        Fault::Disk { .. }
+        | Fault::Link { .. }
+        | Fault::ClockJump { .. }
+        | Fault::ClockDrift { .. }
+        | Fault::Registry { .. }
+        | Fault::Image { .. } => (0.7, "warn"),
+        _ => FAILURE,
+    })
 }
 
 /// One lane for each service that was updated, with a bar for each state of its updates.

@@ -3,17 +3,18 @@
 
 mod backup;
 mod flap;
+mod private;
 
 pub use backup::Backup;
 pub use flap::Flaps;
+pub(crate) use private::{AnyFault, FaultRole, PrivateFault};
 
 use super::event::Event;
 use super::host::DaemonState;
-use super::record::TraceEvent;
 use super::{Clock, World};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::net::{HostId, HostState, Interface, LinkSpec};
+use crate::net::{HostId, HostState, LinkSpec};
 use crate::swarm::daemon::image::{ImageBehaviour, ImageNames, canonical};
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::network::NetworkTimer;
@@ -269,8 +270,11 @@ impl World {
     /// Fails if the fault does not apply to the host's current state.
     pub fn fault(&mut self, fault: Fault, text: &str) -> Result<(), FaultError> {
         self.check_fault(&fault)?;
-        self.wake_for(&fault);
-        self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
+        self.inject_checked(AnyFault::Released(fault), text);
+        Ok(())
+    }
+
+    fn apply(&mut self, fault: Fault) {
         match fault {
             Fault::PowerCut(host) => self.power_off(host),
             Fault::StopHost(host) => {
@@ -360,30 +364,6 @@ impl World {
                 Arc::make_mut(&mut self.env.catalogue).add(&reference, Arc::unwrap_or_clone(behaviour));
             }
         }
-        self.gossip_connectivity_changed();
-        self.env.changes.all();
-        Ok(())
-    }
-
-    /// Reconfigures a host's interface and records `text` in the trace.
-    pub(crate) fn configure_interface(&mut self, host: HostId, mut new: Interface, text: &str) {
-        self.wake_all();
-        if self.host(host).disk.node.is_none() {
-            new.advertised = new.addresses.first().map(|(address, _)| *address);
-        }
-        // Trace the fault that has the same effect on the control plane, so that `why` finds this command.
-        let (old, port) = (self.env.net.interface(host), self.env.swarm_port(host));
-        let others = || self.hosts.iter().map(|other| other.id).filter(|other| *other != host).collect();
-        let fault = match (old.unplugged, new.unplugged) {
-            (false, true) => Fault::Partition(vec![vec![host], others()]),
-            (true, false) => Fault::HealHosts(vec![host]),
-            _ if new.unreachable_address().is_some() => Fault::Block { host, port },
-            _ => Fault::UnblockPort { host, port },
-        };
-        self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault) });
-        let (host, env) = self.host_mut(host);
-        host.set_interface(new, env);
-        self.gossip_connectivity_changed();
     }
 
     fn check_fault(&self, fault: &Fault) -> Result<(), FaultError> {
@@ -434,7 +414,7 @@ impl World {
     }
 
     /// Rejects an `unblock` that matches no firewall rule. [`FaultError::NotBlocked`] holds only the English message.
-    pub(crate) fn check_unblock(&self, fault: &Fault) -> Result<(), Text> {
+    fn check_unblock(&self, fault: &Fault) -> Result<(), Text> {
         let (host, port) = match *fault {
             Fault::Unblock(Some(host)) => (host, None),
             Fault::UnblockPort { host, port } => (host, Some(port)),

@@ -146,12 +146,13 @@ impl World {
         self.wake_session(host);
     }
 
-    /// Wakes the activities that `fault` could disturb, before it is injected.
-    pub(super) fn wake_for(&mut self, fault: &Fault) {
+    /// Wakes the activities that `fault` could disturb, before it is injected. Without a released fault, it wakes all.
+    pub(super) fn wake_for(&mut self, fault: Option<&Fault>) {
         #[cfg(any(test, feature = "mutants"))]
         if self.env.idle.sleeps_through_faults {
             return;
         }
+        let Some(fault) = fault else { return self.wake_all() };
         match *fault {
             Fault::Crash { .. }
             | Fault::Unhealthy { .. }

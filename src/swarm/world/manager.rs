@@ -1,6 +1,7 @@
 //! Connects a host to its manager: passes events in and executes the manager's outputs.
 
 use super::cluster::pending_recovery;
+use super::detail::Detail;
 use super::event::{Body, ControlRequest, Event, JoinRequest};
 use super::record::TraceEvent;
 use super::{Disk, Env, Host};
@@ -244,7 +245,7 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
     let host = source.id;
     let trace_event = match event {
         Trace::Candidate { term } => TraceEvent::Candidate { host, term },
-        Trace::TransferElection { term } => return env.transfer_elections.push((host, term)),
+        Trace::TransferElection { term } => return env.record_detail(Detail::TransferElection { host, term }),
         Trace::Elected { term } => {
             if let Some(manager) = &source.manager {
                 env.check_election(manager.lineage, term, host, manager.raft.log());

@@ -1,9 +1,10 @@
 //! The lab's choice of scheduling policy and rebalancer, which applies to whichever manager leads.
 
 use super::autoscaling::AutoscalerClient;
+use super::detail::Detail;
 use super::event::ClientId;
 use super::record::TraceEvent;
-use super::{Env, Fault, World};
+use super::{Env, World};
 use crate::engine::Time;
 use crate::swarm::manager::Manager;
 use crate::swarm::rebalancer::Rebalancing;
@@ -12,15 +13,15 @@ use crate::swarm::store::ChangeReason;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Scheduling settings and history that the public [`Env::policy`] cannot express.
+/// Scheduling settings and counts that the public [`Env::policy`] cannot express.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Scheduling {
     /// The exact policy, of which [`Env::policy`] holds the family.
     pub(super) strategy: Option<Strategy>,
     /// The second in which the CPU use in `strategy` was measured.
     measured: Option<i64>,
-    /// Each policy with the time of the first scheduler turn that used it.
-    history: Arc<Vec<(Time, Strategy)>>,
+    /// The policy of the latest scheduler turn.
+    last_used: Option<Strategy>,
     pub(crate) rebalancing: Rebalancing,
     /// Committed moves by the rebalancer.
     pub(crate) migrations: u64,
@@ -34,11 +35,6 @@ impl Scheduling {
             Some(total) => total.count += errors.count,
             None => self.score_errors = Some(errors),
         }
-    }
-
-    /// The policy behind an assignment that was committed at `time`. It may have been replaced since the decision.
-    pub(crate) fn decided_by(&self, time: Time) -> Option<&Strategy> {
-        self.history.iter().rev().find(|(since, _)| *since < time).map(|(_, strategy)| strategy)
     }
 }
 
@@ -59,21 +55,24 @@ impl Env {
         }
     }
 
-    /// Records the policy of a scheduler turn that begins now, for [`Scheduling::decided_by`].
+    /// Records the policy of a scheduler turn that begins now, for [`Self::decided_by`].
     pub(super) fn record_scheduler_turn(&mut self) {
         let strategy = self.strategy();
-        if self.scheduling.history.last().is_none_or(|(_, last)| *last != strategy) {
-            Arc::make_mut(&mut self.scheduling.history).push((self.kernel.now(), strategy));
+        if self.scheduling.last_used.as_ref() != Some(&strategy) {
+            self.scheduling.last_used = Some(strategy.clone());
+            self.record_detail(Detail::SchedulerTurn(strategy));
         }
+    }
+
+    pub(super) fn set_strategy(&mut self, strategy: Strategy) {
+        self.policy = strategy.released_policy();
+        (self.scheduling.strategy, self.scheduling.measured) = (Some(strategy), None);
+        self.refresh_score_inputs();
     }
 }
 
 impl World {
-    /// Sets the policy and the rebalancer. `line` is the command, for the trace.
-    pub(crate) fn set_scheduling(&mut self, strategy: Strategy, rebalancing: Rebalancing, line: &str) {
-        self.fault(Fault::Policy(strategy.released_policy()), line).expect("a policy can be set in any state");
-        (self.env.scheduling.strategy, self.env.scheduling.measured) = (Some(strategy), None);
-        self.env.refresh_score_inputs();
+    pub(super) fn set_rebalancing(&mut self, rebalancing: Rebalancing) {
         if std::mem::replace(&mut self.env.scheduling.rebalancing, rebalancing) != rebalancing {
             self.wake_all();
             for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {

@@ -223,7 +223,7 @@ impl World {
             proposals: 0,
             calls: 0,
             request_cause: None,
-            transfer_elections: Vec::new(),
+            details: Trace::new(0, |_| true),
             assumptions: Arc::default(),
         };
         let mut world = Self { env, hosts: Vec::new() };

@@ -1,0 +1,55 @@
+//! The private trace: what the released [`TraceEvent`] cannot express.
+//!
+//! Its records have the ids of the same events as the public trace. They are few, so all are kept, and they are never part
+//! of the fingerprint.
+
+use super::Env;
+use super::fault::PrivateFault;
+use super::record::TraceEvent;
+use crate::engine::{Record, Time};
+use crate::net::HostId;
+use crate::swarm::scheduler::Strategy;
+use std::sync::Arc;
+
+#[derive(Clone, Debug)]
+pub(super) enum Detail {
+    Fault(Arc<PrivateFault>),
+    /// An election that a leadership transfer started.
+    TransferElection {
+        host: HostId,
+        term: u64,
+    },
+    /// The first scheduler turn under this policy.
+    SchedulerTurn(Strategy),
+}
+
+impl Env {
+    /// Writes a record of the current event into the private trace.
+    pub(super) fn record_detail(&mut self, detail: Detail) {
+        self.details.push(self.kernel.origin(), detail);
+    }
+
+    /// The private fault whose injection this is the public record of, and the command that injected it.
+    pub(crate) fn private_fault<'a>(&'a self, record: &'a Record<TraceEvent>) -> Option<(&'a str, &'a PrivateFault)> {
+        let (TraceEvent::Fault { text, .. } | TraceEvent::Note { text }) = &record.what else { return None };
+        self.details.of(record.event).find_map(|detail| match &detail.what {
+            Detail::Fault(fault) => Some((&**text, &**fault)),
+            _ => None,
+        })
+    }
+
+    /// Whether `host` became a candidate in `term` because the leader handed over to it.
+    pub(crate) fn is_transfer_election(&self, host: HostId, term: u64) -> bool {
+        self.details.iter().any(
+            |record| matches!(record.what, Detail::TransferElection { host: h, term: t } if (h, t) == (host, term)),
+        )
+    }
+
+    /// The policy behind an assignment that was committed at `time`. It may have been replaced since the decision.
+    pub(crate) fn decided_by(&self, time: Time) -> Option<&Strategy> {
+        self.details.back_from(time).find_map(|record| match &record.what {
+            Detail::SchedulerTurn(strategy) if record.at < time => Some(strategy),
+            _ => None,
+        })
+    }
+}

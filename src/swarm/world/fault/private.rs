@@ -1,0 +1,144 @@
+//! The faults that the released [`Fault`] cannot express, and the one function that injects every fault.
+//!
+//! No `match` on [`PrivateFault`] has a wildcard arm, so the compiler lists the places that a new fault must change.
+
+use super::{Fault, FaultError};
+use crate::i18n::Text;
+use crate::net::{HostId, Interface};
+use crate::swarm::rebalancer::Rebalancing;
+use crate::swarm::scheduler::Strategy;
+use crate::swarm::world::World;
+use crate::swarm::world::detail::Detail;
+use crate::swarm::world::record::TraceEvent;
+use std::sync::Arc;
+
+/// A fault, a repair or a setting of the lab.
+#[derive(Clone, Debug)]
+pub(crate) enum PrivateFault {
+    /// Reconfigures a host's interface.
+    Interface(HostId, Interface),
+    Policy(Strategy),
+    Rebalancer(Rebalancing),
+}
+
+/// A released or a private fault.
+#[derive(Clone, Debug)]
+pub(crate) enum AnyFault {
+    Released(Fault),
+    Private(PrivateFault),
+}
+
+impl From<Fault> for AnyFault {
+    fn from(fault: Fault) -> Self {
+        Self::Released(fault)
+    }
+}
+
+impl From<PrivateFault> for AnyFault {
+    fn from(fault: PrivateFault) -> Self {
+        Self::Private(fault)
+    }
+}
+
+/// What injecting a fault does to the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FaultRole {
+    Failure,
+    Repair,
+    /// It changes how the lab works, and is never blamed.
+    Setting,
+}
+
+impl PrivateFault {
+    /// The value of the key `fault` in an exported trace.
+    pub(crate) fn name(&self) -> &'static str {
+        match self {
+            Self::Interface(..) => "interface",
+            Self::Policy(_) => "policy",
+            Self::Rebalancer(_) => "rebalance",
+        }
+    }
+
+    pub(crate) fn role(&self) -> FaultRole {
+        match self {
+            Self::Interface(_, new) if new.unplugged || new.unreachable_address().is_some() => FaultRole::Failure,
+            Self::Interface(..) => FaultRole::Repair,
+            Self::Policy(_) | Self::Rebalancer(_) => FaultRole::Setting,
+        }
+    }
+}
+
+impl World {
+    /// Checks a fault, wakes the heartbeats that it could disturb, records it with the command `text`, and applies it.
+    pub(crate) fn inject(&mut self, fault: impl Into<AnyFault>, text: &str) -> Result<(), Text> {
+        let fault = fault.into();
+        if let AnyFault::Released(fault) = &fault {
+            self.check_unblock(fault)?;
+        }
+        self.check(&fault).map_err(|error| error.text())?;
+        self.inject_checked(fault, text);
+        Ok(())
+    }
+
+    fn check(&self, fault: &AnyFault) -> Result<(), FaultError> {
+        match fault {
+            AnyFault::Released(fault) => self.check_fault(fault),
+            AnyFault::Private(PrivateFault::Interface(..) | PrivateFault::Policy(_) | PrivateFault::Rebalancer(_)) => {
+                Ok(())
+            }
+        }
+    }
+
+    pub(super) fn inject_checked(&mut self, fault: AnyFault, text: &str) {
+        match fault {
+            AnyFault::Released(fault) => {
+                self.wake_for(Some(&fault));
+                self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
+                self.apply(fault);
+            }
+            AnyFault::Private(fault) => {
+                // A private fault wakes everything, so that a new one cannot miss a sleeping heartbeat.
+                if fault.role() != FaultRole::Setting {
+                    self.wake_for(None);
+                }
+                self.input(match self.released_record(&fault) {
+                    Some(released) => TraceEvent::Fault { text: text.into(), fault: Arc::new(released) },
+                    None => TraceEvent::Note { text: text.into() },
+                });
+                self.env.record_detail(Detail::Fault(Arc::new(fault.clone())));
+                self.apply_private(fault);
+            }
+        }
+        self.gossip_connectivity_changed();
+        self.env.changes.all();
+    }
+
+    /// What the public trace of an earlier release holds for this fault. A new fault has `None`, and appears there as a note.
+    fn released_record(&self, fault: &PrivateFault) -> Option<Fault> {
+        match fault {
+            PrivateFault::Interface(host, new) => {
+                let (host, port) = (*host, self.env.swarm_port(*host));
+                let others = || self.hosts.iter().map(|other| other.id).filter(|other| *other != host).collect();
+                Some(match (self.env.net.interface(host).unplugged, new.unplugged) {
+                    (false, true) => Fault::Partition(vec![vec![host], others()]),
+                    (true, false) => Fault::HealHosts(vec![host]),
+                    _ if new.unreachable_address().is_some() => Fault::Block { host, port },
+                    _ => Fault::UnblockPort { host, port },
+                })
+            }
+            PrivateFault::Policy(strategy) => Some(Fault::Policy(strategy.released_policy())),
+            PrivateFault::Rebalancer(_) => Some(Fault::Policy(self.env.policy)),
+        }
+    }
+
+    fn apply_private(&mut self, fault: PrivateFault) {
+        match fault {
+            PrivateFault::Interface(host, new) => {
+                let (host, env) = self.host_mut(host);
+                host.set_interface(new, env);
+            }
+            PrivateFault::Policy(strategy) => self.env.set_strategy(strategy),
+            PrivateFault::Rebalancer(rebalancing) => self.set_rebalancing(rebalancing),
+        }
+    }
+}
