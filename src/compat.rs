@@ -9,6 +9,7 @@ pub(crate) mod batch;
 pub(crate) mod english;
 pub(crate) mod menu;
 pub(crate) mod phrases;
+mod renamed;
 pub(crate) mod shell;
 mod uncalled;
 pub(crate) mod wording;

@@ -365,7 +365,7 @@ impl Client {
     }
 
     /// Whether the client is waiting for a line from its terminal ([`TERMINAL`]).
-    pub fn asks_terminal(&self) -> bool {
+    pub(crate) fn awaits_terminal_input(&self) -> bool {
         matches!(&self.state, State::Script { wanted: Some(PendingInput::File(path)) } if path == TERMINAL)
     }
 
@@ -376,7 +376,7 @@ impl Client {
 
     /// The kind of terminal input that the client is waiting for, if any.
     pub fn asks(&self) -> Option<PromptKind> {
-        self.asks_terminal().then(|| match self.verb() {
+        self.awaits_terminal_input().then(|| match self.verb() {
             "unlock" => PromptKind::Secret,
             "prune" => PromptKind::Answer,
             _ => PromptKind::Command,

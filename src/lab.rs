@@ -149,7 +149,7 @@ impl Lab {
         loop {
             match self.session.run_terminal(terminal, deadline) {
                 Stop::Idle => return self.finish(terminal, lines),
-                Stop::Wants => self.session.refuse_wants("a Lab has no real files or terminal; use `put_file`"),
+                Stop::Wants => self.session.refuse_file_requests("a Lab has no real files or terminal; use `put_file`"),
                 Stop::Broken(reason) => return Err(self.error(reason)),
                 Stop::Reached => {
                     self.session.interrupt(terminal);

@@ -325,10 +325,10 @@ impl Session {
     }
 
     /// The pending requests for real files or terminal input.
-    pub fn wants(&self) -> Vec<FileRequest> {
+    pub(crate) fn file_requests(&self) -> Vec<FileRequest> {
         let request = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
             Process::Put { local, .. } => Some(FileRequest { terminal: *id, local: local.clone() }),
-            Process::Docker { machine, .. } if machine.asks_terminal() => {
+            Process::Docker { machine, .. } if machine.awaits_terminal_input() => {
                 Some(FileRequest { terminal: *id, local: TERMINAL.to_owned() })
             }
             _ => None,
@@ -338,17 +338,17 @@ impl Session {
 
     /// Whether the front end needs to supply input or save a recording.
     #[inline]
-    pub fn asks_owner(&self) -> bool {
+    pub(crate) fn needs_front_end(&self) -> bool {
         let needs_input = |id: &TerminalId| match self.terminals[id.0].process.as_ref() {
             Some(Process::Put { .. } | Process::Edit(_)) => true,
-            Some(Process::Docker { machine, .. }) => machine.asks_terminal(),
+            Some(Process::Docker { machine, .. }) => machine.awaits_terminal_input(),
             _ => false,
         };
         !self.saves.is_empty() || (!self.busy.is_empty() && self.busy.iter().any(needs_input))
     }
 
     /// Supplies the contents of the real file that a terminal is waiting for, or the read error.
-    pub fn hand_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
+    pub(crate) fn supply_input(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         if self.edited_file(id).is_some() {
             return self.on_editor_input(id, content);
         }
@@ -363,10 +363,10 @@ impl Session {
     }
 
     /// Fails all pending file requests and editors with `reason` and drops pending saves. For front ends without file access.
-    pub fn refuse_wants(&mut self, reason: &str) {
+    pub(crate) fn refuse_file_requests(&mut self, reason: &str) {
         self.saves.clear();
-        for id in self.wants().into_iter().map(|request| request.terminal).chain(self.editing_terminals()) {
-            self.hand_in(id, Err(reason.to_owned()));
+        for id in self.file_requests().into_iter().map(|request| request.terminal).chain(self.editing_terminals()) {
+            self.supply_input(id, Err(reason.to_owned()));
         }
     }
 
@@ -441,14 +441,14 @@ impl Session {
     /// Like [`Self::run_terminal`], and calls `each` after every event.
     pub fn run_terminal_and(&mut self, id: TerminalId, until: Time, mut each: impl FnMut(&Self)) -> Stop {
         let mut stop = Stop::Reached;
-        if !self.is_idle(id) && !self.asks_owner() {
+        if !self.is_idle(id) && !self.needs_front_end() {
             stop = self.run(until, |session| {
                 each(session);
-                !session.is_idle(id) && !session.asks_owner()
+                !session.is_idle(id) && !session.needs_front_end()
             });
         }
         match stop {
-            Stop::Reached if self.asks_owner() => Stop::Wants,
+            Stop::Reached if self.needs_front_end() => Stop::Wants,
             Stop::Reached if self.is_idle(id) => Stop::Idle,
             stop => stop,
         }

@@ -149,18 +149,18 @@ impl Running {
 
     fn lesson_text(&self) -> Option<String> {
         let teller = self.lab.lesson().filter(|_| self.panes.is_none())?;
-        Some(format!("{}\n{}\n{}", teller.heading(), self.lab.lesson_text()?, teller.footing()))
+        Some(format!("{}\n{}\n{}", teller.heading(), self.lab.lesson_text()?, teller.footer()))
     }
 
     fn serve_uploads(&mut self) {
         let timeline = self.lab.timeline_mut();
-        for want in timeline.present().wants().into_iter().filter(|want| want.local != TERMINAL) {
+        for want in timeline.present().file_requests().into_iter().filter(|want| want.local != TERMINAL) {
             let content = match lookup(&self.uploads, &want.local).as_slice() {
                 [] => Err("cannot be read: drop the file on the page first".to_owned()),
                 [(name, content)] if name.is_empty() => Ok(content.clone()),
                 folder => Ok(session::FileRequest::pack_folder(folder)),
             };
-            timeline.hand_in(want.terminal, content.map(Into::into));
+            timeline.supply_input(want.terminal, content.map(Into::into));
         }
     }
 

@@ -391,10 +391,10 @@ fn perform_file_io(lab: &mut Lab) {
     }
     let timeline = lab.timeline_mut();
     timeline.suggest_put(|path| Path::new(path).exists());
-    for want in timeline.present().wants() {
+    for want in timeline.present().file_requests() {
         if want.local != TERMINAL {
             let content = read_wanted(timeline.present(), &want);
-            timeline.hand_in(want.terminal, content.map(Into::into));
+            timeline.supply_input(want.terminal, content.map(Into::into));
         }
     }
 }

@@ -508,7 +508,7 @@ impl ShellFrontend {
         }
         self.serve_editor();
         let mut typed = false;
-        for want in self.timeline.present().wants() {
+        for want in self.timeline.present().file_requests() {
             let content = match want.local.as_str() {
                 TERMINAL => {
                     typed = true;
@@ -526,7 +526,7 @@ impl ShellFrontend {
                 }
                 _ => read_wanted(self.timeline.present(), &want),
             };
-            self.timeline.hand_in(want.terminal, content.map(Into::into));
+            self.timeline.supply_input(want.terminal, content.map(Into::into));
             self.autosave();
         }
         typed
@@ -574,7 +574,7 @@ impl ShellFrontend {
             }
             match stop {
                 Stop::Idle => break,
-                Stop::Wants => session.refuse_wants("commands cannot read input while you view the past"),
+                Stop::Wants => session.refuse_file_requests("commands cannot read input while you view the past"),
                 Stop::Broken(text) => {
                     errln!("{text}");
                     break;

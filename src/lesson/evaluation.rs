@@ -97,7 +97,7 @@ impl View for StepView<'_> {
         Ok(records.iter().map(|record| &**record).chain(running).enumerate().any(|(number, record)| {
             counted.is_none_or(|counted| counted.contains(&(first + number)))
                 && record.is(words)
-                && success.is_none_or(|success| record.is_well() == success)
+                && success.is_none_or(|success| record.succeeded() == success)
                 && printed.is_none_or(|text| record.printed(text))
         }))
     }

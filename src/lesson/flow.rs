@@ -169,7 +169,7 @@ impl Flow {
     }
 
     /// The current step's index, or `None` when all are done.
-    pub fn place(&self) -> Option<usize> {
+    pub(crate) fn step_index(&self) -> Option<usize> {
         (self.step_index < self.lesson.steps.len()).then_some(self.step_index)
     }
 
@@ -184,7 +184,7 @@ impl Flow {
     }
 
     /// The evaluator of the current step, once it has begun.
-    pub fn judging(&self) -> Option<&StepEvaluator> {
+    pub(crate) fn evaluator(&self) -> Option<&StepEvaluator> {
         self.evaluator.as_ref()
     }
 

@@ -201,12 +201,12 @@ impl Guide {
     /// If the step's check holds, advances time through its stability period.
     pub fn settle(&mut self, timeline: &mut Timeline) -> Stop {
         // Time is paused at the prompt, so the student would otherwise learn of the failure one command late.
-        if self.flow.judging().is_some_and(super::StepEvaluator::is_violating) {
+        if self.flow.evaluator().is_some_and(super::StepEvaluator::is_violating) {
             return self.work(timeline, timeline.now() + Duration::from_millis(1));
         }
-        let Some(until) = self.flow.judging().and_then(super::StepEvaluator::lasts_until) else { return Stop::Idle };
+        let Some(until) = self.flow.evaluator().and_then(super::StepEvaluator::lasts_until) else { return Stop::Idle };
         self.run_while(timeline, until, |flow| {
-            flow.judging().is_some_and(|evaluator| evaluator.lasts_until().is_some())
+            flow.evaluator().is_some_and(|evaluator| evaluator.lasts_until().is_some())
         })
     }
 
@@ -243,7 +243,8 @@ impl Guide {
     /// Advances to the next step.
     pub fn next(&mut self, timeline: &mut Timeline) {
         if matches!(self.flow.phase(), Phase::Intro | Phase::Done) {
-            let index = if self.flow.phase() == Phase::Intro { 0 } else { self.flow.place().map_or(0, |at| at + 1) };
+            let index =
+                if self.flow.phase() == Phase::Intro { 0 } else { self.flow.step_index().map_or(0, |at| at + 1) };
             let name = self.flow.lesson.steps.get(index).map_or("end", |step| step.id.as_str()).to_owned();
             self.record_restart_point(timeline, &Directive::Next(name));
         }
@@ -304,7 +305,7 @@ impl Guide {
 
     /// Renders a text about the end of the step, with the values that its expressions had then.
     pub(super) fn result_text(&self, timeline: &Timeline, line: &Line) -> String {
-        match self.flow.judging().and_then(super::StepEvaluator::final_view) {
+        match self.flow.evaluator().and_then(super::StepEvaluator::final_view) {
             Some(view) => line.filled(&view),
             None => self.text(timeline, line),
         }
@@ -313,7 +314,7 @@ impl Guide {
     /// Renders a lesson text with the current values of its expressions.
     pub fn text(&self, timeline: &Timeline, line: &Line) -> String {
         let session = timeline.present();
-        match self.flow.judging() {
+        match self.flow.evaluator() {
             Some(evaluator) => line.filled(&StepView::new(session, evaluator.start()) as &dyn View),
             None => line.filled(&StepView::new(session, session)),
         }

@@ -89,7 +89,7 @@ impl LessonPresenter {
 
     /// Like [`LessonPresenter::new`], for any locale.
     pub fn localized(guide: Guide, lesson_text: Arc<LessonText>, locale: Locale, number: usize) -> Self {
-        let presented = (guide.flow.place(), guide.flow.phase());
+        let presented = (guide.flow.step_index(), guide.flow.phase());
         Self {
             guide,
             lesson_text,
@@ -191,7 +191,7 @@ impl LessonPresenter {
             return self.incident_heading(dialogue);
         }
         let flow = &self.guide.flow;
-        match (flow.place(), self.step()) {
+        match (flow.step_index(), self.step()) {
             _ if !self.is_framed() => String::new(),
             (Some(at), Some(step)) if flow.phase() != Phase::Intro => {
                 format!("{}/{} {}", at + 1, flow.lesson.steps.len(), step.title)
@@ -201,7 +201,7 @@ impl LessonPresenter {
     }
 
     /// The frame's footer, which says how to continue. Empty without a frame, or if there is nothing to add.
-    pub fn footing(&self) -> String {
+    pub(crate) fn footer(&self) -> String {
         let footer = match self.guide.flow.phase() {
             _ if !self.is_framed() => return String::new(),
             Phase::Works if self.is_incident() => t!(incident_commands),
@@ -237,8 +237,8 @@ impl LessonPresenter {
     }
 
     /// The current step's index and phase.
-    pub fn stands(&self) -> (Option<usize>, Phase) {
-        (self.guide.flow.place(), self.guide.flow.phase())
+    pub(crate) fn position(&self) -> (Option<usize>, Phase) {
+        (self.guide.flow.step_index(), self.guide.flow.phase())
     }
 
     /// The introduction.
@@ -256,16 +256,16 @@ impl LessonPresenter {
     }
 
     /// Renders the current step and phase in full.
-    pub fn standing(&mut self, timeline: &Timeline) -> String {
+    pub(crate) fn render_step(&mut self, timeline: &Timeline) -> String {
         self.render_phase(timeline, true)
     }
 
     /// Like [`LessonPresenter::standing`], but at the viewed time, which may be in the past. Also returns the heading and
     /// footer.
-    pub fn stood(&self, timeline: &Timeline) -> (String, [String; 2]) {
+    pub(crate) fn render_past_step(&self, timeline: &Timeline) -> (String, [String; 2]) {
         let (mut presenter, viewed) = self.at_viewed_time(timeline);
-        let text = presenter.standing(&viewed);
-        (text, [presenter.heading(), presenter.footing()])
+        let text = presenter.render_step(&viewed);
+        (text, [presenter.heading(), presenter.footer()])
     }
 
     /// Copies of the presenter and the timeline whose present is the viewed time.
@@ -282,8 +282,8 @@ impl LessonPresenter {
         if let Some(dialogue) = &self.incident {
             return self.incident_text(dialogue);
         }
-        let new = full || self.presented.0 != self.guide.flow.place() || self.presented.1 == Phase::Intro;
-        (self.presented, self.commands_seen) = (self.stands(), timeline.present().done());
+        let new = full || self.presented.0 != self.guide.flow.step_index() || self.presented.1 == Phase::Intro;
+        (self.presented, self.commands_seen) = (self.position(), timeline.present().done());
         let title = if new && !self.is_framed() { self.title() } else { String::new() };
         let flow = &self.guide.flow;
         match flow.phase() {
@@ -302,7 +302,7 @@ impl LessonPresenter {
     }
 
     /// Handles a line typed by the student.
-    pub fn hear(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
+    pub(crate) fn handle_line(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
         if self.is_incident() {
             return self.hear_incident(timeline, line);
         }
@@ -331,7 +331,7 @@ impl LessonPresenter {
         if awaiting_answer && matches!(word.as_str(), "goal" | "g" | "hint" | "h" | "solution" | "task" | "t") {
             let first =
                 if word.starts_with('t') { String::new() } else { self.message(t!(lesson_predict_first)) + "\n\n" };
-            return InputResult::Told(first + &self.standing(timeline));
+            return InputResult::Told(first + &self.render_step(timeline));
         }
         let response = match word.as_str() {
             "" | "next" | "n" => self.advance(timeline),
@@ -344,20 +344,20 @@ impl LessonPresenter {
             }
             "hint" | "h" => self.hint(timeline),
             "goal" | "g" => self.goal(timeline),
-            "task" | "t" => self.standing(timeline),
+            "task" | "t" => self.render_step(timeline),
             "solution" => self.solution(timeline),
             "again" => match self.guide.reset(timeline) {
                 // In the terminal UI the restart is visible without a message.
-                Ok(()) if self.is_framed() => self.standing(timeline),
-                Ok(()) => format!("{}\n\n{}", t!(lesson_restarted).render(self.locale), self.standing(timeline)),
+                Ok(()) if self.is_framed() => self.render_step(timeline),
+                Ok(()) => format!("{}\n\n{}", t!(lesson_restarted).render(self.locale), self.render_step(timeline)),
                 Err(error) => format!("{error}\n"),
             },
-            "back" if matches!(self.guide.flow.phase(), Phase::Intro | Phase::Over) => self.standing(timeline),
+            "back" if matches!(self.guide.flow.phase(), Phase::Intro | Phase::Over) => self.render_step(timeline),
             "back" => match self.guide.back(timeline) {
-                Ok(()) if self.is_framed() => self.standing(timeline),
+                Ok(()) if self.is_framed() => self.render_step(timeline),
                 Ok(()) => {
-                    let number = self.guide.flow.place().map_or(1, |at| at + 1);
-                    format!("{}\n\n{}", self.message(t!(lesson_went_back, number)), self.standing(timeline))
+                    let number = self.guide.flow.step_index().map_or(1, |at| at + 1);
+                    format!("{}\n\n{}", self.message(t!(lesson_went_back, number)), self.render_step(timeline))
                 }
                 Err(error) => format!("{error}\n"),
             },
@@ -368,7 +368,7 @@ impl LessonPresenter {
                 }
                 // A mutating command would change the cluster that the prediction is about.
                 None if awaiting_answer && !is_read_only_line(typed) => {
-                    format!("{}\n\n{}", self.message(t!(lesson_predict_first)), self.standing(timeline))
+                    format!("{}\n\n{}", self.message(t!(lesson_predict_first)), self.render_step(timeline))
                 }
                 None => return InputResult::Lab,
             },
@@ -383,7 +383,7 @@ impl LessonPresenter {
         }
         self.guide.settle(timeline);
         let printed = self.take_lesson_output(timeline);
-        let update = self.news(timeline).map_or_else(String::new, |update| format!("\n{update}"));
+        let update = self.take_feedback(timeline).map_or_else(String::new, |update| format!("\n{update}"));
         if printed.is_empty() { update } else { format!("\n{printed}{update}") }
     }
 
@@ -395,11 +395,11 @@ impl LessonPresenter {
 
     /// Renders the current step and phase if they changed since they were last presented, or else responds to a command
     /// that missed the goal.
-    pub fn news(&mut self, timeline: &Timeline) -> Option<String> {
+    pub(crate) fn take_feedback(&mut self, timeline: &Timeline) -> Option<String> {
         if self.is_incident() {
             return None;
         }
-        if self.stands() == self.presented { self.miss(timeline) } else { Some(self.render_phase(timeline, false)) }
+        if self.position() == self.presented { self.miss(timeline) } else { Some(self.render_phase(timeline, false)) }
     }
 
     /// Answers the current prediction with a classroom's vote and returns the next text.
@@ -416,7 +416,7 @@ impl LessonPresenter {
         }
         let step = self.guide.flow.step().zip(self.step()).filter(|_| self.guide.flow.phase() != Phase::Intro);
         let Some((step, step_text)) = step else { return self.lesson_text.goal.clone() };
-        let fill = |line: &Line| match self.guide.flow.judging().map(StepEvaluator::start) {
+        let fill = |line: &Line| match self.guide.flow.evaluator().map(StepEvaluator::start) {
             Some(start) => line.filled(&StepView::new(start, start)),
             None => line.filled_with("?"),
         };
@@ -432,7 +432,7 @@ impl LessonPresenter {
 
     /// The next suggested command that has not been typed yet.
     pub fn offer(&self, timeline: &Timeline) -> Option<String> {
-        let (step, evaluator) = (self.guide.flow.step()?, self.guide.flow.judging()?);
+        let (step, evaluator) = (self.guide.flow.step()?, self.guide.flow.evaluator()?);
         let inputs = timeline.present().inputs();
         let inputs = &inputs[evaluator.start().inputs().len().min(inputs.len())..];
         let same = |text: &str, line: &str| text.trim() == line || text.split(';').any(|part| part.trim() == line);
@@ -455,7 +455,7 @@ impl LessonPresenter {
             Phase::Ready => {
                 self.guide.release(timeline);
                 if self.guide.flow.phase() != Phase::Broken {
-                    self.presented = self.stands();
+                    self.presented = self.position();
                     return self.task(timeline);
                 }
             }
@@ -490,7 +490,7 @@ impl LessonPresenter {
     /// `Step 2 of 6: Cut the power of w2`
     fn title(&self) -> String {
         let flow = &self.guide.flow;
-        let number = flow.place().map_or(0, |at| at + 1);
+        let number = flow.step_index().map_or(0, |at| at + 1);
         let title = self.step().map_or("", |step| step.title.as_str());
         let head = t!(lesson_step, number, count = flow.lesson.steps.len()).render(self.locale);
         format!("{}\n\n", self.wrapped(&format!("{head}: {title}")))
@@ -535,7 +535,7 @@ pub fn outcomes<'a>(
     flow: &'a Flow,
     words: &'a LessonText,
 ) -> impl Iterator<Item = (PredictionText, &'a str, Option<&'a str>)> + 'a {
-    let current = flow.step().zip(flow.record()).zip(flow.judging());
+    let current = flow.step().zip(flow.record()).zip(flow.evaluator());
     let all = current
         .into_iter()
         .flat_map(|((step, record), evaluator)| step.predictions.iter().zip(&record.answers).zip(&evaluator.resolved));

@@ -199,7 +199,7 @@ impl Restored {
         pacer.run_while(session, flow.step().map_or(Duration::ZERO, |step| step.within), &mut |session| {
             flow.follow(session);
             let busy = session.terminals().iter().any(|terminal| terminal.id != flow.teacher() && !terminal.is_idle());
-            let settling = flow.judging().is_some_and(|evaluator| evaluator.lasts_until().is_some());
+            let settling = flow.evaluator().is_some_and(|evaluator| evaluator.lasts_until().is_some());
             flow.phase() == Phase::Works && (busy || settling)
         })
     }

@@ -32,7 +32,7 @@ pub(super) fn current_host(guide: &Guide, timeline: &Timeline) -> String {
 
 /// The `on HOST` that the student must type before `lines`, if any.
 pub(super) fn switch_host(guide: &Guide, timeline: &Timeline, lines: &[Line]) -> Option<String> {
-    let host = expected_host(&guide.flow.lesson, guide.flow.place()?, lines)?;
+    let host = expected_host(&guide.flow.lesson, guide.flow.step_index()?, lines)?;
     (host != current_host(guide, timeline)).then(|| format!("on {host}"))
 }
 

@@ -79,7 +79,7 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem
         match guide.flow.phase() {
             Phase::Done => problems.extend(check_predictions(step, &guide)),
             Phase::Broken => {
-                let broken = guide.flow.judging().and_then(|evaluator| evaluator.broken.clone());
+                let broken = guide.flow.evaluator().and_then(|evaluator| evaluator.broken.clone());
                 let (at, _, observed) = broken.unwrap_or((timeline.now(), 0, String::new()));
                 let message = format!("the solution of `{}` violates a rule at {at}: {observed}", step.id);
                 problems.push(problem(
@@ -91,7 +91,7 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem
             }
             _ => {
                 let missing =
-                    guide.flow.judging().map_or_else(String::new, |evaluator| evaluator.missing(timeline.present()));
+                    guide.flow.evaluator().map_or_else(String::new, |evaluator| evaluator.missing(timeline.present()));
                 let message =
                     format!("the solution of `{}` does not pass the check within {}: {missing}", step.id, step.within);
                 let lines: Vec<&str> = printed.trim().lines().collect();
@@ -109,7 +109,7 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool) -> Vec<Problem
 fn check_not_already_done(guide: &Guide, step: &Step, timeline: &Timeline) -> Option<Problem> {
     let view = super::evaluation::StepView::new(timeline.present(), timeline.present());
     let done = step.check.judge(&view) == crate::predicate::Verdict::True;
-    (done && guide.flow.place().is_some()).then(|| {
+    (done && guide.flow.step_index().is_some()).then(|| {
         let message = format!("the check of `{}` already passes when the step starts", step.id);
         problem(step.span, message, "require a change: use ran(\"..\"), or compare with before(..)")
     })
@@ -117,7 +117,7 @@ fn check_not_already_done(guide: &Guide, step: &Step, timeline: &Timeline) -> Op
 
 /// Types commands as a student would, then waits up to the step's time limit. Returns their output.
 fn run_commands(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: &[Line]) -> Result<String, Problem> {
-    let started_at = guide.flow.judging().map_or(timeline.now(), super::StepEvaluator::began);
+    let started_at = guide.flow.evaluator().map_or(timeline.now(), super::StepEvaluator::began);
     let mut printed = String::new();
     for line in lines {
         let text = guide.text(timeline, line);
@@ -164,7 +164,7 @@ fn check_wrong_command(step: &Step, line: &Line, mut timeline: Timeline, mut gui
 
 /// Reports predictions for which the expected option is not the only true one.
 fn check_predictions(step: &Step, guide: &Guide) -> Vec<Problem> {
-    let evaluator = guide.flow.judging();
+    let evaluator = guide.flow.evaluator();
     let mut problems = Vec::new();
     for (index, prediction) in step.predictions.iter().enumerate() {
         let Some(resolved) = evaluator.and_then(|evaluator| evaluator.resolved[index].as_ref()) else { continue };

@@ -27,9 +27,9 @@ fn has_name(container: &Container, name: &str) -> bool {
 
 /// Fails unless something with CPU keys has the name: zero would let a check pass that measures nothing.
 pub(super) fn of(world: &World, name: &str) -> Result<Usage, String> {
-    let named_host = world.host_named(name).filter(|_| !world.env.asking.servers.is_empty());
+    let named_host = world.host_named(name).filter(|_| !world.env.requests().servers.is_empty());
     let (mut usage, mut nanocores, mut found) = (Usage::default(), 0, named_host.is_some());
-    for (host, cpu) in world.env.asking.servers.hosts() {
+    for (host, cpu) in world.env.requests().servers.hosts() {
         let containers = &world.host(host).engine.containers;
         for server in cpu.servers() {
             let by_name = || containers.get(&server.container).is_some_and(|container| has_name(container, name));

@@ -284,7 +284,7 @@ impl View for WorldView<'_> {
     }
 
     fn requests(&self, step: Option<&str>) -> Option<&RequestStats> {
-        step.map_or(Some(self.0.requests()), |step| self.0.env.asking.traffic.of_step(step))
+        step.map_or(Some(self.0.requests()), |step| self.0.env.requests().traffic.of_step(step))
     }
 
     fn as_world(&self) -> Option<&World> {

@@ -62,7 +62,7 @@ impl CompletedCommand {
     }
 
     /// Whether the command succeeded. Ctrl-C counts as success, because it is how commands that follow output end.
-    pub fn is_well(&self) -> bool {
+    pub(crate) fn succeeded(&self) -> bool {
         matches!(self.status, 0 | 130)
     }
 
@@ -182,7 +182,7 @@ impl Session {
     pub(crate) fn had_no_effect(&self, input: usize) -> bool {
         let is_running = self.running_commands().any(|command| command.input == input);
         let mut commands = self.command_log.commands.iter().filter(|entry| entry.input == input).peekable();
-        !is_running && commands.peek().is_some() && commands.all(|entry| !entry.is_well() && !entry.changed)
+        !is_running && commands.peek().is_some() && commands.all(|entry| !entry.succeeded() && !entry.changed)
     }
 
     /// Logs the completion of the terminal's running command, if there is one.

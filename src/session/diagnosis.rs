@@ -51,7 +51,7 @@ impl Session {
             dir: &command.dir,
             words: &command.words,
             docker: arguments.and_then(docker::command_named).map_or("", |(name, _)| name),
-            failed: !command.is_well(),
+            failed: !command.succeeded(),
             status: command.status,
             output: &command.text,
             changed: command.changed,

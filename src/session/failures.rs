@@ -71,7 +71,7 @@ impl Session {
     /// Whether a terminal is running a `load` that has not completed any request yet.
     pub(crate) fn runs_idle_load(&self, terminal: TerminalId) -> bool {
         let Some(Process::Load { load, .. }) = &self.terminals[terminal.0].process else { return false };
-        self.world.env.asking.loads.get(load).is_some_and(|load| load.served() + load.failed() == 0)
+        self.world.env.requests().loads.get(load).is_some_and(|load| load.served() + load.failed() == 0)
     }
 
     /// Whether a busy terminal is waiting for a result, as opposed to letting time pass, sending load or following a stream.

@@ -124,7 +124,7 @@ impl Session {
         };
         let arrivals = (options.poisson || options.ramp.is_some()).then(|| {
             // The key has no time, so that runs with different policies get the same traffic.
-            let owner = (hosts, port, self.world.env.asking.loads_started);
+            let owner = (hosts, port, self.world.env.requests().loads_started);
             let rng = options.poisson.then(|| self.world.env.seed.stream("load.arrivals", &owner));
             Arrivals::new(options.ramp.unwrap_or((rate.count, rate.count)), rate.per, duration, rng)
         });

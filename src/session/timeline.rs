@@ -285,11 +285,11 @@ impl Timeline {
     }
 
     /// Supplies the real file or input line that a terminal is waiting for.
-    pub fn hand_in(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
+    pub(crate) fn supply_input(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         if let (true, Ok(line)) = (journal::echoes(&self.head, id), &content) {
             self.record_echo(id, line, self.head.position());
         }
-        self.head.hand_in(id, content);
+        self.head.supply_input(id, content);
     }
 
     /// Takes the paths to which the recording should be saved.

@@ -365,7 +365,7 @@ impl Session {
     pub(super) fn on_input_supplied(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         let now = self.world.now().nanos();
         if let Some(Process::Docker { client, machine, .. }) = self.terminals[id.0].process.as_mut()
-            && machine.asks_terminal()
+            && machine.awaits_terminal_input()
         {
             let (client, path) = (*client, TERMINAL.to_owned());
             let effects = machine.step(ClientInput::File { path, content }, now);

@@ -201,7 +201,7 @@ impl Agent {
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, timer: AgentTimer, now: Time, out: &mut AgentOutbox) {
+    pub(crate) fn on_timer(&mut self, timer: AgentTimer, now: Time, out: &mut AgentOutbox) {
         match timer {
             _ if self.is_stale(timer) => {}
             AgentTimer::Connect(_) if self.session == Session::Waiting => self.connect(now, out),
@@ -477,7 +477,7 @@ impl Agent {
 
     fn queue_report(&mut self, key: TaskKey) {
         if let Some(task) = self.tasks.get_mut(&key)
-            && task.take_news()
+            && task.take_status_changed()
         {
             self.pending_reports.insert(key, task.report());
         }

@@ -103,7 +103,7 @@ impl Outbox {
     }
 
     /// Sets a timer.
-    pub fn alarm(&mut self, at: Time, timer: LeaderTimer) {
+    pub(crate) fn set_timer(&mut self, at: Time, timer: LeaderTimer) {
         self.alarms.push((at, timer));
     }
 }

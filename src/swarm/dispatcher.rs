@@ -115,7 +115,7 @@ impl Session {
     /// Sets the node's heartbeat deadline to `grace` from now.
     fn reset_deadline(&mut self, node: NodeKey, now: Time, grace: Duration, out: &mut Outbox) {
         self.deadline = now + grace;
-        out.alarm(self.deadline, LeaderTimer::Heartbeat(node));
+        out.set_timer(self.deadline, LeaderTimer::Heartbeat(node));
     }
 }
 
@@ -145,7 +145,7 @@ impl Dispatcher {
         for node in state.nodes.values() {
             if node.status.state == NodeState::Down {
                 dispatcher.down_since.insert(node.key, now);
-                out.alarm(now + ORPHAN_AFTER, LeaderTimer::Orphan(node.key));
+                out.set_timer(now + ORPHAN_AFTER, LeaderTimer::Orphan(node.key));
             } else {
                 dispatcher.mark_unknown = true;
                 dispatcher.expect_heartbeat(node, now, UNKNOWN_GRACE_PERIODS, out);
@@ -184,7 +184,7 @@ impl Dispatcher {
         if !self.flush_scheduled {
             self.flush_scheduled = true;
             let batches = (now - self.started_at).as_nanos() / BATCH_INTERVAL.as_nanos() + 1;
-            out.alarm(self.started_at + BATCH_INTERVAL * batches, LeaderTimer::DispatcherFlush);
+            out.set_timer(self.started_at + BATCH_INTERVAL * batches, LeaderTimer::DispatcherFlush);
         }
     }
 
@@ -293,7 +293,7 @@ impl Dispatcher {
     }
 
     /// Handles a timer.
-    pub fn alarm(&mut self, timer: LeaderTimer, state: &State, now: Time, out: &mut Outbox) {
+    pub(crate) fn on_timer(&mut self, timer: LeaderTimer, state: &State, now: Time, out: &mut Outbox) {
         match timer {
             LeaderTimer::DispatcherFlush => {
                 self.flush_scheduled = false;
@@ -324,7 +324,7 @@ impl Dispatcher {
             self.node_updates.insert(node, NodeUpdate { state: NodeState::Down, message, registration: None });
             self.schedule_flush(now, out);
             self.down_since.insert(node, now);
-            out.alarm(now + ORPHAN_AFTER, LeaderTimer::Orphan(node));
+            out.set_timer(now + ORPHAN_AFTER, LeaderTimer::Orphan(node));
         }
     }
 

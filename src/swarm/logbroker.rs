@@ -210,7 +210,7 @@ impl LogBroker {
         for node in nodes {
             if let Some(listener) = self.listening.get(&node) {
                 let deadline = listener.unacked_since.unwrap_or(now) + USER_TIMEOUT;
-                out.alarm(deadline.max(now), LeaderTimer::LogStream(node, listener.session));
+                out.set_timer(deadline.max(now), LeaderTimer::LogStream(node, listener.session));
                 self.send(node, SubscriptionChange::Subscribe(message.clone()));
             } else {
                 subscription.fail(node, "is not available");

@@ -140,7 +140,7 @@ impl Rebalancer {
 /// Sets a timer and returns its deadline. It reuses the scheduler's timer, since the scheduler ignores spurious ones.
 fn set_timer(now: Time, after: Duration, out: &mut Outbox) -> Time {
     let at = now.saturating_add(after);
-    out.alarm(at, LeaderTimer::Scheduler);
+    out.set_timer(at, LeaderTimer::Scheduler);
     at
 }
 

@@ -257,12 +257,12 @@ impl Scheduler {
     fn set_timer(&mut self, at: Time, out: &mut Outbox) {
         if !self.timer_set {
             self.timer_set = true;
-            out.alarm(at, LeaderTimer::Scheduler);
+            out.set_timer(at, LeaderTimer::Scheduler);
         }
     }
 
     /// Handles the debounce timer.
-    pub fn alarm(&mut self, _state: &State, now: Time, out: &mut Outbox) {
+    pub(crate) fn on_timer(&mut self, _state: &State, now: Time, out: &mut Outbox) {
         self.timer_set = false;
         match self.debounce {
             Some(debounce) if debounce.due > now => self.set_timer(debounce.due, out),

@@ -258,6 +258,11 @@ impl Env {
         self.boots[host.index()]
     }
 
+    /// The table of network requests between programs.
+    pub(crate) fn requests(&self) -> &RequestTable {
+        &self.asking
+    }
+
     /// A host's name.
     pub fn name(&self, host: HostId) -> &Arc<str> {
         &self.names[host.index()]

@@ -46,9 +46,9 @@ impl ComparedBranch {
         if to < before {
             self.snapshot = ClusterSnapshot::of(self.timeline.session());
         } else {
-            self.snapshot.go_on(self.timeline.session());
+            self.snapshot.update(self.timeline.session());
         }
-        self.history.go_on(self.timeline.present().world(), None);
+        self.history.update(self.timeline.present().world(), None);
     }
 
     /// The time up to which the branch has been simulated.

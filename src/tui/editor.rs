@@ -297,7 +297,7 @@ impl Lab {
         (self.editor, self.focus, self.changed) = (None, Focus::Prompt, true);
         match Editor::open(file, self.timeline.present()) {
             Ok(editor) => self.editor = Some(Box::new(editor)),
-            Err(reason) => self.timeline.hand_in(self.terminal, Err(self.labels.render(&reason))),
+            Err(reason) => self.timeline.supply_input(self.terminal, Err(self.labels.render(&reason))),
         }
     }
 

@@ -118,7 +118,7 @@ fn push_change<T: PartialEq>(changes: &mut Vec<(Time, T)>, time: Time, value: T)
 
 impl EventHistory {
     /// Indexes the records added since the last call.
-    pub fn go_on(&mut self, world: &World, filter: Option<&Filter>) {
+    pub(crate) fn update(&mut self, world: &World, filter: Option<&Filter>) {
         let trace = &world.env.trace;
         let mark = trace.mark();
         if self.indexed == Some(mark) {

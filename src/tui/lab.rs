@@ -339,7 +339,7 @@ impl Lab {
         self.scheduling.invalidate();
         self.history = EventHistory::default();
         let world = self.timeline.present().world();
-        self.history.go_on(world, None);
+        self.history.update(world, None);
         self.history.sift(world, self.filter.as_ref());
     }
 
@@ -347,13 +347,13 @@ impl Lab {
     pub(super) fn catch_up(&mut self) {
         self.sync_editor();
         self.print_journal();
-        self.snapshot.go_on(self.timeline.session());
+        self.snapshot.update(self.timeline.session());
         self.update_derived();
     }
 
     /// Updates the state derived from the snapshot.
     fn update_derived(&mut self) {
-        self.history.go_on(self.timeline.present().world(), self.filter.as_ref());
+        self.history.update(self.timeline.present().world(), self.filter.as_ref());
         let world = self.timeline.session().world();
         let is_current = self.filtered.as_mut().is_some_and(|filtered| filtered.is_still_of(&self.snapshot));
         match &self.filter {

@@ -119,7 +119,7 @@ impl Lab {
         self.console.clear();
         presenter.resize(INITIAL_WIDTH);
         presenter.live();
-        let text = presenter.standing(&self.timeline);
+        let text = presenter.render_step(&self.timeline);
         let pane = Pane {
             presenter,
             text,
@@ -158,7 +158,7 @@ impl Lab {
     pub fn translate_lesson(&mut self, lesson_text: Arc<LessonText>) {
         let Some(pane) = &mut self.lesson else { return };
         pane.presenter.translate(lesson_text, self.labels.locale());
-        let text = pane.presenter.standing(&self.timeline);
+        let text = pane.presenter.render_step(&self.timeline);
         pane.set_text(text);
         self.refresh();
     }
@@ -297,7 +297,7 @@ impl Lab {
         }
         let position = self.timeline.present().position();
         let before = pane.presenter.guide.flow.phase();
-        let consumed = match pane.presenter.hear(&mut self.timeline, text) {
+        let consumed = match pane.presenter.handle_line(&mut self.timeline, text) {
             InputResult::Told(response) => {
                 pane.set_text(response);
                 if pane.presenter.guide.flow.phase() == Phase::Works && !self.timeline.is_past() {
@@ -320,7 +320,7 @@ impl Lab {
                 // The lesson commands come first in `help`, so they scroll out of a short prompt.
                 if text.trim() == "help"
                     && before == Phase::Works
-                    && let InputResult::Told(help) = pane.presenter.hear(&mut self.timeline, "?")
+                    && let InputResult::Told(help) = pane.presenter.handle_line(&mut self.timeline, "?")
                 {
                     pane.set_text(help);
                 }
@@ -347,7 +347,7 @@ impl Lab {
                 pane.past_frame.get_or_insert_default();
                 return;
             }
-            let (text, frame) = pane.presenter.stood(&self.timeline);
+            let (text, frame) = pane.presenter.render_past_step(&self.timeline);
             if pane.text != text {
                 pane.set_text(text);
             }
@@ -356,7 +356,7 @@ impl Lab {
         }
         pane.presenter.guide.look(&mut self.timeline);
         if pane.past_frame.take().is_some() {
-            let text = pane.presenter.standing(&self.timeline);
+            let text = pane.presenter.render_step(&self.timeline);
             pane.set_text(text);
         }
         if idle {
@@ -364,7 +364,7 @@ impl Lab {
             pane.presenter.guide.settle(&mut self.timeline);
         }
         let resized = pane.presenter.resize(width);
-        if let Some(update) = pane.presenter.news(&self.timeline) {
+        if let Some(update) = pane.presenter.take_feedback(&self.timeline) {
             let polls = if pane.presenter.guide.flow.phase() == Phase::Done {
                 std::mem::take(&mut pane.polls)
             } else {
@@ -378,7 +378,7 @@ impl Lab {
         } else if pane.shows_goal {
             pane.text = pane.presenter.goal(&self.timeline);
         } else if resized {
-            let text = pane.presenter.standing(&self.timeline);
+            let text = pane.presenter.render_step(&self.timeline);
             pane.set_text(text);
         }
     }
@@ -411,7 +411,7 @@ pub fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
         return view;
     }
     let [heading, footer] =
-        pane.past_frame.clone().unwrap_or_else(|| [pane.presenter.heading(), pane.presenter.footing()]);
+        pane.past_frame.clone().unwrap_or_else(|| [pane.presenter.heading(), pane.presenter.footer()]);
     let title = if heading.is_empty() { &pane.presenter.words().title } else { &heading };
     let inside = canvas.pane(pane_area, &[(title, StyleRole::Strong)], false);
     let height = usize::from(inside.height);

@@ -114,7 +114,7 @@ impl ClusterSnapshot {
     }
 
     /// Updates the snapshot from a later state of the same session, rereading only the parts that changed.
-    pub fn go_on(&mut self, session: &Session) {
+    pub(crate) fn update(&mut self, session: &Session) {
         let (view, now) = (WorldView(session.world()), session.moment());
         (self.at, self.event) = (now.at, now.event);
         let stamps = stamps(&view);

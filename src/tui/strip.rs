@@ -241,7 +241,7 @@ fn draw_updates(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Ev
 
 /// Plots the outcomes of recent requests, and the spans and outages of load tests.
 fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect) {
-    let (glyphs, table) = (canvas.theme.glyphs, &cx.timeline.present().world().env.asking);
+    let (glyphs, table) = (canvas.theme.glyphs, cx.timeline.present().world().env.requests());
     let mut line = |from: Time, until: Time, glyph: &str, role: StyleRole| {
         for column in ruler.column(from)..=ruler.column(until) {
             let x = rect.x + column;
@@ -255,10 +255,10 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, r
         line(from, until, glyphs.bar[1], StyleRole::Good);
         load.gaps().iter().for_each(|gap| line(gap.first, gap.last, glyphs.down, StyleRole::Bad));
     }
-    for request in table.stories().filter(|request| succeeded(request)) {
+    for request in table.recent_traces().filter(|request| succeeded(request)) {
         line(request.begun, request.begun, glyphs.done, StyleRole::Good);
     }
-    for request in table.stories().filter(|request| !succeeded(request)) {
+    for request in table.recent_traces().filter(|request| !succeeded(request)) {
         line(request.begun, request.begun, glyphs.down, StyleRole::Bad);
     }
 }

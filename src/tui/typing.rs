@@ -86,7 +86,7 @@ impl Lab {
         self.console.pager = None;
         if self.wants_line() {
             // The running command is reading from the terminal.
-            self.timeline.hand_in(self.terminal, Ok(format!("{text}\n").into_bytes().into()));
+            self.timeline.supply_input(self.terminal, Ok(format!("{text}\n").into_bytes().into()));
             self.print_journal();
             return TerminalAction::Nothing;
         }
@@ -128,7 +128,7 @@ impl Lab {
 
     /// Whether the running command is waiting for a line of input, as a shell in a container does.
     pub(super) fn wants_line(&self) -> bool {
-        let wants = self.timeline.present().wants();
+        let wants = self.timeline.present().file_requests();
         wants.iter().any(|want| want.terminal == self.terminal && want.local == TERMINAL)
     }
 
@@ -184,7 +184,7 @@ impl Lab {
     fn run_in_past(&mut self, mut session: Session, terminal: TerminalId) {
         let until = session.world().now() + PAST_COMMAND_TIMEOUT;
         while session.run_terminal(terminal, until) == Stop::Wants {
-            session.refuse_wants(&self.labels.render(&t!(ui_no_input_in_past)));
+            session.refuse_file_requests(&self.labels.render(&t!(ui_no_input_in_past)));
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);
         let output = session.take_output(terminal);

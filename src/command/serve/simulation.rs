@@ -134,7 +134,7 @@ impl Simulation {
             let commands = job.commands.as_deref().unwrap_or_default();
             job.tried_to_save |= saves.iter().any(|file| commands.contains("save") && commands.contains(file));
         }
-        self.session.refuse_wants("`swarmlab ctl` cannot read real files or the keyboard");
+        self.session.refuse_file_requests("`swarmlab ctl` cannot read real files or the keyboard");
     }
 
     fn advance(&mut self) -> Result<(), String> {
@@ -152,7 +152,7 @@ impl Simulation {
         let uninterruptible = drivers.iter().any(|job| !job.responded);
         let stop = self.session.run(until, |session| {
             !drivers.iter().any(|job| session.is_idle(job.terminal))
-                && !session.asks_owner()
+                && !session.needs_front_end()
                 && (uninterruptible || started.elapsed() < SLICE)
         });
         if let Stop::Broken(problem) = stop { Err(problem) } else { Ok(()) }

@@ -20,7 +20,7 @@ impl ShellFrontend {
         }
         match result {
             Ok(()) => self.timeline.close_editor(self.terminal),
-            Err(notice) => self.timeline.hand_in(self.terminal, Err(notice.render(self.timeline.locale()))),
+            Err(notice) => self.timeline.supply_input(self.terminal, Err(notice.render(self.timeline.locale()))),
         }
         self.autosave();
     }

@@ -39,7 +39,7 @@ impl ShellFrontend {
     /// Prints the lesson's current step at startup.
     pub(super) fn show_current_step(&mut self) {
         if let Some(lesson) = &mut self.lesson {
-            let message = lesson.standing(&self.timeline);
+            let message = lesson.render_step(&self.timeline);
             out!("\n{message}\n");
         }
     }
@@ -47,7 +47,7 @@ impl ShellFrontend {
     /// Offers a line to the lesson. Returns true if the lesson handled it and printed a response.
     pub(super) fn handle_lesson_input(&mut self, text: &str) -> bool {
         let Some(lesson) = &mut self.lesson else { return false };
-        match lesson.hear(&mut self.timeline, text) {
+        match lesson.handle_line(&mut self.timeline, text) {
             InputResult::Told(message) => {
                 self.autosave();
                 out!("\n{message}\n");

@@ -23,15 +23,15 @@ impl Guide {
     ///
     /// Fails if the earlier state cannot be rebuilt, which is a simulator bug.
     pub fn reset(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
-        if !self.flow.judging().is_some_and(StepEvaluator::has_failed_at_start) {
-            return self.return_to(timeline, (self.restart_position, None), self.flow.place());
+        if !self.flow.evaluator().is_some_and(StepEvaluator::has_failed_at_start) {
+            return self.return_to(timeline, (self.restart_position, None), self.flow.step_index());
         }
         let is_intact = |(position, _): &Target| {
             let earlier = self.snapshots.iter().rfind(|(saved_at, _)| saved_at <= position);
             earlier.is_some_and(|(_, flow)| !flow.has_early_losses())
         };
         match self.before_input_since_last_step(timeline.present()).filter(is_intact) {
-            Some(target) => self.return_to(timeline, target, self.flow.place()),
+            Some(target) => self.return_to(timeline, target, self.flow.step_index()),
             // The line that completed the previous step went on to cause the loss.
             None => self.back(timeline),
         }
@@ -43,7 +43,7 @@ impl Guide {
     ///
     /// As [`Self::reset`].
     pub fn back(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
-        let previous = self.flow.place().unwrap_or(self.flow.lesson.steps.len()).checked_sub(1);
+        let previous = self.flow.step_index().unwrap_or(self.flow.lesson.steps.len()).checked_sub(1);
         let target = match previous {
             Some(index) => {
                 let note = Directive::Next(self.flow.lesson.steps[index].id.clone()).to_string();
@@ -57,7 +57,7 @@ impl Guide {
         };
         match target {
             Some(target) => self.return_to(timeline, target, Some(previous.unwrap_or(0))),
-            None => self.return_to(timeline, (self.restart_position, None), self.flow.place()),
+            None => self.return_to(timeline, (self.restart_position, None), self.flow.step_index()),
         }
     }
 
@@ -82,7 +82,7 @@ impl Guide {
             self.run(timeline, time);
         }
         self.return_to_prompt(timeline);
-        if abandoned.phase() != Phase::Intro && (self.flow.phase() == Phase::Intro || self.flow.place() != step) {
+        if abandoned.phase() != Phase::Intro && (self.flow.phase() == Phase::Intro || self.flow.step_index() != step) {
             self.next(timeline);
         }
         self.repeat_answers(timeline, &abandoned);
@@ -92,7 +92,7 @@ impl Guide {
     }
 
     fn repeat_answers(&mut self, timeline: &mut Timeline, abandoned: &Flow) {
-        let Some(record) = self.flow.place().and_then(|index| abandoned.records.get(index)) else { return };
+        let Some(record) = self.flow.step_index().and_then(|index| abandoned.records.get(index)) else { return };
         for (index, answer) in record.answers.iter().enumerate() {
             if let Some(answer) = answer.filter(|_| self.flow.phase() == Phase::Asks(index)) {
                 self.answer(timeline, answer.option, answer.sure);

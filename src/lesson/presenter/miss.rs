@@ -36,7 +36,8 @@ struct Difference {
 impl Difference {
     fn between(typed: &CompletedCommand, expected: &Expected) -> Self {
         let is_cluster_wide = CLUSTER_GROUPS.iter().any(|group| expected.name.starts_with(group));
-        let host = expected.host.clone().filter(|host| **host != *typed.host && !(is_cluster_wide && typed.is_well()));
+        let host =
+            expected.host.clone().filter(|host| **host != *typed.host && !(is_cluster_wide && typed.succeeded()));
         let (Some(wanted), Some(given)) = (&expected.arguments, arguments(&typed.words)) else {
             return Self { host, ..Self::default() };
         };
@@ -75,7 +76,7 @@ impl LessonPresenter {
         }
         let seen = std::mem::replace(&mut self.commands_seen, session.done());
         let flow = &self.guide.flow;
-        let (step, evaluator) = (flow.step()?, flow.judging().filter(|_| flow.phase() == Phase::Works)?);
+        let (step, evaluator) = (flow.step()?, flow.evaluator().filter(|_| flow.phase() == Phase::Works)?);
         let commands = session.done_since(seen.max(evaluator.start().done())).iter();
         let commands: Vec<&CompletedCommand> = commands
             .map(|command| &**command)
@@ -94,7 +95,7 @@ impl LessonPresenter {
         for typed in commands {
             let words: Vec<Option<&str>> = typed.words.iter().map(|word| Some(word.as_str())).collect();
             let (difference, is_query) = (nearest(typed), typed.words[0] != "docker" || is_read_only_program(&words));
-            let has_effect = !is_query && (typed.is_well() || typed.changed);
+            let has_effect = !is_query && (typed.succeeded() || typed.changed);
             // A challenge suggests nothing, so the student needs a response even to a command of its solution.
             let is_suggested = !step.challenge && difference.as_ref().is_some_and(|difference| difference.size() == 0);
             has_strayed |= has_effect && !is_suggested;
@@ -121,7 +122,7 @@ impl LessonPresenter {
 
     fn expected_commands(&self, timeline: &Timeline) -> Vec<Expected> {
         let (flow, mut expected) = (&self.guide.flow, Vec::new());
-        let (Some(step), Some(index)) = (flow.step(), flow.place()) else { return expected };
+        let (Some(step), Some(index)) = (flow.step(), flow.step_index()) else { return expected };
         for lines in [&step.suggested, &step.solution] {
             let mut host = seat::expected_host(&flow.lesson, index, lines);
             for line in lines.iter().map(|line| self.interpolate(timeline, line)) {
@@ -139,7 +140,7 @@ impl LessonPresenter {
 
 fn is_of_interest(command: &CompletedCommand) -> bool {
     let is_docker = command.words.first().is_some_and(|program| program == "docker");
-    is_docker || (!command.is_well() && lab_command(&command.words).is_some())
+    is_docker || (!command.succeeded() && lab_command(&command.words).is_some())
 }
 
 fn lab_command(words: &[String]) -> Option<&'static str> {

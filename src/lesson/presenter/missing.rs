@@ -35,7 +35,7 @@ impl LessonPresenter {
         if self.has_panel() {
             return String::new();
         }
-        if self.guide.flow.judging().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
+        if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
             return format!("{}\n", self.message(t!(lesson_todo_detach)));
         }
         let items: String = self.todo_items(timeline).iter().map(|item| self.item("- ", item)).collect();
@@ -49,13 +49,15 @@ impl LessonPresenter {
 
     /// Describes each unmet condition.
     pub(super) fn todo_items(&self, timeline: &Timeline) -> Vec<String> {
-        let unmet = self.guide.flow.judging().map(|evaluator| evaluator.lacks(timeline.present()));
+        let unmet = self.guide.flow.evaluator().map(|evaluator| evaluator.lacks(timeline.present()));
         unmet.iter().flatten().map(|condition| self.describe_unmet(timeline, condition)).collect()
     }
 
     /// Describes what was unmet when the step began and what is unmet now, each with whether it is met now.
     pub(super) fn checklist(&self, timeline: &Timeline) -> Vec<(String, bool)> {
-        let Some((step, evaluator)) = self.guide.flow.step().zip(self.guide.flow.judging()) else { return Vec::new() };
+        let Some((step, evaluator)) = self.guide.flow.step().zip(self.guide.flow.evaluator()) else {
+            return Vec::new();
+        };
         let mut unmet = evaluator.lacks(timeline.present());
         let mut list = Vec::new();
         for first in step.check.lacks(&StepView::new(evaluator.start(), evaluator.start()), step.challenge) {
@@ -88,7 +90,7 @@ impl LessonPresenter {
     /// Describes one unmet condition.
     fn describe_unmet(&self, timeline: &Timeline, condition: &UnmetCondition) -> String {
         let was_run = |command: &str, shows: &Option<String>, well: &Option<bool>| {
-            let current = self.guide.flow.judging();
+            let current = self.guide.flow.evaluator();
             current.is_some_and(|evaluator| evaluator.was_typed(timeline.present(), command, shows.as_deref(), *well))
         };
         let text = match condition {
@@ -121,7 +123,7 @@ impl LessonPresenter {
 
     /// A command that was run too early and must be repeated.
     pub(super) fn command_to_repeat(&self, timeline: &Timeline) -> Option<String> {
-        let (evaluator, session) = (self.guide.flow.judging()?, timeline.present());
+        let (evaluator, session) = (self.guide.flow.evaluator()?, timeline.present());
         evaluator.lacks(session).into_iter().find_map(|condition| match condition {
             UnmetCondition::Typed { command, shows, well } => {
                 evaluator.was_typed(session, &command, shows.as_deref(), well).then_some(command)

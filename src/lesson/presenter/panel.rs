@@ -95,7 +95,7 @@ impl LessonPresenter {
     }
 
     fn solution_key(&self) -> (Option<usize>, bool) {
-        (self.guide.flow.place(), self.guide.flow.phase() == Phase::Done)
+        (self.guide.flow.step_index(), self.guide.flow.phase() == Phase::Done)
     }
 
     /// The panel at the viewed time, followed by the `response` to the student's last input.
@@ -158,11 +158,11 @@ impl LessonPresenter {
 
         let count = flow.lesson.steps.len();
         let lesson = t!(lesson_number, number = self.number);
-        let (detail, title) = match flow.place().zip(self.step()).filter(|_| flow.phase() != Phase::Intro) {
+        let (detail, title) = match flow.step_index().zip(self.step()).filter(|_| flow.phase() != Phase::Intro) {
             Some((at, step)) => (t!(lesson_step, number = at + 1, count), &step.title),
             None => (t!(lesson_minutes, minutes = flow.lesson.minutes), &self.lesson_text.title),
         };
-        let done = flow.place().map_or(count, |at| at + usize::from(flow.phase() == Phase::Done));
+        let done = flow.step_index().map_or(count, |at| at + usize::from(flow.phase() == Phase::Done));
         let position = self.text(Text::join([lesson, detail], " · "));
         Panel { position, title: title.clone(), progress: (done, count), phase, past: false, blocks, actions }
     }
@@ -212,7 +212,7 @@ impl LessonPresenter {
         let goals: Vec<Goal> = goals.collect();
         blocks.extend((!goals.is_empty()).then_some(Block::Goals(goals)));
         let mut remarks = self.waiting_for(timeline);
-        if self.guide.flow.judging().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
+        if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
             remarks.push(self.text(t!(lesson_todo_detach)));
         }
         blocks.extend((!remarks.is_empty()).then(|| Block::Remark(spans(&remarks.join(" ")))));

@@ -55,7 +55,7 @@ impl LessonPresenter {
     /// Says that the attempt failed, and names what was lost or the rule that was violated.
     pub(super) fn violation_text(&self, timeline: &Timeline) -> String {
         let mut text = format!("{}\n", self.message(t!(lesson_failed)));
-        let Some(evaluator) = self.guide.flow.judging() else { return text };
+        let Some(evaluator) = self.guide.flow.evaluator() else { return text };
         let Some((at, rule, observed)) = &evaluator.broken else { return text };
         let mut reasons: Vec<String> = evaluator.losses().iter().map(|loss| loss.render(self.locale)).collect();
         if reasons.is_empty() {
@@ -71,7 +71,7 @@ impl LessonPresenter {
     /// than the author expected, the explanation would be false, so the student is told that instead.
     pub(super) fn done_text(&self, timeline: &Timeline) -> String {
         let flow = &self.guide.flow;
-        let (Some(step), Some(text), Some(evaluator)) = (flow.step(), self.step(), flow.judging()) else {
+        let (Some(step), Some(text), Some(evaluator)) = (flow.step(), self.step(), flow.evaluator()) else {
             return String::new();
         };
         let is_unforeseen = step.predictions.iter().zip(&evaluator.resolved).any(|(prediction, outcome)| {

@@ -14,7 +14,7 @@ const STARTING: [&str; 5] = ["assigned", "accepted", "preparing", "ready", "star
 impl LessonPresenter {
     /// The changes under way in the objects that the unmet conditions are about, one sentence each.
     pub(super) fn waiting_for(&self, timeline: &Timeline) -> Vec<String> {
-        let Some(evaluator) = self.guide.flow.judging() else { return Vec::new() };
+        let Some(evaluator) = self.guide.flow.evaluator() else { return Vec::new() };
         let (world, subjects) = (timeline.present().world(), evaluator.subjects(timeline.present()));
         let is_about = |name: &str| subjects.iter().any(|it| matches!(it, Subject::Named(named) if named == name));
         let view = WorldView(world);

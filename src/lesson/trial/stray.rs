@@ -99,7 +99,7 @@ struct StepResult {
 impl StepResult {
     fn of(player: &Player, texts: &[&LessonText]) -> Option<Self> {
         let flow = &player.guide.flow;
-        let (step, evaluator) = (flow.step()?, flow.judging().filter(|_| flow.phase() == Phase::Done)?);
+        let (step, evaluator) = (flow.step()?, flow.evaluator().filter(|_| flow.phase() == Phase::Done)?);
         let (start, end) = (evaluator.start(), evaluator.end()?);
         let view = evaluator.final_view()?;
         let done = texts.iter().filter_map(|text| text.steps.get(&step.id));
@@ -183,7 +183,7 @@ impl Trial<'_> {
         }
         // Every detour in the step restarts from the same state, and so does every early one that fails the step at once.
         let is_usual =
-            !self.detour.is_early || player.guide.flow.judging().is_some_and(StepEvaluator::has_failed_at_start);
+            !self.detour.is_early || player.guide.flow.evaluator().is_some_and(StepEvaluator::has_failed_at_start);
         if !(is_usual && *restart_works) && player.restart_and_find_route().is_none() {
             let message = "the solution does not work even after `again`".to_owned();
             return Err(self.finding(self.index, Flaw::DeadEnd, message, KEEP));
@@ -195,7 +195,7 @@ impl Trial<'_> {
     /// Plays a solution that no longer works. The attempt must fail, so that the student knows to restart.
     fn expect_failure(&self, index: usize, player: &mut Player) -> Verdict {
         player.play(&self.lesson.steps[index].solution);
-        match player.guide.flow.judging().filter(|_| player.phase() == Phase::Works) {
+        match player.guide.flow.evaluator().filter(|_| player.phase() == Phase::Works) {
             Some(evaluator) => {
                 let message = format!("the solution no longer works: {}", unmet(evaluator, player.timeline.present()));
                 let help = "relax `check`, or make the attempt fail with `keep` or `never`";
@@ -212,7 +212,7 @@ impl Trial<'_> {
                 player.begin_step();
                 let route = player.find_route().ok_or_else(|| {
                     player.play(&self.lesson.steps[index].solution);
-                    let evaluator = player.guide.flow.judging();
+                    let evaluator = player.guide.flow.evaluator();
                     let reason = evaluator.map(|evaluator| unmet(evaluator, player.timeline.present()));
                     let message = format!("the solution does not work: {}", reason.unwrap_or_default());
                     let help = "make the earlier step's `check` stricter, or this step independent of it";

@@ -188,7 +188,7 @@ impl Builder<'_> {
     }
 
     fn chip(&self, host: &Host, task: Option<&Task>, container: Option<&Container>, status: TaskStatus) -> TaskChip {
-        let activity = &self.world.env.asking.traffic.activity;
+        let activity = &self.world.env.requests().traffic.activity;
         let endpoint = container.map(|container| Endpoint::new(host.id, container.id));
         let requests = endpoint.and_then(|endpoint| activity.backends.get(&endpoint));
         let requests = requests.filter(|_| activity.is_current(self.world.now())).copied().unwrap_or_default();

@@ -59,7 +59,7 @@ enum End {
 
 impl Builder<'_> {
     pub(super) fn traffic(&self) -> Option<Traffic> {
-        let (table, now) = (&self.world.env.asking, self.world.now());
+        let (table, now) = (self.world.env.requests(), self.world.now());
         let activity = &table.traffic.activity;
         let dropped = || {
             let open = table.open.iter().rev().filter(|(_, open)| !open.connection.unlisted);

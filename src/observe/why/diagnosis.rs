@@ -68,7 +68,7 @@ pub(crate) fn diagnose(question: &Question<'_>) -> Result<Explanation, Error> {
         }
         let events = question.events.as_ref().map_err(Clone::clone)?;
         let number = number.and_then(|text| text.trim_start_matches('#').parse().ok());
-        let trace = cx.world.env.asking.story(number, cx.world.now()).ok_or(Error(t!(why_no_requests)))?;
+        let trace = cx.world.env.requests().request_trace(number, cx.world.now()).ok_or(Error(t!(why_no_requests)))?;
         let finding = if number.is_some() { request::diagnose(cx, &trace) } else { request::diagnose_last(cx, &trace) };
         return Ok(answer::with_path(finding, events));
     }

@@ -14,7 +14,7 @@ const MAX_DEPTH: usize = 4;
 pub(crate) fn explain_request(world: &World, number: Option<&str>) -> Result<Explanation, Error> {
     let number = number.map(|text| text.trim_start_matches('#').parse::<u64>());
     let number = number.transpose().map_err(|_| Error(t!(why_request_bad_number)))?;
-    match (world.env.asking.story(number, world.now()), number) {
+    match (world.env.requests().request_trace(number, world.now()), number) {
         (Some(request), _) => Ok(Explanation { lines: lines(world, &request, 0) }),
         (None, Some(number)) => Err(Error(t!(why_request_not_found, number))),
         (None, None) => Err(Error(t!(why_no_requests))),
@@ -29,7 +29,7 @@ fn lines(world: &World, request: &RequestTrace, depth: usize) -> Vec<Line> {
         None => t!(why_request_waiting, duration),
     };
     let mut out = vec![Line::Heading(t!(why_request, number, from, to = to.to_string(), time = begun, result))];
-    let paths = world.env.asking.paths(*number);
+    let paths = world.env.requests().paths(*number);
     let mut previous = None;
     for ((at, _), path) in tries.iter().zip(paths) {
         let attempt = match (at == begun, to) {
@@ -58,7 +58,7 @@ fn lines(world: &World, request: &RequestTrace, depth: usize) -> Vec<Line> {
     let server =
         paths.last().and_then(|path| path.last()).map_or_else(|| t!(why_the_server), |step| step.location.clone());
     for (url, number) in parts.iter().filter(|_| depth < MAX_DEPTH) {
-        let nested = match world.env.asking.story(Some(*number), world.now()) {
+        let nested = match world.env.requests().request_trace(Some(*number), world.now()) {
             Some(request) => Line::Indented(lines(world, &request, depth + 1)),
             None => Line::Detail(t!(why_request_expired, number)),
         };

@@ -129,7 +129,7 @@ impl Recorder {
 
 /// The median and the 99th percentile of the latency, by the time at which the requests were sent.
 fn latency_lane(world: &World, axis: Axis) -> Option<Value> {
-    let timeline = &world.env.asking.traffic.timeline;
+    let timeline = &world.env.requests().traffic.timeline;
     let percentiles = timeline
         .intervals()
         .filter_map(|(from, interval)| Some((from, interval?.latency(500)?, interval?.latency(990)?)));

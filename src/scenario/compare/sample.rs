@@ -117,7 +117,8 @@ impl Sample {
 /// them. If the percentile falls among those, the highest measured latency is its lower bound.
 fn latency(world: &World, permille: u64) -> Reading {
     let stats = world.requests();
-    let in_flight: u64 = world.env.asking.loads.values().map(|load| load.sent.saturating_sub(load.stats.total)).sum();
+    let in_flight: u64 =
+        world.env.requests().loads.values().map(|load| load.sent.saturating_sub(load.stats.total)).sum();
     let (sent, served) = (stats.total + in_flight, stats.total - stats.failed);
     let among_served = (permille * sent + served / 2).checked_div(served).unwrap_or(0);
     let value = stats.latency(among_served.min(1_000)).map(|latency| seconds(latency) * 1e3);

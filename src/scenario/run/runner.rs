@@ -160,7 +160,7 @@ impl<'a> Runner<'a> {
             let stop = session.run(next_stop, |session| {
                 self.update_checks(session, next_stop);
                 if self.active.iter().any(|active| session.has_output_or_is_idle(active.audit.terminal))
-                    || session.asks_owner()
+                    || session.needs_front_end()
                 {
                     self.collect(session);
                 }
@@ -327,8 +327,8 @@ impl<'a> Runner<'a> {
     /// Collects output, and handles the steps that have finished.
     fn collect(&mut self, session: &mut Session) {
         // A scenario can import real files only through its `[files]` table.
-        if session.asks_owner() {
-            session.refuse_wants("a scenario puts files on the hosts' disks with [files]");
+        if session.needs_front_end() {
+            session.refuse_file_requests("a scenario puts files on the hosts' disks with [files]");
         }
         let now = session.world().now();
         for failure in session.take_failures() {

@@ -30,7 +30,7 @@ fn explain(session: &Session, condition: &Condition) -> String {
         Subject::Named(name) => Some(name),
         Subject::Leader => Some("leader".to_owned()),
         Subject::Requests => {
-            let failed = world.env.asking.loads().filter_map(|load| load.last_failed()).max();
+            let failed = world.env.requests().loads().filter_map(|load| load.last_failed()).max();
             failed.map(|number| format!("request {number}"))
         }
     };

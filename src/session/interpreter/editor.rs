@@ -214,7 +214,7 @@ impl Session {
     /// Ends the editor command normally.
     pub(in crate::session) fn close_editor(&mut self, id: TerminalId) {
         if self.edited_file(id).is_some() {
-            self.hand_in(id, Err(END_OF_INPUT.to_owned()));
+            self.supply_input(id, Err(END_OF_INPUT.to_owned()));
         }
     }
 

@@ -86,7 +86,7 @@ impl Pacer {
         if let Input::Typed { terminal, .. } | Input::HandIn { terminal, .. } = entry.input {
             self.run_while(session, MAX_WAIT, &mut |session| {
                 each(session);
-                let needs_input = session.wants().iter().any(|request| request.terminal == terminal)
+                let needs_input = session.file_requests().iter().any(|request| request.terminal == terminal)
                     || session.edited_file(terminal).is_some();
                 // A lesson's `load` runs in the background while the lesson records its notes.
                 !(session.is_idle(terminal) || needs_input || session.is_loading(terminal))

@@ -178,7 +178,7 @@ impl AgentTask {
     }
 
     /// Returns whether the status has changed since the last call.
-    pub fn take_news(&mut self) -> bool {
+    pub(crate) fn take_status_changed(&mut self) -> bool {
         std::mem::take(&mut self.status_changed)
     }
 

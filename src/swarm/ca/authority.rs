@@ -60,7 +60,7 @@ impl CaServer {
     fn set_timer(&mut self, at: Time, out: &mut Outbox) {
         if !self.timer_set {
             self.timer_set = true;
-            out.alarm(at, LeaderTimer::RootRotation);
+            out.set_timer(at, LeaderTimer::RootRotation);
         }
     }
 
@@ -71,7 +71,7 @@ impl CaServer {
     }
 
     /// Checks the progress of the root rotation.
-    pub fn alarm(&mut self, state: &State, now: Time, out: &mut Outbox) {
+    pub(crate) fn on_timer(&mut self, state: &State, now: Time, out: &mut Outbox) {
         self.timer_set = false;
         let Some(rotation) = state.cluster.as_ref().and_then(|cluster| cluster.root_rotation) else { return };
         if reconcile(rotation.next.id, progress(state)) != Reconciliation::Tell(Vec::new()) {

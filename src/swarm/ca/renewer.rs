@@ -113,7 +113,7 @@ impl Renewer {
     }
 
     /// Handles a timer.
-    pub fn alarm_rings(&mut self, timer: RenewerTimer, wall: Time, out: &mut RenewerOutbox) {
+    pub(crate) fn on_timer(&mut self, timer: RenewerTimer, wall: Time, out: &mut RenewerOutbox) {
         match timer {
             RenewerTimer::Wake(generation) if generation == self.generation => self.send_request(0, out),
             RenewerTimer::Timeout(generation) if generation == self.generation => self.attempt_failed(wall, out),

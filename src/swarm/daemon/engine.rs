@@ -283,7 +283,7 @@ impl Engine {
     }
 
     /// Handles an expired timer.
-    pub fn alarm(&mut self, timer: EngineTimer, cx: &mut EngineContext<'_>, out: &mut EngineOutbox) {
+    pub(crate) fn on_timer(&mut self, timer: EngineTimer, cx: &mut EngineContext<'_>, out: &mut EngineOutbox) {
         match timer {
             EngineTimer::Attached(task, operation) => match self.provision.poll_waiting(task, operation, cx.now) {
                 Some((task, true)) => self.prepare(task, operation, cx, out),

@@ -22,7 +22,7 @@ impl Dispatcher {
         }
         if session.assignments_due > now {
             session.assignments_scheduled = true;
-            out.alarm(session.assignments_due, LeaderTimer::Assignments(node));
+            out.set_timer(session.assignments_due, LeaderTimer::Assignments(node));
             return;
         }
         let mut tasks = Vec::new();
@@ -58,7 +58,7 @@ impl Dispatcher {
         session.assignments_due = now + ASSIGNMENT_WAIT;
         if !session.assignments_scheduled {
             session.assignments_scheduled = true;
-            out.alarm(session.assignments_due, LeaderTimer::Assignments(node));
+            out.set_timer(session.assignments_due, LeaderTimer::Assignments(node));
         }
     }
 
@@ -75,7 +75,7 @@ impl Dispatcher {
         if !session.released_files.is_empty() && !session.assignments_scheduled {
             session.assignments_scheduled = true;
             session.assignments_due = now + ASSIGNMENT_WAIT;
-            out.alarm(session.assignments_due, LeaderTimer::Assignments(node));
+            out.set_timer(session.assignments_due, LeaderTimer::Assignments(node));
         }
     }
 

@@ -355,7 +355,7 @@ impl Manager {
                 | LeaderTimer::Orphan(_),
                 _,
             ) => {
-                leader.dispatcher.alarm(timer, state, now, cx.loops);
+                leader.dispatcher.on_timer(timer, state, now, cx.loops);
                 // The session close is sent to a node that may be unreachable.
                 if let LeaderTimer::Heartbeat(node) = timer
                     && !leader.dispatcher.hears_from(node)
@@ -363,18 +363,18 @@ impl Manager {
                     leader.broker.doubt(node, now);
                 }
             }
-            (LeaderTimer::RootRotation, _) => leader.ca.alarm(state, now, cx.loops),
+            (LeaderTimer::RootRotation, _) => leader.ca.on_timer(state, now, cx.loops),
             (LeaderTimer::Scheduler, Some(loops)) => {
-                loops.scheduler.alarm(state, now, cx.loops);
+                loops.scheduler.on_timer(state, now, cx.loops);
                 if loops.rebalancer.is_due(now) {
                     // The scheduler goes first, so that Pending tasks are placed before running ones move.
                     cx.loops.turns.drain(..).for_each(|writer| leader.request_turn(writer));
                     leader.enqueue(TurnHolder::Rebalancer);
                 }
             }
-            (LeaderTimer::Reaper, Some(loops)) => loops.reaper.alarm(state, now, cx.loops),
+            (LeaderTimer::Reaper, Some(loops)) => loops.reaper.on_timer(state, now, cx.loops),
             (LeaderTimer::RestartDelay(_) | LeaderTimer::RestartGiveUp(_) | LeaderTimer::Update(..), Some(loops)) => {
-                loops.orchestrators.alarm(timer, now, cx.loops);
+                loops.orchestrators.on_timer(timer, now, cx.loops);
             }
             (LeaderTimer::Roles | LeaderTimer::MemberCheck(_) | LeaderTimer::LogStream(..), _) | (_, None) => {}
         }

@@ -65,7 +65,7 @@ impl RoleManager {
         let idle = self.pending.is_empty() && self.orphaned_members.is_empty();
         if !idle && !self.armed {
             self.armed = true;
-            out.alarm(now + RETRY_INTERVAL, LeaderTimer::Roles);
+            out.set_timer(now + RETRY_INTERVAL, LeaderTimer::Roles);
         }
     }
 

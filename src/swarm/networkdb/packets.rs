@@ -32,7 +32,10 @@ impl Packets {
     /// The live nodes on a network, according to `observer`.
     pub(crate) fn peers(&self, observer: HostId, network: NetworkKey) -> Vec<HostId> {
         let Some(gossip) = self.gossip(observer.0) else { return Vec::new() };
-        let members = gossip.members().iter().filter(|member| member.lives() && gossip.has(id(network), member.peer));
+        let members = gossip
+            .members()
+            .iter()
+            .filter(|member| member.is_alive_or_suspect() && gossip.has(id(network), member.peer));
         members.map(|member| HostId(member.peer.host)).collect()
     }
 

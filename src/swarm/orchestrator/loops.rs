@@ -106,7 +106,7 @@ impl Orchestrators {
     }
 
     /// Handles a timer. Each loop ignores timers for tasks and services that it does not manage.
-    pub fn alarm(&mut self, timer: LeaderTimer, now: Time, out: &mut Outbox) {
+    pub(crate) fn on_timer(&mut self, timer: LeaderTimer, now: Time, out: &mut Outbox) {
         self.replicated.replacement.on_timer(timer, now, out);
         self.jobs.supervisor.on_timer(timer, now, out);
         self.global.replacement.on_timer(timer, now, out);

@@ -213,10 +213,10 @@ impl Supervisor {
             if let Some(node) = wait.node {
                 self.waits_for_node.insert((node, new.key));
             }
-            out.alarm(wait.deadline, LeaderTimer::RestartGiveUp(new.key));
+            out.set_timer(wait.deadline, LeaderTimer::RestartGiveUp(new.key));
         }
         if delay > Duration::ZERO {
-            out.alarm(entry.until, LeaderTimer::RestartDelay(new.key));
+            out.set_timer(entry.until, LeaderTimer::RestartDelay(new.key));
         }
         self.delays.insert(new.key, entry);
         self.check_due(new.key, now, out);

@@ -105,18 +105,18 @@ impl Reaper {
         }
         if work > 0 && !self.timer_set {
             self.timer_set = true;
-            out.alarm(self.batch_ends, LeaderTimer::Reaper);
+            out.set_timer(self.batch_ends, LeaderTimer::Reaper);
         }
     }
 
     /// Handles the batch timer.
-    pub fn alarm(&mut self, _state: &State, now: Time, out: &mut Outbox) {
+    pub(crate) fn on_timer(&mut self, _state: &State, now: Time, out: &mut Outbox) {
         self.timer_set = false;
         if !self.dirty.is_empty() || !self.cleanup.is_empty() {
             if now < self.batch_ends {
                 // The timer belongs to a batch that filled up and ran early. Reset it for the current batch.
                 self.timer_set = true;
-                out.alarm(self.batch_ends, LeaderTimer::Reaper);
+                out.set_timer(self.batch_ends, LeaderTimer::Reaper);
             } else {
                 self.request_turn(out);
             }

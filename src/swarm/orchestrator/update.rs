@@ -255,7 +255,7 @@ impl Updater {
             }
             let until = cx.now + self.monitor;
             self.phase = Phase::Monitoring(until);
-            cx.out.alarm(until, LeaderTimer::Update(self.service.key, self.run_id));
+            cx.out.set_timer(until, LeaderTimer::Update(self.service.key, self.run_id));
         }
         if let Phase::Monitoring(until) = self.phase {
             let interrupted = self.evaluate_failures(cx);

@@ -114,7 +114,7 @@ impl Updater {
             let until = cx.now + self.config.delay;
             self.workers.busy.insert(index, Step::Sleeping);
             self.workers.sleeping.insert((until, index));
-            cx.out.alarm(until, LeaderTimer::Update(self.service.key, self.run_id));
+            cx.out.set_timer(until, LeaderTimer::Update(self.service.key, self.run_id));
         } else {
             self.workers.busy.remove(&index);
         }

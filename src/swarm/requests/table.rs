@@ -169,7 +169,7 @@ impl RequestTable {
     }
 
     /// Traces of recently finished requests, oldest first.
-    pub fn stories(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
+    pub(crate) fn recent_traces(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
         self.traces.iter()
     }
 }

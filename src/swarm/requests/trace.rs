@@ -76,7 +76,7 @@ impl OpenRequest {
 
 impl RequestTable {
     /// The trace of a recent or in-flight request. Without `number`, the last finished one that is not a subrequest.
-    pub fn story(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
+    pub(crate) fn request_trace(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
         let Some(number) = number else {
             return self.traces.iter().rev().find(|trace| !trace.for_another).cloned();
         };

@@ -43,7 +43,7 @@ impl Host {
         if self.is_paused() {
             self.defer(Event::Agent(self.id, boot, timer));
         } else if self.is_current_boot(boot) {
-            self.agent_do(env, |agent, now, out| agent.alarm(timer, now, out));
+            self.agent_do(env, |agent, now, out| agent.on_timer(timer, now, out));
         }
     }
 

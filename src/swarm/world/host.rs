@@ -213,7 +213,7 @@ impl Host {
                         env.lineages[node.lineage.0 as usize].latest(),
                     );
                 }
-                self.engine_do(env, |engine, cx, out| engine.alarm(timer, cx, out));
+                self.engine_do(env, |engine, cx, out| engine.on_timer(timer, cx, out));
             }
             // Sandboxes and API calls belong to the daemon, so their timers outlive a restart of the swarm node.
             Event::Network(_, _, timer @ NetworkTimer::Leave(_)) if self.daemon == DaemonState::Running => {

@@ -245,13 +245,13 @@ impl<'a> Builder<'a> {
 
     fn requests(&mut self) {
         self.menu.title = self.cx.words.requests.to_owned();
-        let table = &self.world.env.asking;
-        if table.stories().next().is_some() {
+        let table = self.world.env.requests();
+        if table.recent_traces().next().is_some() {
             self.add(Explain, &t!(diagram_why_request), "why request".into());
         }
         let dropped = table.open.iter().rfind(|(_, open)| !open.connection.unlisted && open.dropped().is_some());
         let failed =
-            table.stories().rfind(|trace| trace.outcome.as_ref().is_some_and(|outcome| outcome.word() != "ok"));
+            table.recent_traces().rfind(|trace| trace.outcome.as_ref().is_some_and(|outcome| outcome.word() != "ok"));
         if let Some(number) = failed.map(|trace| trace.number).or(dropped.map(|(number, _)| *number)) {
             self.add(Explain, &t!(diagram_why_failed), format!("why request {number}"));
         }

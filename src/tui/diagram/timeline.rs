@@ -132,12 +132,12 @@ fn markers(cx: &ViewContext<'_>, gap: i64) -> Vec<Marker> {
 fn requests(cx: &ViewContext<'_>, gap: i64) -> Vec<Span<bool>> {
     let world = cx.timeline.present().world();
     let (mut sent, mut failed) = (Vec::new(), Vec::new());
-    for load in world.env.asking.loads() {
+    for load in world.env.requests().loads() {
         let (from, to) = load.span();
         sent.push((from, to.min(world.now())));
         failed.extend(load.gaps().iter().map(|outage| (outage.first, outage.last)));
     }
-    for request in world.env.asking.stories().filter(|request| !request.for_another) {
+    for request in world.env.requests().recent_traces().filter(|request| !request.for_another) {
         let served = matches!(&request.outcome, Some(Outcome::Answered(page)) if !page.is_error());
         if served { &mut sent } else { &mut failed }.push((request.begun, request.begun));
     }

@@ -7,7 +7,7 @@ impl Lab {
     pub(in crate::tui) fn use_lesson_panel(&mut self, on: bool) {
         let Some(pane) = &mut self.lesson else { return };
         pane.presenter.use_panel(on);
-        let text = pane.presenter.standing(&self.timeline);
+        let text = pane.presenter.render_step(&self.timeline);
         pane.set_text(text);
         self.update_lesson();
     }

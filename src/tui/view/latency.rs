@@ -16,7 +16,7 @@ const MIN_REST: u16 = 12;
 
 /// Draws the chart at the top of `area` if there is a load and room for it. Returns the rest of the area.
 pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
-    let timeline = &cx.world.env.asking.traffic.timeline;
+    let timeline = &cx.world.env.requests().traffic.timeline;
     let intervals: Vec<_> = timeline.intervals().map(|(_, interval)| interval).collect();
     if intervals.len() < 2 || area.height < HEIGHT + MIN_REST {
         return area;

@@ -38,7 +38,7 @@ const MAX_NAMES: usize = 12;
 
 /// Draws the Network view.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    let traces: Vec<&Arc<RequestTrace>> = cx.world.env.asking.stories().rev().collect();
+    let traces: Vec<&Arc<RequestTrace>> = cx.world.env.requests().recent_traces().rev().collect();
     let chosen = match cx.selected {
         Some(Subject::Request(number)) => traces.iter().position(|trace| trace.number == *number),
         _ => None,
@@ -180,7 +180,7 @@ fn draw_path(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trace: O
 
 /// The hops of a request's last attempt, as (location, description).
 fn last_path(cx: &ViewContext<'_>, trace: &RequestTrace) -> Vec<(String, String)> {
-    let steps = cx.world.env.asking.paths(trace.number).last().into_iter().flatten();
+    let steps = cx.world.env.requests().paths(trace.number).last().into_iter().flatten();
     steps.map(|step| (cx.words.render(&step.location), cx.words.render(&step.description))).collect()
 }
 
@@ -213,7 +213,7 @@ fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, tra
     let mut by_backend: BTreeMap<_, u64> = BTreeMap::new();
     let last = traces.first().map_or(Time::ZERO, |trace| trace.begun);
     // Use the latest load test if it is more recent than the individual requests.
-    if let Some(load) = world.env.asking.loads().last().filter(|load| load.span().1 >= last) {
+    if let Some(load) = world.env.requests().loads().last().filter(|load| load.span().1 >= last) {
         load.by().for_each(|(endpoint, count)| *by_backend.entry(endpoint).or_default() += count);
     } else {
         for trace in traces {

@@ -60,5 +60,17 @@ macro_rules! all_variants {
     };
 }
 
+/// Members that cannot be named without type arguments. They are listed so that `.ci/released-api` knows them as released.
+macro_rules! unchecked {
+    ($($path:ident)::+: $($name:tt)+) => {};
+}
+
+/// The test hooks of the `mutants` feature, which the generated list does not cover.
+fn reseeding_hooks() {
+    use swarmlab::swarm::{agent::Agent, dispatcher::Dispatcher, orchestrator::Orchestrators, scheduler::Scheduler};
+    let _ = (Agent::redraw, Dispatcher::redraw, Orchestrators::redraw_slots, Scheduler::redraw);
+    let _ = (Agent::reseed, Dispatcher::reseed, Orchestrators::reshuffle_slots, Scheduler::set_ties);
+}
+
 #[rustfmt::skip]
 mod items;

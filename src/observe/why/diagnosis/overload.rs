@@ -27,7 +27,7 @@ fn name(container: &Container) -> String {
 }
 
 pub(super) fn of_service(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    if cx.world.env.asking.servers.is_empty() {
+    if cx.world.env.requests().servers.is_empty() {
         return None;
     }
     cx.running(service).into_iter().find_map(|(_, container)| of_container(cx, container))
@@ -35,7 +35,7 @@ pub(super) fn of_service(cx: &Context<'_>, service: &Service) -> Option<Finding>
 
 /// Names the resource that an overloaded container has run out of.
 pub(super) fn of_container(cx: &Context<'_>, container: &Container) -> Option<Finding> {
-    let (now, mut hosts) = (cx.world.now(), cx.world.env.asking.servers.hosts());
+    let (now, mut hosts) = (cx.world.now(), cx.world.env.requests().servers.hosts());
     let (host, cpu, server) =
         hosts.find_map(|(host, cpu)| Some((cx.world.host(host), cpu, cpu.server(container.id)?)))?;
     let (times, _) = server.times(server.requests().next()?, now)?;

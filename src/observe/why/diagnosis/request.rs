@@ -77,11 +77,11 @@ fn has_failed(trace: &RequestTrace) -> bool {
 
 /// The recent requests, newest first.
 fn recent<'a>(cx: &Context<'a>) -> impl Iterator<Item = Arc<RequestTrace>> + use<'a> {
-    let (table, now) = (&cx.world.env.asking, cx.world.now());
+    let (table, now) = (cx.world.env.requests(), cx.world.now());
     let mut numbers: Vec<u64> = (table.last_id.saturating_sub(RECENT)..=table.last_id).collect();
     numbers.extend(table.loads().filter_map(|load| load.last_failed()));
     numbers.sort_unstable();
-    numbers.into_iter().rev().filter_map(move |number| table.story(Some(number), now))
+    numbers.into_iter().rev().filter_map(move |number| table.request_trace(Some(number), now))
 }
 
 /// The newest selected request that failed or got an error page.
@@ -170,7 +170,7 @@ pub(super) fn involves(cx: &Context<'_>, trace: &RequestTrace, service: &Service
 
 fn attempt<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<Attempt<'a>> {
     let Target::Address(address, port) = trace.to else { return None };
-    let steps = cx.world.env.asking.paths(trace.number).last()?;
+    let steps = cx.world.env.requests().paths(trace.number).last()?;
     Some(Attempt { from: trace.from, to: (address, port), backend: trace.entry.map(|entry| entry.backend), steps })
 }
 
@@ -182,7 +182,7 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     let parts = trace
         .parts
         .iter()
-        .filter_map(|(url, number)| Some((url, cx.world.env.asking.story(Some(*number), cx.world.now())?)));
+        .filter_map(|(url, number)| Some((url, cx.world.env.requests().request_trace(Some(*number), cx.world.now())?)));
     if let Some((url, part)) = parts.clone().find(|(_, part)| has_failed(part)).filter(|_| has_failed(trace)) {
         let server = client(cx, &part)
             .and_then(|(_, container)| cx.owner(container))
@@ -204,7 +204,7 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         _ => attempt(cx, trace).and_then(|attempt| RULES.iter().find_map(|rule| rule(cx, &attempt))),
     };
     let mut finding = found.unwrap_or_else(|| {
-        let last = cx.world.env.asking.paths(trace.number).last().and_then(|steps| steps.last());
+        let last = cx.world.env.requests().paths(trace.number).last().and_then(|steps| steps.last());
         let outcome = trace.outcome.as_ref().map_or_else(|| t!(answer_no_response_yet), outcome_text);
         Finding::error(last.map_or_else(|| t!(answer_sentence, text = outcome), |step| last_hop(step, outcome.clone())))
     });

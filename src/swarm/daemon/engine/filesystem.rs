@@ -52,7 +52,7 @@ impl Container {
     }
 
     /// Resolves where `path` is stored.
-    pub fn spot(&self, path: &str) -> PathLocation {
+    pub(crate) fn locate(&self, path: &str) -> PathLocation {
         // Secrets and configs are individual read-only mounts.
         if self.files.iter().any(|file| normalize_path(&file.path) == path) {
             return PathLocation { disk: None, read_only: true };
@@ -71,7 +71,7 @@ impl Container {
             let (mode, content) = (mounted.mode & 0o777, mounted.content.clone());
             return Some(File { content, mode, owner: mounted.owner, at: self.created_stamp });
         }
-        match self.spot(path).disk {
+        match self.locate(path).disk {
             Some(host_path) => match disk.written().file(&host_path) {
                 Some(file) => Some(file.clone()),
                 // Standard host files exist, but their content is not modelled.
@@ -93,7 +93,7 @@ impl Container {
         if self.mounts.iter().any(|mount| mounted(&mount.target) && !self.is_file(disk, mount)) {
             return true;
         }
-        match self.spot(path).disk {
+        match self.locate(path).disk {
             Some(host_path) => disk.has_folder(&host_path),
             None => match layer.get(path) {
                 Some(Entry::Folder(_)) => true,
@@ -148,7 +148,7 @@ impl Engine {
         let at = cx.now + self.ahead;
         for change in changes {
             let Some(container) = self.containers.get_mut(&id) else { return };
-            match container.spot(change.path()) {
+            match container.locate(change.path()) {
                 PathLocation { read_only: true, .. } => {}
                 PathLocation { disk: Some(host_path), .. } => self.paths.apply(&change.moved(host_path), at),
                 PathLocation { disk: None, .. } => apply_to_layer(&mut container.layer, change, at),

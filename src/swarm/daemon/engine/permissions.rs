@@ -27,7 +27,7 @@ impl Container {
 
     /// The owner and mode of a directory, or `None` if they are unknown.
     pub(crate) fn directory_permissions(&self, layer: &Tree, disk: &HostFileSystem, path: &str) -> Option<Permissions> {
-        if let Some(host_path) = self.spot(path).disk {
+        if let Some(host_path) = self.locate(path).disk {
             return disk.written().permissions(&host_path);
         }
         let Some(tmpfs) = self.mount_at(path) else {
@@ -62,7 +62,7 @@ impl Container {
             let permissions = self.directory_permissions(&self.layer, disk, parent_dir(path));
             match permissions {
                 _ if self.has_folder(&self.layer, disk, path) => None,
-                _ if self.spot(path).read_only => Some("30: Read-only file system"),
+                _ if self.locate(path).read_only => Some("30: Read-only file system"),
                 Some(permissions) if !self.user().can(WRITE, permissions, true) => Some("13: Permission denied"),
                 _ => None,
             }

@@ -162,7 +162,7 @@ impl<'a> Files<'a> {
     pub fn names(&self, path: &str) -> Vec<String> {
         let (layer, disk) = (&self.layer, &self.disk);
         let (container, prefix) = (self.cx.container, dir_prefix(path));
-        let mut names = match container.spot(path).disk {
+        let mut names = match container.locate(path).disk {
             Some(host_path) => disk.written().names(&host_path),
             None => layer.names(path),
         };
@@ -201,7 +201,7 @@ impl<'a> Files<'a> {
         if let Some(mount) = volume.filter(|mount| engine.volumes.is_remote(&mount.source)) {
             return Err(format!("{}{}", super::NOTICE, t!(container_remote_volume, volume = mount.source)));
         }
-        let location = container.spot(path);
+        let location = container.locate(path);
         if location.read_only || is_within(path, "/proc") || is_within(path, "/sys") {
             return Err("Read-only file system".into());
         }

@@ -78,7 +78,7 @@ impl Machine<'_> {
         let container = self.files.cx.container;
         match permissions {
             // The write itself reports a read-only file system.
-            _ if self.user.is_root() || (guard != path && container.spot(path).read_only) => {}
+            _ if self.user.is_root() || (guard != path && container.locate(path).read_only) => {}
             Some(known) if self.user.can(WRITE, known, guard != path) => {}
             Some(_) => return Err(DENIED.into()),
             None => {
@@ -114,7 +114,7 @@ impl Machine<'_> {
         let keeps_owner = [old.owner.0, owner.0] == [self.user.ids.0; 2]
             && (owner.1 == old.owner.1 || self.groups().contains(&owner.1));
         let may_give_away = owner == old.owner || self.files.cx.container.has_capability("CAP_CHOWN");
-        if !((self.user.is_root() && may_give_away) || keeps_owner || self.files.cx.container.spot(path).read_only) {
+        if !((self.user.is_root() && may_give_away) || keeps_owner || self.files.cx.container.locate(path).read_only) {
             return Err(NOT_PERMITTED.into());
         }
         match file {
@@ -204,7 +204,7 @@ impl System for Machine<'_> {
         } else {
             self.files.file(path).and_then(|file| self.file_permissions(path, &file))
         };
-        !self.files.cx.container.spot(path).read_only
+        !self.files.cx.container.locate(path).read_only
             && known.is_none_or(|known| self.user.can(WRITE, known, entry.is_dir))
     }
 

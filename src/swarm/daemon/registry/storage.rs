@@ -34,7 +34,7 @@ impl Storage {
             env.iter().find_map(|variable| variable.strip_prefix("REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY="));
         let root =
             normalize_path(&format!("{}/docker/registry/v2/repositories", folder.unwrap_or("/var/lib/registry")));
-        let location = container.spot(&root);
+        let location = container.locate(&root);
         let on_disk = location.disk.is_some();
         Some(Self {
             files: if on_disk { disk.written() } else { &container.layer }.clone(),

@@ -106,11 +106,11 @@ impl Cluster {
     }
 
     /// Creates a converged cluster with all nodes on one network.
-    pub fn standing(seed: u64, hosts: u16, network: NetworkId, fidelity: Fidelity) -> Cluster {
+    pub(crate) fn converged(seed: u64, hosts: u16, network: NetworkId, fidelity: Fidelity) -> Cluster {
         let mut cluster = Cluster::new(seed, hosts, fidelity);
         cluster.starts.fill(1);
         let peers: Vec<Peer> = (0..hosts).map(|host| Peer { host, start: 1 }).collect();
-        let membership = MembershipState::standing(Time::ZERO, &peers, &[network]);
+        let membership = MembershipState::converged(Time::ZERO, &peers, &[network]);
         let seed = cluster.seed;
         cluster.plane.stand(&mut cluster.network, &cluster.bootstrap, &membership, |me| peer_rng(seed, me));
         cluster
@@ -137,7 +137,7 @@ impl Cluster {
     }
 
     /// Takes the events reported since the last call, with their times and hosts.
-    pub fn take_news(&mut self) -> Vec<(Time, u16, GossipEvent<u64>)> {
+    pub(crate) fn take_events(&mut self) -> Vec<(Time, u16, GossipEvent<u64>)> {
         std::mem::take(&mut self.reported)
     }
 

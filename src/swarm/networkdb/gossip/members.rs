@@ -43,13 +43,13 @@ impl Member {
     }
 
     /// Whether it is alive or suspect.
-    pub fn lives(&self) -> bool {
+    pub(crate) fn is_alive_or_suspect(&self) -> bool {
         matches!(self.standing, MemberState::Alive | MemberState::Suspect)
     }
 
     /// Whether it is still a gossip target. Dead nodes remain so for a while.
     pub(super) fn is_gossip_target(&self, now: Time) -> bool {
-        self.lives() || now - self.since <= GOSSIP_TO_THE_DEAD
+        self.is_alive_or_suspect() || now - self.since <= GOSSIP_TO_THE_DEAD
     }
 }
 
@@ -239,7 +239,7 @@ impl<V: Clone> Gossip<V> {
     /// forgets them after a day. Then recomputes the cluster size.
     pub(super) fn reap_members(&mut self, now: Time) {
         let forget = |member: &Member| !member.is_gossip_target(now) && member.standing == MemberState::Failed;
-        let expired = |member: &Member| !member.lives() && now - member.since > NODE_REAP_TIME;
+        let expired = |member: &Member| !member.is_alive_or_suspect() && now - member.since > NODE_REAP_TIME;
         if self.members.iter().any(|member| forget(member) && member.incarnation > 0 || expired(member)) {
             let members = Arc::make_mut(&mut self.members);
             members.retain(|member| !expired(member));

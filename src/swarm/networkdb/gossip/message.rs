@@ -117,7 +117,7 @@ pub struct MembershipState {
 
 impl MembershipState {
     /// The state of a converged cluster in which all `peers` are on all `networks`.
-    pub fn standing(now: Time, peers: &[Peer], networks: &[NetworkId]) -> MembershipState {
+    pub(crate) fn converged(now: Time, peers: &[Peer], networks: &[NetworkId]) -> MembershipState {
         let mut peers = peers.to_vec();
         peers.sort_unstable();
         let membership: Arc<Vec<_>> =

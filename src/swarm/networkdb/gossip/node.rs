@@ -54,14 +54,20 @@ impl<V: Clone> Gossip<V> {
     /// Starts a daemon and joins its bootstrap hosts. `rng` should be keyed by the host and start.
     pub fn start(now: Time, me: Peer, bootstrap: Arc<[u16]>, rng: Stream, out: &mut GossipOutput<V>) -> Self {
         let initial = MembershipState { members: Arc::new(vec![Member::alive(me, 1, now)]), networks: Vec::new() };
-        let mut gossip = Self::standing(now, me, bootstrap, rng, &initial);
+        let mut gossip = Self::converged(now, me, bootstrap, rng, &initial);
         gossip.rouse(now);
         gossip.join_hosts(now, out);
         gossip
     }
 
     /// Creates a sleeping member of a converged cluster.
-    pub fn standing(now: Time, me: Peer, bootstrap: Arc<[u16]>, mut rng: Stream, state: &MembershipState) -> Self {
+    pub(crate) fn converged(
+        now: Time,
+        me: Peer,
+        bootstrap: Arc<[u16]>,
+        mut rng: Stream,
+        state: &MembershipState,
+    ) -> Self {
         let network = |(id, memberships): &(NetworkId, Arc<Vec<super::network_membership::NetworkMembership>>)| {
             let mut network = Network { memberships: memberships.clone(), ..Network::default() };
             network.joined = network.has(me).then(|| Joined { synced: true, ..Joined::default() });

@@ -139,7 +139,7 @@ impl<V: Clone> Plane<V> {
     ) {
         for member in state.members.iter() {
             let me = member.peer;
-            self.put(Gossip::standing(cx.now(), me, bootstrap.clone(), rng(me), state));
+            self.put(Gossip::converged(cx.now(), me, bootstrap.clone(), rng(me), state));
         }
         if self.fidelity == Fidelity::Packets {
             self.disturbed(cx);

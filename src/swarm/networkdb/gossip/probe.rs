@@ -67,8 +67,12 @@ impl<V: Clone> Gossip<V> {
         let me = self.me;
         let order = &mut self.prober.order;
         order.clear();
-        order
-            .extend(self.members.iter().filter(|member| member.lives() && member.peer != me).map(|member| member.peer));
+        order.extend(
+            self.members
+                .iter()
+                .filter(|member| member.is_alive_or_suspect() && member.peer != me)
+                .map(|member| member.peer),
+        );
         self.rng.shuffle(order);
         self.prober.next = 0;
     }
@@ -102,7 +106,7 @@ impl<V: Clone> Gossip<V> {
                 continue;
             };
             self.prober.next += 1;
-            if let Some(member) = self.member(peer).filter(|member| member.lives()) {
+            if let Some(member) = self.member(peer).filter(|member| member.is_alive_or_suspect()) {
                 break *member;
             }
         };

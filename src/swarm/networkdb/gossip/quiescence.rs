@@ -55,7 +55,7 @@ fn memberships_agree<V: Clone>(a: &Gossip<V>, b: &Gossip<V>) -> bool {
             .networks
             .iter()
             .flat_map(|(&id, network)| network.memberships.iter().map(move |membership| (id, *membership)));
-        let is_live = |peer| gossip.member(peer).is_some_and(super::Member::lives);
+        let is_live = |peer| gossip.member(peer).is_some_and(super::Member::is_alive_or_suspect);
         all.filter(|(_, membership)| membership.here && is_live(membership.peer)).collect()
     };
     present(a) == present(b)

@@ -68,8 +68,12 @@ impl<V: Clone> Gossip<V> {
         let limit = RETRANSMIT_FACTOR * digits(self.size);
         if self.asleep {
             // The retransmit limit for membership updates counts packets rather than rounds.
-            let to: Vec<u16> =
-                self.members.iter().filter(|m| m.lives() && m.peer != self.me).map(|m| m.peer.host).collect();
+            let to: Vec<u16> = self
+                .members
+                .iter()
+                .filter(|m| m.is_alive_or_suspect() && m.peer != self.me)
+                .map(|m| m.peer.host)
+                .collect();
             let mut updates = Vec::new();
             self.broadcasts.take(UPDATES_PER_PACKET, 1, &mut updates);
             self.send_to_all(&to, limit, updates, Body::Rumours, out);
@@ -118,7 +122,7 @@ impl<V: Clone> Gossip<V> {
                 let membership = memberships[at];
                 membership.here
                     && membership.peer != me
-                    && find(members, membership.peer).is_some_and(|member| member.lives())
+                    && find(members, membership.peer).is_some_and(|member| member.is_alive_or_suspect())
             };
             let body = Body::Records(id, records);
             if self.asleep {

@@ -143,7 +143,7 @@ impl<V: Clone> Gossip<V> {
     pub(super) fn rejoin(&mut self, now: Time, out: &mut GossipOutput<V>) {
         let me = self.me.host;
         let other = |host: u16| host != me && self.bootstrap.contains(&host);
-        if !self.members.iter().any(|member| member.lives() && other(member.peer.host)) {
+        if !self.members.iter().any(|member| member.is_alive_or_suspect() && other(member.peer.host)) {
             self.join_hosts(now, out);
         }
         self.timers.tick(TimerKind::Rejoin, now);
@@ -179,7 +179,8 @@ impl<V: Clone> Gossip<V> {
     fn random_live_peer(&mut self, is_eligible: impl Fn(Peer) -> bool) -> Option<Peer> {
         let members = self.members.clone();
         let me = self.me;
-        let is_eligible = |at: usize| members[at].lives() && members[at].peer != me && is_eligible(members[at].peer);
+        let is_eligible =
+            |at: usize| members[at].is_alive_or_suspect() && members[at].peer != me && is_eligible(members[at].peer);
         super::spread::sample(&mut self.rng, members.len(), is_eligible).first().map(|&at| members[at].peer)
     }
 
@@ -247,7 +248,7 @@ impl<V: Clone> Gossip<V> {
         let memberships = self.networks.get(&id).map(|network| network.memberships.clone()).unwrap_or_default();
         let me = self.me;
         for membership in memberships.iter().filter(|membership| membership.here && membership.peer != me) {
-            if self.member(membership.peer).is_some_and(super::Member::lives) {
+            if self.member(membership.peer).is_some_and(super::Member::is_alive_or_suspect) {
                 self.dial_sync(now, membership.peer, vec![id], Purpose::FirstSync(id), out);
             }
         }

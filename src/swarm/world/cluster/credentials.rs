@@ -84,7 +84,7 @@ impl Host {
         let wall = self.wall(env.kernel.now());
         let mut out = RenewerOutbox::default();
         let Some(renewer) = &mut self.renewer else { return };
-        renewer.alarm_rings(timer, wall, &mut out);
+        renewer.on_timer(timer, wall, &mut out);
         self.apply_renewer_outputs(out, Kek::default(), env);
     }
 

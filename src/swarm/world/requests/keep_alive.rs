@@ -43,7 +43,7 @@ impl World {
         reply_to: RequestOrigin,
     ) -> Option<u64> {
         let now = self.now();
-        let previous = self.env.asking.story(Some(earlier), now)?;
+        let previous = self.env.asking.request_trace(Some(earlier), now)?;
         let (Some(Outcome::Answered(page)), super::Target::Address(address, port)) = (&previous.outcome, &previous.to)
         else {
             return None;

@@ -86,7 +86,7 @@ impl World {
         let host = match endpoint.strip_prefix("unix://") {
             Some(path) => {
                 let is_socket =
-                    container.spot(path).disk.is_some_and(|source| DOCKER_SOCKETS.contains(&source.as_str()));
+                    container.locate(path).disk.is_some_and(|source| DOCKER_SOCKETS.contains(&source.as_str()));
                 is_socket.then(|| self.host(at.host)).ok_or_else(unreachable)?
             }
             None => {

@@ -42,7 +42,7 @@ pub(super) fn count_spans(theme: Theme, counts: Counts) -> Spans {
 
 /// The requests at each container of a host, by task ID and by container ID.
 pub(super) fn traffic_on(cx: &ViewContext<'_>, host: &str) -> BTreeMap<String, Counts> {
-    let activity = &cx.world.env.asking.traffic.activity;
+    let activity = &cx.world.env.requests().traffic.activity;
     let mut counts = BTreeMap::new();
     let Some(host) = cx.world.host_named(host).filter(|_| activity.is_current(cx.world.now())) else { return counts };
     for (endpoint, count) in activity.backends.iter().filter(|(endpoint, _)| endpoint.host == host) {
@@ -56,7 +56,7 @@ pub(super) fn traffic_on(cx: &ViewContext<'_>, host: &str) -> BTreeMap<String, C
 
 /// The failed requests that were routed to containers of a host that are no longer shown.
 pub(super) fn failures_elsewhere(cx: &ViewContext<'_>, theme: Theme, host: &str, shown: &[Cell]) -> Spans {
-    let (activity, host) = (&cx.world.env.asking.traffic.activity, cx.world.host_named(host));
+    let (activity, host) = (&cx.world.env.requests().traffic.activity, cx.world.host_named(host));
     if !activity.is_current(cx.world.now()) || cx.filter.is_some() {
         return Spans::new();
     }
@@ -130,7 +130,7 @@ impl NetworkFaults {
 
 /// The totals of the current requests, followed by the latest outcomes.
 fn requests(cx: &ViewContext<'_>, theme: Theme, room: u16) -> Option<Spans> {
-    let table = &cx.world.env.asking;
+    let table = cx.world.env.requests();
     let activity = &table.traffic.activity;
     let counts = if activity.is_current(cx.world.now()) { activity.clients } else { Counts::default() };
     // A request that takes this long is waiting for a retransmission or a response that may never come.
