@@ -1,6 +1,7 @@
 //! Files and flags of released versions keep working, also after the model or a lesson changes.
 
 mod release_993ca13;
+mod release_dde44de;
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{bundled_scenarios, root};
@@ -50,6 +51,47 @@ fn assert_json(sandbox: &Sandbox, command: &str, expected: &str) {
     assert_compatible(&old, &new, "", &|key| STABLE.contains(&key));
 }
 
+/// Compares a JSON report with the file of the same name in `expected/`.
+fn assert_report(sandbox: &Sandbox, file: &str, is_stable: &dyn Fn(&str) -> bool) {
+    let read = |file: &str| sandbox.read(file).parse::<Value>().unwrap();
+    assert_compatible(&read(&format!("expected/{file}")), &read(file), "", is_stable);
+}
+
+/// Checks that a JUnit report has the expected test cases, each with its outcome.
+fn assert_test_cases(sandbox: &Sandbox, file: &str) {
+    let case = crate::support::compiled(r#"<testcase name="([^"]*)"[^>]*>(?:<(failure|error|skipped))?"#);
+    let cases = |file: &str| -> Vec<String> {
+        let text = sandbox.read(file);
+        case.captures_iter(&text)
+            .map(|found| format!("{}: {}", &found[1], found.get(2).map_or("", |found| found.as_str())))
+            .collect()
+    };
+    let (expected, actual) = (cases(&format!("expected/{file}")), cases(file));
+    assert!(!expected.is_empty() && expected.iter().all(|case| actual.contains(case)), "{expected:#?}\n{actual:#?}");
+}
+
+/// Checks the first rows of a CSV file, allowing for new trailing columns.
+fn assert_csv_rows(sandbox: &Sandbox, file: &str, count: usize) {
+    let (expected, actual) = (sandbox.read(&format!("expected/{file}")), sandbox.read(file));
+    assert_eq!(actual.lines().count(), expected.lines().count());
+    for (expected, actual) in expected.lines().zip(actual.lines()).take(count) {
+        assert!(format!("{actual},").starts_with(&format!("{expected},")), "{expected}\n{actual}");
+    }
+}
+
+fn assert_state(sandbox: &Sandbox, recording: &str, name: &str) {
+    sandbox.write("lab.rec", recording);
+    let result = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
+    assert_eq!(result.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", result.stderr);
+}
+
+fn assert_fields(sandbox: &Sandbox) {
+    let reference = sandbox.ok("docs conditions", "");
+    for field in sandbox.read("expected/fields.txt").lines() {
+        assert!(reference.contains(&format!("| `{field}` |")), "{field}");
+    }
+}
+
 #[test]
 fn fingerprints_change_only_with_the_model_version() {
     let line = |(_, scenario): &(_, swarmlab::scenario::Plan)| {
@@ -70,7 +112,7 @@ fn fingerprints_change_only_with_the_model_version() {
 
 #[test]
 fn every_released_lesson_revision_is_kept() {
-    let released = [2, 4, 3, 3, 2, 3, 2, 2, 2, 3, 3, 2, 2, 3, 3, 2, 2, 2, 1];
+    let released = [2, 4, 3, 3, 2, 3, 2, 2, 2, 3, 3, 2, 2, 3, 3, 2, 2, 2, 1, 1];
     let sources = crate::lessons::sources();
     let (course, _) = swarmlab::lesson::Course::read("lessons", &sources);
     for (entry, first) in course.lessons.iter().zip(released) {

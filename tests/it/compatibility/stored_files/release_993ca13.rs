@@ -1,6 +1,9 @@
 //! One test for each row of tests/compat/993ca13/README.md. The `web/` row is in web/tests/compatibility.spec.ts.
 
-use super::{STABLE, assert_compatible, assert_flags, assert_grade_files, assert_json};
+use super::{
+    STABLE, assert_csv_rows, assert_fields, assert_flags, assert_grade_files, assert_json, assert_report, assert_state,
+    assert_test_cases,
+};
 use crate::support::root;
 use crate::support::sandbox::Sandbox;
 use serde_json::Value;
@@ -9,40 +12,6 @@ fn fixtures(name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("compat-993ca13-{name}"));
     sandbox.copy_in(&root().join("tests/compat/993ca13"), ".");
     sandbox
-}
-
-/// Compares a JSON report with the file of the same name in `expected/`.
-fn assert_report(sandbox: &Sandbox, file: &str, is_stable: &dyn Fn(&str) -> bool) {
-    let read = |file: &str| sandbox.read(file).parse::<Value>().unwrap();
-    assert_compatible(&read(&format!("expected/{file}")), &read(file), "", is_stable);
-}
-
-/// Checks that a JUnit report has the expected test cases, each with its outcome.
-fn assert_test_cases(sandbox: &Sandbox, file: &str) {
-    let case = crate::support::compiled(r#"<testcase name="([^"]*)"[^>]*>(?:<(failure|error|skipped))?"#);
-    let cases = |file: &str| -> Vec<String> {
-        let text = sandbox.read(file);
-        case.captures_iter(&text)
-            .map(|found| format!("{}: {}", &found[1], found.get(2).map_or("", |found| found.as_str())))
-            .collect()
-    };
-    let (expected, actual) = (cases(&format!("expected/{file}")), cases(file));
-    assert!(!expected.is_empty() && expected.iter().all(|case| actual.contains(case)), "{expected:#?}\n{actual:#?}");
-}
-
-/// Checks the first rows of compare.csv, allowing for new trailing columns.
-fn assert_csv_rows(sandbox: &Sandbox, count: usize) {
-    let (expected, actual) = (sandbox.read("expected/compare.csv"), sandbox.read("compare.csv"));
-    assert_eq!(actual.lines().count(), expected.lines().count());
-    for (expected, actual) in expected.lines().zip(actual.lines()).take(count) {
-        assert!(format!("{actual},").starts_with(&format!("{expected},")), "{expected}\n{actual}");
-    }
-}
-
-fn assert_state(sandbox: &Sandbox, recording: &str, name: &str) {
-    sandbox.write("lab.rec", recording);
-    let result = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
-    assert_eq!(result.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", result.stderr);
 }
 
 #[test]
@@ -91,7 +60,7 @@ fn a_comparison_with_a_policy_file_keeps_its_keys_and_columns() {
         "",
     );
     assert_report(&sandbox, "compare.json", &|key| ["format", "name", "policy", "seed", "runs"].contains(&key));
-    assert_csv_rows(&sandbox, 1);
+    assert_csv_rows(&sandbox, "compare.csv", 1);
 }
 
 #[test]
@@ -103,7 +72,7 @@ fn shards_merge_into_the_same_values() {
     assert_test_cases(&sandbox, "sweep.xml");
     sandbox.ok("merge shards/compare-1.json shards/compare-2.json --json compare.json --csv compare.csv", "");
     assert_report(&sandbox, "compare.json", &is_not_prose);
-    assert_csv_rows(&sandbox, usize::MAX);
+    assert_csv_rows(&sandbox, "compare.csv", usize::MAX);
 }
 
 #[test]
@@ -143,8 +112,5 @@ fn a_drill_keeps_its_findings_and_its_scenario_passes() {
 fn every_released_flag_and_condition_field_exists() {
     let sandbox = fixtures("flags");
     assert_flags(&sandbox);
-    let reference = sandbox.ok("docs conditions", "");
-    for field in sandbox.read("expected/fields.txt").lines() {
-        assert!(reference.contains(&format!("| `{field}` |")), "{field}");
-    }
+    assert_fields(&sandbox);
 }
