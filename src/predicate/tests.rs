@@ -35,6 +35,7 @@ fn conditions_evaluate_against_a_snapshot() {
         "time + 5 > 95",
         r#"services["web"].ports[0].published == 8080"#,
         r#"services["web"].update.state == "paused""#,
+        r"'веб'.matches(r'^\p{L}+$') && 'веб'.matches(r'^\p{Cyrillic}+$')",
         r#"services["web"].image.startsWith("nginx") && services["web"].image.matches("^nginx:1\\.2[0-9]$")"#,
         r#"tasks.map(t, t.slot > 1, t.node) == ["w1", "w2"]"#,
         r#"tasks.map(t, t.node) + ["x"] == ["w1", "w1", "w2", "x"]"#,

@@ -112,5 +112,6 @@ fn exec_events_include_the_command_line() {
     let actions: Vec<&str> = events.iter().map(|event| event.split("map[").next().unwrap_or_default()).collect();
     assert_eq!(actions, ["container exec_create: true  ", "container exec_create: ls /etc "]);
     // A container filter does not match the container's network events.
-    assert!(events_matching(&mut lab, "--filter container=c1").iter().all(|event| event.starts_with("container ")));
+    let events = events_matching(&mut lab, "--filter container=c1");
+    assert!(!events.is_empty() && events.iter().all(|event| event.starts_with("container ")), "{events:?}");
 }

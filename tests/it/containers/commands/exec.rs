@@ -27,10 +27,9 @@ fn files_have_owners_and_modes() {
 #[test]
 fn background_jobs_outlive_the_command() {
     let mut lab = with_container("alpine sleep 1d");
-    run(
-        &mut lab,
-        "docker exec app sh -c '(sleep 5; touch /late) >/dev/null 2>&1 &'; wait 6s; docker exec app ls /late",
-    );
+    run(&mut lab, "docker exec app sh -c '(sleep 5; touch /late) >/dev/null 2>&1 &'");
+    assert!(!run(&mut lab, "docker exec app ls /").contains("late"));
+    assert!(run(&mut lab, "wait 6s; docker exec app ls /").contains("late"));
 }
 
 #[test]
