@@ -52,6 +52,7 @@ pub mod session;
 mod shell;
 pub mod swarm;
 pub mod tui;
+mod wrap;
 
 #[doc(hidden)]
 pub use browser::Browser;

@@ -5,17 +5,8 @@
 
 use super::format;
 use crate::engine::Duration;
-pub use crate::swarm::api::go::{NumberError, magnitude, parse_digits, signed, unsigned};
+pub use crate::swarm::api::go::{NumberError, boolean, bytes, magnitude, parse_digits, signed, unsigned};
 use crate::swarm::api::{ExternalCa, PlacementPreference, SpreadOver, Ulimit};
-
-/// Go's `strconv.ParseBool`.
-pub fn boolean(text: &str) -> Result<bool, String> {
-    match text {
-        "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
-        "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
-        _ => Err(format!("strconv.ParseBool: parsing {}: invalid syntax", format::quote(text))),
-    }
-}
 
 /// `strconv.ParseFloat(text, 32)`.
 pub fn float(text: &str) -> Result<f32, String> {
@@ -61,41 +52,6 @@ pub fn cpus(text: &str) -> Result<i64, String> {
         return Err("value is too precise".into());
     }
     i64::try_from(nano / denominator).map_err(|_| failed())
-}
-
-/// Parses a size with a binary suffix: `20m`, `1.5 GiB`.
-pub fn bytes(text: &str) -> Result<i64, String> {
-    let invalid = || format!("invalid size: '{text}'");
-    let Some(end) = text.rfind(|c: char| c.is_ascii_digit() || c == '.' || c == ' ') else {
-        return Err(invalid());
-    };
-    let (number, suffix) = text.split_at(end + 1);
-    let number = number.strip_suffix(' ').unwrap_or(number);
-    let value: f64 = number.parse().map_err(|_| invalid())?;
-    if value < 0.0 || !value.is_finite() {
-        return Err(invalid());
-    }
-    let lower = suffix.to_ascii_lowercase();
-    let bad = || format!("invalid suffix: '{suffix}'");
-    let mut chars = lower.chars();
-    let power = match chars.next() {
-        None | Some('b') => 0,
-        Some('k') => 1,
-        Some('m') => 2,
-        Some('g') => 3,
-        Some('t') => 4,
-        Some('p') => 5,
-        Some(_) => return Err(bad()),
-    };
-    match (chars.as_str(), lower.starts_with('b')) {
-        ("", _) | ("b" | "ib", false) => Ok(go_int64(value * 1024_f64.powi(power))),
-        _ => Err(bad()),
-    }
-}
-
-/// Converts like Go's `int64(f)` on amd64, where overflow yields `i64::MIN`.
-fn go_int64(value: f64) -> i64 {
-    if value >= 9_223_372_036_854_775_808.0 { i64::MIN } else { value as i64 }
 }
 
 /// `--env`: a name, with or without a value.

@@ -559,17 +559,8 @@ pub fn wrap(text: &str, width: usize) -> Vec<String> {
         if number > 0 {
             lines.push(String::new());
         }
-        let mut line = String::new();
-        for word in paragraph.split_whitespace().flat_map(|word| split_word(word, width)) {
-            if !line.is_empty() && line.width() + 1 + word.width() > width {
-                lines.push(std::mem::take(&mut line));
-            }
-            if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(word);
-        }
-        lines.push(line);
+        let words: Vec<&str> = paragraph.split_whitespace().flat_map(|word| split_word(word, width)).collect();
+        lines.extend(crate::wrap::fill(&words.join(" "), width, 0));
     }
     lines
 }

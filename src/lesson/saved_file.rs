@@ -10,8 +10,7 @@ pub(super) fn command(path: &str, content: &[u8]) -> Option<String> {
     while text.lines().any(|line| line == end) {
         end.push('_');
     }
-    let is_plain = path.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
-    let path = if is_plain { path.to_owned() } else { format!("'{}'", path.replace('\'', r"'\''")) };
+    let path = crate::shell::quote(path);
     let body: String = text.lines().map(|line| format!("{line}\n")).collect();
     Some(format!("cat > {path} <<'{end}'\n{body}{end}"))
 }

@@ -90,8 +90,7 @@ pub(super) fn label(status: Status) -> &'static str {
 
 /// Quotes an argument of a command that the user is asked to run.
 pub fn shell_word(word: &str) -> String {
-    let plain = !word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || "-_./+,:@%=".contains(c));
-    if plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
+    crate::shell::quote(word)
 }
 
 pub(super) fn command(subcommand: &str, file: &str, seed: u64, set: &[String]) -> String {

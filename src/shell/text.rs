@@ -90,7 +90,7 @@ pub(super) fn file_name(path: &str) -> &str {
 
 /// Quotes a word so that the shell reads it back unchanged.
 pub(crate) fn quote(word: &str) -> String {
-    if !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || "_./:=@%+,-".contains(c)) {
+    if !word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || "_./:=@%+,-".contains(c)) {
         return word.to_owned();
     }
     format!("'{}'", word.replace('\'', "'\\''"))

@@ -325,17 +325,7 @@ fn text_offset(line: &str) -> usize {
 
 /// Word-wraps a line, aligning continuation lines with its text.
 pub(super) fn wrap_line(line: &str, width: usize) -> Vec<String> {
-    let indent = text_offset(line).min(width / 3);
-    let mut lines = vec![String::new()];
-    for word in line.split_inclusive(' ') {
-        let last = lines.last_mut().expect("there is one");
-        if !last.trim().is_empty() && last.chars().count() + word.trim_end().chars().count() > width {
-            lines.push(" ".repeat(indent) + word);
-        } else {
-            last.push_str(word);
-        }
-    }
-    lines.iter().map(|piece| piece.trim_end().to_owned()).collect()
+    crate::wrap::fill(line, width, text_offset(line).min(width / 3))
 }
 
 /// The width at which explanations are already wrapped.

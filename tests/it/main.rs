@@ -2,6 +2,8 @@
 //!
 //! `support` holds the shared helpers.
 
+#![allow(deprecated, reason = "these tests reach some internals only by their released names")]
+
 mod architecture;
 mod cases;
 mod cli;

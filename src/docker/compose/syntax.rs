@@ -33,6 +33,11 @@ pub(crate) struct Tree {
 }
 
 impl Tree {
+    /// Parses a text, unless [`parse`](super::parse) rejects it.
+    pub fn of_valid(text: &str) -> Option<Self> {
+        super::parse("", text.as_bytes()).ok().map(|_| Self::parse(text)).filter(|tree| !tree.nodes.is_empty())
+    }
+
     /// Parses a text that [`parse`](super::parse) has accepted, so its depth and its aliases are bounded.
     pub fn parse(text: &str) -> Self {
         let body = text.strip_prefix('\u{feff}').unwrap_or(text);

@@ -14,9 +14,9 @@ fn lab() -> TestShell {
     lab.advance_secs(1);
     lab.session.interrupt(lab.terminal);
     lab.run("mark here; note 'a remark'\nput local.txt as there");
-    lab.session.hand_in(lab.terminal, Ok(b"from outside".as_slice().into()));
+    lab.session.supply_input(lab.terminal, Ok(b"from outside".as_slice().into()));
     lab.run("cat there; put other as x");
-    lab.session.hand_in(lab.terminal, Err("cannot be read".into()));
+    lab.session.supply_input(lab.terminal, Err("cannot be read".into()));
     lab.advance_secs(7);
     lab.session.discard_output();
     lab
@@ -134,7 +134,7 @@ fn play(steps: &[(u8, u8, u32)]) -> Session {
         let terminal = if line & 1 == 0 { lab.terminal } else { other };
         match action % 6 {
             0 => lab.session.interrupt(terminal),
-            1 => lab.session.refuse_wants("nobody is here"),
+            1 => lab.session.refuse_file_requests("nobody is here"),
             _ => lab.session.type_lines(terminal, lines[usize::from(line >> 1) % lines.len()]).unwrap(),
         }
         let until = lab.session.world().now() + Duration::from_millis(i64::from(millis));

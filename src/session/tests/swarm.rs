@@ -149,7 +149,7 @@ fn unlock_does_not_prompt_when_unlocked() {
     let mut lab = TestShell::new();
     for line in ["docker swarm unlock", "echo key | docker swarm unlock"] {
         assert_eq!(lab.run(line).1, "error: swarm is not locked\n", "{line}");
-        assert!(lab.session.wants().is_empty());
+        assert!(lab.session.file_requests().is_empty());
     }
 }
 

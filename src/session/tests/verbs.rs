@@ -26,10 +26,10 @@ fn put_requests_the_file_from_the_front_end() {
     lab.session.type_lines(lab.terminal, "put a.txt as b.txt; cat b.txt; put c as d\nfalse $? || echo failed").unwrap();
     let until = lab.session.world().now() + Duration::from_hours(1);
     assert_eq!(lab.session.run_terminal(lab.terminal, until), Stop::Wants);
-    assert_eq!(lab.session.wants(), [FileRequest { terminal: lab.terminal, local: "a.txt".into() }]);
-    lab.session.hand_in(lab.terminal, Ok(b"inside\n".as_slice().into()));
-    assert_eq!(lab.session.wants()[0].local, "c");
-    lab.session.refuse_wants("there is no such file");
+    assert_eq!(lab.session.file_requests(), [FileRequest { terminal: lab.terminal, local: "a.txt".into() }]);
+    lab.session.supply_input(lab.terminal, Ok(b"inside\n".as_slice().into()));
+    assert_eq!(lab.session.file_requests()[0].local, "c");
+    lab.session.refuse_file_requests("there is no such file");
     let (out, err, status) = lab.finish(lab.terminal);
     assert_eq!((out.as_str(), err.as_str(), status), ("inside\nfailed\n", "swarmlab: c: there is no such file\n", 0));
 }

@@ -1,4 +1,4 @@
-//! How Go formats durations, floats and strings, and parses integers. The client and the daemon both print these forms.
+//! How Go formats durations, floats and strings, and parses booleans, integers and sizes. The client and the daemon both print these forms.
 
 /// Go's `Duration.String`: `5s`, `1m0s`, `1.5s`, `100ms`.
 pub fn go_duration(nanos: i64) -> String {
@@ -103,4 +103,49 @@ pub fn signed(text: &str) -> Result<i64, String> {
             i64::try_from(value).map_err(|_| NumberError::Range)
         })
         .map_err(|error| format!("strconv.ParseInt: parsing {}: {}", quote(text), error.text()))
+}
+
+/// Go's `strconv.ParseBool`.
+pub fn boolean(text: &str) -> Result<bool, String> {
+    match text {
+        "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
+        "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
+        _ => Err(format!("strconv.ParseBool: parsing {}: invalid syntax", quote(text))),
+    }
+}
+
+/// Parses a size with a binary suffix, such as `20m` or `1.5 GiB`, like `RAMInBytes` of docker/go-units.
+pub fn bytes(text: &str) -> Result<i64, String> {
+    let invalid = || format!("invalid size: '{text}'");
+    let Some(end) = text.rfind(|c: char| c.is_ascii_digit() || c == '.' || c == ' ') else {
+        return Err(invalid());
+    };
+    let (number, suffix) = text.split_at(end + 1);
+    let number = number.strip_suffix(' ').unwrap_or(number);
+    let value: f64 =
+        number.parse().map_err(|_| format!("strconv.ParseFloat: parsing {}: invalid syntax", quote(number)))?;
+    if value < 0.0 || !value.is_finite() {
+        return Err(invalid());
+    }
+    let lower = suffix.to_ascii_lowercase();
+    let bad = || format!("invalid suffix: '{lower}'");
+    let mut chars = lower.chars();
+    let power = match chars.next() {
+        None | Some('b') => 0,
+        Some('k') => 1,
+        Some('m') => 2,
+        Some('g') => 3,
+        Some('t') => 4,
+        Some('p') => 5,
+        Some(_) => return Err(bad()),
+    };
+    match (chars.as_str(), lower.starts_with('b')) {
+        ("", _) | ("b" | "ib", false) => Ok(go_int64(value * 1024_f64.powi(power))),
+        _ => Err(bad()),
+    }
+}
+
+/// Converts like Go's `int64(f)` on amd64, where overflow yields `i64::MIN`.
+fn go_int64(value: f64) -> i64 {
+    if value >= 9_223_372_036_854_775_808.0 { i64::MIN } else { value as i64 }
 }

@@ -241,7 +241,7 @@ mod tests {
     /// Fires the timer in `out` and returns the new outputs.
     fn fire_timer(renewer: &mut Renewer, out: &RenewerOutbox, wall: Time) -> RenewerOutbox {
         let mut next = RenewerOutbox::default();
-        renewer.alarm_rings(pending_timer(out).1, wall, &mut next);
+        renewer.on_timer(pending_timer(out).1, wall, &mut next);
         next
     }
 
@@ -318,7 +318,7 @@ mod tests {
         assert!(pending_timer(&out).0 > Duration::from_hours(1000));
         // Stale timers and responses are ignored.
         let mut late = RenewerOutbox::default();
-        renewer.alarm_rings(RenewerTimer::Timeout(2), wall, &mut late);
+        renewer.on_timer(RenewerTimer::Timeout(2), wall, &mut late);
         renewer.answer(2, None, wall, &mut late);
         assert_eq!(late, RenewerOutbox::default());
     }

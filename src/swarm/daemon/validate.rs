@@ -18,6 +18,7 @@ use super::image::Contents;
 use super::mounts::{self, HostFileSystem};
 use super::program::signal;
 use super::tree::{normalize_path, parent_dir};
+use crate::swarm::api::go;
 use crate::swarm::api::go::quote;
 use crate::swarm::api::{
     ApiError, ContainerCreate, ContainerSpec, HealthConfig, HostOptions, LogConfig, MountRequest, Resources,
@@ -192,7 +193,7 @@ impl<'a> Settings<'a> {
             let form = match option.split_once('=').or_else(|| option.split_once(':')) {
                 None if matches!(&**option, "no-new-privileges" | "writable-cgroups" | "disable") => continue,
                 Some(("label" | "apparmor" | "seccomp", _) | ("systempaths", "unconfined")) => continue,
-                Some(("no-new-privileges" | "writable-cgroups", value)) if parse_bool(value).is_ok() => continue,
+                Some(("no-new-privileges" | "writable-cgroups", value)) if go::boolean(value).is_ok() => continue,
                 None => 1,
                 Some(_) => 2,
             };
@@ -252,15 +253,6 @@ fn verify_restart_policy(request: &ContainerCreate) -> Check {
     Err(format!("invalid restart policy: {problem}"))
 }
 
-/// Go's `strconv.ParseBool`.
-fn parse_bool(text: &str) -> Result<bool, String> {
-    match text {
-        "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
-        "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
-        _ => Err(format!("strconv.ParseBool: parsing {}: invalid syntax", quote(text))),
-    }
-}
-
 /// Go's `strconv.Atoi`.
 pub(super) fn parse_int(text: &str) -> Result<i64, String> {
     use std::num::IntErrorKind::{NegOverflow, PosOverflow};
@@ -269,19 +261,4 @@ pub(super) fn parse_int(text: &str) -> Result<i64, String> {
             if matches!(error.kind(), PosOverflow | NegOverflow) { "value out of range" } else { "invalid syntax" };
         format!("strconv.Atoi: parsing {}: {reason}", quote(text))
     })
-}
-
-/// Checks a size such as `10m` like docker/go-units. Returns whether it is greater than zero.
-fn is_positive_size(text: &str) -> Result<bool, String> {
-    let invalid = || format!("invalid size: '{text}'");
-    let end = text.rfind(|c: char| c.is_ascii_digit() || c == '.' || c == ' ').ok_or_else(invalid)? + 1;
-    let (number, suffix) = (text[..end].strip_suffix(' ').unwrap_or(&text[..end]), text[end..].to_lowercase());
-    let size: f64 =
-        number.parse().map_err(|_| format!("strconv.ParseFloat: parsing {}: invalid syntax", quote(number)))?;
-    reject_if(size < 0.0, invalid)?;
-    let unit = suffix.strip_prefix(['k', 'm', 'g', 't', 'p']);
-    reject_if(!matches!(&*suffix, "" | "b") && !matches!(unit, Some("" | "b" | "ib")), || {
-        format!("invalid suffix: '{suffix}'")
-    })?;
-    Ok(size > 0.0)
 }

@@ -90,7 +90,7 @@ impl Bench {
             }
             let (at, timer) = self.out.alarms.remove(next);
             self.now = self.now.max(at);
-            self.dispatcher.alarm(timer, &self.state, self.now, &mut self.out);
+            self.dispatcher.on_timer(timer, &self.state, self.now, &mut self.out);
         }
         self.now = end;
         messages

@@ -55,17 +55,4 @@ impl Host {
         }
         env.engine_outbox = Some(out);
     }
-
-    /// Like [`Self::engine_do`], but attributes any resulting container exit to the current client request.
-    pub fn engine_do_for_client(
-        &mut self,
-        env: &mut Env,
-        step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox),
-    ) {
-        let cause = Some(env.kernel.origin().landmark);
-        self.engine_do(env, |engine, cx, out| {
-            cx.asked = cause;
-            step(engine, cx, out);
-        });
-    }
 }

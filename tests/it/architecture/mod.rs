@@ -14,6 +14,7 @@ use std::path::Path;
 const LAYERS: &[(&str, i32)] = &[
     ("embedded", -1),
     ("memo", -1),
+    ("wrap", -1),
     ("i18n", -1),
     ("markup", 0),
     ("shell", 0),
@@ -41,7 +42,7 @@ const LAYERS: &[(&str, i32)] = &[
 
 /// Permitted dependencies within a layer.
 const ALLOWED: &[(&str, &str)] =
-    &[("net", "engine"), ("shell", "engine"), ("predicate", "observe"), ("command", "args")];
+    &[("net", "engine"), ("shell", "engine"), ("observe", "docker"), ("predicate", "observe"), ("command", "args")];
 
 /// Files longer than [`MAX_LINES`] lines, each with its reason.
 const LONG_FILES: &[(&str, &str)] = &[];

@@ -3,6 +3,7 @@
 use super::context::{Command, Context};
 use super::finding::{Finding, between, some_of};
 use super::service;
+use crate::docker::compose::syntax::Tree;
 use crate::i18n::t;
 use crate::shell::{absolute, quote};
 use crate::swarm::daemon::tree::File;
@@ -74,15 +75,22 @@ impl<'a> Deploy<'a> {
         self.paths().into_iter().filter_map(|path| self.read(path)).collect::<Vec<_>>().join("\n")
     }
 
-    /// The lines that define a service, if the file is written in block style.
-    fn section(&self, service: &Service) -> Vec<String> {
-        let (text, key) = (self.text(), format!("{}:", short_name(service).unwrap_or_default()));
-        let indent = |line: &str| line.len() - line.trim_start().len();
-        let lines = text.lines().filter(|line| !line.trim().is_empty() && !line.trim().starts_with('#'));
-        let mut lines = lines.skip_while(|line| line.trim_end() != "services:").skip(1).peekable();
-        let Some(depth) = lines.peek().map(|line| indent(line)) else { return Vec::new() };
-        let own = lines.skip_while(|line| indent(line) != depth || line.trim() != key).skip(1);
-        own.take_while(|line| indent(line) > depth).map(|line| line.trim().to_owned()).collect()
+    /// The values that the files give for a service, before interpolation, each with the keys that lead to it.
+    fn section(&self, service: &Service) -> Vec<(Vec<String>, String)> {
+        let mut values = Vec::new();
+        for text in self.paths().into_iter().filter_map(|path| self.read(path)) {
+            // The file may have been edited since it was deployed.
+            let Some(tree) = Tree::of_valid(&text) else { continue };
+            tree.for_each_value(&mut |path, value| {
+                if let ["services", name, keys @ ..] = path
+                    && short_name(service) == Some(*name)
+                {
+                    let keys = keys.iter().map(|&key| key.to_owned()).collect();
+                    values.push((keys, tree.nodes[value].text().unwrap_or_default().to_owned()));
+                }
+            });
+        }
+        values
     }
 
     /// The line that repeats the deploy after `before`.
@@ -137,14 +145,13 @@ impl<'a> Deploy<'a> {
 /// A variable of a service is empty because the stack file takes it from the shell.
 pub(super) fn unset_variable(cx: &Context<'_>, service: &Service, variable: &str) -> Option<Finding> {
     let deploy = Deploy::of(cx, service)?;
-    let sets = |line: &&str| {
-        let rest = line.trim_start_matches(['-', ' ', '"', '\'']).strip_prefix(variable);
-        rest.is_some_and(|rest| rest.starts_with([':', '=']) && !rest.contains(":-"))
-    };
-    let (section, text) = (deploy.section(service), deploy.text());
-    let flow = text.split(['\n', ',', '[']).flat_map(|part| part.split(" {")).map(str::trim);
-    let line = section.iter().map(String::as_str).find(sets).or_else(|| flow.clone().find(sets))?;
-    deploy.unset_in(line)
+    let section = deploy.section(service);
+    let value = section.iter().rev().find_map(|(keys, value)| match &keys[..] {
+        [key] if key == "environment" => value.strip_prefix(variable)?.strip_prefix('='),
+        [key, name] if key == "environment" && name == variable => Some(value),
+        _ => None,
+    })?;
+    deploy.unset_in(value).filter(|_| !value.contains(":-"))
 }
 
 pub(super) fn empty_variable(cx: &Context<'_>, service: &Service) -> Option<Finding> {
@@ -157,18 +164,21 @@ pub(super) fn empty_variable(cx: &Context<'_>, service: &Service) -> Option<Find
 /// The `container_name` in a service's stack file.
 pub(super) fn container_name(cx: &Context<'_>, service: &Service) -> Option<String> {
     let section = Deploy::of(cx, service)?.section(service);
-    section
-        .iter()
-        .find_map(|line| Some(line.strip_prefix("container_name:")?.trim().trim_matches(['"', '\'']).to_owned()))
+    section.into_iter().rfind(|(keys, _)| *keys == ["container_name"]).map(|(_, name)| name)
 }
 
 /// The stack file has keys that only Compose applies.
 pub(super) fn ignored_options(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let deploy = Deploy::of(cx, service)?;
     let (section, output, name) = (deploy.section(service), deploy.command.output, service.name());
-    let has = |key: &&str| section.iter().any(|line| line.strip_prefix(*key).is_some_and(|rest| rest.starts_with(':')));
+    let has = |key: &&str| {
+        section.iter().any(|(keys, _)| match &keys[..] {
+            [networks, _, setting] if networks == "networks" => setting == key,
+            keys => keys.first().is_some_and(|first| first == key),
+        })
+    };
     if let Some(port) = between(output, "ignoring IP-address (", ")")
-        && section.iter().any(|line| line.contains(port.split('/').next().unwrap_or(port)))
+        && section.iter().any(|(_, value)| value.contains(port.split('/').next().unwrap_or(port)))
     {
         return Some(
             Finding::note(t!(cause_ignored_address, service = name, port))

@@ -3,7 +3,8 @@
 //!
 //! Source: moby `daemon/logger` (`ValidateLogOpts`, and each driver's `ValidateLogOpt` and `New`).
 
-use super::{Check, is_positive_size, parse_bool, parse_int, reject_if};
+use super::{Check, parse_int, reject_if};
+use crate::swarm::api::go;
 use crate::swarm::api::go::quote;
 use crate::swarm::api::{Labels, LogConfig};
 use crate::swarm::object::{NodeDescription, Plugin, PluginKind};
@@ -72,10 +73,10 @@ pub(super) fn verify(log: &LogConfig, node: &NodeDescription) -> Check {
         reject_if(mode != "non-blocking", || {
             "logger: max-buffer-size option is only supported with 'mode=non-blocking'".into()
         })?;
-        is_positive_size(size).map_err(|error| format!("error parsing option max-buffer-size: {error}"))?;
+        go::bytes(size).map_err(|error| format!("error parsing option max-buffer-size: {error}"))?;
     }
     let cache = value(options, "cache-disabled");
-    reject_if(!cache.is_empty() && parse_bool(cache).is_err(), || {
+    reject_if(!cache.is_empty() && go::boolean(cache).is_err(), || {
         format!("invalid value for option cache-disabled: {cache}")
     })?;
     let Some((plain, prefix, prefixed)) = options_of(driver) else {
@@ -146,24 +147,24 @@ pub(super) fn initialize(log: &LogConfig) -> Check {
     match driver_of(log) {
         "json-file" => {
             if let Some(size) = size {
-                reject_if(!is_positive_size(size)?, || "max-size must be a positive number".into())?;
+                reject_if(go::bytes(size)? <= 0, || "max-size must be a positive number".into())?;
             }
             let files = files.map_or(Ok(1), |files| parse_int(files))?;
             reject_if(files < 1, || "max-file cannot be less than 1".into())?;
-            let compress = compress.map_or(Ok(false), |compress| parse_bool(compress))?;
+            let compress = compress.map_or(Ok(false), |compress| go::boolean(compress))?;
             reject_if(compress && (files == 1 || size.is_none()), || {
                 "compress cannot be true when max-file is less than 2 or max-size is not set".into()
             })
         }
         "local" => {
             if let Some(size) = size {
-                is_positive_size(size).map_err(|error| format!("invalid value for max-size: {size}: {error}"))?;
+                go::bytes(size).map_err(|error| format!("invalid value for max-size: {size}: {error}"))?;
             }
             let count = |files: &String| {
                 parse_int(files).map_err(|error| format!("invalid value for max-file: {files}: {error}"))
             };
             let files = files.map_or(Ok(5), count)?;
-            let compress = compress.map_or(Ok(true), |compress| parse_bool(compress));
+            let compress = compress.map_or(Ok(true), |compress| go::boolean(compress));
             let compress = compress.map_err(|error| format!("invalid boolean value for compress: {error}"))?;
             reject_if(files < 0, || "max-file must not be negative".into())?;
             reject_if(compress && files <= 1, || "compression cannot be enabled when max file count is 1".into())

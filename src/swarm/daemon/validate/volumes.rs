@@ -2,7 +2,8 @@
 //!
 //! Source: moby `daemon/volumes.go` (`registerMountPoints`) and `daemon/volume/local`.
 
-use super::{Check, Settings, is_positive_size, reject_if};
+use super::{Check, Settings, reject_if};
+use crate::swarm::api::go;
 use crate::swarm::api::go::quote;
 use crate::swarm::api::{ApiError, Driver, Labels, Mount, MountRequest};
 use crate::swarm::daemon::engine::filesystem::volume_path;
@@ -43,7 +44,7 @@ fn verify_local_options(options: &Labels) -> Check {
     }
     if let Some(size) = options.get("size") {
         // Quotas need XFS, and the hosts have ext4.
-        reject_if(is_positive_size(size)?, || "quota size requested but no quota support".into())?;
+        reject_if(go::bytes(size)? > 0, || "quota size requested but no quota support".into())?;
     }
     [("device", "type"), ("type", "device"), ("o", "device"), ("o", "type")].iter().try_for_each(|(given, required)| {
         reject_if(options.contains_key(*given) && !options.contains_key(*required), || {

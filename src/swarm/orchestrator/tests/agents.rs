@@ -138,7 +138,7 @@ impl FakeTask {
     }
 
     fn report(&mut self, task: TaskKey, outputs: &mut Vec<Output>) {
-        if !self.machine.take_news() {
+        if !self.machine.take_status_changed() {
             return;
         }
         let report = self.machine.report();

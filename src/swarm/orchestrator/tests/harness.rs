@@ -317,9 +317,11 @@ impl World {
     fn handle(&mut self, event: HarnessEvent) {
         let mut out = Outbox::default();
         match event {
-            HarnessEvent::Timer(LeaderTimer::Scheduler) => self.loops.scheduler.alarm(&self.state, self.now, &mut out),
-            HarnessEvent::Timer(LeaderTimer::Reaper) => self.loops.reaper.alarm(&self.state, self.now, &mut out),
-            HarnessEvent::Timer(timer) => self.loops.orchestrators.alarm(timer, self.now, &mut out),
+            HarnessEvent::Timer(LeaderTimer::Scheduler) => {
+                self.loops.scheduler.on_timer(&self.state, self.now, &mut out)
+            }
+            HarnessEvent::Timer(LeaderTimer::Reaper) => self.loops.reaper.on_timer(&self.state, self.now, &mut out),
+            HarnessEvent::Timer(timer) => self.loops.orchestrators.on_timer(timer, self.now, &mut out),
             HarnessEvent::Commit => {
                 if let Some((writer, changes)) = self.in_flight.take() {
                     self.commit(writer, changes);

@@ -85,7 +85,7 @@ fn test_task_reaper_batching() {
     create_task(&mut reaper, 1, at(200), &mut out);
     assert_eq!(out.alarms, [(at(250), LeaderTimer::Reaper)], "one timer, which a second event does not move");
     let mut out = Outbox::default();
-    reaper.alarm(&world.state, at(250), &mut out);
+    reaper.on_timer(&world.state, at(250), &mut out);
     assert_eq!(out.turns, [Writer::Reaper]);
     let mut tx = Transaction::new(&world.state, at(250));
     reaper.write(&mut tx);
@@ -105,7 +105,7 @@ fn test_task_reaper_batching() {
     let mut tx = Transaction::new(&world.state, at(300));
     reaper.write(&mut tx);
     let mut out = Outbox::default();
-    reaper.alarm(&world.state, at(550), &mut out);
+    reaper.on_timer(&world.state, at(550), &mut out);
     assert!(out.turns.is_empty(), "and not again");
 }
 

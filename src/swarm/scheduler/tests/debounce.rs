@@ -22,7 +22,7 @@ fn a_tick_waits_for_50_ms_without_commits() {
         // A timer that fires early has no effect.
         while lab.out.alarms.first().is_some_and(|&(at, _)| at <= lab.now) {
             lab.out.alarms.clear();
-            lab.scheduler.alarm(&lab.state, lab.now, &mut lab.out);
+            lab.scheduler.on_timer(&lab.state, lab.now, &mut lab.out);
         }
         last = lab.now;
         lab.add(service, 1);
@@ -45,7 +45,7 @@ fn a_tick_is_delayed_by_at_most_a_second() {
         lab.now = start + Duration::from_millis(40 * i);
         if lab.out.alarms.first().is_some_and(|&(at, _)| at <= lab.now) {
             lab.out.alarms.clear();
-            lab.scheduler.alarm(&lab.state, lab.now, &mut lab.out);
+            lab.scheduler.on_timer(&lab.state, lab.now, &mut lab.out);
         }
         lab.add(service, 1);
         if !lab.out.turns.is_empty() {

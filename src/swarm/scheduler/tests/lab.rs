@@ -81,7 +81,7 @@ impl SchedulerFixture {
         assert_eq!(self.out.alarms.len(), 1, "one alarm at a time");
         assert_eq!(self.out.alarms.pop(), Some((next, LeaderTimer::Scheduler)));
         self.now = self.now.max(next);
-        self.scheduler.alarm(&self.state, self.now, &mut self.out);
+        self.scheduler.on_timer(&self.state, self.now, &mut self.out);
         true
     }
 

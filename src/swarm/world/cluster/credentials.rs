@@ -203,14 +203,6 @@ impl Host {
         self.renewer_disconnected(env);
     }
 
-    /// Writes the autolock settings to disk after the manager has applied a cluster update.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn cluster_applied(&mut self) {
-        if let Some(manager) = &self.manager {
-            manager.update_disk_keys(&mut self.disk.credentials);
-        }
-    }
-
     /// `swarm unlock`. Only a locked manager accepts a key; any other state returns its own error.
     pub(super) fn swarm_unlock(&mut self, request_id: RequestId, key: &str, env: &mut Env) {
         let reject = |error: UnlockError| -> Result<(), Failure> {

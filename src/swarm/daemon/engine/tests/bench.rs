@@ -155,7 +155,7 @@ impl Bench {
             self.health_timers +=
                 usize::from(self.engine.containers.get(&id).is_some_and(|c| c.health_generation == generation));
         }
-        self.act(|engine, cx, out| engine.alarm(timer, cx, out));
+        self.act(|engine, cx, out| engine.on_timer(timer, cx, out));
         true
     }
 

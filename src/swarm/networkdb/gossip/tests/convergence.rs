@@ -12,7 +12,7 @@ use super::measure::{Delays, NET, propagation_delays};
 fn median_convergence_ms(hosts: u16, seeds: u64) -> i64 {
     let mut delays = Delays::default();
     for seed in 0..seeds {
-        let mut cluster = Cluster::standing(seed, hosts, NET, Fidelity::Packets);
+        let mut cluster = Cluster::converged(seed, hosts, NET, Fidelity::Packets);
         delays.add(propagation_delays(&mut cluster, hosts, seed).into_iter().max());
     }
     println!(
@@ -39,7 +39,7 @@ fn grows_with_the_logarithm() {
 fn one_tick_is_enough_for_four() {
     let mut delays = Delays::default();
     for seed in 0..100 {
-        let mut cluster = Cluster::standing(seed, 4, NET, Fidelity::Packets);
+        let mut cluster = Cluster::converged(seed, 4, NET, Fidelity::Packets);
         delays.add(propagation_delays(&mut cluster, 4, seed));
     }
     let (_, last) = delays.min_max();

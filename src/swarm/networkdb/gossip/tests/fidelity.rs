@@ -26,7 +26,7 @@ fn update_delays_match() {
         assert_fidelities_agree(&format!("news to {hosts}"), 10, 25, |fidelity| {
             let mut delays = Delays::default();
             for seed in 0..seeds {
-                delays.add(propagation_delays(&mut Cluster::standing(seed, hosts, NET, fidelity), hosts, seed));
+                delays.add(propagation_delays(&mut Cluster::converged(seed, hosts, NET, fidelity), hosts, seed));
             }
             delays
         });
@@ -39,7 +39,7 @@ fn burst_delays_match() {
     assert_fidelities_agree("a burst", 25, 100, |fidelity| {
         let mut delays = Delays::default();
         for seed in 0..40 {
-            let mut cluster = Cluster::standing(seed, 8, NET, fidelity);
+            let mut cluster = Cluster::converged(seed, 8, NET, fidelity);
             cluster.run(secs(1));
             let since = cluster.now();
             (0..50).for_each(|key| cluster.put(0, NET, Key(0, key), 1));
@@ -64,7 +64,7 @@ fn detection_and_recovery_times_match() {
                     host != 0 && matches!(event, GossipEvent::Vanished(_, owner, _) if owner.host == 0)
                 }));
                 cluster.run(secs(5 + seed as i64 % 10));
-                cluster.take_news();
+                cluster.take_events();
                 let healed = cluster.now();
                 cluster.wires(|network| network.island[0] = 0);
                 cluster.run(secs(15));

@@ -38,13 +38,13 @@ impl Delays {
 
 /// A converged cluster with one record per host. The seed also varies the phase of the timers.
 pub(super) fn with_records(seed: u64, hosts: u16, fidelity: Fidelity) -> Cluster {
-    let mut cluster = Cluster::standing(seed, hosts, NET, fidelity);
+    let mut cluster = Cluster::converged(seed, hosts, NET, fidelity);
     for host in 0..hosts {
         cluster.put(host, NET, Key(0, host.into()), 1);
     }
     cluster.run(secs(40) + Duration::from_millis((seed * 7_919 % 30_000) as i64));
     assert!(all_see(&cluster, 0..hosts, hosts.into()));
-    cluster.take_news();
+    cluster.take_events();
     cluster
 }
 
@@ -64,7 +64,7 @@ pub(super) fn event_times(
     since: Time,
     is_match: impl Fn(u16, &GossipEvent<u64>) -> bool,
 ) -> Vec<i64> {
-    let event = cluster.take_news().into_iter().filter(|(_, host, event)| is_match(*host, event));
+    let event = cluster.take_events().into_iter().filter(|(_, host, event)| is_match(*host, event));
     event.map(|(at, ..)| (at - since).as_millis()).collect()
 }
 

@@ -144,7 +144,7 @@ impl Trial {
 }
 
 fn run_trial(seed: u64, fidelity: Fidelity, actions: &[Action]) -> Result<(), TestCaseError> {
-    let cluster = Cluster::standing(seed, HOSTS, NET, fidelity);
+    let cluster = Cluster::converged(seed, HOSTS, NET, fidelity);
     let mut trial = Trial { cluster, written: BTreeMap::new(), times: BTreeMap::new(), values: 0 };
     for action in actions {
         trial.act(*action);

@@ -81,7 +81,7 @@ fn recovery_delays(cut: impl Fn(u64) -> i64) -> Delays {
         let mut cluster = with_records(seed, 4, Fidelity::Packets);
         cluster.wires(|network| network.island[3] = 1);
         cluster.run(Duration::from_millis(cut(seed)));
-        cluster.take_news();
+        cluster.take_events();
         let since = cluster.now();
         cluster.wires(|network| network.island[3] = 0);
         cluster.run(secs(12));
@@ -122,10 +122,10 @@ fn blocked_udp_delays_updates_without_failures() {
         cluster.wires(|network| network.no_datagrams[3] = true);
         cluster.run(secs(60));
         let since = cluster.now();
-        cluster.take_news();
+        cluster.take_events();
         cluster.put(0, NET, Key(0, 100), 1);
         cluster.run(secs(60));
-        let events = cluster.take_news();
+        let events = cluster.take_events();
         assert!(
             !events.iter().any(|(.., events)| matches!(events, GossipEvent::Failed(_) | GossipEvent::Vanished(..))),
             "seed {seed}"

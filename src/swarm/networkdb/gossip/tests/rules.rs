@@ -17,8 +17,8 @@ fn peer(host: u16) -> Peer {
 
 /// An awake machine in a cluster of four.
 fn machine() -> Gossip<u64> {
-    let state = MembershipState::standing(Time::ZERO, &[0, 1, 2, 3].map(peer), &[NET]);
-    let mut gossip = Gossip::standing(Time::ZERO, peer(0), [0, 1, 2].into(), Seed(1).stream("gossip", &0), &state);
+    let state = MembershipState::converged(Time::ZERO, &[0, 1, 2, 3].map(peer), &[NET]);
+    let mut gossip = Gossip::converged(Time::ZERO, peer(0), [0, 1, 2].into(), Seed(1).stream("gossip", &0), &state);
     gossip.rouse(Time::ZERO);
     gossip
 }
@@ -178,7 +178,7 @@ fn deletion_survives_a_partition() {
     cluster.delete(5, NET, Key(0, 5));
     cluster.put(4, NET, Key(0, 4), 2);
     cluster.run(secs(60));
-    cluster.take_news();
+    cluster.take_events();
     cluster.wires(|network| network.island.fill(0));
     cluster.run(secs(120));
     assert!(all_see(&cluster, 0..6, 5));
@@ -196,7 +196,7 @@ fn packet_loss_causes_no_failures() {
         cluster.run(secs(5));
         assert!(all_see(&cluster, 0..10, (key - 100 + 11) as usize), "record {key}");
     }
-    assert!(!cluster.take_news().iter().any(|(.., event)| matches!(event, GossipEvent::Failed(_))));
+    assert!(!cluster.take_events().iter().any(|(.., event)| matches!(event, GossipEvent::Failed(_))));
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn a_record_is_accepted_again_after_a_late_leave_event() {
 #[test]
 fn a_deletion_just_before_a_leave_reaches_peers_that_miss_the_leave_event() {
     for fidelity in [Fidelity::Packets, Fidelity::Quick] {
-        let mut cluster = Cluster::standing(1, 4, NET, fidelity);
+        let mut cluster = Cluster::converged(1, 4, NET, fidelity);
         let visible = |cluster: &Cluster| [0, 2, 3].map(|host| cluster.gossip(host).unwrap().records(NET).count());
         cluster.put(1, NET, Key(1, 1), 7);
         cluster.run(Duration::from_secs(20));
