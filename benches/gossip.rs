@@ -1,5 +1,7 @@
 //! Gossip benchmarks: `cargo bench --bench gossip`. `items/s` is virtual seconds per real second.
 
+#![allow(deprecated, reason = "a benchmark reaches some internals only by their released names")]
+
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use swarmlab::engine::Duration;

@@ -1,5 +1,7 @@
 //! Scheduler benchmarks: `cargo bench --bench scheduler`. The cost per task must not grow with the number of tasks.
 
+#![allow(deprecated, reason = "a benchmark reaches some internals only by their released names")]
+
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use std::net::Ipv4Addr;
