@@ -48,10 +48,10 @@ impl LabCommand {
     pub(crate) fn is_read_only(&self) -> bool {
         match self {
             Self::Verb(verb) => verb.is_read_only(),
-            Self::Request(..)
-            | Self::Ssh(_)
-            | Self::Scheduling(SchedulingCommand::Policy(None) | SchedulingCommand::Rebalance(None))
-            | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => true,
+            Self::Request(..) | Self::Ssh(_) | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => {
+                true
+            }
+            // A bare `policy` too: in a lesson's check, it stands for every `policy` command, and not only for the query.
             Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => false,
         }
     }

@@ -15,10 +15,11 @@ fn fixtures(name: &str) -> Sandbox {
 #[test]
 fn labs_open_with_the_same_state() {
     let sandbox = fixtures("labs");
+    // Opening a lab replaces this file.
+    assert_state(&sandbox, &sandbox.read("data/swarmlab/last.rec"), "last");
     for name in ["ids", "load", "serve"] {
         assert_state(&sandbox, &sandbox.read(&format!("shell/{name}.rec")), name);
     }
-    assert_state(&sandbox, &sandbox.read("data/swarmlab/last.rec"), "last");
 }
 
 #[test]
