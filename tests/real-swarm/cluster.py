@@ -1,0 +1,277 @@
+"""Real Docker daemons, each in its own namespaces, on a bridge that has no route out."""
+
+import os
+import shutil
+import signal
+import subprocess
+import tarfile
+import tempfile
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+
+from script import InputError, address
+
+VERSION = "29.7.2"
+# Each host has a private /run, so this path never names a socket of the real machine.
+SOCKET = "/run/node/docker.sock"
+PROGRAMS = (
+    "dockerd docker docker-init docker-proxy containerd containerd-shim-runc-v2 runc "
+    "busybox nft iptables ip curl unshare nsenter setpriv"
+).split()
+# Runs a program that the kernel ends if the recorder is killed.
+TIED = ["setpriv", "--pdeathsig", "KILL"]
+
+
+class HostError(Exception):
+    """A host did not do what the recorder needs, so the recording is void."""
+
+
+def until(done: Callable[[], object], seconds: float, what: str) -> None:
+    deadline = time.monotonic() + seconds
+    while not done():
+        if time.monotonic() > deadline:
+            raise HostError(f"timed out waiting for {what}")
+        time.sleep(0.1)
+
+
+def children(pid: int) -> list[int]:
+    lists = Path(f"/proc/{pid}/task").glob("*/children")
+    return [int(child) for file in lists for child in file.read_text().split()]
+
+
+def search_path(programs: Path) -> str:
+    """Checks that this machine can record, and returns the PATH of the hosts."""
+    path = f"{programs.resolve()}:/usr/sbin:/usr/bin:/sbin:/bin"
+    if os.geteuid() != 0:
+        raise InputError("recording needs root, to create namespaces")
+    if missing := [name for name in PROGRAMS if not shutil.which(name, path=path)]:
+        raise InputError(f"not found in {programs} or the system's directories: {', '.join(missing)}")
+    version = subprocess.run(["dockerd", "--version"], env={"PATH": path}, capture_output=True, text=True).stdout
+    if f" {VERSION}," not in version:
+        raise InputError(f"dockerd {VERSION} is needed, but found {version.strip()!r}")
+    return path
+
+
+class Host:
+    def __init__(self, cluster: "Cluster", name: str) -> None:
+        self.cluster, self.name, self.dir = cluster, name, cluster.root / name
+        self.namespaces: subprocess.Popen[bytes] | None = None
+        self.daemon: subprocess.Popen[bytes] | None = None
+        self.init_pid = 0
+        self.boots = 0
+        self.dir.mkdir()
+
+    def enter(self) -> list[str]:
+        if not self.namespaces:
+            raise HostError(f"{self.name} is powered off")
+        return ["nsenter", "-t", str(self.init_pid), "-m", "-u", "-n", "-p", "-i"]
+
+    def port(self) -> str:
+        return f"{self.name}b{self.boots}"
+
+    def power_on(self) -> None:
+        init = [str(Path(__file__).resolve().with_name("node-init")), self.name, str(self.dir)]
+        unshare = [*TIED, "unshare", "-muinpf", "--mount-proc", "--kill-child"]
+        self.namespaces = holder = self.cluster.spawn([*unshare, *init, str(self.cluster.root / "hosts")], self.log())
+        until(lambda: children(holder.pid), 60, f"the namespaces of {self.name}")
+        self.init_pid = children(holder.pid)[0]
+        until(Path(f"/proc/{self.init_pid}/root/run/node/ready").exists, 60, f"node-init on {self.name}")
+        self.boots += 1
+        mac = "02:00:00:00:00:" + address(self.name).rpartition(".")[2]
+        self.cluster.configure_switch(
+            f"link add {self.port()} type veth peer name eth0 address {mac} netns {self.init_pid}\n"
+            f"link set {self.port()} master br0 up\n"
+        )
+        link = f"addr add {address(self.name)}/24 dev eth0\nlink set eth0 up\n"
+        self.cluster.run([*self.enter(), "ip", "-batch", "-"], link)
+        self.apply_partitions()
+
+    def log(self) -> Path:
+        return self.cluster.root / f"{self.name}.log"
+
+    def apply_partitions(self) -> None:
+        drops = "".join(f"ip saddr {address(a)} drop\n" for a, b in self.cluster.cuts if b == self.name)
+        chain = f"chain in {{\ntype filter hook prerouting priority -300\n{drops}}}"
+        table = f"table ip fault\ndelete table ip fault\ntable ip fault {{\n{chain}\n}}\n"
+        self.cluster.run([*self.enter(), "nft", "-f", "-"], table)
+
+    def start_daemon(self) -> None:
+        if not self.namespaces:
+            self.power_on()
+        if self.daemon and self.daemon.poll() is None:
+            return
+        options = (
+            f"-H unix://{SOCKET} --cgroup-parent {self.cluster.root.name}/{self.name} --dns {address(self.name)} "
+            "--feature containerd-snapshotter=false --storage-driver overlay2 --ip6tables=false"
+        )
+        offline = ["env", "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1"]
+        self.daemon = self.cluster.spawn([*self.enter(), *offline, "dockerd", *options.split()], self.log())
+
+    def wait_for_api(self) -> None:
+        ping = f"until curl -sf --unix-socket {SOCKET} http://localhost/_ping; do sleep 0.3; done"
+        if self.shell(ping).returncode:
+            raise HostError(f"the daemon of {self.name} did not start")
+
+    def signal_daemon(self, number: signal.Signals) -> subprocess.Popen[bytes]:
+        if not self.daemon or self.daemon.poll() is not None:
+            raise HostError(f"the daemon of {self.name} is not running")
+        for pid in children(self.daemon.pid):
+            os.kill(pid, number)
+        # nsenter stops itself when its child stops.
+        if number != signal.SIGSTOP:
+            self.daemon.send_signal(signal.SIGCONT)
+        return self.daemon
+
+    def power_off(self) -> None:
+        if not self.namespaces:
+            return
+        # The end of a namespace's first process ends all the others.
+        for pid in children(self.namespaces.pid):
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        if self.daemon:
+            self.daemon.send_signal(signal.SIGCONT)
+            self.daemon.wait(120)
+        if not self.init_pid:
+            self.namespaces.kill()
+        self.namespaces.wait(120)
+        self.namespaces, self.init_pid = None, 0
+
+    def shell(self, line: str) -> subprocess.CompletedProcess[str]:
+        environment = {"PATH": self.cluster.path, "HOME": str(self.dir / "home"), "DOCKER_HOST": f"unix://{SOCKET}"}
+        done = subprocess.run(
+            [*self.enter(), "timeout", "120", "bash", "-c", f"cd; {line}"],
+            env=self.cluster.variables | environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            errors="replace",
+        )
+        done.stdout, done.stderr = (text.replace(SOCKET, "/var/run/docker.sock") for text in (done.stdout, done.stderr))
+        return done
+
+    def output(self, line: str) -> str:
+        done = self.shell(line)
+        if done.returncode:
+            raise HostError(f"{self.name}: {line}: {done.stderr.strip()}")
+        return done.stdout.strip()
+
+
+class Cluster:
+    """Owns the processes, cgroups and files of one swarm. `close` removes them all."""
+
+    def __init__(self, path: str, state: Path, names: list[str]) -> None:
+        self.path = path
+        self.root = Path(tempfile.mkdtemp(prefix="real-swarm-", dir=state.resolve()))
+        self.hosts = {name: Host(self, name) for name in names}
+        self.variables: dict[str, str] = {}
+        # Pairs of sender and receiver whose packets are dropped.
+        self.cuts: set[tuple[str, str]] = set()
+        self.switch: subprocess.Popen[bytes] | None = None
+
+    def run(self, command: list[str], stdin: str = "") -> str:
+        done = subprocess.run(command, input=stdin, env={"PATH": self.path}, capture_output=True, text=True)
+        if done.returncode:
+            raise HostError(f"{' '.join(command)}: {done.stderr.strip()}")
+        return done.stdout
+
+    def spawn(self, command: list[str], log: Path) -> subprocess.Popen[bytes]:
+        """Starts a process in its own session, so that Ctrl-C reaches only the recorder."""
+        with log.open("a") as file:
+            return subprocess.Popen(
+                command,
+                env={"PATH": self.path},
+                stdin=subprocess.DEVNULL,
+                stdout=file,
+                stderr=file,
+                start_new_session=True,
+            )
+
+    def configure_switch(self, batch: str) -> None:
+        assert self.switch
+        self.run(["nsenter", "-t", str(self.switch.pid), "-n", "ip", "-batch", "-"], batch)
+
+    def make_image(self) -> Path:
+        """Packs the machine's static BusyBox as a root file system."""
+        tree, archive = self.root / "image", self.root / "busybox.tar"
+        for folder in ("bin", "etc"):
+            (tree / folder).mkdir(parents=True)
+        shutil.copy(str(shutil.which("busybox", path=self.path)), tree / "bin")
+        for applet in set(self.run(["busybox", "--list"]).split()) - {"busybox"}:
+            (tree / "bin" / applet).symlink_to("busybox")
+        (tree / "etc/passwd").write_text("root:x:0:0:root:/root:/bin/sh\n")
+        (tree / "etc/group").write_text("root:x:0:\n")
+        with tarfile.open(archive, "w") as tar:
+            tar.add(tree, ".")
+        return archive
+
+    def form_swarm(self) -> None:
+        """Starts all hosts and joins them one by one, so that m1 leads."""
+        self.switch = switch = self.spawn([*TIED, "unshare", "-n", "sleep", "infinity"], self.root / "switch.log")
+        own_network = os.readlink("/proc/self/ns/net")
+        until(lambda: os.readlink(f"/proc/{switch.pid}/ns/net") != own_network, 60, "the switch")
+        self.configure_switch("link add br0 type bridge\nlink set br0 up\n")
+        names = "".join(f"{address(name)} {name}\n" for name in self.hosts)
+        (self.root / "hosts").write_text(f"127.0.0.1 localhost\n{names}")
+        image = self.make_image()
+        for host in self.hosts.values():
+            host.start_daemon()
+        for host in self.hosts.values():
+            host.wait_for_api()
+            host.output(f"docker import -c 'CMD [\"sh\"]' '{image}' busybox")
+        first, *others = self.hosts.values()
+        first.output(f"docker swarm init --advertise-addr {address(first.name)}")
+        self.variables["MT"] = first.output("docker swarm join-token -q manager")
+        self.variables["WT"] = first.output("docker swarm join-token -q worker")
+        for host in others:
+            host.output(f"docker swarm join --token ${host.name[0].upper()}T {address(first.name)}:2377")
+
+    def apply(self, fault: str) -> None:
+        """Applies a lab command that `script.FAULT` matches."""
+        match fault.split():
+            case ["kill", name]:
+                # The link goes first, so that no peer gets a TCP reset.
+                self.configure_switch(f"link del {self.hosts[name].port()}\n")
+                self.hosts[name].power_off()
+            case ["kill" | "stop" as verb, name, "daemon"]:
+                self.hosts[name].signal_daemon(signal.SIGKILL if verb == "kill" else signal.SIGTERM).wait(120)
+            case ["boot", name]:
+                self.hosts[name].start_daemon()
+                self.hosts[name].wait_for_api()
+            case ["pause" | "resume" as verb, name]:
+                self.hosts[name].signal_daemon(signal.SIGSTOP if verb == "pause" else signal.SIGCONT)
+            case ["backup", name, "as", backup]:
+                self.run(["cp", "-a", f"{self.root}/{name}/data/swarm", f"{self.root}/backup-{backup}"])
+            case ["restore", name, "from", backup]:
+                shutil.rmtree(self.root / name / "data/swarm")
+                self.run(["cp", "-a", f"{self.root}/backup-{backup}", f"{self.root}/{name}/data/swarm"])
+            case ["heal"]:
+                self.set_cuts(set())
+            case ["cut", sender, receiver]:
+                self.set_cuts(self.cuts | {(sender, receiver)})
+            case ["partition", *words]:
+                groups = [group.split() for group in " ".join(words).split("/")]
+                self.set_cuts(self.cuts | {(a, b) for g in groups for h in groups if g != h for a in g for b in h})
+
+    def set_cuts(self, cuts: set[tuple[str, str]]) -> None:
+        self.cuts = cuts
+        for host in self.hosts.values():
+            if host.namespaces:
+                host.apply_partitions()
+
+    def close(self, logs: Path | None) -> None:
+        for host in self.hosts.values():
+            host.power_off()
+        if self.switch:
+            self.switch.kill()
+            self.switch.wait()
+        if logs:
+            logs.mkdir(parents=True, exist_ok=True)
+            for log in self.root.glob("*.log"):
+                shutil.copy(log, logs)
+        for top in list(Path("/sys/fs/cgroup").glob(f"**/{self.root.name}")):
+            for cgroup, _, _ in os.walk(top, topdown=False):
+                with suppress(OSError):
+                    os.rmdir(cgroup)
+        shutil.rmtree(self.root, ignore_errors=True)

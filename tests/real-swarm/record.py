@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+"""Runs an operator script on a real swarm in private namespaces, and writes a recording."""
+
+import argparse
+import json
+import signal
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+import script
+from cluster import Cluster, HostError, search_path
+from script import Assign, Command, Fault, InputError, Leader, Script, Step, Wait, rename
+
+# The judge lets swarmlab settle for as long before the first step.
+SETTLE_SECONDS = 5
+# A run in which a process waited longer than this for a CPU is discarded, whatever it shows.
+MAX_DELAY_MS = 1000
+ATTEMPTS = 3
+LEADER_QUERY = "timeout 20 docker node ls --filter role=manager --format '{{.Hostname}} {{.ManagerStatus}}'"
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+Row = dict[str, object]
+
+
+class LoadMonitor:
+    """Measures scheduling delay: how late a thread finishes a sleep of 200 ms and 4 ms of work."""
+
+    def __init__(self) -> None:
+        self.delays_ms = [0]
+        self.stopped = threading.Event()
+        threading.Thread(target=self.run, daemon=True).start()
+
+    def run(self) -> None:
+        while True:
+            due = time.monotonic() + 0.204
+            if self.stopped.wait(0.2):
+                return
+            busy_until = time.thread_time() + 0.004
+            while time.thread_time() < busy_until:
+                pass
+            self.delays_ms.append(max(0, round((time.monotonic() - due) * 1000)))
+
+
+class Recorder:
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster = cluster
+        self.start = time.monotonic()
+        self.rows: list[Row] = []
+        self.commands = 0
+        # The host that each name in the script stands for.
+        self.names = {name: name for name in cluster.hosts}
+
+    def now(self) -> int:
+        return round((time.monotonic() - self.start) * 1000)
+
+    def run_command(self, command: Command) -> str:
+        at, host, line = self.now(), self.names[command.host], rename(command.line, self.names)
+        done = self.cluster.hosts[host].shell(line)
+        row: Row = {"type": "cmd", "t_ms": at, "i": self.commands, "node": host, "cmd": line, "rc": done.returncode}
+        optional = {"stdout": done.stdout, "stderr": done.stderr, "setup": not command.counted}
+        self.rows.append(row | {"dur_ms": self.now() - at} | {key: value for key, value in optional.items() if value})
+        self.commands += 1
+        return done.stdout
+
+    def run_step(self, step: Step) -> None:
+        at = self.now()
+        match step:
+            case Command():
+                self.run_command(step)
+            case Wait(seconds):
+                time.sleep(seconds)
+                self.rows.append({"type": "note", "t_ms": at, "wait_s": seconds})
+            case Fault(text):
+                text = rename(text, self.names)
+                self.cluster.apply(text)
+                self.rows.append({"type": "event", "t_ms": at, "text": text, "dur_ms": self.now() - at})
+            case Assign(name, host, line):
+                host, line = self.names[host], rename(line, self.names)
+                self.cluster.variables[name] = self.cluster.hosts[host].shell(line).stdout.strip()
+                self.rows.append({"type": "note", "t_ms": at, "set": name, "node": host, "cmd": line})
+            case Leader((first, *others)):
+                table = self.run_command(Command(first, LEADER_QUERY, counted=False))
+                for other in others:
+                    if f"{self.names[other]} Leader" in table:
+                        self.names[first], self.names[other] = self.names[other], self.names[first]
+
+
+def record(source: Script, cluster: Cluster) -> tuple[list[Row], int]:
+    """Returns the rows of one run and its longest scheduling delay."""
+    cluster.form_swarm()
+    time.sleep(SETTLE_SECONDS)
+    header: Row = {"type": "session", "topic": source.name, "wall_start_unix": round(time.time(), 3)}
+    header |= {"title": source.title, "managers": source.managers, "workers": source.workers}
+    monitor, recorder = LoadMonitor(), Recorder(cluster)
+    try:
+        for step in source.steps:
+            recorder.run_step(step)
+    finally:
+        monitor.stopped.set()
+    delays = sorted(monitor.delays_ms)
+    header |= {"settle_s": SETTLE_SECONDS, "delay_p99_ms": delays[len(delays) * 99 // 100], "delay_max_ms": delays[-1]}
+    return [header, *recorder.rows], delays[-1]
+
+
+def record_quietly(source: Script, options: argparse.Namespace) -> list[Row]:
+    path = search_path(options.programs)
+    for attempt in range(1, ATTEMPTS + 1):
+        cluster = Cluster(path, options.state, script.host_names(source.managers, source.workers))
+        try:
+            rows, delay = record(source, cluster)
+        finally:
+            # An interrupt must not cut the clean-up short.
+            handlers = [signal.signal(number, signal.SIG_IGN) for number in STOP_SIGNALS]
+            cluster.close(options.logs and options.logs / source.name)
+            for number, handler in zip(STOP_SIGNALS, handlers, strict=True):
+                signal.signal(number, handler)
+        if delay <= MAX_DELAY_MS:
+            return [rows[0] | {"attempt": attempt}, *rows[1:]]
+        print(f"{source.name}: discarded a run with a scheduling delay of {delay} ms", file=sys.stderr)
+    raise HostError(f"the machine was too busy in {ATTEMPTS} runs")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("script", type=Path)
+    parser.add_argument("--programs", type=Path, required=True, help="folder with dockerd, docker, containerd and runc")
+    parser.add_argument("--out", type=Path, required=True, help="folder for NAME.jsonl, which must not exist yet")
+    parser.add_argument("--state", type=Path, default=Path("/dev/shm"), help="tmpfs for the hosts' disks")
+    parser.add_argument("--logs", type=Path, help="folder for the daemons' logs")
+    options = parser.parse_args()
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.default_int_handler)
+    try:
+        source = script.load(options.script)
+        target = options.out / f"{source.name}.jsonl"
+        if target.exists():
+            raise InputError(f"{target} exists; remove it to record again")
+        options.out.mkdir(parents=True, exist_ok=True)
+        rows = record_quietly(source, options)
+        partial = target.with_suffix(".partial")
+        partial.write_text("".join(json.dumps(row, separators=(",", ":")) + "\n" for row in rows))
+        partial.rename(target)
+    except (InputError, OSError) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 2
+    except (HostError, subprocess.TimeoutExpired) as error:
+        print(f"error: {options.script}: {error}", file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        return 130
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

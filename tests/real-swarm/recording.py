@@ -1,0 +1,102 @@
+"""Reads recordings, which have one JSON object on each line."""
+
+import json
+import re
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from script import FAULT, HOST_NAME, Assign, Command, Fault, InputError, host_names, read_text
+
+
+@dataclass(frozen=True)
+class Answer:
+    status: int
+    # Standard output and standard error together.
+    text: str
+    duration_ms: int
+
+
+@dataclass(frozen=True)
+class Row:
+    step: Command | Fault | Assign
+    # The idle time between the end of the previous row and the start of this one.
+    gap_ms: int
+    answer: Answer
+    # The number of a command, by which it is cited.
+    index: int
+
+
+@dataclass(frozen=True)
+class Recording:
+    name: str
+    managers: int
+    workers: int
+    settle_ms: int
+    # Whether the recorder checked that the machine was quiet, so that durations mean something.
+    timed: bool
+    rows: list[Row]
+
+    def commands(self) -> list[Command]:
+        return [row.step for row in self.rows if isinstance(row.step, Command)]
+
+    def counted(self) -> int:
+        return sum(command.counted for command in self.commands())
+
+
+def field(entry: dict[str, Any], key: str, kind: type, default: object = None) -> Any:
+    value = entry.get(key, default)
+    if type(value) is not kind or (isinstance(value, str) and key in ("cmd", "node") and "\n" in value):
+        raise ValueError(f"`{key}` is missing or invalid")
+    return value
+
+
+def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Assign | None:
+    """Returns None for a note that only the recorder needed."""
+    kind = field(entry, "type", str)
+    if kind == "event":
+        text = field(entry, "text", str)
+        if not FAULT.fullmatch(text) or not set(HOST_NAME.findall(text)) <= set(hosts):
+            raise ValueError(f"{text!r} is not a fault of these hosts")
+        return Fault(text)
+    if kind == "note" and "set" not in entry:
+        return None
+    host, line = field(entry, "node", str), field(entry, "cmd", str)
+    if host not in hosts:
+        raise ValueError(f"there is no host {host!r}")
+    if kind == "cmd":
+        return Command(host, line, counted=not field(entry, "setup", bool, False))
+    if kind != "note" or not re.fullmatch(r"[A-Z]\w*", field(entry, "set", str)):
+        raise ValueError("expected a command, an event or a note")
+    return Assign(entry["set"], host, line)
+
+
+def parse_header(entry: dict[str, Any], name: str) -> Recording:
+    managers, workers = field(entry, "managers", int), field(entry, "workers", int)
+    if not (1 <= managers <= 9 and 0 <= workers <= 9):
+        raise ValueError("a swarm has 1 to 9 managers and at most 9 workers")
+    return Recording(name, managers, workers, 1000 * field(entry, "settle_s", int, 10), "delay_max_ms" in entry, [])
+
+
+def load(path: Path) -> Recording:
+    recording, end = None, 0
+    for number, line in enumerate(read_text(path).split("\n"), start=1):
+        if not line.strip():
+            continue
+        try:
+            entry = json.loads(line)
+            if not isinstance(entry, dict):
+                raise ValueError("expected a JSON object")
+            if not recording:
+                recording = parse_header(entry, path.stem)
+            elif step := parse_step(entry, host_names(recording.managers, recording.workers)):
+                start, duration = field(entry, "t_ms", int), field(entry, "dur_ms", int, 0)
+                status, index = (field(entry, key, int) if isinstance(step, Command) else 0 for key in ("rc", "i"))
+                text = field(entry, "stdout", str, "") + "\n" + field(entry, "stderr", str, "")
+                recording.rows.append(Row(step, start - end, Answer(status, text, duration), index))
+                end = start + duration
+        except (ValueError, RecursionError) as error:
+            raise InputError(f"{path}:{number}: {error}; expected a file that record.py wrote") from error
+    if not recording or not recording.counted():
+        raise InputError(f"{path} has no command to compare; expected a file that record.py wrote")
+    return recording

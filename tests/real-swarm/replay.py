@@ -1,0 +1,93 @@
+"""Replays one recording with one seed."""
+
+from dataclasses import dataclass
+
+from compare import Comparison, is_read_only, leader
+from recording import Answer, Recording, Row
+from script import Assign, Command, Fault
+from simulator import Simulator
+
+# A command that changes nothing may give the recorded answer this much earlier or later.
+TOLERANCE_MS = 5_000
+# The longest start-up that is taken at face value in a recording from a busy machine.
+UNTIMED_BOOT_MS = 12_000
+
+
+@dataclass(frozen=True)
+class Difference:
+    row: Row
+    command: Command
+    lines: list[str]
+    # When the command started, when the last change before it ended, and who played whom at the time.
+    start_ms: int
+    last_change_ms: int
+    roles: dict[str, str]
+
+
+class Replay:
+    def __init__(self, recording: Recording, simulator: Simulator) -> None:
+        self.recording, self.simulator = recording, simulator
+        self.comparison = Comparison(recording)
+        # The last leader that Docker showed, unless an election has been due since.
+        self.incumbent: str | None = "m1"
+        self.last_change_ms = 0
+
+    def follow_election(self, command: Command, real: Answer) -> Answer:
+        """Runs a command. If both sides have elected a new leader, the two winners trade roles."""
+        answer = self.simulator.run(command.host, command.line)
+        expected, actual = leader(real.text), leader(answer.text)
+        if expected and actual and len({expected, actual, self.incumbent}) == 3 and is_read_only(command.line):
+            self.simulator.swap(expected, actual)
+            answer = self.simulator.run(command.host, command.line)
+        self.incumbent = None if "does not have a leader" in real.text else expected or self.incumbent
+        return answer
+
+    def play(self, row: Row) -> Difference | None:
+        """Plays a row after the recorded pause, and lets it take at least the recorded time."""
+        simulator, difference = self.simulator, None
+        simulator.wait(row.gap_ms)
+        start = simulator.now_ms
+        match row.step:
+            case Command(_, line, counted) as command:
+                lines = self.comparison.differences(line, row.answer, self.follow_election(command, row.answer))
+                if lines and counted:
+                    difference = Difference(row, command, lines, start, self.last_change_ms, dict(simulator.roles))
+            case Assign(name, host, line):
+                simulator.assign(name, host, line)
+            case Fault(text):
+                if text.startswith("boot") and not self.recording.timed:
+                    simulator.wait(row.answer.duration_ms - UNTIMED_BOOT_MS)
+                simulator.apply(text)
+        if not (isinstance(row.step, Command) and is_read_only(row.step.line)):
+            self.last_change_ms = simulator.now_ms + 1
+        simulator.wait(start + row.answer.duration_ms - simulator.now_ms)
+        return difference
+
+    def agrees_nearby(self, difference: Difference) -> bool:
+        """Repeats a command every second of the tolerance, in a branch that has none of the later steps."""
+        simulator, command = self.simulator, difference.command
+        if not is_read_only(command.line):
+            return False
+        simulator.roles = difference.roles
+        simulator.branch_at(max(difference.start_ms - TOLERANCE_MS, difference.last_change_ms))
+        for moment in range(simulator.now_ms, difference.start_ms + TOLERANCE_MS + 1, 1000):
+            if simulator.now_ms > moment:
+                continue
+            simulator.wait(moment - simulator.now_ms)
+            answer = simulator.run(command.host, command.line)
+            if not self.comparison.differences(command.line, difference.row.answer, answer):
+                return True
+        return False
+
+    def differences(self, limit: int) -> list[Difference] | None:
+        """Returns the commands that differ, or None as soon as there are `limit` of them."""
+        self.simulator.prepare(self.recording.settle_ms)
+        suspects = [difference for row in self.recording.rows if (difference := self.play(row))]
+        found: list[Difference] = []
+        # Going backwards keeps the remaining suspects in the past of the current branch.
+        for suspect in reversed(suspects):
+            if not self.agrees_nearby(suspect):
+                found.insert(0, suspect)
+                if len(found) >= limit:
+                    return None
+        return found

@@ -1,0 +1,114 @@
+"""Drives `swarmlab shell` through a pipe."""
+
+import re
+import shlex
+import subprocess
+import threading
+from pathlib import Path
+
+from recording import Answer
+from script import address, host_names, rename
+
+ADDRESS = re.compile(r"\b10\.90\.0\.\d+\b")
+WALL_CLOCK_LIMIT_SECONDS = 600
+
+
+class SimulatorError(Exception):
+    """swarmlab ended or did not follow, so there is no verdict."""
+
+
+class Simulator:
+    """Takes and returns the host names and addresses of the recording."""
+
+    def __init__(self, binary: Path, managers: int, workers: int, seed: int) -> None:
+        options = f"shell --pace instant --managers {managers} --workers {workers} --seed {seed}"
+        self.process = subprocess.Popen(
+            [binary.resolve(), *options.split()],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            env={"SWARMLAB_LANG": "en"},
+            encoding="utf-8",
+        )
+        self.watchdog = threading.Timer(WALL_CLOCK_LIMIT_SECONDS, self.process.kill)
+        self.watchdog.daemon = True
+        self.watchdog.start()
+        # The simulated host that plays each recorded one.
+        self.roles = {name: name for name in host_names(managers, workers)}
+        self.addresses: dict[str, str] = {}
+        self.epoch_ms = self.now_ms = 0
+
+    def close(self) -> None:
+        self.watchdog.cancel()
+        self.process.kill()
+        self.process.communicate()
+
+    def send(self, line: str) -> Answer:
+        assert self.process.stdin and self.process.stdout
+        self.process.stdin.write(f"{line}\necho @@end $? $(date +%s%N)\n")
+        self.process.stdin.flush()
+        text = ""
+        for output in self.process.stdout:
+            if end := re.fullmatch(r"(.*)@@end (\d+) (\d+)\n", output):
+                started, self.now_ms = self.now_ms, int(end[3]) // 1_000_000 - self.epoch_ms
+                return Answer(int(end[2]), text + end[1], self.now_ms - started)
+            if not output.startswith("swarmlab: note: "):
+                text += output
+        raise SimulatorError(f"swarmlab ended at `{line}`: {text.strip()}")
+
+    def must(self, line: str) -> str:
+        answer = self.send(line)
+        if answer.status:
+            raise SimulatorError(f"`{line}` failed: {answer.text.strip()}")
+        return answer.text
+
+    def prepare(self, settle_ms: int) -> None:
+        """Provides what the recorder provides: the image and the join tokens."""
+        self.addresses = dict(re.findall(r"^(\w+) +([\d.]+) ", self.must("hosts"), re.MULTILINE))
+        self.epoch_ms, self.now_ms = self.now_ms, 0
+        for host in self.roles:
+            self.must(f"ssh {host} docker pull -q busybox")
+        self.must("export MT=$(docker swarm join-token -q manager) WT=$(docker swarm join-token -q worker)")
+        self.wait(settle_ms)
+
+    def wait(self, milliseconds: int) -> None:
+        if milliseconds > 0:
+            self.must(f"wait {milliseconds}ms")
+
+    def branch_at(self, time_ms: int) -> None:
+        """Goes back to an earlier moment of this run."""
+        self.must(f"seek {time_ms}ms")
+        self.send("fork")
+
+    def swap(self, a: str, b: str) -> None:
+        self.roles[a], self.roles[b] = self.roles[b], self.roles[a]
+
+    def inward(self, text: str) -> str:
+        addresses = {address(name): self.addresses[host] for name, host in self.roles.items()}
+        return ADDRESS.sub(lambda found: addresses.get(found[0], found[0]), rename(text, self.roles))
+
+    def outward(self, text: str) -> str:
+        addresses = {self.addresses[host]: address(name) for name, host in self.roles.items()}
+        names = {host: name for name, host in self.roles.items()}
+        return ADDRESS.sub(lambda found: addresses.get(found[0], found[0]), rename(text, names))
+
+    def shell_line(self, line: str) -> str:
+        return f"timeout 120 bash -c {shlex.quote(self.inward(line))} < /dev/null"
+
+    def run(self, host: str, line: str) -> Answer:
+        answer = self.send(f"on {self.roles[host]}; {self.shell_line(line)}")
+        return Answer(answer.status, self.outward(answer.text), answer.duration_ms)
+
+    def assign(self, name: str, host: str, line: str) -> None:
+        self.send(f"on {self.roles[host]}; export {name}=$({self.shell_line(line)})")
+
+    def apply(self, fault: str) -> None:
+        """Like the recorder, returns from `boot` when the daemon answers."""
+        match self.inward(fault).split():
+            case ["cut", sender, receiver]:
+                self.must(f"cut {sender} -> {receiver}")
+            case ["boot", host]:
+                self.must(f"boot {host}")
+                self.send(f"on {host}; timeout 120 bash -c 'until docker version; do sleep 0.3; done'")
+            case words:
+                self.must(" ".join(words).replace("/", "|"))
