@@ -119,7 +119,7 @@ def load(path: Path) -> Script:
     for number, line in enumerate(map(str.strip, text.split("\n")), start=1):
         if not line or line.startswith("#"):
             continue
-        step = parse_step(line)
+        step = None if "\0" in line else parse_step(line)
         if not step:
             raise InputError(f"{path}:{number}: {line!r} is not a step; see tests/real-swarm/README.md")
         if unknown := [host for host in hosts_of(step) if host not in host_names(managers, workers)]:

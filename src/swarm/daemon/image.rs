@@ -7,7 +7,7 @@ pub(crate) mod ownership;
 pub(crate) mod ports;
 pub(crate) mod schema;
 
-pub(crate) use contents::Contents;
+pub(crate) use contents::{Contents, is_command_line};
 
 use super::official;
 use crate::engine::Duration;

@@ -8,6 +8,7 @@
 mod capabilities;
 pub(super) mod executable;
 mod logging;
+mod mount_points;
 pub(super) mod resources;
 mod runtime;
 mod start;

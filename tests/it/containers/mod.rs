@@ -2,6 +2,7 @@
 
 mod commands;
 mod images;
+mod mounts;
 mod permissions;
 mod standalone;
 mod validation;

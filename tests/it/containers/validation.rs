@@ -196,3 +196,27 @@ fn run_options_take_effect() {
     assert_eq!(cluster.ok("m1", "docker inspect -f '{{.State.Status}} {{.State.ExitCode}}' denied"), "created 126\n");
     assert_eq!(cluster.ok("m1", "docker port range | cut -d/ -f1 | uniq"), "80\n81\n82\n");
 }
+
+/// As in the recording real-swarm/written/80.
+#[test]
+fn a_health_test_runs_no_shell_after_cmd() {
+    let cases = [
+        ("nginx", r#"[CMD, "curl -f http://localhost/"]"#, false),
+        ("busybox", r#"[CMD, "/bin/ls /etc"]"#, false),
+        ("example/unknown", r#"[CMD, "/app/check --quick"]"#, false),
+        ("example/unknown", "[CMD, /app/check, --quick]", true),
+        ("nginx", r#"[CMD, curl, -f, "http://localhost/"]"#, true),
+        ("nginx", r#"[CMD-SHELL, "curl -f http://localhost/"]"#, true),
+    ];
+    for (image, test, is_healthy) in cases {
+        let mut lab = Lab::new(1, 0);
+        let keys =
+            format!("healthcheck: {{test: {test}, interval: 1s}}, deploy: {{restart_policy: {{condition: none}}}}");
+        let command = if image == "busybox" { ", command: sleep 1d" } else { "" };
+        lab.put_file("stack.yml", &format!("services:\n  web: {{image: {image}, {keys}{command}}}\n"));
+        lab.run("docker stack deploy -d -c stack.yml s; wait 1m").unwrap();
+        assert_eq!(task(&mut lab, "s_web").starts_with("Running"), is_healthy, "{test}");
+        let code = lab.run("docker inspect -f '{{(index .State.Health.Log 0).ExitCode}}' $(docker ps -aq)").unwrap();
+        assert_eq!(code.trim(), if is_healthy { "0" } else { "-1" }, "{test}");
+    }
+}

@@ -13,6 +13,7 @@ use crate::swarm::daemon::Daemon;
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE};
 use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::daemon::engine::{Container, ContainerState};
+use crate::swarm::daemon::exec::RUNTIME_ERROR;
 use crate::swarm::daemon::health::{Health, ProbeResult};
 use crate::swarm::daemon::networks::{bridge_mac, endpoint_id, mac, sandbox_id};
 use crate::swarm::daemon::validate::start_exit_code;
@@ -380,6 +381,8 @@ impl Daemon<'_> {
             end: rfc3339(self.cx.clock.wall(result.end).nanos()),
             exit_code: match result {
                 ProbeResult { timed_out: true, .. } => -1,
+                // A probe that never started has no status of its own.
+                _ if health.output_of(result).1.starts_with(RUNTIME_ERROR) => -1,
                 _ => health.output_of(result).0.into(),
             },
             output: match result.timed_out {

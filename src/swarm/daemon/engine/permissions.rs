@@ -13,8 +13,19 @@ use crate::swarm::daemon::tree::{Entry, File, Permissions, Tree, normalize_path,
 
 impl Container {
     /// The options of a mount, if it was given in the long form.
-    pub(super) fn mount_options(&self, mount: &MountRequest) -> Option<&Mount> {
+    pub(crate) fn mount_options(&self, mount: &MountRequest) -> Option<&Mount> {
         self.spec().mounts.iter().find(|options| options.target == mount.target)
+    }
+
+    /// Whether a volume gets the image's files if it is empty.
+    pub(crate) fn populates(&self, mount: &MountRequest) -> bool {
+        !self.mount_options(mount).and_then(|options| options.volume_options.as_ref()).is_some_and(|it| it.no_copy)
+    }
+
+    /// Whether files at `path` cannot be executed. Docker mounts a tmpfs and `/dev/shm` with `noexec`.
+    pub(crate) fn is_noexec(&self, path: &str) -> bool {
+        self.files.iter().all(|file| normalize_path(&file.path) != path)
+            && self.mount_at(path).map_or_else(|| is_within(path, "/dev/shm"), |mount| mount.kind == "tmpfs")
     }
 
     /// A directory of the image, or one that the engine creates as the working directory.
@@ -38,8 +49,13 @@ impl Container {
             });
         };
         layer.permissions(path).or_else(|| {
-            // The options of `--tmpfs` are not modelled.
-            let mode = self.mount_options(tmpfs)?.tmpfs_options.as_ref().map_or(0, |options| options.mode);
+            // The options of `--tmpfs` are not modelled. They may open a directory that is closed by default.
+            let Some(options) = self.mount_options(tmpfs) else {
+                let is_shared =
+                    matches!(self.image_directory(path), Directory::Absent | Directory::Known(Permissions::SHARED));
+                return is_shared.then_some(Permissions::SHARED);
+            };
+            let mode = options.tmpfs_options.as_ref().map_or(0, |options| options.mode);
             // runc gives a tmpfs the mode of the directory that it covers.
             match self.image_directory(path) {
                 _ if mode != 0 => Some(Permissions { mode, owner: (0, 0) }),
@@ -78,9 +94,8 @@ impl Engine {
     /// Gives each empty volume the files, owner and mode of the image's directory at its mount point.
     pub(super) fn populate_volumes(&mut self, container: &Container) {
         for mount in container.mounts.iter().filter(|mount| mount.kind == "volume") {
-            let options = container.mount_options(mount).and_then(|options| options.volume_options.as_ref());
             let Some(root) = container.host_path(mount).filter(|root| self.paths.has_folder(root)) else { continue };
-            if options.is_some_and(|options| options.no_copy) || self.paths.written().within(&root).next().is_some() {
+            if !container.populates(mount) || self.paths.written().within(&root).next().is_some() {
                 continue;
             }
             let (target, files) = (normalize_path(&mount.target), &container.contents.files);

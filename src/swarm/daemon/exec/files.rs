@@ -8,7 +8,7 @@ use super::ExecContext;
 use super::programs::ProgramLookup;
 use crate::engine::Time;
 use crate::i18n::t;
-use crate::swarm::api::DnsConfig;
+use crate::swarm::api::{DnsConfig, TmpfsOptions};
 use crate::swarm::daemon::accounts::Accounts;
 use crate::swarm::daemon::engine::access_log::default_page_text;
 use crate::swarm::daemon::engine::filesystem::{apply_to_layer, is_within};
@@ -22,8 +22,8 @@ use std::sync::Arc;
 
 /// Files that the engine generates in a container.
 const GENERATED_FILES: [&str; 5] = ["/etc/hostname", "/etc/hosts", "/etc/passwd", "/etc/resolv.conf", "/proc/mounts"];
-/// Files that the engine bind-mounts individually, so they cannot be removed.
-const BIND_MOUNTED_FILES: [&str; 3] = ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
+/// Files that the engine bind-mounts individually, in this order, so they cannot be removed.
+pub(crate) const BIND_MOUNTED_FILES: [&str; 3] = ["/etc/resolv.conf", "/etc/hostname", "/etc/hosts"];
 /// Maximum total size of the files on one host. Without it, a script that doubles a file would exhaust memory.
 const MAX_HOST_BYTES: usize = 16 << 20;
 
@@ -74,6 +74,22 @@ impl<'a> Files<'a> {
 
     pub fn wall_clock(&self) -> Time {
         self.cx.wall
+    }
+
+    /// Whether `name` can only be a file on a file system that is mounted `noexec`. If so, returns its path.
+    pub fn noexec_program(&self, name: &str) -> Option<String> {
+        let container = self.cx.container;
+        if name.starts_with('/') {
+            return Some(normalize_path(name)).filter(|path| container.is_noexec(path) && self.file(path).is_some());
+        }
+        // As in `find_program`, a relative path matches in any directory.
+        let suffix = normalize_path(name);
+        let candidates = || self.layer.within("/").map(|(path, _)| path).filter(|path| path.ends_with(&suffix));
+        let path = candidates().find(|path| container.is_noexec(path) && self.layer.file(path).is_some())?;
+        let supplied = container.supplied_paths(&self.disk);
+        let mut others = candidates().chain(supplied.iter().map(String::as_str).filter(|path| path.ends_with(&suffix)));
+        let is_in_image = !name.contains('/') && container.contents.has_program(name) == Some(true);
+        (!is_in_image && others.all(|other| container.is_noexec(other))).then(|| path.to_owned())
     }
 
     pub fn program(&self, name: &str) -> ProgramLookup {
@@ -149,10 +165,7 @@ impl<'a> Files<'a> {
     /// Whether a path that has no file here may exist in the real image.
     pub fn may_be_in_image(&self, path: &str) -> bool {
         let container = self.cx.container;
-        let within = |dirs: &[&str]| dirs.iter().any(|dir| !dir.is_empty() && is_within(path, dir));
-        let unknown_image = container.contents.base.is_empty() || container.contents.skipped_run;
-        (unknown_image || within(&["/bin", "/etc", "/lib", "/opt", "/proc", "/sbin", "/sys", "/usr", "/var"]))
-            && !within(&["/tmp", "/run/secrets", &container.contents.site])
+        container.contents.may_have_unknown_file(path)
             && container.mount_at(path).is_none()
             && self.layer.get(path).is_none()
             && !self.is_folder(path)
@@ -335,7 +348,16 @@ fn mounts(cx: &ExecContext<'_>) -> String {
     for mount in cx.container.mounts.iter() {
         let mode = if mount.read_only { "ro" } else { "rw" };
         text += &match mount.kind.as_str() {
-            "tmpfs" => format!("tmpfs {} tmpfs {mode},nosuid,nodev,noexec,relatime 0 0\n", mount.target),
+            "tmpfs" => {
+                let options = cx.container.mount_options(mount).and_then(|options| options.tmpfs_options.clone());
+                let TmpfsOptions { size_bytes, mode: permissions } = options.unwrap_or_default();
+                let size = if size_bytes > 0 { format!(",size={}k", size_bytes / 1024) } else { String::new() };
+                let permissions = match permissions {
+                    0 | 0o1777 => String::new(),
+                    bits => format!(",mode={bits:o}"),
+                };
+                format!("tmpfs {} tmpfs {mode},nosuid,nodev,noexec,relatime{size}{permissions} 0 0\n", mount.target)
+            }
             _ => format!("/dev/sda1 {} ext4 {mode},relatime 0 0\n", mount.target),
         };
     }

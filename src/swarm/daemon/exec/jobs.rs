@@ -225,6 +225,9 @@ impl<'a> Step<'a, '_> {
         let (name, container) = (basename(&exec.argv[0]), self.container());
         // A health check is rerun when its container changes. A script is not, so its result cannot be reused.
         self.mark_volatile_if(self.exec.role != Role::HealthCheck);
+        if self.machine.refuses_to_execute(&exec.argv[0]) {
+            return Err(CommandOutput::failed(126, format!("sh: {}: Permission denied\n", exec.argv[0])));
+        }
         if let Some(result) = self.control_nginx(&exec.argv) {
             return Err(result);
         }

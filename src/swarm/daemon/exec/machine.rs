@@ -8,7 +8,7 @@ use crate::shell::{self, Account, Lookup, Metadata, NOT_FOUND, System};
 use crate::swarm::api::time::date;
 use crate::swarm::daemon::accounts::{ASSUMED_ID, Accounts, EXECUTE, READ, User, WRITE};
 use crate::swarm::daemon::bridge::GATEWAY_BRIDGE;
-use crate::swarm::daemon::image::{familiar, without_digest};
+use crate::swarm::daemon::image::{familiar, is_command_line, without_digest};
 use crate::swarm::daemon::tree::{File, Permissions, normalize_path, parent_dir};
 use std::cell::Cell;
 use std::sync::Arc;
@@ -35,9 +35,20 @@ pub(super) struct Machine<'a> {
 impl Machine<'_> {
     pub fn find(&self, name: &str) -> ProgramLookup {
         match self.files.program(name) {
-            ProgramLookup::Missing if self.installed => ProgramLookup::Unknown,
+            ProgramLookup::Missing if self.installed && !is_command_line(name) => ProgramLookup::Unknown,
             found => found,
         }
+    }
+
+    /// Whether a `noexec` mount prevents a program from running.
+    pub fn refuses_to_execute(&mut self, name: &str) -> bool {
+        let Some(path) = self.files.noexec_program(name) else { return false };
+        self.read_files.set(true);
+        let container = self.files.cx.container;
+        if let Some(tmpfs) = container.mount_at(&path).filter(|mount| container.mount_options(mount).is_none()) {
+            self.assumptions.push(t!(tmpfs_options_assumed, target = tmpfs.target));
+        }
+        true
     }
 
     fn file(&self, path: &str) -> Option<File> {
@@ -276,6 +287,8 @@ impl System for Machine<'_> {
         let args: Vec<&str> = argv[1..].iter().map(String::as_str).collect();
         let name = basename(&argv[0]);
         match self.find(&argv[0]) {
+            // The job reports the refusal.
+            _ if self.files.noexec_program(&argv[0]).is_some() => Lookup::External { reads_stdin: false },
             ProgramLookup::Missing => {
                 self.read_files.set(true);
                 Lookup::Missing

@@ -223,7 +223,7 @@ impl Step<'_, '_> {
             self.process.shell.start_line(request.command.get(2).map_or("", String::as_str));
             return true;
         }
-        if let Some((status, stderr, text)) = start::start_error(&self.machine, request) {
+        if let Some((status, stderr, text)) = start::start_error(&mut self.machine, request) {
             self.progress.print(stderr, text);
             self.progress.status = Some(status);
             return false;

@@ -9,6 +9,9 @@ use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::official::{PATH, ROOT_DIRECTORIES};
 use crate::swarm::daemon::program::not_found;
 
+/// How the message begins when the runtime cannot start a command.
+pub(crate) const RUNTIME_ERROR: &str = "OCI runtime exec failed";
+
 /// The variables and the working directory that a command starts with.
 pub(crate) fn environment(container: &Container, request: &ExecRequest) -> Environment {
     if let Some(state) = &request.shell {
@@ -33,7 +36,7 @@ pub(crate) fn environment(container: &Container, request: &ExecRequest) -> Envir
 
 /// The error if the runtime cannot start a command: the exit status, whether the message goes to stderr, and the
 /// message.
-pub(super) fn start_error(machine: &Machine<'_>, request: &ExecRequest) -> Option<(i32, bool, String)> {
+pub(super) fn start_error(machine: &mut Machine<'_>, request: &ExecRequest) -> Option<(i32, bool, String)> {
     let cx = &machine.files.cx;
     if let Err(error) = cx.container.exec_user(&request.user, &cx.engine.paths) {
         return Some((126, true, format!("{error}\n")));
@@ -45,19 +48,20 @@ pub(super) fn start_error(machine: &Machine<'_>, request: &ExecRequest) -> Optio
         && !machine.files.is_folder(&shell::absolute("/", dir))
     {
         format!("chdir to cwd (\"{dir}\") set in config.json failed: no such file or directory")
+    } else if name.starts_with('/') && machine.files.is_folder(&shell::absolute("/", name)) {
+        format!("exec: \"{name}\": is a directory: permission denied")
     } else if machine.find(name) == ProgramLookup::Missing {
         not_found(name)
     } else if name.starts_with('/')
-        && machine.files.file(&shell::absolute("/", name)).is_some_and(|file| !machine.user.can_execute(&file))
+        && machine
+            .files
+            .file(&shell::absolute("/", name))
+            .is_some_and(|file| !machine.user.can_execute(&file) || machine.refuses_to_execute(name))
     {
         format!("exec: \"{name}\": permission denied")
     } else {
         return None;
     };
     let status = if reason.ends_with("permission denied") { 126 } else { 127 };
-    Some((
-        status,
-        false,
-        format!("OCI runtime exec failed: exec failed: unable to start container process: {reason}\n"),
-    ))
+    Some((status, false, format!("{RUNTIME_ERROR}: exec failed: unable to start container process: {reason}\n")))
 }

@@ -75,6 +75,11 @@ pub(super) fn basename(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
+/// Whether a program's name is a whole command line, as in `["CMD", "curl -f URL"]`. No image is taken to have such a file.
+pub(crate) fn is_command_line(program: &str) -> bool {
+    program.contains(char::is_whitespace)
+}
+
 /// The major and minor version at the start of a tag.
 fn version_numbers(tag: &str) -> (Option<u32>, Option<u32>) {
     let mut parts = tag.trim_start_matches('v').split(['.', '-']).map(|part| part.parse().ok());
@@ -229,6 +234,9 @@ impl Contents {
         if self.files.file(program).is_some() || starts_with_program(&self.entrypoint) || starts_with_program(&self.cmd)
         {
             return Some(true);
+        }
+        if is_command_line(program) {
+            return Some(false);
         }
         let certain = !self.base.is_empty() && !self.skipped_run;
         if name != program && !path.split(':').any(|folder| folder == parent_dir(program)) {

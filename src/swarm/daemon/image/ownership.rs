@@ -102,6 +102,14 @@ impl Contents {
             || (!self.skipped_run && self.listed("files").any(|listed| listed == path))
     }
 
+    /// Whether the real image may have something at a path where the lab knows of nothing.
+    pub(crate) fn may_have_unknown_file(&self, path: &str) -> bool {
+        let within = |dirs: &[&str]| dirs.iter().any(|dir| !dir.is_empty() && is_within(path, dir));
+        let unknown_image = self.base.is_empty() || self.skipped_run;
+        (unknown_image || within(&["/bin", "/etc", "/lib", "/opt", "/proc", "/sbin", "/sys", "/usr", "/var"]))
+            && !within(&["/tmp", "/run/secrets", &self.site])
+    }
+
     /// Whether the image may have a program of this name, apart from the files that a build has copied.
     pub(crate) fn has_built_in_program(&self, name: &str) -> bool {
         Self { files: Default::default(), ..self.clone() }.has_program(name) != Some(false)

@@ -1,10 +1,8 @@
-//! The checks that runc makes on sysctls, resource limits and mount points, and the form of its errors.
+//! The checks that runc makes on sysctls and resource limits, and the form of its errors.
 
-use super::{Check, Settings, reject_if};
+use super::{Check, Settings};
 use crate::swarm::api::ApiError;
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::mounts::HostFileSystem;
-use crate::swarm::daemon::tree::{normalize_path, parent_dir};
 
 const TASK_ERROR: &str = "failed to create task for container: ";
 const MOUNT_HINT: &str = ": Are you trying to mount a directory onto a file (or vice-versa)? Check if the specified host path exists and is the expected type";
@@ -41,7 +39,7 @@ pub(super) fn init_error(reason: &str) -> ApiError {
     runc_error(&format!("unable to start container process: error during container init: {reason}"))
 }
 
-pub(super) fn verify(container: &Container, settings: &Settings<'_>, disk: &HostFileSystem) -> Result<(), ApiError> {
+pub(super) fn verify(container: &Container, settings: &Settings<'_>) -> Result<(), ApiError> {
     let spec = settings.spec;
     spec.sysctls
         .keys()
@@ -58,7 +56,7 @@ pub(super) fn verify(container: &Container, settings: &Settings<'_>, disk: &Host
             )));
         }
     }
-    verify_mount_points(container, disk).map_err(|reason| init_error(&reason))
+    Ok(())
 }
 
 /// A container may set only the sysctls of its own namespaces.
@@ -77,51 +75,4 @@ fn verify_sysctl(key: &str, container: &Container, settings: &Settings<'_>) -> C
         _ => Some("is not in a separate kernel namespace"),
     };
     reason.map_or(Ok(()), |reason| Err(format!("sysctl \"{key}\" {reason}")))
-}
-
-/// A file can be mounted only on a file, and a directory only on a directory. A missing mount point is
-/// created, which a read-only mount around it prevents.
-fn verify_mount_points(container: &Container, disk: &HostFileSystem) -> Check {
-    // An empty directory of the lab's user may stand in for a file whose content is unknown, as it does in a drill.
-    let is_certainly_dir =
-        |path: &str| disk.written().permissions(path).is_some() || disk.written().within(path).next().is_some();
-    let verify = |source: &str, target: &str, is_dir: bool| {
-        let target = normalize_path(target);
-        let outer = container.mount_at(parent_dir(&target));
-        let mismatch = match outer.map(|outer| (outer, container.host_path(outer))) {
-            Some((outer, Some(root))) => {
-                let path = format!("{root}{}", &target[normalize_path(&outer.target).len()..]);
-                reject_if(
-                    outer.kind == "bind" && outer.read_only && is_certainly_dir(&root) && !disk.has(&path),
-                    || {
-                        format!(
-                            "error mounting \"{source}\" to rootfs at \"{target}\": create mountpoint for {target} mount: read-only file system"
-                        )
-                    },
-                )?;
-                if is_dir { disk.written().file(&path).is_some() } else { is_certainly_dir(&path) }
-            }
-            Some((_, None)) => false,
-            None if is_dir => container.contents.has_file(&target),
-            None => container.contents.has_directory(&target),
-        };
-        reject_if(mismatch, || {
-            format!(
-                "error mounting \"{source}\" to rootfs at \"{target}\": mount src={source}, dst={target}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory"
-            )
-        })
-    };
-    for mount in container.mounts.iter() {
-        // The types of the host's standard paths are not modelled.
-        match container.host_path(mount) {
-            Some(source) if disk.written().file(&source).is_some() => verify(&source, &mount.target, false)?,
-            Some(source) if is_certainly_dir(&source) => verify(&source, &mount.target, true)?,
-            _ => {}
-        }
-    }
-    let spec = container.spec();
-    let ids = spec.secrets.iter().map(|secret| &secret.id).chain(spec.configs.iter().map(|config| &config.id));
-    ids.zip(container.files.iter()).try_for_each(|(id, file)| {
-        verify(&format!("/var/lib/docker/containers/{}/mounts/secrets/{id}", container.id.text()), &file.path, false)
-    })
 }

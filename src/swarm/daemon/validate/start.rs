@@ -1,5 +1,6 @@
 //! The checks between the set-up of a container's networks and the start of its process (moby's `containerStart`).
 
+use super::mount_points::RootFs;
 use super::{Settings, logging, runtime};
 use crate::swarm::api::ApiError;
 use crate::swarm::daemon::engine::Engine;
@@ -29,7 +30,9 @@ impl Engine {
         }
         logging::initialize(&settings.host.log)
             .map_err(|error| runtime::task_error(&format!("failed to initialize logging driver: {error}")))?;
-        runtime::verify(container, &settings, &self.paths)?;
+        runtime::verify(container, &settings)?;
+        RootFs::assemble(container, &mut self.paths, &mut self.assumptions, now + self.ahead)
+            .map_err(|reason| runtime::init_error(&reason))?;
         self.resolve_command(id, now);
         self.containers[&id].program.missing.as_ref().map_or(Ok(()), |reason| Err(runtime::init_error(reason)))
     }
