@@ -15,8 +15,10 @@
 mod address;
 mod connection;
 mod fault;
+mod path;
 mod wire;
 
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -28,6 +30,7 @@ pub(crate) use address::{DEFAULT_PREFIX, Interface};
 use connection::Connections;
 pub use connection::{Boot, Ends};
 use fault::Faults;
+pub(crate) use path::{ARP_TIMEOUT, Path};
 pub use wire::{DEFAULT_MTU, LinkSpec};
 use wire::{LinkState, LinkStates, Links};
 
@@ -96,6 +99,8 @@ pub struct Net {
     /// Indexed by the higher-numbered host of each pair.
     link_states: Vec<Arc<LinkStates>>,
     connections: Arc<Connections>,
+    /// When each host that is off or offline was last on the network.
+    vanished: BTreeMap<HostId, Time>,
 }
 
 impl Net {
@@ -109,6 +114,7 @@ impl Net {
             faults: Faults::default(),
             link_states: Vec::new(),
             connections: Arc::default(),
+            vanished: BTreeMap::new(),
         };
         for _ in 0..hosts {
             net.add_host();

@@ -292,7 +292,9 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(Directive::Restrict) => self.start_lines(id, &Marker::PlainNote.append_to(text)),
+            Some(Directive::Restrict | Directive::LegacyRecovery) => {
+                self.start_lines(id, &Marker::PlainNote.append_to(text))
+            }
             _ => self.start_lines(id, text),
         }
     }
@@ -309,6 +311,7 @@ impl Session {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
         self.update_restriction(id, text);
+        self.world.env.legacy_recovery |= Directive::parse(text) == Some(Directive::LegacyRecovery);
         let (mut lines, mut end) = (Vec::new(), 0);
         for raw_line in text.split_inclusive('\n') {
             end += raw_line.len();

@@ -108,6 +108,13 @@ impl Restored {
     ) -> Result<(), Outcome> {
         let mut pacer = Pacer::new(MAX_GRADED_EVENTS);
         pacer.align(&self.session, recording.inputs[start_index].at.at);
+        if recording.has_legacy_recovery() {
+            let text = Directive::LegacyRecovery.to_string();
+            self.session
+                .apply_recorded(&Input::Typed { terminal: self.flow.teacher(), text })
+                .map_err(Outcome::Unknown)?;
+            self.flow.follow(&self.session);
+        }
         let mut last_query = None;
         for entry in &recording.inputs[start_index + 1..] {
             self.check_target(&entry.input)?;

@@ -21,6 +21,8 @@ pub(crate) enum Directive {
         revision: u32,
         digest: String,
     },
+    /// The attempt was begun with a model before 1.5, whose recovery rules apply from here on.
+    LegacyRecovery,
     Student(String),
     /// Enters the step with this id, or the summary with `end`.
     Next(String),
@@ -110,6 +112,7 @@ impl Directive {
             ["abandoned", step, ref lines @ ..] => {
                 Self::Abandoned { step: step.into(), lines: lines.iter().filter_map(|line| decode(line)).collect() }
             }
+            ["legacy-recovery"] => Self::LegacyRecovery,
             ["restored"] => Self::Restored,
             ["refused"] => Self::Refused,
             ["diagnosis", ref causes @ ..] => Self::Diagnosis(causes.iter().map(|&cause| cause.into()).collect()),
@@ -138,6 +141,7 @@ impl fmt::Display for Directive {
             }
             Self::Restrict => f.write_str(" restrict"),
             Self::Submit => f.write_str(" submit"),
+            Self::LegacyRecovery => f.write_str(" legacy-recovery"),
             Self::Restored => f.write_str(" restored"),
             Self::Refused => f.write_str(" refused"),
             Self::Diagnosis(causes) => write!(f, " diagnosis {}", causes.join(" ")),
@@ -171,7 +175,7 @@ pub(crate) enum Marker {
     /// The line opened an editor. Without it, a replayed editor command fails, as it did in the releases and front ends
     /// that have no editor.
     Editor,
-    /// The line reads like [`Directive::Restrict`], but no lesson wrote it.
+    /// The line reads like a directive that changes the session, but no lesson wrote it.
     PlainNote,
 }
 
@@ -225,6 +229,7 @@ mod tests {
             "abandoned revision ls",
             "restrict",
             "submit",
+            "legacy-recovery",
             "restored",
             "refused",
             "diagnosis dns quota",

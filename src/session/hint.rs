@@ -56,7 +56,7 @@ const NOT_SIMULATED: &str = "\
     killall kubectl locate logger lsblk lscpu lsof make man md5sum mkfifo mount ncat netcat netstat nl node \
     nproc nsenter od passwd paste perl pgrep pidof pip pkill podman ps pstree python python3 readlink realpath \
     rename route rpm rsync ruby runc scp screen sha1sum sha512sum shuf snap socat split ss ssh-copy-id ssh-keygen \
-    stat strace stress stty su sync sysctl tar tc tcpdump telnet terraform tmux tput traceroute tree truncate tty \
+    stat strace stress stty su sync sysctl tc tcpdump telnet terraform tmux tput traceroute tree truncate tty \
     umount unzip uptime useradd uuidgen vagrant vmstat w whereis who xxd xz yq zcat zip";
 
 /// Explains that a common program is not simulated, and names the lab's equivalent if there is one.
@@ -67,6 +67,7 @@ pub(super) fn not_simulated_hint(program: &str) -> Option<Text> {
         "reboot" => t!(shell_use_reboot),
         "firewall-cmd" | "iptables" | "nft" => t!(tools_use_block),
         "shutdown" => t!(shell_use_stop),
+        "tar" => t!(shell_use_backup),
         "top" => t!(shell_use_ps),
         _ => {
             let is_common = NOT_SIMULATED.split_whitespace().any(|name| name == program);

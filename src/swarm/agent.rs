@@ -79,6 +79,8 @@ pub struct Agent {
     /// Whether it has opened a session since the daemon started.
     registered: bool,
     backoff: Duration,
+    /// When the next session's connection was dialled. SwarmKit dials before it waits out the backoff.
+    dialled: Time,
     /// When a manager last responded. The node's network keys are current as of this time.
     pub heard: Time,
     /// Incremented for each connection attempt, session and heartbeat, to detect stale timers.
@@ -131,6 +133,7 @@ impl Agent {
             session: Session::Waiting,
             registered: false,
             backoff: Duration::ZERO,
+            dialled: now,
             heard: Time::ZERO,
             generation: 0,
             tasks,
@@ -194,6 +197,19 @@ impl Agent {
         self.local_manager.or_else(|| self.remotes.choose(&mut self.rng))
     }
 
+    /// Picks a known manager other than `own` by weight.
+    pub(crate) fn choose_other_manager(&mut self, own: HostId) -> Option<HostId> {
+        self.remotes.without(own).choose(&mut self.rng)
+    }
+
+    /// The timer that ends the pending registration early, at the time that `fails_at` derives from its dial.
+    pub(crate) fn registration_failure(
+        &self,
+        fails_at: impl FnOnce(Time) -> Option<Time>,
+    ) -> Option<(Time, AgentTimer)> {
+        Some((fails_at(self.dialled)?, AgentTimer::RegisterTimeout(self.generation)))
+    }
+
     /// Whether the timer is stale. Every acknowledged heartbeat leaves a stale timeout.
     pub(crate) fn is_stale(&self, timer: AgentTimer) -> bool {
         use AgentTimer::{CallTimeout, Connect, Heartbeat, RegisterTimeout};
@@ -245,6 +261,7 @@ impl Agent {
     fn retry(&mut self, now: Time, out: &mut AgentOutbox) {
         self.generation += 1;
         self.session = Session::Waiting;
+        self.dialled = now;
         self.backoff = (BACKOFF_STEP + self.backoff * 2).min(BACKOFF_MAX);
         let wait = self.rng.between(Duration::ZERO, self.backoff);
         out.alarms.push((now + wait, AgentTimer::Connect(self.generation)));

@@ -11,6 +11,7 @@
 
 mod apply;
 mod authority;
+mod connection;
 pub(crate) mod context;
 mod disk;
 mod leader;
@@ -19,11 +20,13 @@ mod members;
 mod peers;
 mod relay;
 mod roles;
+mod startup;
 mod steady;
 
 pub use disk::SwarmFailure;
 pub use leader::{Leader, LeaderCall, ReplyTarget};
 pub use members::MembersView;
+pub(crate) use members::RAFT_JOIN_TIMEOUT;
 pub use peers::{Peer, Peers};
 pub(crate) use steady::SessionService;
 
@@ -139,6 +142,8 @@ pub struct Manager {
     /// Vote requests waiting for a health check of their sender.
     vote_checks: Vec<VoteCheck>,
     vote_check_count: u64,
+    /// Requests to join Raft that wait for a leader to be forwarded to.
+    waiting_joins: Vec<members::WaitingJoin>,
     /// When it last stopped being the leader.
     pub led_until: Option<Time>,
     /// Whether it has learned of its removal from the cluster.
@@ -170,6 +175,7 @@ impl Manager {
             leads_since: 0,
             vote_checks: Vec::new(),
             vote_check_count: 0,
+            waiting_joins: Vec::new(),
             led_until: None,
             removed: false,
             denied: BTreeMap::new(),
@@ -283,6 +289,8 @@ impl Manager {
             cx.audit(Audit::SilentMajority(silent));
         }
         self.leader_unwedge(cx);
+        self.expire_member_changes(cx);
+        self.retry_waiting_joins(cx);
     }
 
     fn handle(&mut self, input: Input, cx: &mut Context<'_>) {
@@ -347,7 +355,7 @@ impl Manager {
                 continue;
             };
             for message in messages {
-                links::send(message, &self.peers, &mut self.inbox, cx);
+                links::send(message, &mut self.peers, &mut self.inbox, cx);
             }
             self.end_pass(cx);
         }
@@ -369,7 +377,7 @@ impl Manager {
     fn finish(&mut self, mut ready: Ready<Arc<Proposal>>, cx: &mut Context<'_>) {
         disk::write(&ready, cx);
         for message in ready.messages.drain(..) {
-            links::send(message, &self.peers, &mut self.inbox, cx);
+            links::send(message, &mut self.peers, &mut self.inbox, cx);
         }
         self.raft.recycle(ready.messages);
         if let Some(snapshot) = &ready.snapshot {
@@ -393,6 +401,7 @@ impl Manager {
             self.leader_start(cx);
         }
         self.maybe_snapshot(cx);
+        self.propose_next_member_change(cx);
     }
 
     fn track_role(&mut self, cx: &mut Context<'_>) {

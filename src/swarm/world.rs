@@ -148,6 +148,9 @@ pub struct Env {
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
     details: Trace<detail::Detail>,
+    /// Whether the recovery rules of models before 1.5 apply, so that work recorded with them keeps its grade. See
+    /// docs/compatibility.md.
+    pub(crate) legacy_recovery: bool,
     /// See [`Env::assume`].
     pub(crate) assumptions: Arc<Vec<Text>>,
 }
@@ -385,6 +388,7 @@ impl World {
         self.env.next_check = self.now() + check::FULL_CHECK_TIME_PER_HOST * self.hosts.len() as i64;
         self.check_views();
         self.check_quorum(self.quorum());
+        self.check_liveness();
         let managers = self.hosts.iter().filter_map(|host| Some((host, host.manager.as_ref()?)));
         let Some((host, manager)) = managers.max_by_key(|(_, manager)| manager.state.index) else { return };
         let state = manager.state.clone();

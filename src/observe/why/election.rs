@@ -22,6 +22,10 @@ impl History<'_> {
         if !quorum.is_available() {
             return;
         }
+        if self.world.election_waits_for_tcp() {
+            out.note(t!(cause_election_waits));
+            return self.tcp_backoff_notes(None).into_iter().take(1).for_each(|note| out.detail(note));
+        }
         let electable =
             self.running_managers().into_iter().filter(|member| self.majority_lost(end, *member, Time::MAX).is_none());
         let electable: Vec<HostId> = electable.collect();
@@ -75,6 +79,15 @@ impl History<'_> {
             let stale_note = if has_stale_term { t!(why_stale_term) } else { Text::default() };
             out.detail(t!(why_next_candidate, node = name, timeout = asks, stale = stale_note));
         }
+    }
+
+    /// Describes the connections between managers (all, or those of `host`) that wait for TCP, longest wait first.
+    pub(super) fn tcp_backoff_notes(&self, host: Option<HostId>) -> Vec<Text> {
+        let waits =
+            self.world.blocking_backoffs().into_iter().filter(|wait| host.is_none_or(|host| wait.involves(host)));
+        waits
+            .map(|wait| t!(cause_tcp_backoff, from = wait.from.name, to = wait.to.name, seconds = wait.seconds))
+            .collect()
     }
 
     /// The repairs that reconnected the electable managers after the last reported fault.

@@ -200,6 +200,9 @@ impl History<'_> {
                 if let Some(text) = active_fault.and_then(|fault| self.fault_command(fault)) {
                     out.note(t!(why_cannot_reconnect, node, command = text));
                 } else {
+                    out.extend(
+                        host.and_then(|host| self.tcp_backoff_notes(Some(host)).into_iter().next()).map(Line::Note),
+                    );
                     out.note(t!(why_can_reconnect, node));
                     self.render_chain(&self.chain(repair), out);
                 }

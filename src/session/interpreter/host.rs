@@ -31,6 +31,21 @@ const SYSTEM_FILES: &[&str] = &[
 ];
 const NO_CONTENTS: &str = "the contents of this file are not modelled";
 
+const SWARM_DIR: &str = "/var/lib/docker/swarm";
+const USE_BACKUP: &str =
+    "swarm state is not modelled as files; use `backup HOST as NAME`, `restore HOST from NAME` or `docker swarm leave`";
+/// What a node keeps below [`SWARM_DIR`]. Only a manager has `raft`.
+const SWARM_FILES: &[&str] = &[
+    "/certificates/swarm-node.crt",
+    "/certificates/swarm-node.key",
+    "/certificates/swarm-root-ca.crt",
+    "/docker-state.json",
+    "/raft/snap-v3-encrypted/",
+    "/raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal",
+    "/state.json",
+    "/worker/tasks.db",
+];
+
 fn is_system_file(path: &str) -> bool {
     SYSTEM_FILES.contains(&path) || path.starts_with("/proc/") || path.starts_with("/sys/")
 }
@@ -68,6 +83,18 @@ pub(super) struct HostSystem<'a> {
 }
 
 impl HostSystem<'_> {
+    /// The rest of each path of the host's swarm state that `path` is a prefix of: empty, or starting with a slash.
+    fn swarm_files_at(&self, path: &str) -> impl Iterator<Item = &'static str> {
+        let disk = &self.session.world.host(self.host).disk;
+        let below = path.trim_end_matches('/').strip_prefix(SWARM_DIR).filter(|_| disk.node.is_some());
+        let files = SWARM_FILES.iter().filter(|file| disk.raft.is_some() || !file.starts_with("/raft"));
+        files.filter_map(move |file| file.strip_prefix(below?)).filter(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
+
+    fn is_swarm_state(&self, path: &str) -> bool {
+        self.swarm_files_at(path).next().is_some()
+    }
+
     /// Changes the mode or owner of a file or directory. The lab's user needs no `sudo` for it.
     fn change_permissions(&mut self, path: &str, change: impl Fn(Permissions) -> Permissions) -> Result<(), String> {
         let Metadata { is_dir, mode, owner, .. } = self.metadata(path).ok_or(NOT_FOUND)?;
@@ -89,6 +116,8 @@ impl System for HostSystem<'_> {
                 (Some(Entry::File(file)), _) => (false, file.content.len(), file.mode, file.at.nanos()),
                 (Some(Entry::Folder(at)), _) => (true, 0, 0o755, at.nanos()),
                 (_, Some(content)) => (false, content.len(), 0o644, 0),
+                _ if self.swarm_files_at(path).any(str::is_empty) => (false, 1, 0o644, 0),
+                _ if self.is_swarm_state(path) => (true, 0, 0o755, 0),
                 _ if paths.has_folder(path) && !is_system_file(path) => (true, 0, 0o755, 0),
                 _ if paths.has(path) => (false, 1, if path.contains("/bin/") { 0o755 } else { 0o644 }, 0),
                 _ => return None,
@@ -99,16 +128,29 @@ impl System for HostSystem<'_> {
     }
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
+        if self.is_swarm_state(path) {
+            return Err(USE_BACKUP.into());
+        }
         self.session
             .read_host_file(self.host, path)
             .ok_or_else(|| self.metadata(path).map_or(NOT_FOUND, |_| NO_CONTENTS).to_owned())
     }
 
     fn list(&self, path: &str) -> Vec<String> {
-        self.session.list_folder(self.host, path).into_iter().map(|(name, _)| name).collect()
+        let mut names: Vec<_> = self.session.list_folder(self.host, path).into_iter().map(|(name, _)| name).collect();
+        if self.is_swarm_state(path) {
+            let state = self.swarm_files_at(path).filter_map(|rest| rest.split('/').nth(1));
+            names.extend(state.filter(|name| !name.is_empty()).map(str::to_owned));
+            names.sort();
+            names.dedup();
+        }
+        names
     }
 
     fn write(&mut self, path: &str, content: &[u8], append: bool) -> Result<(), String> {
+        if self.is_swarm_state(path) {
+            return Err(USE_BACKUP.into());
+        }
         if is_system_file(path) {
             return Err(NO_CONTENTS.into());
         }
@@ -123,7 +165,9 @@ impl System for HostSystem<'_> {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), String> {
-        if self.session.remove_path(self.host, path) {
+        if self.is_swarm_state(path) {
+            Err(USE_BACKUP.into())
+        } else if self.session.remove_path(self.host, path) {
             Ok(())
         } else {
             Err("removing system files is not modelled".into())

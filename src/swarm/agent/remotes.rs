@@ -45,6 +45,12 @@ impl Remotes {
         }
     }
 
+    pub(super) fn without(&self, host: HostId) -> Self {
+        let mut others = self.clone();
+        others.weights.remove(&host);
+        others
+    }
+
     /// Picks a manager with probability proportional to `max(weight, 0) + 0.001`.
     pub fn choose(&self, stream: &mut Stream) -> Option<HostId> {
         let share = |weight: i32| u64::try_from(weight.max(0)).unwrap_or(0) * 1000 + 1;

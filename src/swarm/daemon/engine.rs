@@ -390,6 +390,7 @@ impl Engine {
         self.cancel(task.key);
         self.cancel_pull(task);
         let Some(&id) = self.by_task.get(&task.key) else {
+            self.provision.take_down(task);
             out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 }));
             return;
         };
@@ -398,15 +399,23 @@ impl Engine {
                 // It exited before the stop request, so the task reports the exit rather than a shutdown.
                 out.outcomes.push((task.key, operation, exit_outcome(code, false)));
             }
-            ContainerState::Created => out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 })),
+            ContainerState::Created => {
+                self.provision.take_down(task);
+                out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 }));
+            }
             ContainerState::Running { .. } | ContainerState::Starting => {
                 self.stopping.insert(id, PendingOperation { task: task.key, operation });
-                self.notify_networks(id, SandboxEvent::Stops, out);
-                let pause = gossip_pause(task);
-                self.emit_kill_event_after(id, pause, cx, out);
-                self.begin_stop(id, pause, task.spec.stop_grace_period, None, cx, out);
+                self.shut_down(id, task, cx, out);
             }
         }
+    }
+
+    /// Takes a task's container out of service discovery, and then stops it.
+    fn shut_down(&mut self, id: ContainerId, task: &Task, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        self.notify_networks(id, SandboxEvent::Stops, out);
+        let pause = gossip_pause(task);
+        self.emit_kill_event_after(id, pause, cx, out);
+        self.begin_stop(id, pause, task.spec.stop_grace_period, None, cx, out);
     }
 
     /// Reports a sandbox change, if the container is on a swarm network.
@@ -431,7 +440,7 @@ impl Engine {
     fn remove_task(&mut self, task: &Arc<Task>, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         self.cancel(task.key);
         self.cancel_pull(task);
-        let Some(&id) = self.by_task.get(&task.key) else { return };
+        let Some(&id) = self.by_task.get(&task.key) else { return self.provision.take_down(task) };
         self.stopping.remove(&id);
         match self.containers[&id].state {
             ContainerState::Running { .. } | ContainerState::Starting => {

@@ -243,12 +243,20 @@ impl Provision {
 
     /// Detaches a task from its networks when its container exits.
     pub(super) fn leave(&mut self, task: &Task) {
-        self.expansions.remove(&task.key);
-        for attachment in task.networks.iter() {
-            if let Some(instance) = self.instances.get_mut(&attachment.network.key) {
-                instance.users.remove(&task.key);
-            }
+        self.release(task.key);
+    }
+
+    /// Detaches a task from its networks, which remain until the node's attachments or a task's removal drop them.
+    pub(in crate::swarm) fn release(&mut self, task: TaskKey) {
+        self.expansions.remove(&task);
+        for instance in self.instances.values_mut() {
+            instance.users.remove(&task);
         }
+    }
+
+    /// Drops the networks of the previous daemon. They are created again once the node has a session.
+    pub(in crate::swarm) fn discard_networks(&mut self) {
+        self.instances.clear();
     }
 
     /// Detaches a task that the agent stopped or removed, and removes its networks if they are now unused.

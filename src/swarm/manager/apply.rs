@@ -25,6 +25,7 @@ impl Manager {
             self.leads_since = self.ticks;
             if change.kind != ConfChangeKind::RemoveMember {
                 self.meet(&[member_of(change)]);
+                self.dial_new_peers(cx);
             } else {
                 self.peers.remove(change.member);
                 self.removed |= change.member == self.member;
@@ -78,7 +79,7 @@ impl Manager {
                 cx.audit(Audit::MembersChanged);
             }
             if is_leader {
-                self.member_changed(change, cx);
+                self.member_changed(change, entry.index, cx);
             }
         }
         if let EntryKind::Normal(proposal) = &entry.kind {
@@ -118,6 +119,7 @@ impl Manager {
         let members = self.state.members.clone();
         self.peers.retain(|id| members.iter().any(|member| member.raft == id));
         self.meet(&members);
+        self.dial_new_peers(cx);
         cx.trace(Trace::SnapshotRestored { index: snapshot.index });
     }
 

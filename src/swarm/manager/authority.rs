@@ -10,7 +10,7 @@ use crate::swarm::dispatcher::{DispatcherError, Route, ToAgent, ToDispatcher};
 use crate::swarm::rpc::Body;
 use std::sync::Arc;
 
-const NO_LEADER: &str = "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
+pub(super) const NO_LEADER: &str = "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
 
 impl Manager {
     /// Handles a certificate request, or relays it to the leader.

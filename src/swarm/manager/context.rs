@@ -16,7 +16,7 @@ use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
 use crate::swarm::scheduler::{Policy, ScoreErrors, Strategy};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// The host resources available to a manager during one step.
@@ -33,6 +33,10 @@ pub(crate) struct Context<'a> {
     pub(crate) rebalancing: &'a Rebalancing,
     /// Read-only, for checking the manager's own connections. Messages are sent as outputs.
     pub(crate) net: &'a Net,
+    /// The listen port and advertised port of each host that does not use the default.
+    pub(crate) ports: &'a BTreeMap<HostId, (u16, u16)>,
+    /// Whether the recovery rules of models before 1.5 apply.
+    pub(crate) legacy_recovery: bool,
     pub(crate) names: &'a [Arc<str>],
     /// The first objects of a cluster that this host has created.
     pub(crate) setup: Option<&'a Setup>,

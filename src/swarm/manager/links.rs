@@ -2,13 +2,14 @@
 //!
 //! Source: raft-and-security.md §1.5, §1.6.
 
+use super::connection::Connection;
 use super::context::{Audit, Context, Output, Trace};
 use super::{Input, Manager, Peers};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::raft::{Message, MessageKind, Role};
 use crate::swarm::object::NodeKey;
-use crate::swarm::rpc::Body;
+use crate::swarm::rpc::{Body, SWARM_PORT};
 use crate::swarm::store::Proposal;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -24,12 +25,17 @@ pub(super) struct VoteCheck {
     message: Message<Arc<Proposal>>,
 }
 
-/// Sends a Raft message. It is dropped while the peer is in dial backoff.
-pub(super) fn send(message: Message<Arc<Proposal>>, peers: &Peers, inbox: &mut VecDeque<Input>, cx: &mut Context<'_>) {
+/// Sends a Raft message. It is dropped while the peer is in dial backoff, or its connection waits for a retransmission.
+pub(super) fn send(
+    message: Message<Arc<Proposal>>,
+    peers: &mut Peers,
+    inbox: &mut VecDeque<Input>,
+    cx: &mut Context<'_>,
+) {
     let now = cx.now;
-    let Some(peer) = peers.get(message.to) else { return send_to_unknown(message, peers, cx) };
+    let Some(peer) = peers.get_mut(message.to) else { return send_to_unknown(message, peers, cx) };
     let connected = cx.net.holds(cx.host, cx.boot, peer.host);
-    if !peer.may_send(connected, now) {
+    if !peer.may_send(connected, now) || !peer.transmit(cx) {
         if message.kind == MessageKind::Snapshot {
             inbox.push_back(Input::SnapshotSent(message.to, false));
         }
@@ -53,6 +59,14 @@ fn send_to_unknown(message: Message<Arc<Proposal>>, peers: &Peers, cx: &mut Cont
 }
 
 impl Manager {
+    /// Connects to the peers that this manager has just learned of.
+    pub(crate) fn dial_new_peers(&mut self, cx: &mut Context<'_>) {
+        for peer in self.peers.values_mut().filter(|peer| peer.connection.is_none()) {
+            let port = cx.ports.get(&peer.host).map_or(SWARM_PORT, |(listen, _)| *listen);
+            peer.connection = Some(Connection::dial(cx.net.path(cx.host, peer.host, port)));
+        }
+    }
+
     /// Handles a Raft message from the network.
     pub(crate) fn receive(&mut self, message: &Message<Arc<Proposal>>, from: HostId, cx: &mut Context<'_>) {
         if self.state.removed_members.contains(&message.from) {
@@ -103,9 +117,9 @@ impl Manager {
     #[cold]
     fn check_vote(&mut self, message: Message<Arc<Proposal>>, cx: &mut Context<'_>) {
         let now = cx.now;
-        let Some(peer) = self.peers.get(message.from) else { return };
+        let Some(peer) = self.peers.get_mut(message.from) else { return };
         let host = peer.host;
-        if !peer.may_send(cx.net.holds(cx.host, cx.boot, host), now) {
+        if !peer.may_send(cx.net.holds(cx.host, cx.boot, host), now) || !peer.transmit(cx) {
             return;
         }
         self.vote_check_count += 1;
@@ -157,24 +171,27 @@ impl Manager {
         }
     }
 
-    /// Handles a successful send to a peer.
+    /// Handles a successful send to a host. Its manager also accepts, and discards, the messages for earlier members at
+    /// its address, so those are reachable too.
     pub(crate) fn peer_reached(&mut self, host: HostId, snapshot: bool, cx: &mut Context<'_>) {
-        let Some(member) = self.member_on_host(host) else { return };
-        let Some(peer) = self.peers.get_mut(member) else { return };
-        let changed = !peer.active;
-        peer.reached();
+        let mut changed = false;
+        for (_, peer) in self.peers.on_mut(host) {
+            if cx.legacy_recovery || peer.resumes_at(cx.now).is_none() {
+                changed |= !peer.active;
+                peer.reached();
+            }
+        }
         if changed {
             cx.trace(Trace::Reachable { peer: host, active: true });
         }
-        if snapshot {
+        if snapshot && let Some(member) = self.member_on_host(host) {
             self.input(Input::SnapshotSent(member, true), cx);
         }
     }
 
-    /// Whether the member on `host` is marked unreachable, so that a successful send must be reported.
+    /// Whether a member on `host` is marked unreachable, so that a successful send must be reported.
     pub(crate) fn is_unreachable(&self, host: HostId) -> bool {
         self.peers.on(host).any(|peer| !peer.active)
-            && self.member_on_host(host).and_then(|member| self.peers.get(member)).is_some_and(|peer| !peer.active)
     }
 
     /// On the leader: the number of ticks without contact from a majority, if that exceeds what CheckQuorum allows.
@@ -200,7 +217,7 @@ impl Manager {
     }
 
     /// The member currently running on `host`: the one with the newest node. An earlier member on that host stays
-    /// listed, unreachable, until it is demoted.
+    /// listed until it is demoted.
     fn member_on_host(&self, host: HostId) -> Option<u64> {
         let node = |member: u64| {
             let entry = self.state.members.iter().find(|entry| entry.raft == member);

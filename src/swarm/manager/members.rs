@@ -4,11 +4,12 @@
 //!
 //! Source: raft-and-security.md §3.2, §3.3.
 
+use super::authority::NO_LEADER;
 use super::context::{Context, Output};
 use super::{Input, Manager, member_context};
-use crate::engine::Duration;
+use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::raft::{ConfChange, ConfChangeKind, MemberId};
+use crate::raft::{ConfChange, ConfChangeKind, Index, MemberId};
 use crate::swarm::component::LeaderTimer;
 pub use crate::swarm::controlapi::MembersView;
 use crate::swarm::object::{Id, NodeKey};
@@ -18,6 +19,10 @@ use std::sync::Arc;
 
 /// Timeout of a prospective member's health check.
 const HEALTH_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
+/// Timeout of a request to join Raft.
+pub(crate) const RAFT_JOIN_TIMEOUT: Duration = Duration::from_secs(25);
+/// Timeout of a removal. The role manager then tries again.
+const REMOVAL_TIMEOUT: Duration = Duration::from_secs(5);
 
 const LOST_LEADERSHIP: &str =
     "rpc error: code = FailedPrecondition desc = raft: failed to process the request: node lost leader status";
@@ -28,11 +33,13 @@ struct JoinRequester {
     host: HostId,
     number: u64,
     via: Option<HostId>,
+    /// When the request arrived.
+    since: Time,
 }
 
 impl JoinRequester {
     fn respond(self, result: Result<MemberGrant, String>, cx: &mut Context<'_>) {
-        let Self { host, number, via } = self;
+        let Self { host, number, via, .. } = self;
         cx.send(via.unwrap_or(host), Body::MemberJoined { number, host, result: Arc::new(result), via });
     }
 }
@@ -41,8 +48,25 @@ impl JoinRequester {
 #[derive(Clone, Copy, Debug)]
 enum Change {
     Add { requester: JoinRequester, node: NodeKey },
-    Remove { member: MemberId },
+    Remove { member: MemberId, since: Time },
 }
+
+impl Change {
+    fn since(self) -> Time {
+        match self {
+            Self::Add { requester: JoinRequester { since, .. }, .. } | Self::Remove { since, .. } => since,
+        }
+    }
+
+    /// Whether its caller has stopped waiting. A change that was already proposed may still be committed.
+    fn has_expired(self, now: Time) -> bool {
+        now - self.since() >= if matches!(self, Self::Add { .. }) { RAFT_JOIN_TIMEOUT } else { REMOVAL_TIMEOUT }
+    }
+}
+
+/// A request to join Raft at a manager that has no leader to forward it to.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct WaitingJoin(JoinRequester, (NodeKey, Id));
 
 /// The leader's pending membership changes.
 #[derive(Clone, Debug, Default)]
@@ -52,6 +76,8 @@ pub(super) struct MembershipChanges {
     waiting: VecDeque<Change>,
     /// The change that is being committed.
     in_flight: Option<(Change, MemberId)>,
+    /// The index of the last change applied. Raft ignores another one until it has advanced past it.
+    applied_at: Index,
     checks: u64,
 }
 
@@ -72,15 +98,29 @@ impl Manager {
         via: Option<HostId>,
         cx: &mut Context<'_>,
     ) {
-        let requester = JoinRequester { host, number, via };
+        self.serve_join(JoinRequester { host, number, via, since: cx.now }, node, cx);
+    }
+
+    /// Looks for a leader again, for the requests that have not timed out.
+    pub(super) fn retry_waiting_joins(&mut self, cx: &mut Context<'_>) {
+        for WaitingJoin(requester, node) in std::mem::take(&mut self.waiting_joins) {
+            if cx.now - requester.since < RAFT_JOIN_TIMEOUT {
+                self.serve_join(requester, node, cx);
+            }
+        }
+    }
+
+    fn serve_join(&mut self, requester: JoinRequester, node: (NodeKey, Id), cx: &mut Context<'_>) {
+        let JoinRequester { host, number, via, since } = requester;
         if !self.leads() {
             return match self.remote_leader(cx.host) {
-                Some(leader) if via.is_none() => {
+                _ if via.is_some() => requester.respond(Err(LOST_LEADERSHIP.into()), cx),
+                Some(leader) => {
                     let (node, id) = node;
-                    let body = Body::MemberJoin { number, host, node, id, via: Some(cx.host) };
-                    cx.send(leader, body);
+                    cx.send(leader, Body::MemberJoin { number, host, node, id, via: Some(cx.host) });
                 }
-                _ => requester.respond(Err(LOST_LEADERSHIP.into()), cx),
+                None if since == cx.now && self.has_lost_quorum() => requester.respond(Err(NO_LEADER.into()), cx),
+                None => self.waiting_joins.push(WaitingJoin(requester, node)),
             };
         }
         let (node, id) = node;
@@ -126,22 +166,30 @@ impl Manager {
     /// Queues the removal of a member. It is skipped if it would cost the quorum.
     pub(super) fn member_remove(&mut self, member: MemberId, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
-        let same = |change: &Change| matches!(change, Change::Remove { member: other } if *other == member);
+        let same = |change: &Change| matches!(change, Change::Remove { member: other, .. } if *other == member);
         let running = leader.members.in_flight.as_ref().is_some_and(|(change, _)| same(change));
         if !running && !leader.members.waiting.iter().any(same) {
-            leader.members.waiting.push_back(Change::Remove { member });
+            leader.members.waiting.push_back(Change::Remove { member, since: cx.now });
             self.propose_next_member_change(cx);
         }
     }
 
+    /// Drops the changes whose callers have timed out, so that a lost change does not block later ones.
+    pub(super) fn expire_member_changes(&mut self, cx: &mut Context<'_>) {
+        let Some(leader) = &mut self.leader else { return };
+        leader.members.waiting.retain(|change| !change.has_expired(cx.now));
+        leader.members.in_flight.take_if(|(change, _)| change.has_expired(cx.now));
+    }
+
     /// Proposes the next queued change, unless one is in flight.
-    fn propose_next_member_change(&mut self, cx: &mut Context<'_>) {
-        loop {
+    pub(super) fn propose_next_member_change(&mut self, cx: &mut Context<'_>) {
+        while let Some(MembershipChanges { waiting, in_flight: None, applied_at, .. }) =
+            self.leader.as_ref().map(|leader| &leader.members)
+            && !waiting.is_empty()
+            && *applied_at <= self.raft.applied()
+        {
             let view = self.members_view();
             let Some(leader) = &mut self.leader else { return };
-            if leader.members.in_flight.is_some() {
-                return;
-            }
             let Some(change) = leader.members.waiting.pop_front() else { return };
             let conf = match change {
                 Change::Add { requester, node } => {
@@ -152,7 +200,7 @@ impl Manager {
                     let member = existing.unwrap_or_else(|| cx.ids.member(&cx.names[requester.host.index()]));
                     ConfChange { kind, member, context: member_context(node, requester.host) }
                 }
-                Change::Remove { member } => {
+                Change::Remove { member, .. } => {
                     let Some(existing) = self.state.members.iter().find(|existing| existing.raft == member) else {
                         continue;
                     };
@@ -169,17 +217,17 @@ impl Manager {
     }
 
     /// Called on the leader when a membership change has been applied.
-    pub(super) fn member_changed(&mut self, conf: &ConfChange, cx: &mut Context<'_>) {
+    pub(super) fn member_changed(&mut self, conf: &ConfChange, index: Index, cx: &mut Context<'_>) {
         let state = self.state.clone();
         let Some(leader) = &mut self.leader else { return };
         let done = leader.members.in_flight.take_if(|(_, member)| *member == conf.member);
+        leader.members.applied_at = index;
         leader.dispatcher.members_changed(&state);
         if let Some((Change::Add { requester, .. }, member)) = done {
             let grant = self.member_grant(member);
             requester.respond(Ok(grant), cx);
         }
         self.leader_drain(cx);
-        self.propose_next_member_change(cx);
     }
 
     /// Called when Raft rejects the proposed change.
@@ -190,12 +238,28 @@ impl Manager {
         }
     }
 
+    /// When the oldest membership change that this leader has yet to apply was requested.
+    pub(crate) fn oldest_member_change(&self) -> Option<Time> {
+        self.leader.as_ref()?.members.oldest()
+    }
+
+    /// Whether this leader would remove the node's member now, or the node has none.
+    pub(crate) fn can_demote(&self, node: NodeKey) -> bool {
+        let view = self.members_view();
+        view.of_node(node).is_none_or(|member| view.can_remove(member))
+    }
+
     fn member_grant(&self, member: MemberId) -> MemberGrant {
         MemberGrant { member, members: self.state.members.to_vec(), lineage: self.lineage }
     }
 }
 
 impl MembershipChanges {
+    /// When the oldest change that is queued or in flight was requested.
+    pub(super) fn oldest(&self) -> Option<Time> {
+        self.in_flight.iter().map(|(change, _)| change).chain(&self.waiting).map(|change| change.since()).min()
+    }
+
     /// Fails all pending join requests when leadership is lost.
     pub(super) fn stop(self, cx: &mut Context<'_>) {
         let checking = self.checking.into_values().map(|(requester, _)| requester);

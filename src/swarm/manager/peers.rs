@@ -4,6 +4,8 @@
 //!
 //! Source: raft-and-security.md §1.2, §1.6.
 
+use super::connection::Connection;
+use super::context::Context;
 use crate::engine::{Duration, Key, Time};
 use crate::net::HostId;
 use crate::raft::MemberId;
@@ -26,12 +28,26 @@ pub struct Peer {
     pub(super) last_heard: u64,
     /// The end of the dial backoff. Sends fail immediately until then.
     dial_at: Time,
+    /// `None` until the manager has dialled the peer.
+    pub(crate) connection: Option<Connection>,
 }
 
 impl Peer {
     /// Creates an inactive peer whose last contact is the given tick.
     pub fn new(host: HostId, tick: u64) -> Self {
-        Self { host, active: false, failed_dials: 0, last_heard: tick, dial_at: Time::MIN }
+        Self { host, active: false, failed_dials: 0, last_heard: tick, dial_at: Time::MIN, connection: None }
+    }
+
+    /// Accounts for a message on the peer's connection. Returns false if it is stuck behind a retransmission.
+    #[inline]
+    pub(super) fn transmit(&mut self, cx: &Context<'_>) -> bool {
+        let key = || cx.seed.key("raft.retransmission", &(cx.host, self.host, cx.now.nanos()));
+        self.connection.as_mut().is_none_or(|connection| connection.send(cx.now, key)) || cx.legacy_recovery
+    }
+
+    /// When messages get through again, if the network has recovered but TCP has yet to retransmit.
+    pub(crate) fn resumes_at(&self, now: Time) -> Option<Time> {
+        self.connection?.resumes_at(now)
     }
 
     /// Whether a message can be sent: a connection exists, or the dial backoff has elapsed.
@@ -59,6 +75,7 @@ impl Peer {
         }
         let jitter = key.below(u64::from(self.failed_dials), (pause / 5 * 2) as u64) as i64;
         self.failed_dials += 1;
+        self.connection.iter_mut().for_each(Connection::refused);
         self.dial_at = now + Duration::from_nanos(pause - pause / 5 + jitter);
     }
 }
@@ -89,6 +106,10 @@ impl Peers {
     /// Iterates over the peers in ID order.
     pub fn iter(&self) -> impl Iterator<Item = (MemberId, &Peer)> {
         self.0.iter().map(|(member, peer)| (*member, peer))
+    }
+
+    pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut Peer> {
+        self.0.iter_mut().map(|(_, peer)| peer)
     }
 
     /// Looks up a peer.

@@ -22,6 +22,10 @@ impl Manager {
                 if self.relayed.get(&from) != Some(&leader) {
                     self.relayed.insert(from, leader);
                 }
+                // The session shares the Raft connection, so its message may be the first that is lost.
+                if let Some(peer) = self.peers.get_mut(self.raft.leader()) {
+                    peer.transmit(cx);
+                }
                 let route = Route { host: from, via: Some(cx.host) };
                 cx.send(leader, Body::ToDispatcher { route, message: message.clone() });
             }

@@ -31,13 +31,17 @@ impl Manager {
             let mut keys = credentials.keys;
             keys.wants_snapshot(self.raft.applied(), snapshot) || keys != credentials.keys
         });
-        let writes = self.leader.as_ref().is_some_and(|leader| leader.turn_since().is_some() || leader.has_backlog());
-        self.pending_ready.is_none() && self.inbox.is_empty() && !self.removed && !rotates_key && !writes
+        let writes = self.leader.as_ref().is_some_and(|leader| {
+            leader.turn_since().is_some() || leader.has_backlog() || leader.members.oldest().is_some()
+        });
+        let is_drained = self.pending_ready.is_none() && self.inbox.is_empty() && self.waiting_joins.is_empty();
+        is_drained && !self.removed && !rotates_key && !writes
     }
 
     /// The host of `member`, if messages are exchanged with it as with any active peer.
     pub(crate) fn active_peer(&self, member: u64) -> Option<HostId> {
         let peer = self.peers.get(member).filter(|peer| peer.active && !self.is_unreachable(peer.host))?;
-        (!self.state.removed_members.contains(&member)).then_some(peer.host)
+        let is_connected = peer.connection.is_none_or(|connection| connection.is_established());
+        (is_connected && !self.state.removed_members.contains(&member)).then_some(peer.host)
     }
 }

@@ -1,6 +1,7 @@
 //! Connects a host to its agent: delivers packets and timers, and carries out the agent's outputs.
 
 use super::event::{Body, Event};
+use super::record::TraceEvent;
 use super::{Env, Host};
 use crate::engine::Time;
 use crate::net::{Boot, HostId};
@@ -80,6 +81,12 @@ impl Host {
         for (manager, mut message) in out.sends.drain(..) {
             if let ToDispatcher::Register { shown, .. } = &mut message {
                 *shown = self.disk.credentials.as_ref().map(|credentials| credentials.certificate);
+                let no_route = |dialled| env.no_route_at(self.id, manager, dialled);
+                if let Some((at, timer)) = self.agent.as_ref().and_then(|agent| agent.registration_failure(no_route)) {
+                    env.kernel.schedule(at, Event::Agent(self.id, self.boot, timer));
+                    env.record(TraceEvent::Dropped { from: self.id, to: manager });
+                    continue;
+                }
             }
             if let (ToDispatcher::Reports { reports, .. }, false) = (&mut message, self.clock.is_right()) {
                 for (_, report) in reports {

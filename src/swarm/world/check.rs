@@ -10,6 +10,7 @@
 //! not been down for long). Invariants 24 and 25 are checked in `raft`, and 23 in `security`.
 
 mod election;
+mod liveness;
 mod raft;
 mod security;
 mod views;
@@ -74,6 +75,7 @@ pub(super) struct Checks {
     security: security::SecurityChecks,
     rotating: bool,
     mismatch: Option<election::Mismatch>,
+    unmet: liveness::Unmet,
 }
 
 impl Env {

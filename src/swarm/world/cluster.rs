@@ -14,6 +14,7 @@ mod info;
 mod membership;
 mod recover;
 mod role;
+mod runner;
 mod service_logs;
 mod swarm_lock;
 
@@ -21,13 +22,15 @@ pub(super) use call::NO_LEADER;
 pub use call::{Call, CallTimer};
 pub use credentials::NotStarted;
 pub(super) use recover::pending_recovery;
+pub(super) use role::dial_error;
 pub use role::{RoleChange, RoleTimer};
+pub(super) use runner::NodeRun;
 pub use service_logs::LogStream;
 
 use super::event::ControlRequest;
 use super::{Env, Host};
 use crate::engine::Duration;
-use crate::swarm::api::{Answer, ApiError, Failure, Request, Response};
+use crate::swarm::api::{Answer, ApiError, Failure, Request};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::registry::pin_image;
 use crate::swarm::daemon::{NOT_IN_SWARM, SwarmRequest};
@@ -56,6 +59,14 @@ impl Host {
             SwarmRequest::Info if !has_lock && !has_control_api => {
                 let info = self.info(None, env);
                 env.reply(request_id, info);
+            }
+            SwarmRequest::Init(_)
+            | SwarmRequest::Join(_)
+            | SwarmRequest::Unlock { .. }
+            | SwarmRequest::Leave { .. }
+                if self.is_unlocking() =>
+            {
+                self.run.blocked.push((request_id, request.clone()));
             }
             _ if !has_lock && self.must_wait_for_lock(request) => {
                 self.line.push_back((
@@ -118,11 +129,7 @@ impl Host {
 
     /// Replies to a network request by combining the leader's response with this host's networks.
     fn network_reply(&mut self, request_id: RequestId, request: &Request, leader: Answer, env: &mut Env) {
-        let mut response = self.with_daemon(env, |daemon| daemon.network_response(request, leader));
-        // A daemon discards its overlay networks when it starts, and gets them back only from a running swarm node.
-        if let (Ok(Response::Networks(networks)), Some(_)) = (&mut response, &self.not_started) {
-            Arc::make_mut(networks).retain(|network| network.scope != "swarm");
-        }
+        let response = self.with_daemon(env, |daemon| daemon.network_response(request, leader));
         if matches!(&response, Err(Failure::Api(error)) if error.message.starts_with("plugin ")) {
             let call = self.open_call(request_id, CallKind::PluginSearch(response), env);
             return self.schedule_call_timer(call, PLUGIN_SEARCH_TIMEOUT, CallTimer::Finish, env);

@@ -1,19 +1,14 @@
-//! A host's persistent state (Raft log, node identity, agent tasks), and the effect of crashes and failed writes on its
-//! manager.
+//! A host's persistent state (Raft log, node identity, agent tasks), and the effect of crashes on it.
 
-use super::event::Event;
-use super::record::TraceEvent;
-use super::{Env, Host};
+use super::Host;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::agent::AgentTask;
-use crate::swarm::api::ApiError;
 use crate::swarm::ca::Credentials;
-use crate::swarm::manager::{RaftDisk, SwarmFailure};
+use crate::swarm::manager::RaftDisk;
 use crate::swarm::object::{Id, NodeKey, Role, TaskKey};
 use crate::swarm::store::LineageId;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// The state that survives a crash of the host.
 #[derive(Clone, Debug, Default)]
@@ -63,39 +58,6 @@ impl Host {
     pub fn raft_unflushed_lost(&mut self) {
         if let (Some(commit), Some(disk)) = (self.disk.unsynced_commit.take(), &mut self.disk.raft) {
             disk.stored.hard_state.commit = commit.min(disk.stored.hard_state.commit);
-        }
-    }
-
-    /// Stops the swarm node after a fatal error of its manager, and schedules its restart. Containers keep running.
-    pub(super) fn on_swarm_failure(&mut self, error: Arc<str>, env: &mut Env) {
-        let node_failure = SwarmFailure::after(self.broken.as_ref(), error);
-        // If the first start fails, no state is kept and `swarm init` returns the error.
-        let is_first_start = self.initialises();
-        let text =
-            "This node is not a swarm manager. Manager is being prepared or has trouble connecting to the cluster.";
-        let api_error =
-            if is_first_start { ApiError::new(500, &*node_failure.error) } else { ApiError::new(503, text) };
-        self.stop_swarm_node(&api_error, env);
-        for peer in env.net.process_died(self.id) {
-            env.reset_by(self.id, peer);
-        }
-        env.record(TraceEvent::SwarmStopped { host: self.id, error: node_failure.error.clone() });
-        env.changes.all();
-        if is_first_start {
-            return self.forget_swarm(env);
-        }
-        env.kernel.schedule_in(self.clock.timer(node_failure.restart_delay()), Event::SwarmUp(self.id, self.boot));
-        self.broken = Some(node_failure);
-        // A daemon that is starting stops waiting for its swarm node.
-        self.serve(env);
-    }
-
-    /// Restarts the swarm node after its backoff delay.
-    pub(crate) fn restart_swarm(&mut self, env: &mut Env) {
-        if let Some(failure) = self.broken.as_mut().filter(|failure| failure.waits) {
-            failure.waits = false;
-            env.changes.all();
-            self.start_swarm(env);
         }
     }
 }

@@ -3,6 +3,7 @@
 use super::event::Event;
 use super::record::TraceEvent;
 use super::{Env, Host};
+use crate::swarm::agent::Outcome;
 use crate::swarm::daemon::{ContainerEvent, Engine, EngineContext, EngineOutbox};
 
 impl Host {
@@ -51,6 +52,9 @@ impl Host {
         }
         self.events_happened(events, env);
         for (task, operation, outcome) in out.outcomes.drain(..) {
+            if matches!(outcome, Outcome::Refused(_) | Outcome::StartFailed(_)) {
+                self.engine.provision.release(task);
+            }
             self.agent_do(env, |agent, now, out| agent.outcome(task, operation, outcome, now, out));
         }
         env.engine_outbox = Some(out);

@@ -479,6 +479,8 @@ impl World {
         });
         stopping.reset_networks(env);
         self.end_daemon(host, state);
+        // The agent drops its tasks, so the next one knows only what the managers tell it.
+        self.host_mut(host).0.disk.tasks.clear();
     }
 
     /// Fails the daemon's pending client requests with a closed connection.
@@ -519,16 +521,11 @@ impl World {
         let now = self.now();
         self.host_mut(host).0.resumed_at = now;
         let deferred = self.host_mut(host).0.set_paused(false);
-        for event in deferred {
-            match event {
-                Event::Packet(packet) => {
-                    let at = self.now();
-                    self.env.kernel.schedule(at, Event::Packet(packet));
-                }
-                other => {
-                    self.env.kernel.schedule_in(Duration::ZERO, other);
-                }
-            }
+        // The process runs its expired timers before it reads from its sockets.
+        let (packets, timers): (Vec<_>, Vec<_>) =
+            deferred.into_iter().partition(|event| matches!(event, Event::Packet(_)));
+        for event in timers.into_iter().chain(packets) {
+            self.env.kernel.schedule_in(Duration::ZERO, event);
         }
     }
 }

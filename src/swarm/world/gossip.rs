@@ -235,9 +235,10 @@ impl World {
         self.env.gossip.packets = Some(packets);
     }
 
-    /// Notifies the gossip model that hosts, links or keys may have changed.
+    /// Notifies the invariants, the managers and the gossip model that hosts, links or keys may have changed.
     pub(super) fn gossip_connectivity_changed(&mut self) {
         self.quorum_disturbed();
+        self.raft_paths_changed();
         self.env.gossip.last_change = Some(self.now());
         let Some(mut packets) = self.env.gossip.packets.take() else {
             return self.step_spread(&Spread::connectivity_changed);

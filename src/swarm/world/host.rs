@@ -1,7 +1,7 @@
 //! A simulated host: its disk, daemon and containers, and the dispatch of events to its components.
 
 use super::Env;
-use super::cluster::{Call, LogStream, NotStarted, RoleChange};
+use super::cluster::{Call, LogStream, NodeRun, NotStarted, RoleChange};
 use super::disk::Disk;
 use super::event::{Body, ClientId, Event, Packet};
 use super::record::TraceEvent;
@@ -75,6 +75,7 @@ pub struct Host {
     pub(crate) refused_by: BTreeMap<HostId, bool>,
     /// The state of a promotion or demotion in progress.
     pub role: RoleChange,
+    pub(crate) run: NodeRun,
     /// API calls in progress.
     pub calls: BTreeMap<u64, Call>,
     /// Open `docker service logs` streams.
@@ -139,6 +140,7 @@ impl Host {
             not_started: None,
             refused_by: BTreeMap::new(),
             role: RoleChange::default(),
+            run: NodeRun::default(),
             calls: BTreeMap::new(),
             log_streams: BTreeMap::new(),
             line: VecDeque::new(),
@@ -238,6 +240,7 @@ impl Host {
                 self.leader_log_reset(peer, env);
                 self.credentials_reset(env);
                 self.agent_do(env, |agent, now, out| agent.reset(peer, now, out));
+                self.raft_join_reset(peer, refused, env);
             }
             Event::SendFailed { boot, peer, .. } if self.is_current_boot(boot) => {
                 self.manager_peer_failed(peer, false, env)
@@ -352,6 +355,7 @@ impl Host {
             // The node has a manager certificate but is not a Raft member, so it joins the Raft cluster.
             self.member_join(None, env);
         }
+        self.with_manager(env, Manager::campaign_if_alone);
     }
 
     /// Starts the manager from the Raft state on disk. `members` is the member list from the join response.
@@ -372,6 +376,7 @@ impl Host {
             // Give each host's ticks a random phase.
             let phase = env.seed.key("raft.tick", &(&*self.name, self.boot)).below(0, settings.tick.as_nanos() as u64);
             env.schedule_ranked(env.kernel.now() + Duration::from_nanos(phase as i64), Event::Tick(self.id, self.boot));
+            self.with_manager(env, Manager::dial_new_peers);
             // Apply the entries already committed on disk first.
             self.manager_pass(env);
         }
@@ -381,9 +386,8 @@ impl Host {
     pub fn start_agent(&mut self, env: &mut Env) {
         let Some(node) = &self.disk.node else { return };
         self.engine.bridges.join_swarm(self.clock.wall(env.kernel.now()));
-        // After a daemon restart, the agent is up before the local manager serves, so it tries the other managers
-        // first.
-        let restarted = !self.serves && self.manager.is_some();
+        // After a restart, the agent is up before the local manager serves, so it tries the other managers first.
+        let restarted = (!self.serves || self.is_unlocking()) && self.manager.is_some();
         if restarted {
             self.own_manager_later(env);
         }
@@ -449,7 +453,9 @@ impl Host {
         self.engine.bridges.started_anew();
         self.engine_do(env, |engine, cx, out| engine.end_leftovers(cx, out));
         self.engine_do(env, |engine, cx, out| engine.resume_own(false, cx, out));
+        self.engine.provision.discard_networks();
         self.restore_pending = true;
+        self.run = NodeRun::default();
         self.start_swarm(env);
         self.serve_when_in(env);
     }

@@ -8,8 +8,8 @@
 use super::event::{Body, Event, Packet, SEND_TIMEOUT};
 use super::record::TraceEvent;
 use super::{Env, StreamKey};
-use crate::engine::Duration;
-use crate::net::{Boot, EPHEMERAL, HostId, Transit};
+use crate::engine::{Duration, Time};
+use crate::net::{ARP_TIMEOUT, Boot, EPHEMERAL, HostId, Transit};
 use crate::swarm::dispatcher::ToDispatcher;
 use std::sync::Arc;
 
@@ -88,6 +88,10 @@ impl Env {
             self.record(TraceEvent::Dropped { from, to });
             return;
         }
+        if matches!(packet.body, Body::Raft(_)) && !self.net.passable(to, from, EPHEMERAL) && !self.legacy_recovery {
+            // TCP delivers nothing for long without acknowledgements.
+            return self.on_packet_lost(packet);
+        }
         let steady = if packet.body.is_heartbeat() { self.net.steady_delay(from, to, port) } else { None };
         match steady.map_or_else(|| self.net.stream(now, from, to, port), |delay| Transit::Arrives(now + delay)) {
             Transit::Arrives(at) => {
@@ -152,6 +156,13 @@ impl Env {
                 None => self.transmit(packet),
             }
         }
+    }
+
+    /// When a connection attempt that began at `dialled` fails with "no route to host", if it does.
+    pub(super) fn no_route_at(&self, from: HostId, to: HostId, dialled: Time) -> Option<Time> {
+        let now = self.kernel.now();
+        let fails = !self.legacy_recovery && self.net.path(from, to, self.swarm_port(to)).is_unroutable(now);
+        fails.then(|| now.max(dialled + ARP_TIMEOUT))
     }
 
     /// Resets the connection to whichever process currently runs on `to`.

@@ -1,10 +1,10 @@
 //! Connects a host to its manager: passes events in and executes the manager's outputs.
 
-use super::cluster::pending_recovery;
+use super::cluster::{dial_error, pending_recovery};
 use super::detail::Detail;
 use super::event::{Body, ControlRequest, Event, JoinRequest};
 use super::record::TraceEvent;
-use super::{Disk, Env, Host};
+use super::{Disk, Env, Host, World};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::raft::{Message, Term};
@@ -15,7 +15,7 @@ use crate::swarm::daemon::events;
 use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};
-use crate::swarm::manager::{Input, Manager, ReplyTarget};
+use crate::swarm::manager::{Input, Manager, Peer, ReplyTarget};
 use crate::swarm::object::{Id, NodeKey};
 use crate::swarm::store::{Proposal, ProposalKind};
 use std::sync::Arc;
@@ -50,6 +50,8 @@ impl Host {
             strategy: env.scheduling.strategy.as_ref(),
             rebalancing: &env.scheduling.rebalancing,
             net: &env.net,
+            ports: &env.ports,
+            legacy_recovery: env.legacy_recovery,
             names: &env.names,
             setup: self.setup.as_deref(),
             recovery,
@@ -176,10 +178,7 @@ impl Host {
         env: &mut Env,
     ) {
         if self.manager.is_none() {
-            let text = format!(
-                "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing: dial tcp {}: connect: connection refused\"",
-                env.swarm_addr(self.id)
-            );
+            let text = dial_error(&env.swarm_addr(self.id), "connection refused");
             return env.send(
                 self.id,
                 self.boot,
@@ -237,6 +236,29 @@ impl Host {
     /// Notifies the log broker that a connection was reset.
     pub fn leader_log_reset(&mut self, peer: HostId, env: &mut Env) {
         self.with_manager(env, |manager, cx| manager.leader_log_reset(peer, cx));
+    }
+}
+
+impl World {
+    /// Tells the managers' connections that hosts or links may have changed.
+    pub(super) fn raft_paths_changed(&mut self) {
+        let now = self.now();
+        self.env.net.update_neighbours(now);
+        let ids: Vec<HostId> = self.manager_hosts().map(|host| host.id).collect();
+        for id in ids {
+            let updated = |(member, peer): (_, &Peer)| {
+                let path = self.env.net.path(id, peer.host, self.env.swarm_port(peer.host));
+                let connection = peer.connection?.on_path(path, self.host(peer.host).serves_raft(), now);
+                (Some(connection) != peer.connection).then_some((member, connection))
+            };
+            let peers = self.host(id).manager.iter().flat_map(|manager| manager.peers.iter());
+            for (member, connection) in peers.filter_map(updated).collect::<Vec<_>>() {
+                let manager = self.host_mut(id).0.manager.as_mut();
+                if let Some(peer) = manager.and_then(|manager| manager.peers.get_mut(member)) {
+                    peer.connection = Some(connection);
+                }
+            }
+        }
     }
 }
 
@@ -317,7 +339,7 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
 }
 
 #[cfg(any(test, feature = "mutants"))]
-impl super::World {
+impl World {
     /// Reseeds all randomness from `seed`. Conformance tests use it to follow a recording of a real swarm.
     pub fn redraw(&mut self, seed: crate::engine::Seed) {
         self.env.seed = seed;

@@ -3,6 +3,7 @@
 //! A quorum is a majority of members, not of hosts. A manager that leaves without being demoted stays a member, and its
 //! host becomes another member if it joins again.
 
+use crate::engine::Duration;
 use crate::net::HostId;
 use crate::raft::MemberId;
 use crate::swarm::manager::Manager;
@@ -64,7 +65,47 @@ impl Quorum {
     }
 }
 
+/// A connection between two running managers that carries nothing yet, although the network has recovered.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TcpBackoff<'a> {
+    pub(crate) from: &'a Host,
+    pub(crate) to: &'a Host,
+    /// The whole seconds until TCP retransmits, rounded up.
+    pub(crate) seconds: i64,
+}
+
+impl TcpBackoff<'_> {
+    pub(crate) fn involves(self, host: HostId) -> bool {
+        self.from.id == host || self.to.id == host
+    }
+}
+
 impl World {
+    /// The connections on which managers wait for a retransmission, longest wait first.
+    pub(crate) fn tcp_backoffs(&self) -> Vec<TcpBackoff<'_>> {
+        let now = self.now();
+        let mut found = Vec::new();
+        for from in self.manager_hosts().filter(|_| !self.env.legacy_recovery) {
+            for (_, peer) in from.manager.iter().flat_map(|manager| manager.peers.iter()) {
+                let to = self.host(peer.host);
+                if let Some(at) = peer.resumes_at(now).filter(|_| to.manager.is_some()) {
+                    let seconds = (at - now + Duration::from_nanos(999_999_999)).as_secs();
+                    found.push(TcpBackoff { from, to, seconds });
+                }
+            }
+        }
+        found.sort_by_key(|backoff| -backoff.seconds);
+        found
+    }
+
+    /// The backoffs that matter: with a leader, its followers need no connection to each other.
+    pub(crate) fn blocking_backoffs(&self) -> Vec<TcpBackoff<'_>> {
+        let leader = self.swarm_leader().map(|(leader, _)| leader);
+        let mut backoffs = self.tcp_backoffs();
+        backoffs.retain(|backoff| leader.is_none_or(|leader| backoff.involves(leader)));
+        backoffs
+    }
+
     /// The running managers. If there are several swarms, only those of the one with the most nodes.
     pub(crate) fn swarm_managers(&self) -> impl Iterator<Item = (HostId, &Manager)> {
         let all = || self.manager_hosts().filter_map(|host| Some((host.id, host.manager.as_ref()?)));
@@ -120,6 +161,17 @@ impl World {
 
     pub(crate) fn quorum(&self) -> Quorum {
         self.quorum_of(&self.raft_members())
+    }
+
+    /// Whether too few managers have working connections for an election, until TCP retransmits.
+    pub(crate) fn election_waits_for_tcp(&self) -> bool {
+        let (members, backoffs) = (self.raft_members(), self.tcp_backoffs());
+        let up = || members.iter().filter(|member| member.is_up()).map(|member| member.host.id);
+        let works = |a, b| {
+            a == b || self.raft_connected(a, b) && !backoffs.iter().any(|wait| wait.involves(a) && wait.involves(b))
+        };
+        let needed = Quorum::majority_of(members.len());
+        !backoffs.is_empty() && up().all(|from| up().filter(|to| works(from, *to)).count() < needed)
     }
 
     /// [`Self::quorum`] for a caller that already has the [`Self::raft_members`].

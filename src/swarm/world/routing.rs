@@ -130,13 +130,20 @@ impl World {
         }
         let connection = if to_server && from != to { self.env.net.connection(from, to) } else { None };
         if connection.is_some_and(|ends| ends.server.is_none()) {
+            if matches!(packet.body, Body::MemberJoin { via: None, .. }) {
+                // This request has a connection of its own.
+                self.env.net.open(from, packet.from_boot, to, self.env.boots[to.index()]);
+                return self.on_packet(packet);
+            }
             // The server process has restarted, so its kernel resets the unknown connection.
             self.env.net.close(from, to);
             self.env.reset(to, from, packet.from_boot, true);
             return;
         }
         self.check_locked_sender(&packet);
-        let is_secured = connection.is_some_and(|ends| ends.secured) && !packet.body.opens_connection();
+        let is_secured = connection.is_some_and(|ends| ends.secured)
+            && !packet.body.opens_connection()
+            && !self.is_from_removed_node(&packet);
         if to_server && from != to && !is_secured && !self.handshake(&packet) {
             return;
         }

@@ -224,6 +224,7 @@ impl World {
             calls: 0,
             request_cause: None,
             details: Trace::new(0, |_| true),
+            legacy_recovery: false,
             assumptions: Arc::default(),
         };
         let mut world = Self { env, hosts: Vec::new() };
@@ -280,6 +281,8 @@ impl World {
                 raft: member.map(|member| RaftDisk { member, lineage: LineageId(0), stored: stored.clone() }),
                 ..host.disk.clone()
             };
+            // The swarm is taken to have been formed by joining its first manager.
+            host.run.joined_through = managers.first().map(|(_, first)| *first).filter(|first| *first != host.id);
             if member.is_some() {
                 host.setup = Some(setup.clone());
             }
@@ -292,7 +295,9 @@ impl World {
             let id = HostId(u16::try_from(host).expect("hosts are limited"));
             let (host, env) = self.host_mut(id);
             host.start_swarm(env);
-            if host.manager.is_some() && std::mem::take(&mut first) {
+            if host.manager.as_ref().is_some_and(|manager| manager.raft.voters().len() > 1)
+                && std::mem::take(&mut first)
+            {
                 // Make the first manager the initial leader.
                 host.manager_input(Input::Campaign, env);
             }

@@ -45,9 +45,11 @@ impl World {
         if matches!(packet.body, Body::Join { .. }) {
             return true;
         }
+        // A handshake needs a client that is still waiting.
         if matches!(packet.body, Body::ToDispatcher { .. })
             && packet.body.opens_connection()
-            && self.registration_times_out(from, to)
+            && (self.registration_times_out(from, to)
+                || !self.host(from).agent.as_ref().is_some_and(|agent| agent.speaks_with(to)))
         {
             return false;
         }
@@ -76,6 +78,18 @@ impl World {
                 false
             }
         }
+    }
+
+    /// Whether a manager's message comes from a node that its receiver has blacklisted. Every call is authorised, so an
+    /// open connection does not help it.
+    #[inline]
+    pub(super) fn is_from_removed_node(&self, packet: &Packet) -> bool {
+        let is_listed = || {
+            let blacklist = &self.host(packet.to).manager.as_ref()?.state.cluster.as_ref()?.blacklist;
+            blacklist.nodes().next()?;
+            Some(blacklist.holds(self.host(packet.from).disk.credentials.as_ref()?.certificate.node))
+        };
+        packet.body.is_manager_only() && !self.env.legacy_recovery && is_listed() == Some(true)
     }
 
     /// Whether the agent times out before its session is established. TCP, TLS and registration take one round trip

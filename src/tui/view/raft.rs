@@ -133,7 +133,10 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let mut rest = below(area, top);
     let broken = diagram.broken_links(canvas.theme.glyphs.arrows[0]);
     let broken = (!broken.is_empty()).then(|| (t!(ui_links_down, links = broken.join(", ")), StyleRole::Bad));
-    for (text, style) in broken.into_iter().chain([(summary(cx, &members), StyleRole::Strong)]) {
+    let waiting = cx.world.blocking_backoffs().first().map(|wait| {
+        (t!(ui_tcp_backoff, from = wait.from.name, to = wait.to.name, seconds = wait.seconds), StyleRole::Waiting)
+    });
+    for (text, style) in broken.into_iter().chain(waiting).chain([(summary(cx, &members), StyleRole::Strong)]) {
         let mut lines = wrap_line(&cx.words.render(&text), usize::from(area.width.saturating_sub(2)));
         // The last row takes all remaining text, so that it ends in an ellipsis.
         let tail = lines.split_off(lines.len().min(usize::from(rest.height)).saturating_sub(1)).join(" ");
@@ -190,6 +193,9 @@ fn summary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
     let leaders =
         members.iter().filter(|member| member.role() == Some(Role::Leader) || member.is_named(&cx.picture.raft.leader));
     let Some(member) = leaders.max_by_key(|member| member.term()) else {
+        if quorum.is_available() && world.election_waits_for_tcp() {
+            return t!(cause_election_waits);
+        }
         let electable = members.iter().filter(|member| reaches_majority(member));
         if let Some(member) = electable.clone().find(|member| member.role() == Some(Role::Candidate)) {
             return t!(

@@ -186,7 +186,7 @@ fn quorum_lost_and_regained() {
          on m1
          wait 30s
          boot m2
-         wait 20s
+         wait 1m
          docker node ls
          docker service ls
          wait 10s

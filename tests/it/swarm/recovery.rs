@@ -3,6 +3,7 @@
 //! This is the liveness property of control-plane.md §12 (27): every service runs its replicas, no extra containers
 //! remain, and every node is Ready.
 
+mod as_on_docker;
 mod swarm_restart;
 
 use crate::scenarios::determinism::chaos;
@@ -24,6 +25,12 @@ fn with_repairs(chaos: &str) -> String {
         for other in &HOSTS[index + 1..] {
             lines += &format!("link {host} {other} latency=1ms jitter=200us loss=0%\n");
         }
+    }
+    // Swarm mode stays stopped if it fails before the node has been ready.
+    for host in HOSTS {
+        lines += &format!(
+            "if ssh {host} docker info | grep -q 'Error: manager stopped'; then kill {host} daemon; boot {host}; fi\n"
+        );
     }
     let text = chaos.replace("duration = \"3m\"", "duration = \"10m\"");
     format!("{text}[[step]]\nat = \"3m\"\non = \"m1\"\nrun = '''\n{lines}'''\n")

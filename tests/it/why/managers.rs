@@ -51,13 +51,13 @@ fn first_election_is_not_a_timeout() {
 #[test]
 fn reconnected_manager_forces_an_election() {
     let explanation =
-        WhyHarness::swarm(0, 3, 3).explain("partition m3 | m1 m2 w1 w2 w3; wait 40s; heal; wait 30s; why leader");
+        WhyHarness::swarm(0, 3, 3).explain("partition m3 | m1 m2 w1 w2 w3; wait 40s; heal; wait 1m; why leader");
     let cleared = fact!(cleared_fault, command = "partition m3 | m1 m2 w1 w2 w3");
     explanation.assert_in_order(&[fact!(stepped_down, node = "m1"), because(repair("heal")), cleared]);
     let explanation = WhyHarness::swarm(0, 3, 3)
-        .explain("kill m1; on m2; wait 40s; partition m2 | m3; wait 30s; boot m1; wait 40s; heal; wait 1m; why leader");
+        .explain("kill m1; on m2; wait 40s; partition m2 | m3; wait 30s; boot m1; wait 80s; heal; wait 3m; why leader");
     explanation.assert_in_order(&[
-        fact!(stepped_down, node = "m3"),
+        fact!(stepped_down, node = "m2"),
         because(repair("heal")),
         fact!(cleared_fault, command = "partition m2 | m3"),
     ]);
@@ -202,19 +202,19 @@ fn forced_cluster_is_not_blamed_on_the_daemon_start() {
 
 #[test]
 fn isolation_is_relative_to_the_quorum_without_a_leader() {
-    let setup = "partition m2 | m1 m3 w1 w2 w3; wait 40s; heal; wait 2s; partition m1 w1 | m2 m3 w2 w3; wait 2s";
+    let setup = "partition m2 | m1 m3 w1 w2 w3; wait 40s; heal; wait 17s; partition m1 w1 | m2 m3 w2 w3; wait 2s";
     for node in ["w2", "m3"] {
         check(
             &format!("{setup}; why {node}"),
             &[
-                fact!(no_leader_heading).then(fact!(link).at("40.*")),
+                fact!(no_leader_heading).then(fact!(link).at("55.*")),
                 !mentions("partition m1 w1 | m2 m3 w2 w3"),
                 !fact!(node_joined),
             ],
         );
     }
-    let cut_off = fact!(state_unavailable).then(fault("partition m1 w1 | m2 m3 w2 w3").at("42.000s"));
-    check(&format!("{setup}; why w1"), &[cut_off, fact!(no_leader_heading).then(fact!(link).at("40.*"))]);
+    let cut_off = fact!(state_unavailable).then(fault("partition m1 w1 | m2 m3 w2 w3").at("57.000s"));
+    check(&format!("{setup}; why w1"), &[cut_off, fact!(no_leader_heading).then(fact!(link).at("55.*"))]);
     check(
         "kill m1; wait 3s; partition w1 | m1 m2 m3 w2 w3; wait 1s; why w1; why w2",
         &[
@@ -226,14 +226,16 @@ fn isolation_is_relative_to_the_quorum_without_a_leader() {
 
 #[test]
 fn restored_quorum_awaits_an_election() {
+    // A sole manager waits for an election timeout only if its long log ends with a membership change.
+    let alone = "docker service create -d --name web --replicas 60 nginx; wait 10s; docker node demote m2; wait 20s";
     for subject in ["leader", "w1"] {
         check_in(
+            2,
             1,
-            1,
-            &format!("kill m1; wait 10s; boot m1; wait 3s; why {subject}"),
+            &format!("{alone}; kill m1; wait 10s; boot m1; wait 3s; why {subject}"),
             &[
                 fault("kill m1"),
-                fact!(quorum_since, command = "boot m1").at("10.000s"),
+                fact!(quorum_since, command = "boot m1").at("40.*"),
                 fact!(next_candidate, node = "m1"),
                 !fact!(no_other_manager).or(fact!(quorum_lost)),
             ],
@@ -353,8 +355,11 @@ fn causes_survive_a_period_without_a_leader() {
 
 #[test]
 fn unreachable_manager_is_blamed_on_the_outbound_fault() {
+    let unreachable = || fact!(unreachable_heading, node = "m2");
     check(
-        "cut m2 -> m1; wait 40s; block m2 2377; wait 40s; why m2",
-        &[because(fault("block m2 2377")), !fact!(contributing_heading)],
+        "cut m2 -> m1; block m2 2377; wait 40s; why m2",
+        &[unreachable().then(fact!(link).then(because(fault("block m2 2377"))))],
     );
+    // The acknowledgements are lost, so the sends fail although the other direction is open.
+    check("cut m2 -> m1; wait 40s; why m2", &[unreachable().then(fact!(link).then(because(fault("cut m2 -> m1"))))]);
 }

@@ -87,7 +87,7 @@ fn failed_rejoin_names_the_command() {
 
 #[test]
 fn worker_retries_unreachable_managers() {
-    let setup = "kill m2; kill m3; wait 25s; docker swarm init --force-new-cluster > /dev/null; wait 40s";
+    let setup = "kill m2; kill m3; wait 25s; docker swarm init --force-new-cluster > /dev/null; wait 2s";
     check_in(
         3,
         2,

@@ -95,7 +95,7 @@ fn task_that_is_not_restarted_keeps_its_cause() {
         "docker service create --name web --replicas 2 --restart-condition none --detach nginx; wait 20s
          kill m2; wait 30s
          why web.2
-         boot m2; wait 30s
+         boot m2; wait 2m
          why web.2",
         &[
             fact!(task_status, task = "web.2", state = "Running", desired = "Shutdown")

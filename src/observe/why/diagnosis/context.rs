@@ -181,7 +181,8 @@ impl<'a> Context<'a> {
     /// Whether a host can change the swarm.
     pub(super) fn is_working_manager(&self, host: &Host) -> bool {
         let is_member = self.world.swarm_managers().any(|(other, _)| other == host.id);
-        let reaches = |(leader, _)| leader == host.id || self.world.raft_connected(host.id, leader);
+        let waits = || self.world.blocking_backoffs().iter().any(|backoff| backoff.involves(host.id));
+        let reaches = |(leader, _)| leader == host.id || (self.world.raft_connected(host.id, leader) && !waits());
         is_member
             && !host.is_paused()
             && self.world.swarm_leader().is_some_and(reaches)

@@ -226,9 +226,23 @@ fn pool_overlaps(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
         let local = local.find(|other| other.ipam.config.iter().flatten().any(|config| overlaps(&config.subnet)));
         Some((own.name(), subnet, local.map(|other| other.name).or(overlay.map(|other| other.name().to_string()))?))
     });
-    let Some((network, subnet, other)) = overlap else { return Some(failure.repaired()) };
+    let Some((network, subnet, other)) = overlap else {
+        return Some(leftover_network(cx, task, host).unwrap_or_else(|| failure.repaired()));
+    };
     let cause = t!(cause_pool_overlaps, network, subnet = subnet.to_string(), other, node = host.name);
     Some(Finding::error(cause).advise(t!(next_other_subnet)).run(cx.docker_on(host, "docker network ls")))
+}
+
+/// A network that the swarm has removed is still on the host, and has the subnet of one of the task's networks.
+fn leftover_network(cx: &Context<'_>, task: &Task, host: &Host) -> Option<Finding> {
+    let (own, old) = task.networks.iter().find_map(|attachment| {
+        let mut local = host.engine.provision.instances().map(|instance| &instance.network);
+        Some((&attachment.network, local.find(|other| other.overlaps(&attachment.network))?))
+    })?;
+    let finding =
+        Finding::error(t!(cause_leftover_network, network = own.name(), other = old.name(), node = host.name));
+    let list = format!("docker ps -a --filter network={}", old.name());
+    Some(finding.advise(t!(next_remove_leftover)).run(cx.docker_on(host, &list)))
 }
 
 fn executable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity};
-use super::{membership, network, placement};
+use super::{membership, network, placement, quorum};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
@@ -18,7 +18,8 @@ const HIGH_LATENCY: Duration = Duration::from_millis(500);
 type Rule = fn(&Context<'_>, &Host) -> Option<Finding>;
 
 /// What keeps a node from taking part in the swarm. The first that applies hides the others.
-const CONTACT_RULES: &[Rule] = &[stopped, offline, locked, wrong_clock, expired_certificate, not_started, cut_off];
+const CONTACT_RULES: &[Rule] =
+    &[stopped, offline, locked, wrong_clock, expired_certificate, not_started, cut_off, reconnecting];
 
 const RULES: &[Rule] = &[
     disk_full,
@@ -134,9 +135,17 @@ fn expired_certificate(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     Some(finding.advise(t!(next_leave_and_join)).run(cx.docker_on(host, "docker swarm leave --force")))
 }
 
-fn not_started(_: &Context<'_>, host: &Host) -> Option<Finding> {
+fn not_started(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let Some(NotStarted::Failed(error)) = &host.not_started else { return None };
-    let finding = Finding::error(t!(cause_swarm_not_started, node = host.name)).quote(t!(evidence_status), [error]);
+    // A restart helps only once the cause is gone.
+    if let Some(cause) = disk_full(cx, host).or_else(|| membership::removed(cx, host)) {
+        return Some(cause.quote(t!(evidence_status), [error]));
+    }
+    let cause = match error.starts_with("manager stopped") {
+        true => t!(cause_first_start_failed, node = host.name),
+        false => t!(cause_swarm_not_started, node = host.name),
+    };
+    let finding = Finding::error(cause).quote(t!(evidence_status), [error]);
     Some(finding.advise(t!(next_restart_daemon)).run(format!("stop {0} daemon; boot {0}", host.name)))
 }
 
@@ -157,6 +166,15 @@ fn cut_off(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     };
     let problems: Option<Vec<Finding>> = peers.into_iter().map(problem).collect();
     Some(problems?.into_iter().next()?.after(t!(cause_cut_off, node = host.name)))
+}
+
+/// A manager waits for TCP before it can hear the leader again, or be heard by it.
+fn reconnecting(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    let is_cut_off = match cx.world.swarm_leader() {
+        Some((leader, _)) => leader != host.id,
+        None => cx.world.election_waits_for_tcp(),
+    };
+    quorum::reconnecting(cx, Some(host.id)).filter(|_| is_cut_off)
 }
 
 pub(super) fn disk_full(_: &Context<'_>, host: &Host) -> Option<Finding> {

@@ -1,15 +1,17 @@
 //! Rules about the managers' quorum.
 
 use super::context::Context;
-use super::finding::{Finding, Severity};
+use super::finding::{Finding, Severity, message_id};
 use super::{network, node};
 use crate::i18n::t;
+use crate::net::HostId;
 use crate::observe::why::explanation::Line;
 use crate::swarm::world::SWARM_PORT;
-use crate::swarm::world::quorum::RaftMember;
+use crate::swarm::world::quorum::{RaftMember, TcpBackoff};
 
 pub(super) fn findings(cx: &Context<'_>) -> Vec<Finding> {
-    lost(cx).or_else(|| electing(cx)).or_else(|| degraded(cx)).into_iter().collect()
+    let outage = lost(cx).or_else(|| electing(cx));
+    outage.map_or_else(|| degraded(cx).into_iter().chain(reconnecting(cx, None)).collect(), |outage| vec![outage])
 }
 
 /// Why a member does not vote.
@@ -24,7 +26,9 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
     }
     let peers = || members.iter().filter(|other| other.is_up());
     let link = || peers().find_map(|other| network::either_way(cx, host, other.host, SWARM_PORT));
-    let own = node::out_of_contact(cx, host).or_else(|| node::disk_full(cx, host).filter(|_| !member.is_up()));
+    // `reconnecting` reports the members that only wait for TCP.
+    let own = node::out_of_contact(cx, host).filter(|finding| message_id(&finding.cause) != "cause_tcp_backoff");
+    let own = own.or_else(|| node::disk_full(cx, host).filter(|_| !member.is_up()));
     own.map(|finding| Finding { lead: None, ..finding }).or_else(|| link().filter(|_| cx.world.quorum().is_lost()))
 }
 
@@ -46,18 +50,36 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     let mut finding = reasons.next().map_or_else(|| Finding::error(lead.clone()), |first| first.after(lead.clone()));
     finding.command = repair;
     if finding.command.is_none() {
-        let survivor = cx.world.raft_members().into_iter().find(|member| member.is_up());
+        let survivor = cx.world.raft_members().into_iter().find(|member| member.is_up() && !member.host.is_unlocking());
         finding =
             finding.run(survivor.and_then(|member| cx.docker_on(member.host, "docker swarm init --force-new-cluster")));
     }
     let advice = finding.advice.clone().unwrap_or_else(|| t!(next_restore_quorum));
+    let unlocking = cx.hosts().find(|host| host.is_unlocking());
+    let finding = finding.fact(unlocking.map(|host| t!(evidence_unlock_waits, node = host.name)));
     let finding = finding.lines(reasons.map(|reason| Line::Detail(reason.cause))).fact(t!(evidence_without_quorum));
     Some(finding.advise(advice).rated(Severity::Outage))
 }
 
 fn electing(cx: &Context<'_>) -> Option<Finding> {
     let applies = cx.world.quorum().is_available() && cx.world.swarm_leader().is_none();
-    applies.then(|| Finding::error(t!(cause_electing)).rated(Severity::Outage).run("wait 20s".to_owned()))
+    let waits = reconnecting(cx, None).filter(|_| cx.world.election_waits_for_tcp());
+    let finding = waits.map(|waits| waits.after(t!(cause_election_waits)));
+    let finding = finding.unwrap_or_else(|| Finding::error(t!(cause_electing)).run("wait 20s".to_owned()));
+    applies.then(|| finding.rated(Severity::Outage))
+}
+
+/// The network has recovered, but a connection between managers (any, or one of `host`) waits for TCP to retransmit.
+pub(super) fn reconnecting(cx: &Context<'_>, host: Option<HostId>) -> Option<Finding> {
+    let mut backoffs = cx.world.blocking_backoffs();
+    backoffs.retain(|backoff| host.is_none_or(|host| backoff.involves(host)));
+    let (longest, others) = backoffs.split_first()?;
+    let describe = |wait: &TcpBackoff<'_>| {
+        t!(evidence_tcp_backoff, from = wait.from.name, to = wait.to.name, seconds = wait.seconds)
+    };
+    let cause = t!(cause_tcp_backoff, from = longest.from.name, to = longest.to.name, seconds = longest.seconds);
+    let finding = Finding::warning(cause).lines(others.iter().take(3).map(describe).map(Line::Detail));
+    Some(finding.fact(t!(evidence_tcp_doubles)).advise(t!(next_wait_for_tcp)).run(format!("wait {}s", longest.seconds)))
 }
 
 fn degraded(cx: &Context<'_>) -> Option<Finding> {
@@ -73,7 +95,7 @@ pub(super) fn status(cx: &Context<'_>) -> Option<Finding> {
     if quorum.total == 0 {
         return Some(Finding::note(t!(cause_no_swarm)));
     }
-    let spare = quorum.reachable.checked_sub(quorum.needed())?;
+    let spare = quorum.reachable.checked_sub(quorum.needed()).filter(|_| cx.world.blocking_backoffs().is_empty())?;
     let cause =
         t!(cause_quorum_holds, reachable = quorum.reachable, total = quorum.total, needed = quorum.needed(), spare);
     let finding = Finding::status(cause).fact(quorum.total.is_multiple_of(2).then(|| t!(evidence_even_managers)));

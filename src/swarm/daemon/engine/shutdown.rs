@@ -1,10 +1,11 @@
-//! The end of a task's container: waiting for its exit, and its removal when the daemon shuts down.
+//! The end of a task's container: waiting for its exit, and its removal when the swarm node is stopped.
 //!
 //! Source: swarmkit `node/node.go`, whose `Stop` makes the agent remove the containers of all its tasks.
 
 use super::{Container, ContainerState, Engine, EngineContext, EngineOutbox, PendingOperation, exit_outcome};
 use crate::swarm::agent::Outcome;
-use crate::swarm::object::{ContainerId, TaskKey};
+use crate::swarm::object::{ContainerId, Task, TaskKey};
+use std::sync::Arc;
 
 impl Engine {
     /// Marks the containers of all tasks as removed by a graceful shutdown. They may still be stopping.
@@ -13,7 +14,26 @@ impl Engine {
         self.removed_at_shutdown = self.by_task.iter().filter_map(named).collect();
     }
 
-    /// Deletes those containers once they have stopped, before the next daemon starts.
+    /// Stops and removes the containers of tasks whose agent is stopped while the daemon keeps running.
+    pub(crate) fn release_tasks<'a>(
+        &mut self,
+        tasks: impl Iterator<Item = &'a Arc<Task>>,
+        cx: &EngineContext<'_>,
+        out: &mut EngineOutbox,
+    ) {
+        self.condemn_task_containers();
+        for task in tasks {
+            match self.container_of(task.key).filter(|container| container.runs()).map(|container| container.id) {
+                Some(id) => {
+                    self.pending_removal.insert(id);
+                    self.shut_down(id, task, cx, out);
+                }
+                None => self.remove_task(task, cx, out),
+            }
+        }
+    }
+
+    /// Deletes the condemned containers once they have stopped, before the next daemon starts.
     pub(super) fn delete_condemned(&mut self, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let condemned = self.removed_at_shutdown.keys().filter_map(|task| self.by_task.get(task).copied());
         for id in condemned.collect::<Vec<_>>() {

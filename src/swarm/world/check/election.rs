@@ -22,8 +22,15 @@ pub(super) struct Mismatch {
 }
 
 impl World {
-    /// Resets the mismatch period, because a fault may have changed the quorum between two checks.
+    /// Restarts the periods of this and the liveness invariants, because a fault may have come and gone between two checks.
     pub(in crate::swarm::world) fn quorum_disturbed(&mut self) {
+        if !self.env.checks.unmet.is_empty() {
+            Arc::make_mut(&mut self.env.checks).unmet.clear();
+        }
+        self.end_mismatch();
+    }
+
+    fn end_mismatch(&mut self) {
         if self.env.checks.mismatch.is_some() {
             Arc::make_mut(&mut self.env.checks).mismatch = None;
         }
@@ -38,7 +45,7 @@ impl World {
         let detail = match (leader, reported.is_available()) {
             (Some(leader), false) => format!("{} remains the leader", leader.host.name),
             (None, true) if self.can_hold_election(&up) => "no leader is elected".to_owned(),
-            _ => return self.quorum_disturbed(),
+            _ => return self.end_mismatch(),
         };
         let members: Vec<_> = all.iter().map(|member| (member.id, member.host.boot, member.is_up())).collect();
         let (now, elections) = (self.now(), self.env.checks.raft.elections());

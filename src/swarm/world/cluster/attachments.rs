@@ -9,6 +9,7 @@
 use super::CallTimer;
 use super::call::{Call, CallKind};
 use crate::engine::Duration;
+use crate::swarm::agent::Agent;
 use crate::swarm::api::{ApiError, EndpointRequest};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::{AttachCall, ContainerState};
@@ -141,8 +142,12 @@ impl Host {
     pub(super) fn attachment_timed_out(&mut self, call: u64, env: &mut Env) {
         let Some(Call { kind: CallKind::Attach(attach), .. }) = self.calls.get(&call) else { return };
         let container = attach.container;
-        let text = "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded";
-        self.end_attach_call(|attach| attach.container == container, 500, text, env);
+        // Without a session, the request has not even reached a manager.
+        let text = match attach.endpoints.first().filter(|_| self.agent.as_ref().and_then(Agent::session).is_none()) {
+            Some(endpoint) => format!("Could not attach to network {}: context deadline exceeded", endpoint.network),
+            None => "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded".to_owned(),
+        };
+        self.end_attach_call(|attach| attach.container == container, 500, &text, env);
     }
 
     fn end_attach_call(&mut self, selects: impl Fn(&AttachCall) -> bool, status: u16, text: &str, env: &mut Env) {

@@ -50,7 +50,7 @@ pub(super) enum CallKind {
     Recover(RecoverCall),
     /// `swarm leave`.
     Leave(LeaveCall),
-    /// `swarm unlock`: waits for the manager to start.
+    /// `swarm unlock`: waits for the node to be ready.
     Unlock,
     /// A container start or network connect: waits for the container's network attachments.
     Attach(AttachCall),
@@ -259,6 +259,7 @@ impl Host {
     /// Takes the clients whose requests end when the swarm node stops. The daemon serves the others itself.
     pub(in crate::swarm) fn take_swarm_clients(&mut self) -> Vec<RequestId> {
         let mut clients = self.take_held();
+        clients.extend(self.run.blocked.drain(..).map(|(request_id, _)| request_id));
         self.calls.retain(|_, call| {
             let survives = matches!(call.kind, CallKind::Attach(_) | CallKind::PluginSearch(_));
             if !survives {

@@ -15,8 +15,8 @@ use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
-/// Time for a manager to start after it is unlocked.
-const UNLOCK_DURATION: Duration = Duration::from_millis(560);
+/// The least time that a manager takes to start after it is unlocked.
+pub(super) const UNLOCK_DURATION: Duration = Duration::from_millis(560);
 
 pub(super) const LOCKED: &str = "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it.";
 pub(super) const LOCKED_LEAVE: &str =
@@ -196,6 +196,9 @@ impl Host {
         self.close_relayed(Some(peer), env);
         self.call_refused(peer, &failure.text, env);
         self.agent_do(env, |agent, now, out| agent.reset(peer, now, out));
+        if self.role.joins_through(peer) {
+            self.raft_join_failed(&failure.text, env);
+        }
     }
 
     /// Handles a connection reset.
@@ -203,7 +206,8 @@ impl Host {
         self.renewer_disconnected(env);
     }
 
-    /// `swarm unlock`. Only a locked manager accepts a key; any other state returns its own error.
+    /// `swarm unlock`. Only a locked manager accepts a key; any other state returns its own error. The
+    /// command returns when the node is ready, which takes a leader.
     pub(super) fn swarm_unlock(&mut self, request_id: RequestId, key: &str, env: &mut Env) {
         let reject = |error: UnlockError| -> Result<(), Failure> {
             Err(ApiError::new(error.status(), error.to_string()).into())
@@ -212,10 +216,11 @@ impl Host {
             (Some(NotStarted::Locked), Some(credentials)) => match credentials.keys.unlock(key) {
                 Ok(()) => {
                     if self.may_start(true, false, env) {
-                        self.start_swarm_unlocked(env);
                         let call = self.open_call(request_id, super::call::CallKind::Unlock, env);
-                        self.schedule_call_timer(call, UNLOCK_DURATION, super::CallTimer::Finish, env);
-                        return;
+                        if env.legacy_recovery {
+                            self.schedule_call_timer(call, UNLOCK_DURATION, super::CallTimer::Finish, env);
+                        }
+                        return self.start_swarm_unlocked(env);
                     }
                     let text = match &self.not_started {
                         Some(NotStarted::Failed(text)) => text.to_string(),

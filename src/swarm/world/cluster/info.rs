@@ -70,11 +70,11 @@ impl Host {
         let mut info = SwarmInfo {
             node_id: node.id.text(),
             node_addr: self.addr.to_string(),
-            // A worker is ready from its first session until it restarts. A manager is assumed to be ready while it
-            // runs.
-            local_node_state: match self.agent.as_ref() {
-                Some(agent) if self.manager.is_none() && !agent.has_registered() => "pending".into(),
-                _ => "active".into(),
+            local_node_state: match () {
+                // The daemon never forgets that it has scheduled a restart.
+                () if self.run.restarted && !env.legacy_recovery => "error".into(),
+                () if self.run.ready || (self.manager.is_some() && env.legacy_recovery) => "active".into(),
+                () => "pending".into(),
             },
             control_available: self.manager.is_some(),
             error: String::new(),
@@ -84,9 +84,11 @@ impl Host {
             cluster: None,
             warnings: Vec::new(),
         };
-        if let Some(failure) = self.broken.as_ref().filter(|failure| failure.waits) {
-            (info.local_node_state, info.error) = ("error".into(), failure.error.to_string());
-            (info.control_available, info.remote_managers) = (false, None);
+        if let Some(failure) = self.broken.as_ref().filter(|_| !self.run.ready) {
+            info.error = failure.error.to_string();
+        }
+        if self.has_ended() {
+            (info.local_node_state, info.node_id, info.remote_managers) = ("error".into(), String::new(), None);
         }
         match cluster {
             Some(Ok(Response::Swarm(swarm))) => {

@@ -2,7 +2,8 @@
 
 use super::addresses::AddressFlags;
 use super::call::{CallKind, CallTimer};
-use super::credentials::LOCKED_LEAVE;
+use super::credentials::{LOCKED_LEAVE, UNLOCK_DURATION};
+use super::runner::NodeRun;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::raft::Stored;
@@ -11,7 +12,7 @@ use crate::swarm::ca::Credentials;
 use crate::swarm::client::RequestId;
 use crate::swarm::controlapi::{Setup, at_init, check_at_init, new_cluster, new_node};
 use crate::swarm::daemon::checks;
-use crate::swarm::manager::{Input, RaftDisk, ReplyTarget, member_context};
+use crate::swarm::manager::{RaftDisk, ReplyTarget, member_context};
 use crate::swarm::object::{Availability, Labels, NodeDescription, NodeKey, Role, token_digest};
 use crate::swarm::store::{Lineage, LineageId};
 use crate::swarm::world::event::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest};
@@ -23,6 +24,8 @@ use std::sync::Arc;
 const ALREADY_IN_SWARM: &str =
     "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
 const JOIN_TIMED_OUT: &str = "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
+const MANAGER_LEAVES: &str = "You are attempting to leave the swarm on a node that is participating as a manager. ";
+const ONLY_WAY_BACK: &str = "The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.";
 
 /// Time after which `swarm join` returns and the attempt continues in the background.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
@@ -125,8 +128,6 @@ impl Host {
         if self.may_start(true, false, env) {
             self.start_swarm_unlocked(env);
         }
-        // The first member of a cluster does not wait for an election.
-        self.manager_input(Input::Campaign, env);
     }
 
     pub(super) fn swarm_join(&mut self, request_id: RequestId, join: &SwarmJoinRequest, env: &mut Env) {
@@ -206,10 +207,7 @@ impl Host {
             Some(CallKind::Join(join)) => join.remote_addr.rsplit(':').next().unwrap_or_default(),
             _ => "2377",
         };
-        let text = format!(
-            "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing: dial tcp {}:{port}: connect: connection refused\"",
-            env.net.address(peer)
-        );
+        let text = super::dial_error(&format!("{}:{port}", env.net.address(peer)), "connection refused");
         self.join_done(number, Err(JoinError { message: text }), env);
     }
 
@@ -271,6 +269,7 @@ impl Host {
                     lineage: grant.lineage,
                     managers: grant.managers,
                 });
+                self.run = NodeRun { joined_through: remote, ..NodeRun::default() };
                 self.credentials_granted(grant.credentials, env);
                 self.start_agent(env);
                 if grant.role == Role::Manager {
@@ -290,6 +289,10 @@ impl Host {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };
         let in_background = join.in_background;
+        if in_background && join.granted && !env.legacy_recovery {
+            // Only a `swarm join` that is still waiting cleans up.
+            return self.on_swarm_failure(text.into(), env);
+        }
         self.forget_swarm(env);
         if !in_background {
             env.reply(call.request_id, Err(ApiError::new(500, text).into()));
@@ -302,6 +305,7 @@ impl Host {
         self.reset_networks(env);
         self.stop_advertising(env);
         self.setup = None;
+        self.run = NodeRun::default();
         self.broken = None;
         self.disk.unsynced_commit = None;
         self.disk.raft = None;
@@ -319,22 +323,20 @@ impl Host {
         }
     }
 
-    /// Completes a pending init or join once the agent has a session.
+    /// Completes a pending init, join or unlock once the agent has a session.
     pub fn node_is_in(&mut self, env: &mut Env) {
+        self.update_readiness();
         self.serve(env);
         let now = env.kernel.now();
         let is_manager = self.disk.node.as_ref().is_some_and(|node| node.role == Role::Manager);
-        // A manager must also be a Raft member.
-        let ready = !is_manager || self.manager.is_some();
-        let has_session = self.agent.as_ref().is_some_and(|agent| agent.manager().is_some());
-        if !ready || !has_session {
+        if !self.run.ready {
             return;
         }
         let waiting: Vec<_> = self
             .calls
             .iter()
             .filter(|(_, call)| match &call.kind {
-                CallKind::Init { .. } => true,
+                CallKind::Init { .. } | CallKind::Unlock => true,
                 CallKind::Join(join) => join.granted,
                 CallKind::Recover(recover) => recover.is_started(),
                 _ => false,
@@ -343,6 +345,7 @@ impl Host {
                 let min_duration = match call.kind {
                     CallKind::Join(_) if !is_manager => MIN_JOIN_DURATION,
                     CallKind::Init { .. } | CallKind::Join(_) => MIN_INIT_DURATION,
+                    CallKind::Unlock => UNLOCK_DURATION,
                     _ => Duration::ZERO,
                 };
                 (*number, (call.started + min_duration).max(now) - now)
@@ -365,6 +368,7 @@ impl Host {
             _ => Ok(Response::Done),
         };
         env.reply(call.request_id, response);
+        self.resume_blocked(env);
     }
 
     pub(super) fn swarm_leave(&mut self, request_id: RequestId, force: bool, env: &mut Env) {
@@ -381,6 +385,10 @@ impl Host {
         }
         if self.is_locked() && !force {
             return env.reply(request_id, Err(ApiError::new(503, LOCKED_LEAVE).into()));
+        }
+        if self.role.is_joining() && !force {
+            let text = format!("{MANAGER_LEAVES}Doing so may lose the consensus of your cluster. {ONLY_WAY_BACK}");
+            return env.reply(request_id, Err(ApiError::new(503, text).into()));
         }
         if self.manager.is_some() && !force {
             let call = self.open_call(request_id, CallKind::Leave(LeaveCall { refusing: true }), env);
@@ -419,8 +427,7 @@ impl Host {
             return;
         }
         let Some(call) = self.calls.remove(&number) else { return };
-        let mut text =
-            "You are attempting to leave the swarm on a node that is participating as a manager. ".to_owned();
+        let mut text = MANAGER_LEAVES.to_owned();
         let managers = nodes.into_iter().flatten().filter_map(|node| node.manager_status.as_ref());
         let (mut reachable, mut unreachable) = (0i64, 0i64);
         for manager in managers {
@@ -436,7 +443,7 @@ impl Host {
                     reachable + unreachable
                 );
             }
-            text += "The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.";
+            text += ONLY_WAY_BACK;
         }
         env.reply(call.request_id, Err(ApiError::new(503, text.trim_end()).into()));
     }

@@ -10,12 +10,14 @@
 use super::addresses::AddressFlags;
 use super::call::CallKind;
 use super::role::{RoleTimer, STARTUP_TIMEOUT};
+use super::runner::NodeRun;
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::net::HostState;
 use crate::swarm::api::{ApiError, SwarmInitRequest};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::checks;
-use crate::swarm::manager::{Input, member_context};
+use crate::swarm::manager::{Peer, member_context};
 use crate::swarm::object::Role;
 use crate::swarm::store::LineageId;
 use crate::swarm::world::event::Event;
@@ -24,10 +26,12 @@ use crate::swarm::world::{Env, Host};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Time to stop the old node and start the new one.
+/// The least time to stop the old node and start the new one. The most is twice this.
 const RESTART_DURATION: Duration = Duration::from_millis(700);
-/// Additional time if containers are running: their grace period.
-const CONTAINER_STOP_DURATION: Duration = Duration::from_secs(10);
+/// How long the old manager's server waits for a frozen peer to acknowledge that its connection is closing.
+const GOAWAY_TIMEOUT: Duration = Duration::from_secs(6);
+/// The additional time that models before 1.5 took if containers were running.
+const LEGACY_STOP_DURATION: Duration = Duration::from_secs(10);
 
 /// A `--force-new-cluster` in progress.
 #[derive(Clone, Debug)]
@@ -44,7 +48,7 @@ impl RecoverCall {
 }
 
 impl Host {
-    /// First phase: stops the swarm node.
+    /// First phase: stops the swarm node, whose agent stops and removes the containers of all its tasks.
     pub(super) fn recover(&mut self, request_id: RequestId, init: &SwarmInitRequest, env: &mut Env) {
         if self.manager.is_none() {
             let text = if self.role.is_joining() { super::MANAGER_NOT_READY } else { super::NOT_A_MANAGER };
@@ -65,14 +69,35 @@ impl Host {
         if self.addr != old_addr {
             env.assume(t!(assume_workers_follow, host = self.name, address = old_addr));
         }
-        let has_containers = self.engine.containers.values().any(|container| container.runs());
+        let is_frozen = |(_, peer): (_, &Peer)| env.net.host(peer.host) == HostState::Paused;
+        let has_frozen_peer = self.manager.as_ref().is_some_and(|manager| manager.peers.iter().any(is_frozen));
         self.leader_stop(env);
         self.close_relayed(None, env);
         self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
+        (self.run, self.broken) = (NodeRun::default(), None);
+        let stop_duration = if env.legacy_recovery {
+            let has_containers = self.engine.containers.values().any(|container| container.runs());
+            if has_containers { LEGACY_STOP_DURATION } else { Duration::ZERO }
+        } else {
+            self.release_tasks(env);
+            let jitter =
+                env.seed.key("swarm.restart", &(&*self.name, self.boot)).below(0, RESTART_DURATION.as_nanos() as u64);
+            Duration::from_nanos(jitter as i64) + if has_frozen_peer { GOAWAY_TIMEOUT } else { Duration::ZERO }
+        };
         let call = RecoverCall { init: Arc::new(init.clone()), started: false };
         let call = self.open_call(request_id, CallKind::Recover(call), env);
-        let duration = RESTART_DURATION + if has_containers { CONTAINER_STOP_DURATION } else { Duration::ZERO };
+        let duration = RESTART_DURATION + stop_duration;
         env.kernel.schedule_in(self.clock.timer(duration), Event::Role(self.id, self.boot, RoleTimer::Recover(call)));
+    }
+
+    /// Drops the tasks of the stopped agent. The new node does not wait for their containers to stop.
+    fn release_tasks(&mut self, env: &mut Env) {
+        let tasks = std::mem::take(&mut self.disk.tasks);
+        let cause = env.kernel.origin().landmark;
+        self.engine_do(env, |engine, cx, out| {
+            cx.asked = Some(cause);
+            engine.release_tasks(tasks.values().map(|task| task.task()), cx, out);
+        });
     }
 
     /// Second phase: rewrites the log and starts the node as the only member.
@@ -94,7 +119,6 @@ impl Host {
         // The node was already unlocked. An expired certificate is accepted and renewed immediately.
         if self.may_start(true, true, env) {
             self.start_swarm_unlocked(env);
-            self.manager_input(Input::Campaign, env);
         }
     }
 

@@ -9,18 +9,12 @@ use crate::net::HostId;
 use crate::raft::Stored;
 use crate::swarm::api::{ApiError, Code};
 use crate::swarm::client::RequestId;
-use crate::swarm::manager::RaftDisk;
+use crate::swarm::manager::{RAFT_JOIN_TIMEOUT, RaftDisk};
 use crate::swarm::object::Role;
 use crate::swarm::world::event::{Body, Event, MemberGrant};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host};
 
-/// The timeout of a request to join Raft.
-const RAFT_JOIN_TIMEOUT: Duration = Duration::from_secs(25);
-/// The initial backoff after a manager fails to start. It doubles with each failure.
-const INITIAL_BACKOFF: Duration = Duration::from_millis(200);
-/// The maximum backoff.
-const MAX_BACKOFF: Duration = Duration::from_secs(30);
 /// A removed manager waits this long, twice, for a worker certificate.
 const ROLE_WAIT: Duration = Duration::from_secs(16);
 /// The time to stop a manager that still has open streams.
@@ -33,7 +27,7 @@ pub(super) const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 /// A timer of a role change. The numbers identify stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RoleTimer {
-    /// Retry joining Raft.
+    /// Unused; kept for compatibility. A node whose Raft join fails is restarted.
     Join(u64),
     /// The request to join Raft has timed out.
     JoinTimeout(u64),
@@ -49,13 +43,21 @@ pub enum RoleTimer {
     Recover(u64),
 }
 
+/// A request to join Raft.
+#[derive(Clone, Copy, Debug)]
+struct RaftJoin {
+    number: u64,
+    remote: Option<HostId>,
+    /// Whether the request times out early, because there is no route to the manager.
+    no_route: bool,
+}
+
 /// The state of a role change in progress. It is lost when the daemon exits.
 #[derive(Clone, Debug, Default)]
 pub struct RoleChange {
     /// The desired role, while the certificate has another.
     expected: Option<Role>,
-    /// While joining Raft: the number of the current attempt, and the count of failures.
-    joining: Option<(u64, u32)>,
+    joining: Option<RaftJoin>,
     /// The node has been promoted, but its manager's socket does not exist yet.
     preparing: bool,
     /// After removal from Raft: how many waits for a worker certificate have elapsed.
@@ -69,6 +71,10 @@ impl RoleChange {
     /// Whether the node has a manager certificate but has yet to join Raft.
     pub fn is_joining(&self) -> bool {
         self.joining.is_some()
+    }
+
+    pub(super) fn joins_through(&self, manager: HostId) -> bool {
+        self.joining.is_some_and(|join| join.remote == Some(manager))
     }
 
     /// Whether the manager is starting and does not serve requests yet.
@@ -109,12 +115,15 @@ impl Host {
     /// Handles a timer.
     pub fn role_alarm(&mut self, timer: RoleTimer, env: &mut Env) {
         match timer {
-            RoleTimer::Join(number) if self.role.joining.is_some_and(|(attempt, _)| attempt == number) => {
-                self.try_raft_join(None, env);
-            }
-            RoleTimer::JoinTimeout(number) if self.role.joining.is_some_and(|(attempt, _)| attempt == number) => {
-                self.raft_join_failed("rpc error: code = DeadlineExceeded desc = context deadline exceeded", env);
-            }
+            RoleTimer::JoinTimeout(number) => match self.role.joining.filter(|join| join.number == number) {
+                Some(RaftJoin { remote: Some(remote), no_route: true, .. }) => {
+                    self.raft_join_failed(&dial_error(&env.swarm_addr(remote), "no route to host"), env);
+                }
+                Some(_) => {
+                    self.raft_join_failed("rpc error: code = DeadlineExceeded desc = context deadline exceeded", env);
+                }
+                None => {}
+            },
             RoleTimer::RoleWait(waits) if self.role.waits == Some(waits) => self.role_wait_over(waits, env),
             RoleTimer::Stopped => self.manager_stopped(env),
             RoleTimer::Serve => self.serve(env),
@@ -128,17 +137,11 @@ impl Host {
         }
     }
 
-    /// Returns the local manager, or else one that the agent knows.
-    fn pick_manager(&mut self) -> Option<HostId> {
-        if self.manager.is_some() {
-            return Some(self.id);
-        }
-        let self_id = self.id;
-        let chosen = self.agent.as_mut().and_then(|agent| agent.manager().or_else(|| agent.choose_manager()));
-        chosen.filter(|host| *host != self_id).or_else(|| {
-            let node = self.disk.node.as_ref()?;
-            node.managers.iter().map(|(_, host)| *host).find(|host| *host != self_id)
-        })
+    /// Chooses the manager to ask for a Raft membership. It need not be alive.
+    fn pick_manager(&mut self, env: &Env) -> Option<HostId> {
+        let agent = self.agent.as_mut()?;
+        let preferred = if env.legacy_recovery { agent.manager() } else { self.run.joined_through };
+        preferred.filter(|host| *host != self.id).or_else(|| agent.choose_other_manager(self.id))
     }
 
     /// Handles a new certificate for a different role.
@@ -153,6 +156,7 @@ impl Host {
                 // A manager that was offline when it was demoted learns of it only now (`runManager` in node/node.go).
                 self.manager_removed(env);
                 (self.role.joining, self.role.waits) = (None, None);
+                self.node_is_in(env);
             }
             Role::Manager => {}
         }
@@ -160,21 +164,14 @@ impl Host {
 
     /// Starts to join Raft, through `remote` if it is given.
     pub fn member_join(&mut self, remote: Option<HostId>, env: &mut Env) {
-        self.role.joining = Some((0, 0));
-        self.try_raft_join(remote, env);
-    }
-
-    fn try_raft_join(&mut self, remote: Option<HostId>, env: &mut Env) {
-        let Some((_, failures)) = self.role.joining else { return };
-        let (self_id, boot) = (self.id, self.boot);
+        let (self_id, boot, now) = (self.id, self.boot, env.kernel.now());
         // The number is unique in the world, so a response to an earlier process cannot match it.
         let number = env.next_call();
-        self.role.joining = Some((number, failures));
-        env.kernel.schedule_in(
-            self.clock.timer(RAFT_JOIN_TIMEOUT),
-            Event::Role(self_id, boot, RoleTimer::JoinTimeout(number)),
-        );
-        let remote = remote.or_else(|| self.pick_manager());
+        let remote = remote.or_else(|| self.pick_manager(env));
+        let no_route = remote.and_then(|remote| env.no_route_at(self_id, remote, now));
+        self.role.joining = Some(RaftJoin { number, remote, no_route: no_route.is_some() });
+        let deadline = no_route.unwrap_or(now + self.clock.timer(RAFT_JOIN_TIMEOUT));
+        env.kernel.schedule(deadline, Event::Role(self_id, boot, RoleTimer::JoinTimeout(number)));
         let (Some(remote), Some(node)) = (remote, &self.disk.node) else { return };
         let body = Body::MemberJoin { number, host: self_id, node: node.node, id: node.id, via: None };
         env.send(self_id, boot, remote, None, body);
@@ -182,7 +179,7 @@ impl Host {
 
     /// Handles the response to a request to join Raft.
     pub fn member_joined(&mut self, number: u64, result: Result<MemberGrant, String>, env: &mut Env) {
-        if self.role.joining.is_none_or(|(attempt, _)| attempt != number) {
+        if self.role.joining.is_none_or(|join| join.number != number) {
             return;
         }
         match result {
@@ -210,18 +207,24 @@ impl Host {
         }
     }
 
-    fn raft_join_failed(&mut self, text: &str, env: &mut Env) {
+    /// Fails the request to join Raft if its connection was refused or reset.
+    pub(in crate::swarm::world) fn raft_join_reset(&mut self, peer: HostId, refused: bool, env: &mut Env) {
+        if self.role.joins_through(peer) {
+            let closed = || "rpc error: code = Unavailable desc = error reading from server: EOF".to_owned();
+            let text = if refused { dial_error(&env.swarm_addr(peer), "connection refused") } else { closed() };
+            self.raft_join_failed(&text, env);
+        }
+    }
+
+    /// A manager asks only once, so a failure stops the whole swarm node.
+    pub(super) fn raft_join_failed(&mut self, text: &str, env: &mut Env) {
+        let error = format!("manager stopped: can't initialize raft node: {text}");
         let waiting =
             self.calls.iter().find(|(_, call)| matches!(&call.kind, CallKind::Join(join) if join.is_granted()));
-        if let Some((&number, _)) = waiting {
-            // A failure during `swarm join` is not retried, and the host leaves the swarm.
-            return self.join_failed(number, &format!("manager stopped: can't initialize raft node: {text}"), env);
+        match waiting {
+            Some((&number, _)) => self.join_failed(number, &error, env),
+            None => self.on_swarm_failure(error.into(), env),
         }
-        let Some((number, failures)) = &mut self.role.joining else { return };
-        let backoff = (INITIAL_BACKOFF.as_nanos() << (*failures).min(10)).min(MAX_BACKOFF.as_nanos());
-        *failures += 1;
-        let timer = RoleTimer::Join(*number);
-        env.kernel.schedule_in(self.clock.timer(Duration::from_nanos(backoff)), Event::Role(self.id, self.boot, timer));
     }
 
     /// Stops a manager that was removed from Raft and deletes its Raft state. The node continues as a worker once it
@@ -302,4 +305,11 @@ impl Host {
     pub(super) fn take_held(&mut self) -> Vec<RequestId> {
         std::mem::take(&mut self.role.held)
     }
+}
+
+/// gRPC's error for a connection attempt that failed for this reason.
+pub(in crate::swarm::world) fn dial_error(address: &str, reason: &str) -> String {
+    format!(
+        "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing: dial tcp {address}: connect: {reason}\""
+    )
 }

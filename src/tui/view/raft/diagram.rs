@@ -172,11 +172,18 @@ impl<'a> Diagram<'a> {
             let latest = chronicle.elections.iter().rfind(|election| election.at <= world.now());
             latest.is_some_and(|election| election.host == sender.host.id && world.now() - election.at < VOTES_SHOWN)
         };
+        let backoff = |sender: &MemberRow<'_>| {
+            let mut waits = world.tcp_backoffs().into_iter();
+            waits.find(|wait| wait.involves(sender.host.id) && wait.involves(member.host.id)).map(|wait| wait.seconds)
+        };
         let (symbol, text, style) = match sender {
             None => no_heartbeat,
             Some(sender) if sender.name == member.name => return None,
             Some(sender) if !world.raft_connected(sender.host.id, member.host.id) => {
                 (glyphs.down, t!(ui_link_down), StyleRole::Bad)
+            }
+            Some(sender) if backoff(sender).is_some() => {
+                ("?", t!(ui_tcp_retry, seconds = backoff(sender)?), StyleRole::Waiting)
             }
             Some(sender) if sender.role() == Some(Role::Candidate) => {
                 match sender.manager()?.raft.votes().iter().find(|(voter, _)| *voter == member.id()) {

@@ -1,0 +1,51 @@
+//! What a TCP client experiences on its way to a server.
+//!
+//! All hosts share one link layer. A host that has disappeared stops answering ARP, so once the others' cached entries
+//! expire, their kernels report "no route to host". A partition or a firewall drops packets without any error.
+//!
+//! Source: raft-and-security.md §1.9.
+
+use super::{EPHEMERAL, HostId, HostState, Net};
+use crate::engine::{Duration, Time};
+
+/// The shortest time until a neighbour entry fails. Six recorded entries lasted from 17 to 59 s.
+const MIN_NEIGHBOUR_LIFETIME: Duration = Duration::from_secs(15);
+const NEIGHBOUR_LIFETIME_SPREAD: Duration = Duration::from_secs(45);
+/// How long a connection attempt waits for ARP before it fails with "no route to host".
+pub(crate) const ARP_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The state of the network between a client and a server, in both directions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Path {
+    Open,
+    /// Requests or their acknowledgements are dropped.
+    Drops,
+    /// The server's host has disappeared. Packets are dropped until this time, and unroutable afterwards.
+    NoRoute(Time),
+}
+
+impl Path {
+    pub(crate) fn is_unroutable(self, now: Time) -> bool {
+        matches!(self, Self::NoRoute(from) if from <= now)
+    }
+}
+
+impl Net {
+    /// Notes which hosts have disappeared or returned. Must be called after every such change.
+    pub(crate) fn update_neighbours(&mut self, now: Time) {
+        let gone = |host: &HostId| self.host(*host) == HostState::Off || self.interface(*host).is_offline();
+        let since = |host| (host, self.vanished.get(&host).copied().unwrap_or(now));
+        self.vanished = (0..self.len()).map(|index| HostId(index as u16)).filter(gone).map(since).collect();
+    }
+
+    /// The path from `client` to `port` on `server`.
+    pub(crate) fn path(&self, client: HostId, server: HostId, port: u16) -> Path {
+        if let Some(since) = self.vanished.get(&server) {
+            let key = self.seed.key("neighbour", &(client, server, since.nanos()));
+            let spread = Duration::from_nanos(key.below(0, NEIGHBOUR_LIFETIME_SPREAD.as_nanos() as u64) as i64);
+            return Path::NoRoute(*since + MIN_NEIGHBOUR_LIFETIME + spread);
+        }
+        let passes = self.passable(client, server, port) && self.passable(server, client, EPHEMERAL);
+        if passes && self.link(client, server).loss_per_million < 1_000_000 { Path::Open } else { Path::Drops }
+    }
+}
