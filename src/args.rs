@@ -4,12 +4,14 @@ mod cluster;
 mod compare;
 mod drill;
 mod incident;
+mod saved;
 mod serve;
 
 pub use cluster::ClusterArgs;
 pub use compare::CompareArgs;
 pub use drill::DrillArgs;
 pub use incident::IncidentArgs;
+pub use saved::SavedArgs;
 pub use serve::{CtlArgs, ServeArgs};
 
 use crate::engine::Duration;
@@ -118,6 +120,8 @@ pub struct LearnArgs {
     /// Record the lesson to a file that you can submit for grading.
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,
+    #[command(flatten)]
+    pub saved: SavedArgs,
 }
 
 /// Arguments of `present`.
@@ -230,7 +234,7 @@ fn parse_locale(text: &str) -> Result<Locale, String> {
 }
 
 /// Changes to a scenario for one command.
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub struct OverrideArgs {
     /// Override a key of the scenario, such as cluster.workers=5; can be repeated.
     #[arg(long, value_name = "KEY=VALUE")]
@@ -341,10 +345,14 @@ pub struct MergeArgs {
 }
 
 /// Arguments of `play`.
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub struct PlayArgs {
     /// Scenario (.toml) or recording.
-    pub file: PathBuf,
+    #[arg(required_unless_present = "list")]
+    pub file: Option<PathBuf>,
+    /// List the recordings of your saved labs, newest first.
+    #[arg(long, conflicts_with = "file")]
+    pub list: bool,
     /// Override the scenario's random seed.
     #[arg(long)]
     pub seed: Option<u64>,

@@ -12,11 +12,14 @@ mod running;
 use crate::embedded::Embedded;
 use crate::i18n::Locale;
 use crate::lesson::Claim;
+use crate::store::{Autosave, LocalStorage, Store};
 use content::list_scenarios;
 use courses::Courses;
-use protocol::{Problem, Request};
+use open::Opener;
+use protocol::{Problem, Request, Storage};
 use running::Running;
 use serde_json::{Value, json};
+use std::rc::Rc;
 
 /// Reports whether a drill is verifying fixes, how many runs of its current batch are done, and their total.
 type Progress = fn(bool, usize, usize);
@@ -32,8 +35,8 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// `files` are the built-in lessons and scenarios, by their paths in the repository. `now` reads a monotonic clock in
-    /// milliseconds. `progress` is called during a drill with whether it is verifying fixes, the runs done and their total.
+    /// `files` are the built-in lessons and scenarios, by their paths in the repository. `now` gives milliseconds since
+    /// the Unix epoch. `progress` is called during a drill with whether it is verifying fixes, the runs done and their total.
     pub fn new(files: Vec<(String, &'static str)>, now: fn() -> f64, progress: fn(bool, usize, usize)) -> Self {
         let embedded = Embedded::new(files);
         let courses = Courses::new(embedded.sources("lessons"));
@@ -58,18 +61,26 @@ impl Browser {
                 "lessons": self.courses.list(self.locale),
                 "scenarios": list_scenarios(&self.embedded),
             }),
-            Request::Open { target, history } => {
-                let (lab, warnings) = open::lab(target, history, &self.embedded, &self.courses, self.locale)?;
+            Request::Open { target, history, storage: Storage { items, random, title } } => {
+                let storage = Rc::new(LocalStorage::new(items, random, self.now));
+                let store = Store::new(Ok(storage.clone()), None);
+                let opener = Opener { embedded: &self.embedded, courses: &self.courses, store, locale: self.locale };
+                let (lab, mut autosave, warnings) = opener.lab(target, history)?;
+                if autosave.entry_name().is_none() {
+                    autosave.details.title = title;
+                }
+                let saved = autosave.entry_name().map(str::to_owned);
                 let recording = lab.timeline().recording();
                 let lesson = lab.lesson().and(Claim::of(&recording)).map(|(_, claim)| {
                     let next = self.courses.find(&claim.id, self.locale).and_then(|found| found.next);
                     json!({ "id": claim.id, "student": claim.student(&recording), "next": next })
                 });
                 let needs_terminal = lab.needs_terminal();
-                self.running = Some(Running::new(lab, self.now));
-                json!({ "lesson": lesson, "warnings": warnings, "needsTerminal": needs_terminal })
+                self.running = Some(Running::new(lab, autosave, storage, self.now));
+                json!({ "lesson": lesson, "warnings": warnings, "needsTerminal": needs_terminal, "saved": saved })
             }
             Request::Input(input) => self.running()?.handle(input)?,
+            Request::Checkpoint => self.running()?.save(Autosave::checkpoint),
             Request::Snapshot => self.running()?.snapshot(),
             Request::Menu(subject) => json!(self.running()?.lab.diagram_menu(&subject)),
             Request::Drill(request) => drill::run(request, self.progress)?,

@@ -3,8 +3,7 @@
 /// Prints text that contains our own terminal escape sequences. Unlike `print!`, it tolerates a closed pipe (`| head`).
 macro_rules! out_styled {
     ($($text:tt)*) => {{
-        use std::io::Write as _;
-        $crate::command::exit_on_write_error(std::io::stdout().write_all($crate::command::github::escape_workflow_commands(&format!($($text)*)).as_bytes()));
+        $crate::command::stdout::write($crate::command::github::escape_workflow_commands(&format!($($text)*)).as_bytes());
     }};
 }
 /// Prints with control characters escaped, because names and labels may come from someone else's file.
@@ -34,20 +33,8 @@ fn printable(text: &str) -> String {
     text.split('\t').map(crate::report::escaped).collect::<Vec<_>>().join("\t")
 }
 
-/// Exits if output could not be written, for example on a full disk. A closed pipe (`| head`) is not an error.
-fn exit_on_write_error(result: std::io::Result<()>) {
-    match result {
-        Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
-            errln!("swarmlab: cannot write the output: {error}");
-            std::process::exit(2);
-        }
-        _ => {}
-    }
-}
-
 mod artifacts;
 mod author;
-mod autosave;
 mod check;
 mod compare;
 mod docs;
@@ -58,21 +45,27 @@ mod input;
 mod learn;
 mod lesson;
 mod man;
+mod menu;
 mod merge;
 mod new;
 mod output;
 mod play;
 mod results;
 mod run;
+mod saving;
 mod scenarios;
+mod screen;
 mod serve;
 mod shell;
+mod shot;
+mod stdout;
 mod sweep;
 mod why;
 mod workers;
 
 use crate::args::{Cli, Command};
 use crate::embedded::Embedded;
+use crate::i18n::Locale;
 use clap::{CommandFactory, Parser};
 use input::read_text;
 use output::write;
@@ -92,8 +85,20 @@ fn embedded() -> &'static Embedded {
 /// `files` are the built-in manual, lessons and scenarios, by their paths in the repository, such as `docs/ci.md`.
 pub fn command_line(files: Vec<(String, &'static str)>) -> ExitCode {
     EMBEDDED.get_or_init(|| Embedded::new(files));
-    let cli = Cli::parse();
-    let status = match cli.command {
+    let status = match Cli::try_parse() {
+        Ok(cli) => dispatch(cli),
+        Err(error) if error.use_stderr() => error.exit(),
+        // `--help` or `--version`.
+        Err(text) => {
+            stdout::check(text.print());
+            0
+        }
+    };
+    ExitCode::from(stdout::finish(status))
+}
+
+fn dispatch(cli: Cli) -> u8 {
+    match cli.command {
         Some(Command::Run(args)) => run::run(&args),
         Some(Command::Sweep(args)) => sweep::sweep(&args),
         Some(Command::Drill(args)) => drill::drill(&args),
@@ -111,21 +116,30 @@ pub fn command_line(files: Vec<(String, &'static str)>) -> ExitCode {
         Some(Command::Serve(args)) => serve::serve(&args),
         Some(Command::Ctl(args)) => serve::ctl::ctl(&args),
         Some(Command::Completions { shell }) => {
-            clap_complete::generate(shell, &mut Cli::command(), "swarmlab", &mut std::io::stdout());
+            // The generator panics if a write fails.
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Cli::command(), "swarmlab", &mut script);
+            stdout::write(&script);
             0
         }
         Some(Command::Docs { page }) => docs::docs(page.as_deref()),
         Some(Command::Check { paths }) => check::check(&paths),
         Some(Command::Play(args)) => play::play(&args),
-        Some(Command::Shot(args)) => play::shot(&args),
+        Some(Command::Shot(args)) => shot::shot(&args),
         None if cli.plain => play::plain(),
-        None if play::is_tui_available() => play::welcome(),
+        None if screen::is_available() => menu::welcome(),
         None => {
             let _ = Cli::command().print_help();
             2
         }
-    };
-    ExitCode::from(status)
+    }
+}
+
+/// The requested locale, or else the one that the environment selects.
+fn locale(requested: Option<Locale>) -> Locale {
+    let names = ["SWARMLAB_LANG", "LC_ALL", "LC_MESSAGES", "LANG"];
+    let from_environment = || names.iter().filter_map(std::env::var_os).find(|value| !value.is_empty());
+    requested.or_else(|| Locale::find(&from_environment()?.to_string_lossy())).unwrap_or_default()
 }
 
 /// Whether the terminal cannot move its cursor. Windows consoles can, although they do not set `TERM`.

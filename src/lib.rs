@@ -50,6 +50,7 @@ pub mod report;
 pub mod scenario;
 pub mod session;
 mod shell;
+mod store;
 pub mod swarm;
 pub mod tui;
 mod wrap;

@@ -16,6 +16,7 @@
 //! - `lab` dispatches keys to `travel` (time), `selection` (selection) and `typing` (commands). `console` is the line
 //!   editor and output buffer, and `scrollback` lays that output out. `pager` shows long output from its start.
 //! - `editor`: the pane behind `nano`. `captions`: a scenario's description and steps. `search`: text matching.
+//!   `saving`: the autosave's warning and notices.
 //! - `scheduling`: the scores and the rerun that the Scheduler view shows. `policy_picker`: the dialog that starts a rerun.
 //! - `diagram`: the same state as data, for the web page's diagram, timeline and menus.
 //!   `panes`: the console, the lesson and the editor as data, for the rest of that page.
@@ -52,6 +53,7 @@ mod prompt;
 mod quorum;
 mod restriction;
 mod sandbox;
+mod saving;
 mod scheduling;
 mod scrollback;
 mod search;
@@ -76,4 +78,6 @@ pub use diagram::{DiagramInput, DiagramSubject};
 pub use lab::{Lab, TerminalAction};
 pub use panes::PaneInput;
 pub use sandbox::Sandbox;
+#[cfg(feature = "native")]
+pub(crate) use welcome::SavedItem;
 pub use welcome::{Choice, MenuEntries, MenuItem, Welcome};

@@ -1,6 +1,6 @@
 //! The arguments of `swarmlab incident`.
 
-use super::{parse_jobs, parse_locale};
+use super::{SavedArgs, parse_jobs, parse_locale};
 use crate::i18n::Locale;
 use crate::lesson::incident::MAX_LEVEL;
 use crate::scenario::sweep::Seeds;
@@ -36,6 +36,8 @@ pub struct IncidentArgs {
     /// Record the incident to a file that you can submit for grading.
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,
+    #[command(flatten)]
+    pub saved: SavedArgs,
     /// The course whose `incidents` folder adds causes [default: ./lessons].
     #[arg(long, value_name = "DIR")]
     pub course: Option<PathBuf>,
@@ -44,7 +46,7 @@ pub struct IncidentArgs {
         long,
         value_name = "A..B",
         value_parser = Seeds::parse,
-        conflicts_with_all = ["seed", "student", "plain", "anew", "record", "lang"]
+        conflicts_with_all = ["seed", "student", "plain", "anew", "record", "lang", "list", "attempt", "export"]
     )]
     pub verify: Option<Seeds>,
     /// Number of parallel simulations for --verify [default: number of CPU cores].

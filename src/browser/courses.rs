@@ -4,7 +4,7 @@
 use super::protocol::Problem;
 use crate::i18n::Locale;
 use crate::lesson::incident::Catalogue;
-use crate::lesson::{Entry, FileErrors, Lesson, Sources, TranslatedCourse, Words};
+use crate::lesson::{Entry, FileErrors, Lesson, Points, Sources, TranslatedCourse, Words};
 use serde_json::{Value, json};
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -47,6 +47,7 @@ pub struct Found<'a> {
     pub lesson: &'a Arc<Lesson>,
     pub words: &'a Arc<Words>,
     pub number: usize,
+    pub points: Points,
     pub next: Option<&'a str>,
 }
 
@@ -95,7 +96,7 @@ impl Courses {
         let (entry, later) = parsed.lessons[index..].split_first()?;
         let next = later.iter().find(|next| course.file(next, "lesson").is_some()).map(|next| next.id.as_str());
         let (lesson, words) = (entry.lesson.as_ref()?, parsed.words(entry, locale)?);
-        Some(Found { sources: &course.sources, entry, lesson, words, number: index + 1, next })
+        Some(Found { sources: &course.sources, entry, lesson, words, number: index + 1, points: parsed.points, next })
     }
 
     /// The lessons that the start page lists.

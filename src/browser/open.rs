@@ -12,6 +12,7 @@ use crate::lesson::{Attempt, Claim, LessonPresenter};
 use crate::scenario::Plan;
 use crate::scenario::run::Options;
 use crate::session::{Recording, Timeline};
+use crate::store::{Autosave, Entry, Opened, Store, Wanted};
 use crate::tui::config::Config;
 use crate::tui::keymap::Action;
 use crate::tui::messages::Messages;
@@ -21,70 +22,110 @@ use crate::tui::{Lab, Sandbox};
 /// A timeline, its lesson, and warnings for the user.
 type Loaded = (Timeline, Option<LessonPresenter>, Vec<Problem>);
 
-/// Returns the lab and warnings for the user.
-pub fn lab(
-    target: Target,
-    history: Vec<String>,
-    embedded: &Embedded,
-    courses: &Courses,
-    locale: Locale,
-) -> Result<(Lab, Vec<Problem>), Problem> {
-    let Target { source, seed, at, view } = target;
-    let mut at = at.map(|at| Duration::parse(&at)).transpose().map_err(|error| Problem::new("bad_time", error))?;
-    let policies = matches!(source, Source::Policies);
-    let mut scenario = None;
-    let (mut timeline, teller, warnings) = match source {
-        Source::Lesson { name, student, random } => {
-            let (seed, student) = (parse_seed(seed)?, student.as_deref());
-            let seed = |id: &str| seed.or_else(|| Some(personal_seed(student?, id)));
-            if let Some(request) = incident::Request::parse(&name) {
-                let seed = seed(&name).unwrap_or(random.into());
-                let exercise = Exercise::start(&courses.incidents()?, &request, seed, student, Some(80), locale);
-                with_incident(exercise.map_err(|error| Problem::new("bad_incident", error))?)
-            } else {
-                let found = courses.find(&name, locale).ok_or_else(|| Problem::new("unknown_lesson", name))?;
-                let attempt = Attempt::start(found.lesson, seed(&found.lesson.id), student, Some(80));
-                with_lesson(attempt.map_err(|error| Problem::new("bad_course", error))?, &found, locale)
+/// What opening a lab needs.
+pub struct Opener<'a> {
+    pub embedded: &'a Embedded,
+    pub courses: &'a Courses,
+    pub store: Store,
+    pub locale: Locale,
+}
+
+impl Opener<'_> {
+    /// Returns the lab, its autosave, and warnings for the user.
+    pub fn lab(&self, target: Target, history: Vec<String>) -> Result<(Lab, Autosave, Vec<Problem>), Problem> {
+        let Self { embedded, courses, store, locale } = self;
+        let Target { source, seed, at, view } = target;
+        let mut at = at.map(|at| Duration::parse(&at)).transpose().map_err(|error| Problem::new("bad_time", error))?;
+        let policies = matches!(source, Source::Policies);
+        let mut scenario = None;
+        let new = |sandbox: Sandbox| ((sandbox.start(), None, Vec::new()), store.open_lab(None));
+        let ((mut timeline, mut teller, warnings), mut autosave) = match source {
+            Source::Lesson { name, student, random, resume } => {
+                self.attempt(&name, student.as_deref(), parse_seed(seed)?, random, resume)?
+            }
+            Source::Scenario { name, files } => {
+                at.get_or_insert(Duration::ZERO);
+                let plan = scenario.insert(content::scenario(&name, files, embedded)?);
+                (replay(&run(plan, seed)?, courses, *locale)?, store.open_lab(None))
+            }
+            _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),
+            Source::Sandbox => new(Sandbox::Swarm),
+            Source::Machines => new(Sandbox::Machines),
+            Source::Policies => new(Sandbox::Zones),
+            Source::Recording(text) => self.recording(&text, None)?,
+            Source::Saved(id) => {
+                let entry = store.entry(&id).ok_or_else(|| Problem::new("unknown_lab", ""))?;
+                self.recording(&entry.text, Some(&entry))?
+            }
+        };
+        let lesson = teller.as_ref().and_then(|teller| courses.find(&teller.guide.flow.lesson.id, *locale));
+        autosave.points = lesson.map(|found| found.points).unwrap_or_default();
+        autosave.reopen(&mut timeline, teller.as_mut());
+        if let Some(at) = at {
+            let end = timeline.now() - Time::ZERO;
+            if at.is_negative() || at > end {
+                return Err(Problem::new("time_out_of_range", format!("0s … {end}")));
+            }
+            timeline.seek(Time::ZERO + at).map_err(|error| Problem::new("bad_recording", error.render(*locale)))?;
+        }
+        let mut lab = Lab::new(timeline, Config { words: Messages::for_locale(*locale), ..Config::default() }, history);
+        if let Some(teller) = teller {
+            lab.watch(teller);
+        }
+        if let Some(plan) = &scenario {
+            lab.narrate(plan);
+        }
+        if policies {
+            lab.start_policy_lab();
+        }
+        if let Some(view) = view.filter(|view| *view != lab.view()) {
+            VIEWS.get(view).ok_or_else(|| Problem::new("bad_link", format!("view=1 … {}", VIEWS.len())))?;
+            lab.act(Action::View(view));
+            if !lab.timeline().is_past() {
+                lab.act(Action::Prompt);
             }
         }
-        Source::Scenario { name, files } => {
-            at.get_or_insert(Duration::ZERO);
-            let plan = scenario.insert(content::scenario(&name, files, embedded)?);
-            replay(&run(plan, seed)?, courses, locale)?
-        }
-        _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),
-        Source::Sandbox => (Sandbox::Swarm.start(), None, Vec::new()),
-        Source::Machines => (Sandbox::Machines.start(), None, Vec::new()),
-        Source::Policies => (Sandbox::Zones.start(), None, Vec::new()),
-        Source::Recording(text) => {
-            replay(&Recording::parse(&text).map_err(|error| Problem::new("bad_recording", error))?, courses, locale)?
-        }
-    };
-    if let Some(at) = at {
-        let end = timeline.now() - Time::ZERO;
-        if at.is_negative() || at > end {
-            return Err(Problem::new("time_out_of_range", format!("0s … {end}")));
-        }
-        timeline.seek(Time::ZERO + at).map_err(|error| Problem::new("bad_recording", error.render(locale)))?;
+        Ok((lab, autosave, warnings))
     }
-    let mut lab = Lab::new(timeline, Config { words: Messages::for_locale(locale), ..Config::default() }, history);
-    if let Some(teller) = teller {
-        lab.watch(teller);
+
+    fn recording(&self, text: &str, origin: Option<&Entry>) -> Result<(Loaded, Autosave), Problem> {
+        let recording = Recording::parse(text).map_err(|error| Problem::new("bad_recording", error))?;
+        Ok((replay(&recording, self.courses, self.locale)?, self.store.open_as_own(&recording, origin)))
     }
-    if let Some(plan) = &scenario {
-        lab.narrate(plan);
+
+    /// Starts or resumes a lesson or an incident. `random` is the seed of an incident that has no other.
+    fn attempt(
+        &self,
+        name: &str,
+        student: Option<&str>,
+        seed: Option<u64>,
+        random: u32,
+        resume: bool,
+    ) -> Result<(Loaded, Autosave), Problem> {
+        let Self { courses, store, locale, .. } = self;
+        let request = incident::Request::parse(name);
+        let found = courses.find(name, *locale).filter(|_| request.is_none());
+        let id = found.as_ref().map_or(name, |found| &found.lesson.id);
+        let has_end_step = found.as_ref().is_some_and(|found| found.lesson.step("end").is_some());
+        let wanted =
+            Wanted { lesson: id, has_end_step, student: student.or(Some("")), anew: !resume, ..Wanted::default() };
+        let Opened { recording, autosave } = store.open_attempt(&wanted);
+        let seed = seed.or_else(|| Some(personal_seed(student?, id)));
+        let loaded = match (recording, request, &found) {
+            (Some(recording), ..) => replay(&recording, courses, *locale)?,
+            (None, Some(request), _) => {
+                let seed = seed.unwrap_or(random.into());
+                let exercise = Exercise::start(&courses.incidents()?, &request, seed, student, Some(80), *locale);
+                with_incident(exercise.map_err(|error| Problem::new("bad_incident", error))?)
+            }
+            (None, None, Some(found)) => {
+                let attempt = Attempt::start(found.lesson, seed, student, Some(80));
+                with_lesson(attempt.map_err(|error| Problem::new("bad_course", error))?, found, *locale)
+            }
+            (None, None, None) => return Err(Problem::new("unknown_lesson", name)),
+        };
+        Ok((loaded, autosave))
     }
-    if policies {
-        lab.start_policy_lab();
-    }
-    if let Some(view) = view.filter(|view| *view != lab.view()) {
-        VIEWS.get(view).ok_or_else(|| Problem::new("bad_link", format!("view=1 … {}", VIEWS.len())))?;
-        lab.act(Action::View(view));
-        if !lab.timeline().is_past() {
-            lab.act(Action::Prompt);
-        }
-    }
-    Ok((lab, warnings))
 }
 
 pub fn run(plan: &Plan, seed: Option<String>) -> Result<Recording, Problem> {

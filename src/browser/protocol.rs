@@ -4,6 +4,7 @@ use super::drill::DrillRequest;
 use crate::lesson::Sources;
 use crate::tui::{DiagramInput, DiagramSubject, PaneInput};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -15,8 +16,12 @@ pub enum Request {
     Open {
         target: Target,
         history: Vec<String>,
+        #[serde(default)]
+        storage: Storage,
     },
     Input(Input),
+    /// Saves the time and the view of a lab that has been saved before.
+    Checkpoint,
     Snapshot,
     Menu(DiagramSubject),
     Drill(DrillRequest),
@@ -25,6 +30,17 @@ pub enum Request {
         name: String,
         seed: Option<String>,
     },
+}
+
+/// What the store needs from the page.
+#[derive(Default, Deserialize)]
+pub struct Storage {
+    /// The saved labs and the progress in local storage, by key.
+    pub items: BTreeMap<String, String>,
+    /// Random text for the ids of new labs.
+    pub random: String,
+    /// The title of a new lab that has no lesson.
+    pub title: String,
 }
 
 #[derive(Deserialize)]
@@ -48,6 +64,9 @@ pub enum Source {
         student: Option<String>,
         /// The seed of an incident that has no student and no seed in its link.
         random: u32,
+        /// Continues the student's latest attempt if that is unfinished.
+        #[serde(default)]
+        resume: bool,
     },
     /// A built-in scenario, or the path of one among `files`.
     Scenario {
@@ -55,6 +74,8 @@ pub enum Source {
         files: Option<Sources>,
     },
     Recording(String),
+    /// The id of a saved lab.
+    Saved(String),
 }
 
 #[derive(Deserialize)]
@@ -74,6 +95,15 @@ pub enum Input {
     Faster,
     /// Switches between the page's own panes and the terminal UI.
     Graphical(bool),
+    /// Saves the lab even if it is unchanged.
+    Keep,
+    /// Another tab has changed the storage, so the last writes were not applied. `retry` repeats the save.
+    Conflict {
+        items: BTreeMap<String, String>,
+        retry: bool,
+    },
+    /// The page's warning that it cannot store the lab, or `None` once it can again.
+    SaveWarning(Option<String>),
     Picture(DiagramInput),
     #[serde(untagged)]
     Pane(PaneInput),

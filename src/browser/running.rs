@@ -4,8 +4,10 @@ use super::content::lookup;
 use super::protocol::{Input, Problem};
 use crate::docker::TERMINAL;
 use crate::engine::Time;
-use crate::lesson::progress::Progress;
+use crate::i18n::{Text, t};
 use crate::lesson::{LessonPresenter, Phase};
+use crate::session::Session;
+use crate::store::{Autosave, LocalStorage, Notice};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::{self, Action};
 use crate::tui::{Lab, TerminalAction, export};
@@ -15,52 +17,28 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::time::Duration;
 
 /// Real milliseconds that one tick may spend simulating.
 const TICK_BUDGET: f64 = 30.0;
 
-/// Changes whenever there is something new to save.
-#[derive(PartialEq)]
-struct SaveMarker {
-    /// Without resizes, so that a lab is not saved just for being displayed.
-    inputs: usize,
-    busy: usize,
-    marks: usize,
-    phase: Option<Phase>,
-}
-
-impl SaveMarker {
-    fn of(lab: &Lab) -> Self {
-        let session = lab.timeline().present();
-        Self {
-            inputs: session
-                .inputs()
-                .iter()
-                .filter(|entry| !matches!(entry.input, session::Input::Resize { .. }))
-                .count(),
-            busy: session.terminals().iter().filter(|terminal| !terminal.is_idle()).count(),
-            marks: session.recording().marks.len(),
-            phase: lab.lesson().map(|teller| teller.guide.flow.phase()),
-        }
-    }
-}
-
 pub struct Running {
     pub lab: Lab,
-    /// Milliseconds on a monotonic clock.
+    /// Milliseconds since the Unix epoch.
     now: fn() -> f64,
     area: Rect,
     /// In graphical mode, the panes as they were last sent.
     panes: Option<Map<String, Value>>,
-    saved: SaveMarker,
+    autosave: Autosave,
+    storage: Rc<LocalStorage>,
     /// The files that `put` can read.
     uploads: BTreeMap<String, Vec<u8>>,
 }
 
 impl Running {
-    pub fn new(lab: Lab, now: fn() -> f64) -> Self {
-        Self { saved: SaveMarker::of(&lab), lab, now, area: Rect::default(), panes: None, uploads: BTreeMap::new() }
+    pub fn new(lab: Lab, autosave: Autosave, storage: Rc<LocalStorage>, now: fn() -> f64) -> Self {
+        Self { lab, autosave, storage, now, area: Rect::default(), panes: None, uploads: BTreeMap::new() }
     }
 
     pub fn handle(&mut self, input: Input) -> Result<Value, Problem> {
@@ -68,14 +46,15 @@ impl Running {
         let quit = self.apply(input)? == TerminalAction::Quit || self.lab.is_over();
         self.serve_uploads();
         let downloads = self.downloads();
+        let saved = self.save(Autosave::update);
         let (redraw, graphical) = (typed || self.lab.is_changed(), self.panes.is_some());
         let screen = (redraw && !graphical).then(|| self.screen());
         let panes = (redraw && graphical).then(|| self.changed_panes());
-        let edited = std::mem::replace(&mut self.saved, SaveMarker::of(&self.lab)) != self.saved;
         Ok(json!({
             "screen": screen,
             "panes": panes,
-            "snapshot": edited.then(|| self.snapshot()),
+            "saved": saved,
+            "unsavedText": self.lab.has_unsaved_text(),
             "running": self.lab.speed() > 0,
             "speed": f64::from(self.lab.chosen_speed()) / 1000.0,
             "title": self.lab.lesson().map(|teller| &teller.words().title),
@@ -86,6 +65,30 @@ impl Running {
             "quit": quit,
             "next": self.lab.lesson().is_some_and(LessonPresenter::next_requested),
         }))
+    }
+
+    /// Saves the lab, and returns what the page must write. `Saved` in `web/src/protocol.ts` is its type.
+    pub fn save(&mut self, save: fn(&mut Autosave, &Session, Option<&LessonPresenter>) -> bool) -> Value {
+        let Self { lab, autosave, .. } = self;
+        (autosave.details.at, autosave.details.view) = (viewed_time(lab), Some(lab.view()));
+        let is_work = save(autosave, lab.timeline().present(), lab.lesson());
+        let is_over = lab.lesson().is_some_and(|teller| teller.guide.flow.phase() == Phase::Over);
+        lab.set_submission(is_over.then(|| t!(store_submit_download)));
+        let mut is_split = false;
+        for notice in autosave.take_notices() {
+            match notice {
+                Notice::OtherWindow => is_split = true,
+                Notice::Message(text) => lab.print_notice(&text),
+            }
+        }
+        json!({
+            "writes": self.storage.take_writes(),
+            "isWork": is_work,
+            "lab": autosave.entry_name(),
+            "split": is_split,
+            "at": autosave.details.at,
+            "view": autosave.details.view,
+        })
     }
 
     fn apply(&mut self, input: Input) -> Result<TerminalAction, Problem> {
@@ -124,6 +127,14 @@ impl Running {
                 self.panes = on.then(Map::new);
                 lab.use_panes(on);
             }
+            Input::Keep => self.autosave.request_save(),
+            Input::Conflict { items, retry } => {
+                self.storage.refresh(items);
+                if retry {
+                    self.autosave.request_save();
+                }
+            }
+            Input::SaveWarning(warning) => lab.set_save_warning(warning.map(Text::Verbatim)),
             Input::Picture(input) => lab.diagram_input(input),
             Input::Pane(input) => return Ok(lab.pane_input(input)),
             Input::Pause => return Ok(lab.act(Action::Pause)),
@@ -178,7 +189,7 @@ impl Running {
         files
     }
 
-    /// Everything that is needed to save, share or reopen the lab.
+    /// Everything that is needed to share or download the lab.
     pub fn snapshot(&self) -> Value {
         let (timeline, flow) = (self.lab.timeline(), self.lab.lesson().map(|teller| &teller.guide.flow));
         let recording = timeline.recording();
@@ -189,20 +200,19 @@ impl Running {
             _ => None,
         });
         let handed_in = |entry: &session::Entry| matches!(entry.input, session::Input::HandIn { content: Ok(_), .. });
-        let progress = flow.map(|flow| {
-            let mut progress = Progress::default();
-            progress.note(flow);
-            progress.of(&flow.lesson).0
-        });
         json!({
             "recording": recording.to_text(),
-            "at": timeline.is_past().then(|| (timeline.now() - Time::ZERO).to_string()),
+            "at": viewed_time(&self.lab),
             "view": self.lab.view(),
             "files": Value::from_iter(files),
             "hasInput": recording.inputs.iter().any(handed_in),
-            "progress": progress,
         })
     }
+}
+
+/// The time that the lab shows, if it is in the past.
+fn viewed_time(lab: &Lab) -> Option<String> {
+    lab.timeline().is_past().then(|| (lab.timeline().now() - Time::ZERO).to_string())
 }
 
 /// Adds the editing keys to the names that a keymap can bind.

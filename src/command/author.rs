@@ -1,7 +1,7 @@
 //! `swarmlab lesson`: creates and checks lessons.
 
 use super::lesson::{COURSE, check, course_of, sources};
-use super::{learn, read_text};
+use super::read_text;
 use crate::args::LessonCommand;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::Locale;
@@ -72,7 +72,7 @@ fn create(id: &str, text: &str, lang: Option<Locale>) -> Result<PathBuf, String>
     let in_use = |locale: &Locale| existing.keys().any(|path| Path::new(path).ends_with(file_name(*locale)));
     let mut locales: Vec<Locale> = Locale::all().filter(in_use).collect();
     if lang.is_some() || locales.is_empty() {
-        locales = vec![learn::locale(lang)];
+        locales = vec![super::locale(lang)];
     }
     files.extend(
         locales.into_iter().map(|locale| (folder.join(file_name(locale)), draft::placeholders(&lesson, locale))),

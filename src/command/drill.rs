@@ -7,7 +7,7 @@ use super::github;
 use super::output::{self, shell_word};
 use super::results::{check_outputs, is_stdout, write_output};
 use super::workers::{INTERRUPTED, Next, Workers};
-use crate::args::{DrillArgs, OverrideArgs, PlayArgs};
+use crate::args::{DrillArgs, PlayArgs};
 use crate::drill::{Drill, Experiment, Measurement, Options, Report};
 use inputs::Inputs;
 use std::path::{Path, PathBuf};
@@ -181,13 +181,11 @@ fn play(drill: &Drill, name: &str, seed: Option<u64>) -> Result<u8, String> {
     let folder = tempfile::tempdir().map_err(|error| format!("cannot create a temporary folder: {error}"))?;
     export(drill, folder.path(), &[])?;
     Ok(super::play::play(&PlayArgs {
-        file: folder.path().join(format!("{name}.toml")),
+        file: Some(folder.path().join(format!("{name}.toml"))),
         seed,
-        overrides: OverrideArgs { set: Vec::new() },
         at: Some(experiment.start),
-        plain: !super::play::is_tui_available(),
-        theme: None,
-        panic: false,
+        plain: !super::screen::is_available(),
+        ..PlayArgs::default()
     }))
 }
 

@@ -21,7 +21,7 @@ pub fn workspace() -> Option<String> {
 pub fn annotate(commands: &dyn Fn() -> String, on_stderr: bool) {
     match (is_active(), on_stderr) {
         (false, _) => {}
-        (true, false) => super::exit_on_write_error(std::io::stdout().write_all(commands().as_bytes())),
+        (true, false) => super::stdout::write(commands().as_bytes()),
         (true, true) => drop(std::io::stderr().write_all(commands().as_bytes())),
     }
 }

@@ -1,24 +1,27 @@
 //! `swarmlab learn` and `swarmlab present`: start, resume and present lessons.
 
+mod attempts;
 pub mod incident;
-mod resume;
 mod select;
 
+pub use attempts::say_farewell;
 pub use select::titles;
 
-use super::autosave::Autosave;
-use super::output::{create_parent, shell_word};
-use super::{play, shell};
+use super::output::shell_word;
+use super::saving::{self, Saver};
+use super::{lesson, locale, screen, stdout};
 use crate::args::{LearnArgs, PresentArgs};
 use crate::i18n::Locale;
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::Request;
-use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice, Phase};
+use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice};
 use crate::session::path::lessons_folder;
 use crate::session::{Recording, Timeline};
+use crate::store::{Autosave, Entry, Wanted};
+use attempts::{Selection, options};
 use select::Selected;
-use std::io::{IsTerminal, Write};
-use std::path::{Path, PathBuf};
+use std::io::IsTerminal;
+use std::path::Path;
 
 /// Replays a recording with its lesson, if the course has that lesson.
 pub fn recorded(recording: &Recording, locale: impl Into<Locale>) -> Option<(Timeline, LessonPresenter)> {
@@ -35,126 +38,126 @@ pub fn recorded(recording: &Recording, locale: impl Into<Locale>) -> Option<(Tim
     Some((timeline, selected.presenter(guide, locale)))
 }
 
-/// The requested locale, or else the one that the environment selects.
-pub fn locale(requested: Option<Locale>) -> Locale {
-    let names = ["SWARMLAB_LANG", "LC_ALL", "LC_MESSAGES", "LANG"];
-    let from_environment = || names.iter().filter_map(std::env::var_os).find(|value| !value.is_empty());
-    requested.or_else(|| Locale::find(&from_environment()?.to_string_lossy())).unwrap_or_default()
+/// The autosave for a recording of a lesson or an incident that was opened from a file.
+pub fn autosave_of(recording: &Recording, path: &Path) -> Autosave {
+    let mut autosave = saving::store(None).open_recording(recording, path);
+    let (course, _) = lesson::for_grading(&recording.to_text(), lesson::containing, None);
+    autosave.points = course.points;
+    autosave
 }
 
-/// Runs a lesson and any that the student continues with, or lists the lessons.
+/// Runs a lesson and any that the student continues with, or lists lessons or attempts.
 pub fn learn(args: &LearnArgs) -> u8 {
     let mut args = args.clone();
-    let mut run = || -> Result<u8, String> {
-        if args.lesson.is_none() {
-            args.lesson = select::choose(locale(args.lang))?;
-        }
-        let mut status = 0;
-        while let Some(name) = &args.lesson {
-            (status, args.lesson) = run_lesson(&Selected::find(name, locale(args.lang))?, &args);
-            args.anew = false;
-        }
-        Ok(status)
-    };
-    run().unwrap_or_else(|error| {
+    report(match (&args.lesson, args.saved.is_given()) {
+        (_, true) => serve_saved(args),
+        (Some(_), false) => run_course(args, None),
+        (None, false) => select::choose(locale(args.lang)).and_then(|chosen| {
+            args.lesson = chosen;
+            run_course(args, None)
+        }),
+    })
+}
+
+/// Opens a saved attempt at a lesson or an incident.
+pub fn reopen(entry: &Entry) -> u8 {
+    report(match entry.recording().as_ref().and_then(Request::of) {
+        Some(_) => incident::reopen(entry),
+        None => run_course(LearnArgs { lesson: entry.summary.lesson.clone(), ..LearnArgs::default() }, Some(entry)),
+    })
+}
+
+fn report(result: Result<u8, String>) -> u8 {
+    result.unwrap_or_else(|error| {
         errln!("{error}");
         2
     })
 }
 
-/// Runs one lesson. Returns the exit status, and the next lesson if the student asked for it.
-fn run_lesson(selected: &Selected, args: &LearnArgs) -> (u8, Option<String>) {
-    let Selected { entry, lesson, sources, number, .. } = selected;
-    let locale = locale(args.lang);
-    let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &lesson.id)));
-    let (record, mut previous) = match &args.record {
-        Some(requested) => {
-            let (path, previous) = choose_record_file(requested, resume::Key::of(lesson), seed, args.anew);
-            if path != *requested {
-                let (old, new) = (requested.display().to_string(), path.display().to_string());
-                outln!("{}", Notice::NewRecording(&old, &new).render(locale));
-            }
-            // The autosave reports a folder that cannot be created.
-            let _ = create_parent(&path);
-            (Some(path), previous)
-        }
-        None => (None, None),
+/// Serves `--list`, `--attempt` and `--export`.
+fn serve_saved(mut args: LearnArgs) -> Result<u8, String> {
+    let (store, locale) = (saving::store(None), locale(args.lang));
+    let lesson = args.lesson.as_ref().map(|name| Selected::find(name, locale)).transpose()?;
+    let accepts = |id: &str, recording: &Recording| match &lesson {
+        Some(selected) => selected.lesson.id == id,
+        None => Request::of(recording).is_none(),
     };
-    if previous.is_none() && !args.anew {
-        previous = resume::stored(resume::Key::of(lesson), seed);
+    let attempts = Selection::attempts(&store, args.seed, args.student.as_deref(), accepts);
+    let name = args.lesson.as_ref().map(|name| format!(" {}", shell_word(name))).unwrap_or_default();
+    let whose = options([("student", args.student.clone()), ("seed", args.seed.map(|seed| seed.to_string()))]);
+    let selection = Selection { store, attempts, command: format!("swarmlab learn{name}{whose}"), locale };
+    let Some(entry) = selection.serve(&args.saved)? else { return Ok(0) };
+    args.lesson.clone_from(&entry.summary.lesson);
+    run_course(args, Some(entry))
+}
+
+/// Runs a lesson, from `entry` if it is given, and those that the student continues with.
+fn run_course(mut args: LearnArgs, mut entry: Option<&Entry>) -> Result<u8, String> {
+    let mut status = 0;
+    while let Some(name) = args.lesson.take() {
+        status = run_lesson(&Selected::find(&name, locale(args.lang))?, &mut args, entry.take())?;
+        args.anew = false;
     }
-    let Some(autosave) = Autosave::recording_to(record.as_deref()) else { return (2, None) };
-    let autosave = autosave.with_lesson(&lesson.id);
-    let resumed = previous.as_ref().and_then(|recording| Attempt::reopen(recording, entry, sources, locale));
-    let restarted = previous.is_some() && resumed.is_none();
-    let use_tui = !args.plain && play::is_tui_available();
+    Ok(status)
+}
+
+/// Runs one lesson and returns the exit status. Leaves the next lesson in `args`, if the student asked for it.
+fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) -> Result<u8, String> {
+    let Selected { lesson, sources, number, .. } = selected;
+    let (store, locale, record) = (saving::store(None), locale(args.lang), args.record.clone());
+    let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &lesson.id)));
+    let has_end_step = lesson.step("end").is_some();
+    let file = record.as_deref();
+    let wanted = Wanted { lesson: &lesson.id, has_end_step, seed, student: None, anew: args.anew, entry, file };
+    let mut opened = attempts::open(&store, &wanted);
+    let resumed = opened.recording.as_ref().and_then(|it| Attempt::reopen(it, &selected.entry, sources, locale));
+    let restarted = opened.recording.is_some() && resumed.is_none();
+    if restarted {
+        opened = attempts::open(&store, &Wanted { anew: true, entry: None, ..wanted });
+    }
+    let use_tui = !args.plain && screen::is_available();
     let start = || Attempt::start(lesson, seed, args.student.as_deref(), use_tui.then_some(80));
-    let Attempt { timeline, guide, remarks, .. } = match resumed.map_or_else(start, Ok) {
-        Ok(open) => open,
-        Err(problem) => {
-            errln!("cannot start lesson {number}: {problem}");
-            return (2, None);
-        }
-    };
+    let Attempt { timeline, guide, remarks, .. } =
+        resumed.map_or_else(start, Ok).map_err(|problem| format!("cannot start lesson {number}: {problem}"))?;
+    opened.autosave.points = selected.points;
+    let Some(mut saver) = attempts::saver(opened, file) else { return Ok(2) };
     remarks.iter().for_each(|remark| errln!("swarmlab: {remark}"));
+
     let mut presenter = selected.presenter(guide, locale);
+    // The next lesson is the same student's, and is recorded beside this one.
+    args.student = args.student.take().or_else(|| presenter.student().filter(|_| args.seed.is_none()));
+    args.record = record.clone().or_else(|| attempts::file(&saver).map(Into::into));
     // A stray empty line in a script must not start another lesson.
     match &selected.next {
         Some(_) if std::io::stdin().is_terminal() => presenter.offer_next(),
         Some(next) => {
-            presenter.suggest_next(format!("swarmlab learn {next}{}", resume_options(args, args.record.as_deref())))
+            let record = args.record.as_ref().map(|path| path.display().to_string());
+            presenter.suggest_next(format!("swarmlab learn {next}{}", resume_options(args, record)))
         }
         None => {}
     }
     if restarted {
         presenter.begins_anew();
     }
-    let outcome = match use_tui {
-        true => play::teach(timeline, presenter, locale, None, autosave),
-        false => Some(shell::learn(timeline, presenter, autosave)),
-    };
-    let Some((status, presenter)) = outcome else { return (2, None) };
-    if presenter.guide.flow.phase() != Phase::Over && lessons_folder().is_some() {
-        let command = format!("swarmlab learn {}{}", selected.name, resume_options(args, record.as_deref()));
-        outln!("{}", Notice::Saved(*number, &command).render(locale));
-    }
-    // Status 2 reports a failure to save, which the next lesson must not hide.
-    (status, selected.next.clone().filter(|_| presenter.next_requested() && status != 2))
+    let recording = timeline.recording();
+    let Some((status, presenter)) = attempts::run(timeline, presenter, &mut saver, use_tui) else { return Ok(2) };
+    let command = format!("swarmlab learn {}{}", selected.name, resume_options(args, attempts::file(&saver)));
+    say_farewell(&saver, &presenter, &recording, Some(Notice::Saved(*number, &command).render(locale)));
+    // The next lesson must not hide a failure to save.
+    let is_saved = status != 2 && !saver.autosave.is_unsaved();
+    args.lesson = selected.next.clone().filter(|_| presenter.next_requested() && is_saved);
+    Ok(status)
 }
 
 /// The options that reopen this attempt, each with a leading space.
-fn resume_options(args: &LearnArgs, record: Option<&Path>) -> String {
-    let options = [
+fn resume_options(args: &LearnArgs, record: Option<String>) -> String {
+    let options = options([
         ("student", args.student.clone()),
         ("seed", args.seed.map(|seed| seed.to_string())),
-        ("record", record.map(|path| path.display().to_string())),
+        ("record", record),
         ("lang", args.lang.map(|language| language.code().to_owned())),
-    ];
-    let given = options.into_iter().filter_map(|(name, value)| Some(format!(" --{name} {}", shell_word(&value?))));
-    given.chain(args.plain.then(|| " --plain".to_owned())).collect()
-}
-
-/// Chooses among `s1.rec`, `s1-2.rec` and so on: the latest unfinished attempt with its recording, or the first free name.
-fn choose_record_file(
-    requested: &Path,
-    lesson: resume::Key<'_>,
-    seed: Option<u64>,
-    restart: bool,
-) -> (PathBuf, Option<Recording>) {
-    let stem = requested.file_stem().unwrap_or_default().to_string_lossy();
-    let extension = requested.extension().map(|extension| format!(".{}", extension.display())).unwrap_or_default();
-    let (mut path, mut number, mut latest) = (requested.to_owned(), 1, None);
-    while path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
-        // Without a personal seed, `student-2.rec` may be someone else's rather than a second attempt.
-        if let Some(recording) =
-            resume::unfinished(&path, lesson, seed).filter(|_| !restart && (number == 1 || seed.is_some()))
-        {
-            latest = Some((path, Some(recording)));
-        }
-        number += 1;
-        path = requested.with_file_name(format!("{stem}-{number}{extension}"));
-    }
-    latest.unwrap_or((path, None))
+    ]);
+    options + if args.plain { " --plain" } else { "" }
 }
 
 /// Presents a lesson, or shows the presenter notes.
@@ -165,11 +168,11 @@ pub fn present(args: &PresentArgs) -> u8 {
     };
     let Some(name) = args.lesson.as_ref().filter(|_| !args.notes) else { return show_notes(&notes) };
     if let Some(request) = incident::request_named(name) {
-        return incident::present(&request, args, &notes).map_err(|error| errln!("{error}")).unwrap_or(2);
+        return report(incident::present(&request, args, &notes));
     }
     let locale = locale(args.lang);
     let Ok(selected) = Selected::find(name, locale).map_err(|error| errln!("{error}")) else { return 2 };
-    if !play::is_tui_available() {
+    if !screen::is_available() {
         errln!("`swarmlab present` requires an interactive terminal");
         return 2;
     }
@@ -180,10 +183,14 @@ pub fn present(args: &PresentArgs) -> u8 {
             return 2;
         }
     };
-    let Some(autosave) = Autosave::recording_to(args.record.as_deref()) else { return 2 };
-    let presenter = selected.presenter(guide, locale);
-    let outcome = play::teach(timeline, presenter, locale, Some(&notes), autosave.with_last_lab());
-    let _ = std::fs::remove_file(&notes);
+    run_presentation(timeline, selected.presenter(guide, locale), args, &notes)
+}
+
+/// A presentation is saved as a lab, so that it does not count as the presenter's own progress.
+fn run_presentation(timeline: Timeline, presenter: LessonPresenter, args: &PresentArgs, notes: &Path) -> u8 {
+    let Some(mut saver) = Saver::new_lab().recording_to(args.record.as_deref()) else { return 2 };
+    let outcome = screen::teach(timeline, presenter, Some(notes), &mut saver);
+    let _ = std::fs::remove_file(notes);
     outcome.map_or(2, |(status, _)| status)
 }
 
@@ -197,7 +204,7 @@ fn show_notes(notes: &Path) -> u8 {
                 if text != shown {
                     out_styled!("\x1b[H\x1b[2J");
                     out!("{text}");
-                    let _ = std::io::stdout().flush();
+                    stdout::flush();
                     shown = text;
                 }
                 started = true;

@@ -3,7 +3,8 @@
 use super::check::lessons::Loaded;
 use super::read_text;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
-use crate::lesson::{Course, FileErrors, Sources, TranslatedCourse};
+use crate::lesson::{Claim, Course, FileErrors, Sources, TranslatedCourse};
+use crate::session::Recording;
 use std::path::{Path, PathBuf};
 
 /// The file that makes a folder a course.
@@ -50,6 +51,34 @@ pub fn containing(name: &str) -> (String, Sources) {
 /// The files of the built-in course.
 pub fn built_in() -> Sources {
     super::embedded().sources("lessons")
+}
+
+/// The folder of `--course`, or of the local course.
+pub fn course_folder(course: Option<&Path>) -> &Path {
+    course.unwrap_or(Path::new("lessons"))
+}
+
+/// The files that define a course's own incidents. It needs no `course.toml` for them.
+pub fn incident_sources(course: Option<&Path>) -> Sources {
+    let files = sources(&course_folder(course).join("incidents"));
+    files.into_iter().map(|(path, text)| (format!("incidents/{path}"), text)).collect()
+}
+
+/// What is needed to grade the text of one recording. `find` gives the name and the files of the course that has a lesson,
+/// and `incidents` is the folder of `--course`.
+pub fn for_grading(
+    text: &str,
+    find: impl Fn(&str) -> (String, Sources),
+    incidents: Option<&Path>,
+) -> (Course, Sources) {
+    let claim = Recording::parse(text).ok().and_then(|recording| Claim::of(&recording));
+    let lesson = claim.map(|(_, claim)| claim.id).unwrap_or_default();
+    let (course_name, mut sources) = find(&lesson);
+    // Parsing every lesson would take longer than the replay.
+    sources.retain(|path, _| path.split_once('/').is_none_or(|(folder, _)| folder.ends_with(&lesson)));
+    let (course, _) = Course::read(&course_name, &sources);
+    sources.extend(incident_sources(incidents));
+    (course, sources)
 }
 
 /// Reads a course's files. Those that are not text are skipped, and reported as missing if they are needed.

@@ -10,7 +10,7 @@ const EXIT_STATUS: &str = ".SH \"EXIT STATUS\"\n0: success. 1: an expectation or
 
 /// Prints the page.
 pub fn man() -> u8 {
-    super::exit_on_write_error(render(&mut std::io::stdout()));
+    super::stdout::check(render(&mut std::io::stdout()));
     0
 }
 

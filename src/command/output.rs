@@ -3,14 +3,16 @@
 //! A file is replaced silently only by a newer version of itself. Otherwise the write is refused, or the old content is
 //! kept as `NAME~`, `NAME~2` and so on. Errors are worded to follow the file name.
 
-use super::input::read_recording;
+use super::saving;
 use crate::scenario;
 use crate::session::path::{Access, is_stream, write_atomically};
-use crate::session::{Input, RECORDING_HEAD, Recording};
+use crate::session::{RECORDING_HEAD, Recording};
+use crate::store::{self, RealDisk};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 pub use crate::report::shell_word;
+pub(crate) use crate::store::backups;
 
 /// Bytes of an existing file that are read to recognise its kind.
 const HEAD_BYTES: u64 = 4096;
@@ -39,38 +41,9 @@ fn head(path: &Path) -> Option<String> {
     Some(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned())
 }
 
-/// The names under which earlier contents of a file are kept, oldest first. The sequence is endless.
-pub fn backups(path: &Path) -> impl Iterator<Item = PathBuf> {
-    (1..).map(|number: u32| {
-        let mut name = path.as_os_str().to_owned();
-        name.push(if number == 1 { "~".to_owned() } else { format!("~{number}") });
-        name.into()
-    })
-}
-
 /// Copies a file to the first backup name that is free or holds nothing more than the file does.
 pub fn back_up(path: &Path) -> Result<PathBuf, String> {
-    let failed = |error: std::io::Error| format!("cannot be backed up: {error}");
-    let (content, recording) = (std::fs::read(path).map_err(failed)?, read_recording(path));
-    let reusable = |backup: &PathBuf| {
-        backup.symlink_metadata().is_err()
-            || std::fs::read(backup).is_ok_and(|old| old == content)
-            || recording.as_ref().is_ok_and(|recording| continues(recording, backup))
-    };
-    let backup = backups(path).find(reusable).expect("the sequence is endless");
-    write_atomically(&backup, &content, Access::Private).map_err(failed)?;
-    Ok(backup)
-}
-
-/// Whether `recording` contains everything that the recording in `path` does.
-fn continues(recording: &Recording, path: &Path) -> bool {
-    read_recording(path).is_ok_and(|old| {
-        // A resumed lesson drops a final `exit`.
-        let exit =
-            old.inputs.last().is_some_and(|last| matches!(&last.input, Input::Typed { text, .. } if text == "exit"));
-        old.start.seed == recording.start.seed
-            && recording.inputs.starts_with(&old.inputs[..old.inputs.len() - usize::from(exit)])
-    })
+    store::back_up(&RealDisk, path).map_err(|error| format!("cannot be backed up: {error}"))
 }
 
 /// Checks report paths and creates their folders before any work is done. Prints the problem if there is one.
@@ -152,11 +125,6 @@ pub fn check_lab_file(path: &Path) -> Result<(), String> {
     }
 }
 
-/// Backs up the file unless it is empty or `recording` continues it.
-pub fn back_up_other_work(path: &Path, recording: &Recording) -> Result<Option<PathBuf>, String> {
-    (head(path).is_some() && !continues(recording, path)).then(|| back_up(path)).transpose()
-}
-
 /// Saves a lab: as a scenario if the name ends in `.toml`, otherwise as a recording. Returns the backup, if one was made.
 pub fn save(path: &Path, recording: &Recording) -> Result<Option<PathBuf>, String> {
     check_lab_file(path)?;
@@ -166,8 +134,8 @@ pub fn save(path: &Path, recording: &Recording) -> Result<Option<PathBuf>, Strin
     };
     // Saving a scenario again only appends steps and extends the duration. Any other difference is the user's edit.
     let steps = |text: &str| text.lines().filter(|line| !line.starts_with("duration = ")).collect::<String>();
-    let extends =
-        is_toml(path) && std::fs::read_to_string(path).is_ok_and(|old| steps(&text).starts_with(&steps(&old)));
-    let backup = if extends { None } else { back_up_other_work(path, recording)? };
-    replace(path, &text).map(|()| backup)
+    if is_toml(path) && std::fs::read_to_string(path).is_ok_and(|old| steps(&text).starts_with(&steps(&old))) {
+        return replace(path, &text).map(|()| None);
+    }
+    saving::files(None).save(path, recording, &text).map_err(|problem| problem.to_string())
 }

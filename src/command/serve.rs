@@ -12,7 +12,7 @@ mod listener;
 mod reply;
 mod simulation;
 
-use super::autosave::Autosave;
+use super::saving::Saver;
 use crate::args::ServeArgs;
 use crate::report::shell_word;
 use crate::session::Session;
@@ -49,8 +49,8 @@ fn run(args: &ServeArgs) -> Result<u8, String> {
     let (jobs, inbox) = mpsc::channel();
     let names: Vec<&str> = config.hosts.iter().map(|host| host.name.as_str()).collect();
     let endpoints = runtime.block_on(Endpoints::open(args, &names, handler::Server::new(jobs)))?;
-    let Some(autosave) = Autosave::recording_to(args.record.as_deref()) else { return Ok(2) };
-    let mut simulation = Simulation::new(Session::new(&config), args.speed, args.record.as_ref().map(|_| autosave));
+    let Some(saver) = Saver::default().recording_to(args.record.as_deref()) else { return Ok(2) };
+    let mut simulation = Simulation::new(Session::new(&config), args.speed, args.record.as_ref().map(|_| saver));
     std::thread::spawn(move || runtime.block_on(std::future::pending::<()>()));
 
     let mut child = start_command(args, &endpoints)?;

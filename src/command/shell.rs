@@ -8,9 +8,9 @@ mod lesson;
 mod save;
 mod terminal;
 
-use super::autosave::Autosave;
 use super::input::read_wanted;
-use super::read_text;
+use super::saving::Saver;
+use super::{locale, read_text, stdout};
 use crate::args::ShellArgs;
 use crate::docker::{DETACH_KEYS, PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
@@ -19,7 +19,7 @@ use crate::net::HostId;
 use crate::session::shell::{MAX_SHELL_BYTES, check_syntax, is_complete, steps};
 use crate::session::{EnterOutcome, Pace, Session, Stop, TerminalId, Timeline, TravelError, greeting};
 use clock::Clock;
-use std::io::{BufRead, IsTerminal, Read, Write};
+use std::io::{BufRead, IsTerminal, Read};
 use std::path::Path;
 use terminal::{PromptInput, Terminal};
 
@@ -42,14 +42,14 @@ pub fn shell(args: &ShellArgs) -> u8 {
     };
     let timeline = Timeline::new(Session::new(&config));
     let interactive = script.is_none() && std::io::stdin().is_terminal();
-    let mut frontend = ShellFrontend::new(timeline, HostId(0), interactive);
+    let saver = if interactive { Saver::new_lab() } else { Saver::default() };
+    let Some(mut saver) = saver.recording_to(args.record.as_deref()) else { return 2 };
+    let mut frontend = ShellFrontend::new(timeline, interactive, &mut saver);
     // A script's output must not depend on the system locale.
     if interactive || std::env::var_os("SWARMLAB_LANG").is_some_and(|name| !name.is_empty()) {
-        frontend.timeline.set_locale(super::learn::locale(None));
+        frontend.timeline.set_locale(locale(None));
     }
     frontend.pace = args.pace;
-    let Some(autosave) = Autosave::recording_to(args.record.as_deref()) else { return 2 };
-    frontend.autosave = if interactive { autosave.with_last_lab() } else { autosave };
     frontend.echo = args.echo;
     frontend.hints |= args.hints;
     frontend.from_stdin = script.is_none();
@@ -61,14 +61,13 @@ pub fn shell(args: &ShellArgs) -> u8 {
 }
 
 /// Runs the line-based shell on an existing lab, as the alternative to the terminal UI for screen readers and pipes.
-pub fn plain(timeline: Timeline) -> u8 {
+pub fn plain(timeline: Timeline, saver: &mut Saver) -> u8 {
     let replayed = !timeline.present().inputs().is_empty();
-    let mut frontend = ShellFrontend::new(timeline, HostId(0), std::io::stdin().is_terminal());
+    let mut frontend = ShellFrontend::new(timeline, std::io::stdin().is_terminal(), saver);
     frontend.filters_output |= replayed;
     if std::io::stdin().is_terminal() {
-        frontend.timeline.set_locale(super::learn::locale(None));
+        frontend.timeline.set_locale(locale(None));
     }
-    frontend.autosave = Autosave::default().with_last_lab();
     let status = frontend.run_input();
     frontend.finish(status)
 }
@@ -76,13 +75,10 @@ pub fn plain(timeline: Timeline) -> u8 {
 /// Virtual time after which an unwatched command that never finishes is interrupted with Ctrl-C.
 const COMMAND_LIMIT: Duration = Duration::from_minutes(30);
 
-/// Beyond this many inputs a script is saved only when it has grown by a tenth, which keeps the total cost linear.
-const LONG_SCRIPT: usize = 500;
-
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The shell's front end: connects a user or a script to a lab.
-struct ShellFrontend {
+struct ShellFrontend<'a> {
     timeline: Timeline,
     terminal: TerminalId,
     /// Whether a user is typing.
@@ -91,7 +87,7 @@ struct ShellFrontend {
     tty: Option<Terminal>,
     /// How fast virtual time passes while the user watches a command.
     pace: Pace,
-    autosave: Autosave,
+    saver: &'a mut Saver,
     /// Escape control sequences in command output. Scripts get their own bytes unchanged.
     filters_output: bool,
     echo: bool,
@@ -109,16 +105,21 @@ struct ShellFrontend {
     lesson: Option<LessonPresenter>,
 }
 
-impl ShellFrontend {
-    /// Opens a new terminal on `host`.
-    fn new(mut timeline: Timeline, host: HostId, interactive: bool) -> Self {
+impl<'a> ShellFrontend<'a> {
+    /// Opens a new terminal on the first host.
+    fn new(mut timeline: Timeline, interactive: bool, saver: &'a mut Saver) -> Self {
         let tty = if interactive { Terminal::open() } else { None };
-        let terminal = timeline.open(host, tty.as_ref().and_then(Terminal::width));
-        Self { interactive, hints: interactive, ..Self::with_terminal(timeline, terminal, tty) }
+        let terminal = timeline.open(HostId(0), tty.as_ref().and_then(Terminal::width));
+        Self { interactive, hints: interactive, ..Self::with_terminal(timeline, terminal, tty, saver) }
     }
 
     /// Uses a terminal that is already open.
-    fn with_terminal(mut timeline: Timeline, terminal: TerminalId, tty: Option<Terminal>) -> Self {
+    fn with_terminal(
+        mut timeline: Timeline,
+        terminal: TerminalId,
+        tty: Option<Terminal>,
+        saver: &'a mut Saver,
+    ) -> Self {
         if tty.is_some() {
             timeline.enable_editor();
         }
@@ -128,7 +129,7 @@ impl ShellFrontend {
             interactive: false,
             tty,
             pace: Pace::Auto,
-            autosave: Autosave::default(),
+            saver,
             filters_output: std::io::stdout().is_terminal(),
             echo: false,
             hints: false,
@@ -172,6 +173,7 @@ impl ShellFrontend {
         }
         let mut leaving = false;
         loop {
+            self.repeat_save_warning();
             let prompt = self.timeline.prompt(self.terminal);
             let typing = Clock::new();
             let Some(tty) = &mut self.tty else { break };
@@ -214,24 +216,6 @@ impl ShellFrontend {
         self.timeline.run_and(until, |_| !catching_up.is_slow());
     }
 
-    fn autosave(&mut self) {
-        let (inputs, saved) = (self.timeline.present().inputs().len(), self.autosave.saved_inputs());
-        if !self.interactive && saved > LONG_SCRIPT && inputs < saved + saved / 10 {
-            return;
-        }
-        let flow = self.lesson.as_ref().map(|presenter| &presenter.guide.flow);
-        self.autosave.locale = self.timeline.locale();
-        if let Some(warning) = self.autosave.update(self.timeline.present(), flow) {
-            self.notice_stderr(&format!("swarmlab: {warning}\n"));
-        }
-    }
-
-    /// Saves for the last time and returns the exit status.
-    fn finish(&mut self, status: u8) -> u8 {
-        let flow = self.lesson.as_ref().map(|presenter| &presenter.guide.flow);
-        if self.autosave.finish(self.timeline.present(), flow) { status } else { 2 }
-    }
-
     /// Runs typed or pasted commands in order. Returns false if the session has ended.
     fn run_typed(&mut self, text: &str) -> bool {
         let width = self.tty.as_ref().and_then(Terminal::width);
@@ -266,10 +250,11 @@ impl ShellFrontend {
         self.show_current_step();
         loop {
             if self.interactive {
+                self.repeat_save_warning();
                 let prompt_text =
                     if pending.is_empty() { self.timeline.prompt(self.terminal).to_string() } else { "> ".to_owned() };
                 out!("{prompt_text}");
-                let _ = std::io::stdout().flush();
+                stdout::flush();
             }
             let typing = Clock::new();
             let ended = match self.read_line() {
@@ -418,7 +403,7 @@ impl ShellFrontend {
             },
             None => {
                 out!("{question}");
-                let _ = std::io::stdout().flush();
+                stdout::flush();
                 self.read_line().ok().flatten().unwrap_or_default()
             }
         };
@@ -482,6 +467,9 @@ impl ShellFrontend {
                     return false;
                 }
                 Stop::Reached | Stop::Wants => {}
+            }
+            if watched {
+                self.autosave();
             }
             if self.interrupted() {
                 self.timeline.interrupt(self.terminal);

@@ -68,7 +68,7 @@ pub fn why(args: &WhyArgs) -> u8 {
 
 /// Prints the explanation or the error, and returns the exit status.
 fn print_explanation(result: &Result<Explanation, Error>) -> u8 {
-    let locale = super::learn::locale(None);
+    let locale = super::locale(None);
     match result {
         Ok(text) => {
             out!("{}", text.render(locale));

@@ -11,7 +11,7 @@ mod incident;
 pub mod marks;
 
 use super::progress::is_right;
-use super::{Answer, Course, Flow, Lesson, Phase, Sources};
+use super::{Answer, Course, Flow, Lesson, Phase, Points, Sources};
 use crate::engine::{Fingerprint, Time};
 use serde::{Deserialize, Serialize};
 
@@ -52,6 +52,27 @@ impl Outcome {
             }
             _ => "",
         }
+    }
+}
+
+/// The outcome and the points of a grade. A better result compares as greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Score {
+    pub passed: bool,
+    pub points: u32,
+    pub most: u32,
+}
+
+impl Score {
+    pub(super) fn of(grade: &Grade) -> Self {
+        Self { passed: grade.outcome == Outcome::Passed, points: grade.points, most: grade.most }
+    }
+
+    /// Grades the text of a recording. `None` if it is refused or cannot be graded.
+    #[cfg(feature = "native")]
+    pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
+        let grade = Grader::new(course, sources).grade("", text).grade;
+        matches!(grade.outcome, Outcome::Passed | Outcome::Open).then(|| Self::of(&grade))
     }
 }
 
@@ -138,8 +159,7 @@ pub fn grade(course: &Course, student: &str, text: &str, personal: bool) -> Grad
 }
 
 /// Scores a student's progress through a lesson.
-fn score(course: &Course, lesson: &Lesson, flow: &Flow) -> Grade {
-    let points = course.points;
+pub(super) fn score(points: Points, lesson: &Lesson, flow: &Flow) -> Grade {
     let mut grade = Grade::ungraded("", &lesson.id, Outcome::Open);
     for (step, record) in lesson.steps.iter().zip(&flow.records) {
         let answered = step.predictions.iter().zip(record.answers.iter().zip(&record.resolved));

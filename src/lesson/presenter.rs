@@ -17,6 +17,7 @@ mod missing;
 mod panel;
 mod predictions;
 mod results;
+mod submission;
 mod waiting;
 
 pub(super) use incident::Dialogue;
@@ -79,6 +80,8 @@ pub struct LessonPresenter {
     panel: Option<panel::PanelState>,
     /// Set if the lesson is a generated incident.
     incident: Option<Box<Dialogue>>,
+    /// What the last screen says about handing in.
+    submission: Option<Text>,
 }
 
 impl LessonPresenter {
@@ -104,6 +107,7 @@ impl LessonPresenter {
             changed: false,
             panel: None,
             incident: None,
+            submission: None,
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
     }
@@ -519,7 +523,7 @@ impl LessonPresenter {
             Next::Command(command) => t!(lesson_complete, number, command),
             Next::Offered | Next::Requested => t!(lesson_complete_enter, number),
         };
-        format!("{}\n\n{facts}\n{}\n", self.message(t!(lesson_recap)), self.message(closing))
+        format!("{}\n\n{facts}\n{}{}\n", self.message(t!(lesson_recap)), self.submission_text(), self.message(closing))
     }
 }
 

@@ -32,7 +32,7 @@ pub fn storage_warning(locale: Locale) -> Option<String> {
     Some(t!(session_not_saved, reason).render(locale))
 }
 
-fn create_lessons_folder() -> Result<PathBuf, Text> {
+pub(crate) fn create_lessons_folder() -> Result<PathBuf, Text> {
     private_folder(data_folder()?.join("lessons"))
 }
 

@@ -116,6 +116,12 @@ impl Editor {
         self.area.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The message to show. A file on a simulated host is not "saved" while the lab is not.
+    fn message(&self, is_lab_saved: bool) -> Option<Text> {
+        let (message, file) = (self.message.clone()?, self.file.name());
+        Some(if !is_lab_saved && message == t!(editor_saved, file) { t!(store_editor_unsaved, file) } else { message })
+    }
+
     fn is_modified(&self) -> bool {
         self.content != self.saved
     }
@@ -287,6 +293,11 @@ impl Editor {
 }
 
 impl Lab {
+    /// Whether the editor holds text that has not been saved.
+    pub(crate) fn has_unsaved_text(&self) -> bool {
+        self.editor.as_ref().is_some_and(|editor| editor.is_modified())
+    }
+
     /// Opens or closes the pane to match the session.
     pub(super) fn sync_editor(&mut self) {
         let request = self.timeline.edit_request(self.terminal);

@@ -26,7 +26,7 @@ use super::theme::Theme;
 use super::view::{SCHEDULER, VIEWS, ViewContext, compare, scheduler};
 use super::{bars, pager, popup, prompt, strip};
 use crate::engine::{Duration, EventId};
-use crate::i18n::t;
+use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::{Stop, TerminalId, Timeline, localized_greeting};
 use ratatui::buffer::Buffer;
@@ -120,6 +120,8 @@ pub struct Lab {
     pub(super) editor: Option<Box<Editor>>,
     /// The captions of the scenario being played.
     pub(super) captions: Option<Captions>,
+    /// Why work is not being saved.
+    pub(super) save_warning: Option<Text>,
     /// A redraw is needed.
     pub(super) changed: bool,
 }
@@ -167,6 +169,7 @@ impl Lab {
             lesson: None,
             editor: None,
             captions: None,
+            save_warning: None,
             changed: true,
         };
         lab.refresh();
@@ -261,6 +264,7 @@ impl Lab {
 
     /// Computes the screen layout.
     pub(super) fn areas(&self, area: Rect) -> Option<Areas> {
+        let area = self.above_warning(area);
         // The Time view draws its own lanes. A comparison needs more lanes.
         let lanes = match (self.view, &self.compared) {
             (TIME_VIEW, _) => 0,
@@ -553,7 +557,8 @@ impl Lab {
         let cx = self.view_context();
         bars::tabs(self, &mut canvas, areas.tabs);
         if let Some(open) = &self.editor {
-            editor::draw(self, open, &mut canvas, below(area, areas.tabs.height));
+            editor::draw(self, open, &mut canvas, below(self.above_warning(area), areas.tabs.height));
+            self.draw_warning(&mut canvas, area);
             popup::draw(self, &mut canvas, area);
             return canvas.drawn();
         }
@@ -573,6 +578,7 @@ impl Lab {
             strip::draw(&cx, &mut canvas, indented(areas.strip), &strip::LANES);
         }
         bars::status(self, &mut canvas, areas.status);
+        self.draw_warning(&mut canvas, area);
         popup::draw(self, &mut canvas, area);
         canvas.drawn()
     }

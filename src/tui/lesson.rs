@@ -163,6 +163,16 @@ impl Lab {
         self.refresh();
     }
 
+    /// Sets what the lesson's last screen says about handing in.
+    pub(crate) fn set_submission(&mut self, text: Option<Text>) {
+        let Some(pane) = &mut self.lesson else { return };
+        if pane.presenter.set_submission(text) && !self.timeline.is_past() {
+            let text = pane.presenter.render_step(&self.timeline);
+            pane.set_text(text);
+            self.changed = true;
+        }
+    }
+
     /// Starts a lesson in presenter mode, which counts votes and asks for confirmation before quitting.
     pub fn present(&mut self, presenter: LessonPresenter) {
         self.teach(presenter);

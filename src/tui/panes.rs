@@ -133,7 +133,7 @@ impl Lab {
             status: self.status_message.as_deref(),
             fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
         };
-        let editor = self.editor.as_ref().map(|editor| editor.view(self.labels.locale()));
+        let editor = self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.save_warning.is_none()));
         Panes { output: &console.scrollback().lines, prompt, lesson: self.lesson_panel(), editor }
     }
 

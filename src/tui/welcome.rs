@@ -1,5 +1,11 @@
 //! The start menu: grouped entries with a search.
 
+#[cfg_attr(not(feature = "native"), allow(dead_code, reason = "the browser has its own start page"))]
+mod saved;
+
+#[cfg(feature = "native")]
+pub(crate) use saved::SavedItem;
+
 use super::canvas::{Canvas, Direction, DrawResult, Subject, fitting};
 use super::config::Config;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};

@@ -46,6 +46,7 @@ export class App {
 
   /** Shows what the address bar names. */
   navigate() {
+    if (this.lab && !this.lab.confirmLeaving()) return;
     this.closeLab();
     this.onStudent.value?.();
     this.shared.value = undefined;
@@ -80,7 +81,8 @@ export class App {
 
   async restartLesson() {
     const lesson = this.lab?.lesson?.id;
-    if (lesson && confirm(t("restart_confirm"))) await this.open(newAttempt(lesson), { title: lesson }, { lesson });
+    if (!lesson || !confirm(t("restart_confirm")) || !this.lab?.confirmLeaving()) return;
+    await this.open(attempt(lesson, false), { title: lesson }, { lesson });
   }
 
   async setCourse(files: Files | null) {
@@ -95,6 +97,7 @@ export class App {
 
   async import(picked: Picked) {
     const content = await classify(picked);
+    if (!("upload" in content) && this.lab && !this.lab.confirmLeaving()) return;
     if ("course" in content) return this.setCourse(content.course);
     if ("source" in content) return this.openUnlinked({ source: content.source }, content.title);
     const { upload } = content;
@@ -126,8 +129,9 @@ export class App {
   /** Opens a lab that no link can describe, and saves it so that it survives a reload. */
   private async openUnlinked(target: Target, title: string) {
     const lab = await this.open(target, { title }, {});
-    lab.save(await lab.snapshot());
-    history.replaceState(history.state, "", formatLink({ lab: lab.origin.saved?.id }));
+    await lab.apply("keep");
+    history.replaceState(history.state, "", formatLink({ lab: lab.id }));
+    lab.address = location.href;
     return lab;
   }
 
@@ -139,6 +143,7 @@ export class App {
   /** Reopening the lab could hang or crash again, so the user chooses it from the saved labs. */
   private recover() {
     this.configured = false;
+    this.closeLab();
     this.go({});
   }
 
@@ -165,18 +170,18 @@ export class App {
     const value = link[kind] ?? "";
     const position = { at: link.at, view: link.view ? Number(link.view) - 1 : undefined };
 
-    let saved = storage.savedLab(tab?.lab ?? link.lab ?? "");
-    if (kind === "lesson" && !tab && link.seed === undefined) saved = await this.unfinishedAttempt(value);
+    const saved = storage.savedLab(tab?.lab ?? link.lab ?? "");
     if (saved) {
-      const target = { source: { recording: saved.recording }, at: saved.at, view: saved.view };
-      return this.reopen(target, { title: saved.title, saved }, tab);
+      return this.reopen({ source: { saved: saved.id }, at: saved.at, view: saved.view }, { title: saved.title }, tab);
     }
     if (kind === "lab") throw new Problem("unknown_lab");
 
     const origin: Origin = { title: t(`title_${kind}`, { name: value }) };
     let target: Target;
     if (kind === "lesson") {
-      target = newAttempt(value);
+      const resume = !tab && link.seed === undefined;
+      if (resume) await this.askStudentOnce(value);
+      target = attempt(value, resume);
     } else if (kind === "scenario") {
       target = { source: { scenario: { name: value } } };
       origin.link = { scenario: value, seed: link.seed };
@@ -190,13 +195,12 @@ export class App {
     }
   }
 
-  private async unfinishedAttempt(name: string) {
+  /** The id cannot be added to a recording later, so the first lesson asks for it. */
+  private async askStudentOnce(name: string) {
+    if (storage.read("student") !== undefined) return;
     const { lessons } = await this.simulator.call("catalogue", null);
-    const id = lessons.find(({ id, number }) => id === name || number === Number.parseInt(name, 10))?.id;
-    // The id cannot be added to a recording later, so the first lesson asks for it.
-    if ((id || name.startsWith("incident-")) && storage.read("student") === undefined) await this.askStudent();
-    const latest = storage.savedLabs().find((lab) => lab.lesson === (id ?? name) && lab.student === storage.student());
-    return latest?.progress === "started" ? latest : undefined;
+    const isLesson = lessons.some(({ id, number }) => id === name || number === Number.parseInt(name, 10));
+    if (isLesson || name.startsWith("incident-")) await this.askStudent();
   }
 
   /** Opens a lab at the position that this tab last showed, unless that lies beyond what was saved. */
@@ -212,8 +216,9 @@ export class App {
   /** Replaces the current lab, which stays open if this fails. `address` adds an entry to the browser's history. */
   private async open(target: Target, origin: Origin, address?: Link) {
     if (this.lab) this.lab.active = false;
-    const { lesson, warnings, needsTerminal } = await this.simulator
-      .call("open", { target, history: storage.commandHistory() })
+    const store = { items: storage.storeItems(), random: Math.random().toString(36).slice(2), title: origin.title };
+    const { lesson, warnings, needsTerminal, saved } = await this.simulator
+      .call("open", { target, history: storage.commandHistory(), storage: store })
       .catch((error) => {
         if (this.lab) this.lab.active = true;
         // Restarts the clock.
@@ -223,7 +228,9 @@ export class App {
     if (address) history.pushState(null, "", formatLink(address));
     notices.value = [];
     for (const warning of warnings) notify(warning);
-    const lab = new Lab(this.simulator, origin, lesson, (next) => this.go(next ? { lesson: next } : {}));
+    const lab = new Lab(this.simulator, origin, lesson, saved ?? undefined, (next) =>
+      this.go(next ? { lesson: next } : {}),
+    );
     await lab.setMode(needsTerminal || chosenMode.get() === "terminal" ? "terminal" : "diagram");
     this.show(lab);
     return lab;
@@ -258,8 +265,9 @@ export class App {
   }
 }
 
-const newAttempt = (name: string): Target => ({
-  source: { lesson: { name, student: storage.student() || undefined, random: randomSeed() } },
+/** With `resume`, the student's latest attempt continues if it is unfinished. */
+const attempt = (name: string, resume: boolean): Target => ({
+  source: { lesson: { name, student: storage.student() || undefined, random: randomSeed(), resume } },
 });
 
 const shellWord = (text: string) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

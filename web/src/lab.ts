@@ -4,19 +4,12 @@ import { batch, signal } from "@preact/signals";
 import type { Picture } from "./diagram/types";
 import type { Draft, EditorView, LessonView, Panes, PromptView } from "./lab/types";
 import type { Link } from "./link";
+import { t } from "./messages";
 import { notify, report } from "./notices";
-import {
-  type Frame,
-  type Input,
-  type OpenedLesson,
-  type Position,
-  Problem,
-  type Snapshot,
-  type Update,
-} from "./protocol";
+import { type Frame, type Input, type OpenedLesson, type Position, Problem, type Saved, type Update } from "./protocol";
 import type { Mode } from "./settings";
 import type { Simulator } from "./simulator";
-import { addToHistory, type SavedLab, savedLab, saveLab } from "./storage";
+import { addToHistory, applyWrites, isStored, storeItems } from "./storage";
 import { copy, download, downloadRecording } from "./transfer";
 
 const FRAME_MS = 50;
@@ -31,8 +24,6 @@ export interface TabState extends Position {
 
 export interface Origin {
   title: string;
-  /** What this tab last read or wrote. Any other stored content is another tab's work. */
-  saved?: SavedLab;
   /** The link to a built-in scenario, as long as the lab is unchanged. */
   link?: Link;
 }
@@ -64,7 +55,11 @@ export class Lab {
 
   /** False while the simulator may hold another lab. */
   active = true;
-  private edited = false;
+  /** The editor holds text that a reload would lose. */
+  hasUnsavedText = false;
+  /** The address under which the lab is shown. */
+  address = location.href;
+  private tab: TabState | null = null;
   private pending = 0;
   private lastTick = 0;
   private tickTimer?: number;
@@ -74,6 +69,8 @@ export class Lab {
     readonly simulator: Simulator,
     readonly origin: Origin,
     readonly lesson: OpenedLesson | null,
+    /** The id of the saved lab, once there is one. */
+    public id: string | undefined,
     private readonly onQuit: (nextLesson?: string | null) => void,
   ) {}
 
@@ -85,7 +82,7 @@ export class Lab {
     this.mode.value = mode;
   }
 
-  async apply(input: Input) {
+  async apply(input: Input): Promise<void> {
     if (!this.active) return;
     const edits = Number(
       typeof input === "object" && ["press", "type", "insert", "complete"].some((name) => name in input),
@@ -98,11 +95,13 @@ export class Lab {
       this.pendingEdits -= edits;
     });
     this.origin.title = update.title ?? this.origin.title;
-    if (update.snapshot) this.save(update.snapshot);
+    this.hasUnsavedText = update.unsavedText;
     if (update.history.length) addToHistory(update.history);
     for (const [name, text] of update.downloads) download(name, text);
-    if (!this.active) return;
+    const stored = this.store(update.saved);
+    if (!this.active) return stored;
     if (update.quit) {
+      await stored;
       this.active = false;
       return this.onQuit(update.next ? this.lesson?.next : null);
     }
@@ -110,6 +109,7 @@ export class Lab {
     if (edits && !this.pendingEdits && this.prompt.value) this.draft.value = [...this.prompt.value.draft];
     if (update.running) this.scheduleTick();
     this.checkpointTimer ??= window.setTimeout(() => this.checkpoint().catch(report), CHECKPOINT_MS);
+    await stored;
     if (update.copied && !(await copy(update.copied))) notify(new Problem("copy_failed", update.copied));
   }
 
@@ -121,50 +121,40 @@ export class Lab {
     downloadRecording((await this.snapshot()).recording, this.lesson?.id, this.lesson?.student);
   }
 
-  save({ recording, progress, at, view }: Snapshot) {
-    let id = this.origin.saved?.id;
-    if (this.changedElsewhere()) {
-      notify(new Problem("other_tab"), "status");
-      id = undefined;
-    }
-    id ??= Math.random().toString(36).slice(2);
-    const [lesson, student] = [this.lesson?.id, this.lesson?.student ?? ""];
-    this.origin.saved = {
-      id,
-      title: this.origin.title,
-      savedAt: Date.now(),
-      recording,
-      lesson,
-      student,
-      progress,
-      at,
-      view,
-    };
+  /** Asks before the user leaves text in the editor behind. If they decline, the address returns to this lab. */
+  confirmLeaving() {
+    if (!this.active || !this.hasUnsavedText || confirm(t("editor_leave"))) return true;
+    if (location.href !== this.address) history.pushState(this.tab, "", this.address);
+    return false;
+  }
+
+  private async store({ writes, isWork, lab, split, at, view }: Saved) {
+    if (!writes.length) return;
+    if (!applyWrites(writes)) return this.apply({ conflict: { items: storeItems(), retry: isWork } });
+    if (split) notify(new Problem("other_tab"), "status");
+    this.id = lab ?? undefined;
     this.origin.link = undefined;
-    this.edited = true;
-    this.isStored.value = saveLab(this.origin.saved);
     this.remember({ at, view });
+    const stored = lab === null || isStored(lab);
+    if (stored === this.isStored.value) return;
+    this.isStored.value = stored;
+    await this.apply({ saveWarning: stored ? null : t("unsaved_warning") });
   }
 
   /** Makes a reload of this tab return to this lab. */
   private remember({ at, view }: Position) {
-    const state: TabState = { lab: this.origin.saved?.id, at, view };
+    this.tab = { lab: this.id, at, view };
     // Browsers limit how often the state may be replaced.
-    if (this.active && JSON.stringify(state) !== JSON.stringify(history.state)) history.replaceState(state, "");
-  }
-
-  private changedElsewhere() {
-    const { saved } = this.origin;
-    return saved !== undefined && savedLab(saved.id)?.recording !== saved.recording;
+    if (this.active && JSON.stringify(this.tab) !== JSON.stringify(history.state)) history.replaceState(this.tab, "");
   }
 
   /** Stores what changes without a command: the time and the view. Only watching a lab never makes a copy of it. */
   private async checkpoint() {
     this.checkpointTimer = undefined;
     if (!this.active) return;
-    const snapshot = await this.snapshot();
-    if (this.edited && !this.changedElsewhere()) this.save(snapshot);
-    else this.remember(snapshot);
+    const saved = await this.simulator.call("checkpoint", null);
+    await this.store(saved);
+    this.remember(saved);
   }
 
   private scheduleTick() {

@@ -7,7 +7,7 @@ import { App } from "./app";
 import { chooseLanguage } from "./messages";
 import { theme } from "./settings";
 import { workerUrl } from "./simulator";
-import { read } from "./storage";
+import { hasUnsavedLabs, read } from "./storage";
 import { Shell } from "./ui/Shell";
 
 chooseLanguage([read("language"), ...navigator.languages]);
@@ -23,6 +23,9 @@ document.body.replaceChildren();
 render(<Shell app={app} />, document.body);
 
 addEventListener("popstate", () => app.navigate());
+addEventListener("beforeunload", (event) => {
+  if (app.lab?.hasUnsavedText || app.drill.hasUnsavedText || hasUnsavedLabs()) event.preventDefault();
+});
 app.navigate();
 
 // Queued last, so that the module is in the HTTP cache by then and is not downloaded twice.

@@ -1,4 +1,4 @@
-// The requests and replies of the WebAssembly module. wasm/src/protocol.rs is the other side.
+// The requests and replies of the WebAssembly module. src/browser/protocol.rs in the library is the other side.
 
 import type { Menu, Picture, PictureInput, Subject } from "./diagram/types";
 import type { DrillProgress, DrillRequest, DrillResult } from "./drill/types";
@@ -11,9 +11,10 @@ export type Source =
   | "sandbox"
   | "machines"
   | "policies"
-  | { lesson: { name: string; student?: string; random: number } }
+  | { lesson: { name: string; student?: string; random: number; resume: boolean } }
   | { scenario: { name: string; files?: Files } }
-  | { recording: string };
+  | { recording: string }
+  | { saved: string };
 
 /** The displayed moment, if it is in the past, and the index of the displayed view. */
 export interface Position {
@@ -30,6 +31,10 @@ export type Input =
   | "pause"
   | "slower"
   | "faster"
+  /** Saves the lab even if it is unchanged. */
+  | "keep"
+  | { conflict: { items: Files; retry: boolean } }
+  | { saveWarning: string | null }
   | { key: string }
   | { text: string }
   | { paste: string }
@@ -51,7 +56,19 @@ export interface Snapshot extends Position {
   files: string[];
   /** Whether the recording holds a file read by `put`, or a line that a command asked for. */
   hasInput: boolean;
-  progress: Progress | null;
+}
+
+/** A key of local storage, with the value that it must still have and its new value. */
+export type Write = [key: string, old: string | null, value: string | null];
+
+export interface Saved extends Position {
+  writes: Write[];
+  /** The writes hold new work, and not only a later time. */
+  isWork: boolean;
+  /** The id of the saved lab, if there is one yet. */
+  lab: string | null;
+  /** Another tab has changed the lab, so this one continues under a new id. */
+  split: boolean;
 }
 
 export interface Frame {
@@ -64,8 +81,9 @@ export interface Update {
   screen: Frame | null;
   /** In graphical mode, the panes that have changed. */
   panes: Partial<Panes & { picture: Picture | null }> | null;
-  /** Present when there is something new to save. */
-  snapshot: Snapshot | null;
+  saved: Saved;
+  /** The editor holds text that has not been saved. */
+  unsavedText: boolean;
   running: boolean;
   speed: number;
   title: string | null;
@@ -93,12 +111,16 @@ export interface Requests {
   locale(code: string): null;
   course(files: Files | null): string;
   catalogue(_: null): Catalogue;
-  open(_: { target: Target; history: string[] }): {
+  open(_: { target: Target; history: string[]; storage: { items: Files; random: string; title: string } }): {
     lesson: OpenedLesson | null;
     warnings: Problem[];
     needsTerminal: boolean;
+    /** The id of the saved lab that was opened. */
+    saved: string | null;
   };
   input(input: Input): Update;
+  /** Saves the time and the view of a lab that has been saved before. */
+  checkpoint(_: null): Saved;
   snapshot(_: null): Snapshot;
   menu(subject: Subject): Menu | null;
   drill(request: DrillRequest): DrillResult;

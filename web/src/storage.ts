@@ -1,8 +1,8 @@
 // Settings, progress and saved labs. localStorage writes synchronously, so closing the tab cannot cancel a save.
-// Each lab and each lesson's progress has its own key, so tabs do not overwrite each other's work.
+// The library's store (src/store) decides what is saved under which key. This module applies its writes.
 
 import { notify } from "./notices";
-import { type Position, PROGRESS, Problem, type Progress } from "./protocol";
+import { type Files, type Position, PROGRESS, Problem, type Progress, type Write } from "./protocol";
 
 /** Other copies of the site may share this origin. */
 const PREFIX = `swarmlab:${new URL(".", location.href).pathname}:`;
@@ -10,6 +10,10 @@ const PREFIX = `swarmlab:${new URL(".", location.href).pathname}:`;
 /** Values that the browser refused to store. They last as long as the page. */
 const unsaved = new Map<string, string>();
 
+// What another tab has stored is newer than a value that was refused here.
+addEventListener("storage", ({ key }) => key?.startsWith(PREFIX) && unsaved.delete(key.slice(PREFIX.length)));
+
+/** src/store/local_storage.rs is the other side. */
 export interface SavedLab extends Position {
   id: string;
   title: string;
@@ -18,6 +22,8 @@ export interface SavedLab extends Position {
   lesson?: string;
   student: string;
   progress: Progress | null;
+  score?: { passed: boolean; points: number; most: number };
+  lastCommand?: string;
 }
 
 /** Even reading `localStorage` throws when site data is blocked. */
@@ -66,28 +72,48 @@ export function savedLab(id: string): SavedLab | undefined {
   return typeof lab?.recording === "string" && Number.isFinite(lab.savedAt) ? lab : undefined;
 }
 
+function keys(): string[] {
+  const stored = Object.keys(storage() ?? {}).filter((key) => key.startsWith(PREFIX));
+  return [...new Set([...stored.map((key) => key.slice(PREFIX.length)), ...unsaved.keys()])];
+}
+
 /** Newest first. */
 export function savedLabs(): SavedLab[] {
-  const stored = Object.keys(storage() ?? {}).filter((key) => key.startsWith(PREFIX));
-  const keys = new Set([...stored.map((key) => key.slice(PREFIX.length)), ...unsaved.keys()]);
-  return [...keys]
+  return keys()
     .filter((key) => key.startsWith("lab:"))
     .flatMap((key) => savedLab(key.slice("lab:".length)) ?? [])
     .sort((a, b) => b.savedAt - a.savedAt);
 }
 
-/** Returns whether the lab will outlive the page. */
-export function saveLab(lab: SavedLab): boolean {
-  write(`lab:${lab.id}`, JSON.stringify(lab));
-  if (
-    lab.lesson &&
-    lab.progress &&
-    PROGRESS.indexOf(lab.progress) > PROGRESS.indexOf(progress(lab.lesson, lab.student))
-  ) {
-    write(`progress:${lab.lesson}:${lab.student}`, lab.progress);
-  }
-  return !unsaved.has(`lab:${lab.id}`);
+/** The labs and the progress, for the library's store. */
+export function storeItems(): Files {
+  const names = keys().filter((key) => /^(lab|progress):/.test(key));
+  return Object.fromEntries(names.map((key) => [key, read(key) ?? ""]));
 }
+
+/** Applies the writes of one save. Returns false, and writes nothing, if another tab has changed one of the keys. */
+export function applyWrites(writes: Write[]): boolean {
+  const isFirst = ([key]: Write, index: number) => writes.findIndex(([other]) => other === key) === index;
+  if (writes.filter(isFirst).some(([key, old]) => (read(key) ?? null) !== old)) return false;
+  let isRefused = false;
+  for (const [key, , value] of writes) {
+    if (isRefused) {
+      // Neither progress nor the removal of an earlier copy may outlive a lab that was refused.
+      if (value !== null) unsaved.set(key, value);
+    } else if (value === null) {
+      remove(key);
+    } else {
+      write(key, value);
+      isRefused = unsaved.has(key);
+    }
+  }
+  return true;
+}
+
+/** Whether the lab's latest state will outlive the page. */
+export const isStored = (id: string) => !unsaved.has(`lab:${id}`);
+
+export const hasUnsavedLabs = () => [...unsaved.keys()].some((key) => key.startsWith("lab:"));
 
 export const deleteLab = (id: string) => remove(`lab:${id}`);
 

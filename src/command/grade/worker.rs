@@ -2,10 +2,9 @@
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "the time limit is in real time")]
 
 use crate::args::GradeArgs;
-use crate::command::read_text;
+use crate::command::{lesson, read_text};
 use crate::lesson::grade::{Attempt, Grader};
-use crate::lesson::{Claim, Course};
-use crate::session::{MAX_RECORDING_BYTES, Recording};
+use crate::session::MAX_RECORDING_BYTES;
 use std::io::Write;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -69,15 +68,8 @@ fn resident_mib(child: &Child) -> Option<u64> {
 /// The worker's side: reads a recording from stdin and prints its attempt as JSON.
 pub fn serve(args: &GradeArgs) -> u8 {
     let Ok(text) = std::io::read_to_string(std::io::stdin()) else { return 2 };
-    let claim = Recording::parse(&text)
-        .ok()
-        .and_then(|recording| Claim::find(recording.inputs.iter().map(|entry| &entry.input)));
-    let lesson = claim.map(|(_, claim)| claim.id).unwrap_or_default();
-    let (course_name, mut sources) = super::course_files(args, &lesson);
-    // Parsing every lesson would take longer than the replay.
-    sources.retain(|path, _| path.split_once('/').is_none_or(|(folder, _)| folder.ends_with(&lesson)));
-    let (course, _) = Course::read(&course_name, &sources);
-    sources.extend(crate::command::learn::incident::sources(args.course.as_deref()));
+    let find = |lesson: &str| super::course_files(args, lesson);
+    let (course, sources) = lesson::for_grading(&text, find, args.course.as_deref());
     let mut grader = Grader::new(&course, &sources);
     (grader.personal, grader.pass_mark, grader.locale) = (args.personal, args.pass_mark, super::locale(args));
     let attempt = grader.grade(&args.recordings[0].to_string_lossy(), &text);

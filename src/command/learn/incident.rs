@@ -2,38 +2,27 @@
 
 mod verify;
 
-use super::{choose_record_file, locale, resume};
+use super::attempts::{self, Selection, options};
 use crate::args::{IncidentArgs, PresentArgs};
-use crate::command::autosave::Autosave;
-use crate::command::output::{create_parent, is_toml, shell_word};
-use crate::command::{lesson, play, shell};
+use crate::command::lesson::{course_folder, incident_sources};
+use crate::command::output::is_toml;
+use crate::command::{locale, saving, screen};
 use crate::i18n::Locale;
+use crate::lesson::Notice;
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{Catalogue, Exercise, Request};
-use crate::lesson::{Notice, Phase, Sources};
 use crate::session::Recording;
-use crate::session::path::lessons_folder;
+use crate::store::{Entry, Wanted};
 use std::path::Path;
 
 /// Random seeds are below this, so that they are easy to pass on.
 const RANDOM_SEEDS: u64 = 100_000;
 
-/// The folder of `--course`, or of the local course.
-fn course_folder(course: Option<&Path>) -> &Path {
-    course.unwrap_or(Path::new("lessons"))
-}
-
-/// The files that define a course's own incidents. It needs no `course.toml` for them.
-pub fn sources(course: Option<&Path>) -> Sources {
-    let files = lesson::sources(&course_folder(course).join("incidents"));
-    files.into_iter().map(|(path, text)| (format!("incidents/{path}"), text)).collect()
-}
-
 fn catalogue(course: Option<&Path>) -> Result<Catalogue, String> {
     if let Some(folder) = course.filter(|folder| !folder.join("incidents").is_dir()) {
         return Err(format!("{}: this course has no `incidents` folder", folder.display()));
     }
-    Catalogue::read(&sources(course)).map_err(|mut errors| {
+    Catalogue::read(&incident_sources(course)).map_err(|mut errors| {
         let folder = course_folder(course).display();
         errors.iter_mut().for_each(|errors| errors.path = format!("{folder}/{}", errors.path));
         errors.iter().map(|errors| errors.render()).collect::<String>().trim_end().to_owned()
@@ -48,14 +37,60 @@ fn random_seed() -> u64 {
 
 /// Runs `swarmlab incident`.
 pub fn incident(args: &IncidentArgs) -> u8 {
-    let status = catalogue(args.course.as_deref()).and_then(|catalogue| match args.verify {
-        Some(seeds) => verify::verify(&catalogue, args, seeds),
-        None => run(&catalogue, args),
-    });
-    status.unwrap_or_else(|error| {
-        errln!("{error}");
-        2
+    super::report(match args.verify {
+        Some(seeds) => catalogue(args.course.as_deref()).and_then(|catalogue| verify::verify(&catalogue, args, seeds)),
+        None if args.saved.is_given() => serve_saved(args),
+        None => requested(args).and_then(|request| run(&request, args, None)),
     })
+}
+
+/// Opens a saved attempt.
+pub(super) fn reopen(entry: &Entry) -> Result<u8, String> {
+    run_saved(entry, &IncidentArgs::default())
+}
+
+fn run_saved(entry: &Entry, args: &IncidentArgs) -> Result<u8, String> {
+    let request = entry.summary.lesson.as_deref().and_then(Request::parse).ok_or("this is not a saved incident")?;
+    run(&request, args, Some(entry))
+}
+
+/// The saved incidents that the options select.
+fn selection(args: &IncidentArgs) -> Selection {
+    let store = saving::store(args.course.as_deref());
+    let accepts = |_: &str, recording: &Recording| {
+        Request::of(recording).is_some_and(|request| {
+            args.level.is_none_or(|level| level == request.level())
+                && args.topic.as_deref().is_none_or(|topic| request.topic() == Some(topic))
+        })
+    };
+    let attempts = Selection::attempts(&store, args.seed, args.student.as_deref(), accepts);
+    let options = options([
+        ("level", args.level.map(|level| level.to_string())),
+        ("topic", args.topic.clone()),
+        ("student", args.student.clone()),
+        ("seed", args.seed.map(|seed| seed.to_string())),
+    ]);
+    Selection { store, attempts, command: format!("swarmlab incident{options}"), locale: locale(args.lang) }
+}
+
+/// Serves `--list`, `--attempt` and `--export`.
+fn serve_saved(args: &IncidentArgs) -> Result<u8, String> {
+    selection(args).serve(&args.saved)?.map_or(Ok(0), |entry| run_saved(entry, args))
+}
+
+/// The kind of incident that the options name. If they name nothing, it is that of the latest unfinished one.
+fn requested(args: &IncidentArgs) -> Result<Request, String> {
+    let IncidentArgs { level: None, topic: None, seed: None, student: None, record: None, anew: false, .. } = args
+    else {
+        return Request::new(args.level.unwrap_or(1), args.topic.as_deref());
+    };
+    let saved = selection(args).attempts;
+    let is_latest =
+        |entry: &&Entry| saved.iter().find(|it| it.group == entry.group).is_some_and(|it| it.name == entry.name);
+    let unfinished = saved.iter().filter(is_latest).find(|entry| !entry.summary.is_finished());
+    unfinished
+        .and_then(|entry| Request::parse(entry.summary.lesson.as_ref()?))
+        .map_or_else(|| Request::new(1, None), Ok)
 }
 
 /// Replays a recording of an incident.
@@ -71,60 +106,47 @@ fn check_record_file(path: Option<&Path>) -> Result<(), String> {
     }
 }
 
-fn run(catalogue: &Catalogue, args: &IncidentArgs) -> Result<u8, String> {
-    let request = Request::new(args.level.unwrap_or(1), args.topic.as_deref())?;
-    let (id, locale) = (request.id(), locale(args.lang));
+fn run(request: &Request, args: &IncidentArgs, entry: Option<&Entry>) -> Result<u8, String> {
+    let (id, locale, file) = (request.id(), locale(args.lang), args.record.as_deref());
     let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &id)));
-    check_record_file(args.record.as_deref())?;
-    let key = resume::Key { id: &id, has_end_step: false };
-    let chosen = args.record.as_ref().map(|requested| choose_record_file(requested, key, seed, args.anew));
-    let (record, previous) = chosen.map_or((None, None), |(path, previous)| (Some(path), previous));
-    let previous = previous.or_else(|| resume::stored(key, seed).filter(|_| !args.anew));
+    check_record_file(file)?;
+    let wanted = Wanted { lesson: &id, seed, anew: args.anew, entry, file, ..Wanted::default() };
+    let mut opened = attempts::open(&saving::store(args.course.as_deref()), &wanted);
+    let course = args.course.clone().or_else(|| opened.autosave.details.course.clone());
+    if course != args.course {
+        // The file to hand in must be graded with the course that the attempt remembers.
+        opened = attempts::open(&saving::store(course.as_deref()), &wanted);
+    }
+    let catalogue = catalogue(course.as_deref())?;
+    let folder = Some(course_folder(course.as_deref())).filter(|folder| folder.join("incidents").is_dir());
+    opened.autosave.details.course = folder.and_then(|folder| std::path::absolute(folder).ok());
 
-    let use_tui = !args.plain && play::is_tui_available();
-    let Exercise { timeline, presenter, remarks, .. } = match &previous {
-        Some(recording) => Exercise::reopen(catalogue, recording, locale)
+    let use_tui = !args.plain && screen::is_available();
+    let Exercise { timeline, presenter, remarks, .. } = match &opened.recording {
+        Some(recording) => Exercise::reopen(&catalogue, recording, locale)
             .map_err(|error| format!("cannot resume the incident: {error}\nhelp: use --anew to start again"))?,
         None => {
             let (seed, student) = (seed.unwrap_or_else(random_seed), args.student.as_deref());
-            Exercise::start(catalogue, &request, seed, student, use_tui.then_some(80), locale)?
+            Exercise::start(&catalogue, request, seed, student, use_tui.then_some(80), locale)?
         }
     };
-    if let Some((requested, path)) = args.record.as_ref().zip(record.as_ref()) {
-        if path != requested {
-            let (old, new) = (requested.display().to_string(), path.display().to_string());
-            outln!("{}", Notice::NewRecording(&old, &new).render(locale));
-        }
-        // The autosave reports a folder that cannot be created.
-        let _ = create_parent(path);
-    }
-    let Some(autosave) = Autosave::recording_to(record.as_deref()) else { return Ok(2) };
+    let Some(mut saver) = attempts::saver(opened, file) else { return Ok(2) };
     remarks.iter().for_each(|remark| errln!("swarmlab: {remark}"));
-    let (seed, autosave) = (timeline.recording().start.seed.0, autosave.with_lesson(&id));
-    let outcome = match use_tui {
-        true => play::teach(timeline, presenter, locale, None, autosave),
-        false => Some(shell::learn(timeline, presenter, autosave)),
-    };
-    let Some((status, presenter)) = outcome else { return Ok(2) };
-    if presenter.guide.flow.phase() != Phase::Over && lessons_folder().is_some() {
-        outln!("{}", Notice::IncidentSaved(&resume_command(args, seed, record.as_deref())).render(locale));
-    }
-    Ok(status)
-}
-
-fn resume_command(args: &IncidentArgs, seed: u64, record: Option<&Path>) -> String {
-    let path = |path: &Path| path.display().to_string();
-    let options = [
-        ("student", args.student.clone()),
-        ("seed", args.student.is_none().then(|| seed.to_string())),
-        ("level", args.level.map(|level| level.to_string())),
-        ("topic", args.topic.clone()),
-        ("course", args.course.as_deref().map(path)),
-        ("record", record.map(path)),
+    let recording = timeline.recording();
+    let Some((status, presenter)) = attempts::run(timeline, presenter, &mut saver, use_tui) else { return Ok(2) };
+    let student = presenter.student();
+    let options = options([
+        ("seed", student.is_none().then(|| recording.start.seed.0.to_string())),
+        ("student", student),
+        ("level", args.level.or((request.level() > 1).then_some(request.level())).map(|level| level.to_string())),
+        ("topic", request.topic().map(str::to_owned)),
+        ("course", args.course.as_ref().map(|path| path.display().to_string())),
+        ("record", attempts::file(&saver)),
         ("lang", args.lang.map(|locale| locale.code().to_owned())),
-    ];
-    let given = options.into_iter().filter_map(|(name, value)| Some(format!(" --{name} {}", shell_word(&value?))));
-    format!("swarmlab incident{}{}", given.collect::<String>(), if args.plain { " --plain" } else { "" })
+    ]);
+    let command = format!("swarmlab incident{options}{}", if args.plain { " --plain" } else { "" });
+    attempts::say_farewell(&saver, &presenter, &recording, Some(Notice::IncidentSaved(&command).render(locale)));
+    Ok(status)
 }
 
 /// The request that `present NAME` means: `incident`, `incident-2` or `incident-2-networks`.
@@ -134,15 +156,12 @@ pub(super) fn request_named(name: &str) -> Option<Request> {
 
 /// Presents an incident. The notes show its causes and its solution.
 pub(super) fn present(request: &Request, args: &PresentArgs, notes: &Path) -> Result<u8, String> {
-    if !play::is_tui_available() {
+    if !screen::is_available() {
         return Err("`swarmlab present` requires an interactive terminal".into());
     }
     check_record_file(args.record.as_deref())?;
     let (seed, locale) = (args.seed.unwrap_or_else(random_seed), locale(args.lang));
     let Exercise { timeline, presenter, .. } =
         Exercise::start(&catalogue(None)?, request, seed, None, Some(80), locale)?;
-    let Some(autosave) = Autosave::recording_to(args.record.as_deref()) else { return Ok(2) };
-    let outcome = play::teach(timeline, presenter, locale, Some(notes), autosave.with_last_lab());
-    let _ = std::fs::remove_file(notes);
-    Ok(outcome.map_or(2, |(status, _)| status))
+    Ok(super::run_presentation(timeline, presenter, args, notes))
 }

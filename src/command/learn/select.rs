@@ -1,9 +1,11 @@
 //! Lists lessons and finds one in the local or the built-in course.
 
-use crate::command::{autosave, lesson};
+use crate::command::{lesson, saving};
 use crate::i18n::Locale;
 use crate::lesson::progress::State;
-use crate::lesson::{Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Sources, TranslatedCourse};
+use crate::lesson::{
+    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Points, Sources, TranslatedCourse,
+};
 use std::io::{BufRead, IsTerminal};
 use std::sync::Arc;
 
@@ -13,6 +15,7 @@ pub struct Selected {
     pub entry: Entry,
     pub lesson: Arc<Lesson>,
     pub number: usize,
+    pub points: Points,
     /// The argument of `swarmlab learn` that opens this lesson.
     pub name: String,
     /// The same for the next lesson.
@@ -44,7 +47,8 @@ impl Selected {
             if lesson::containing(&number).1 == sources { number } else { id.clone() }
         };
         let next = (index + 1..course.lessons.len()).find(|next| course.lessons[*next].lesson.is_some()).map(name_of);
-        Ok(Self { name: name_of(index), next, number: index + 1, entry: entry.clone(), lesson, words, sources })
+        let (name, points) = (name_of(index), course.points);
+        Ok(Self { name, next, number: index + 1, points, entry: entry.clone(), lesson, words, sources })
     }
 
     pub fn presenter(&self, guide: Guide, locale: Locale) -> LessonPresenter {
@@ -65,10 +69,10 @@ fn read(display_name: &str, sources: &Sources) -> Result<(TranslatedCourse, Vec<
     }
 }
 
-/// The number and title of each lesson for the start menu.
-pub fn titles() -> Vec<(usize, String)> {
+/// The number, id and title of each lesson for the start menu.
+pub fn titles(locale: Locale) -> Vec<(usize, String, String)> {
     let (_, sources) = lesson::shipped();
-    scan_titles(&sources, super::locale(None)).map(|(number, _, title)| (number, title)).collect()
+    scan_titles(&sources, locale).map(|(number, id, title)| (number, id.to_owned(), title)).collect()
 }
 
 /// Each lesson's number, id and title. Parsing the whole course would delay the start menu.
@@ -91,7 +95,7 @@ fn scan_titles(sources: &Sources, locale: Locale) -> impl Iterator<Item = (usize
 pub fn choose(locale: Locale) -> Result<Option<String>, String> {
     let (display_name, sources) = lesson::shipped();
     let (course, _) = read(&display_name, &sources)?;
-    let (_, progress) = autosave::progress().map_err(|problem| errln!("{problem}")).unwrap_or_default();
+    let progress = saving::progress().map_err(|problem| errln!("{}", problem.render(locale))).unwrap_or_default();
     outln!("{}\n", Notice::List.render(locale));
     let mut listed = Vec::new();
     for (number, entry) in (1..).zip(&course.lessons) {

@@ -1,8 +1,9 @@
 //! Runs jobs on the session's terminals and ties its clock to the real one.
 
-use crate::command::autosave::Autosave;
+use crate::command::saving::Saver;
 use crate::docker::{ApiCall, BodyFormat, ResponsePart};
 use crate::engine::{Duration, Time};
+use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::session::{MAX_RECORDING_BYTES, Session, Stop, TerminalId};
 use crate::swarm::api::time::EPOCH_UNIX_SECONDS;
@@ -69,7 +70,7 @@ pub struct Simulation {
     running: Vec<Running>,
     /// Terminals that are free for another API call.
     pool: Vec<TerminalId>,
-    autosave: Option<Autosave>,
+    saver: Option<Saver>,
     next_save: Instant,
     /// An upper bound on the size of the recorded lines.
     typed_bytes: usize,
@@ -77,9 +78,9 @@ pub struct Simulation {
 }
 
 impl Simulation {
-    pub fn new(session: Session, speed: u16, mut autosave: Option<Autosave>) -> Self {
-        if let Some(autosave) = &mut autosave {
-            autosave.update(&session, None);
+    pub fn new(session: Session, speed: u16, mut saver: Option<Saver>) -> Self {
+        if let Some(saver) = &mut saver {
+            saver.autosave.update(&session, None);
         }
         let simulated = EPOCH_UNIX_SECONDS + session.world().now().since(Time::ZERO).as_secs();
         let real = UNIX_EPOCH.elapsed().map_or(simulated, |since| since.as_secs() as i64);
@@ -91,7 +92,7 @@ impl Simulation {
             last_advance: Instant::now(),
             running: Vec::new(),
             pool: Vec::new(),
-            autosave,
+            saver,
             next_save: Instant::now(),
             typed_bytes: 0,
             recording_failed: false,
@@ -280,7 +281,7 @@ impl Simulation {
     fn reserve_recording_space(&mut self, line: &str) {
         self.typed_bytes += json!(line).to_string().len();
         let size = self.typed_bytes + self.session.inputs().len() * INPUT_OVERHEAD_BYTES;
-        if self.autosave.is_some() && size > MAX_RECORDING_BYTES / 10 * 9 {
+        if self.saver.is_some() && size > MAX_RECORDING_BYTES / 10 * 9 {
             errln!("swarmlab serve: the recording has reached its size limit; later requests are not recorded");
             self.finish_recording();
         }
@@ -289,8 +290,8 @@ impl Simulation {
     /// Saves every second, or less often if saving would take more than a tenth of the time.
     fn save(&mut self) {
         let started = Instant::now();
-        if let (Some(autosave), true) = (&mut self.autosave, started >= self.next_save) {
-            if let Some(warning) = autosave.update(&self.session, None) {
+        if let (Some(saver), true) = (&mut self.saver, started >= self.next_save) {
+            if let Some(warning) = saver.update(&self.session, None) {
                 errln!("swarmlab serve: {warning}");
             }
             self.next_save = started + SAVE_INTERVAL.max(started.elapsed() * 10);
@@ -299,8 +300,8 @@ impl Simulation {
 
     /// Writes the recording for the last time. Returns false if that failed.
     pub fn finish_recording(&mut self) -> bool {
-        if let Some(mut autosave) = self.autosave.take() {
-            self.recording_failed = !autosave.finish(&self.session, None);
+        if let Some(mut saver) = self.saver.take() {
+            self.recording_failed = !saver.finish(&self.session, None, Locale::ENGLISH);
         }
         !self.recording_failed
     }

@@ -1,7 +1,7 @@
 //! Prints command output and the lab's own notices, which are dimmed to set them apart from Docker's.
 
 use super::ShellFrontend;
-use crate::command::printable;
+use crate::command::{printable, stdout};
 use crate::session::Chunk;
 use regex::Regex;
 use std::io::Write;
@@ -14,7 +14,7 @@ pub(super) fn last_line(output: &mut [Chunk]) -> String {
     last.text.split_off(from)
 }
 
-impl ShellFrontend {
+impl ShellFrontend<'_> {
     /// Prints a notice to stderr.
     pub(super) fn notice_stderr(&self, text: &str) {
         emit(true, &self.dimmed(&printable(text)));
@@ -47,10 +47,14 @@ impl ShellFrontend {
 }
 
 fn emit(stderr: bool, text: &str) {
-    // A closed pipe is not an error of the lab.
-    let _ = if stderr { write!(std::io::stderr(), "{text}") } else { write!(std::io::stdout(), "{text}") };
+    if stderr {
+        // There is nowhere to report a failure.
+        let _ = write!(std::io::stderr(), "{text}");
+    } else {
+        stdout::write(text.as_bytes());
+    }
     // Both streams go to one screen and must stay in order.
-    let _ = std::io::stdout().flush();
+    stdout::flush();
 }
 
 /// Keeps colours and the cursor movements of progress bars, `watch` and `clear`; escapes all other control characters.

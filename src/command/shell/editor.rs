@@ -9,7 +9,7 @@ use std::process::Command;
 /// Used when neither `VISUAL` nor `EDITOR` is set.
 const DEFAULT_EDITOR: &str = if cfg!(windows) { "notepad" } else { "vi" };
 
-impl ShellFrontend {
+impl ShellFrontend<'_> {
     /// Serves an editor command, if one is waiting.
     pub(super) fn serve_editor(&mut self) {
         let Some(request) = self.timeline.edit_request(self.terminal) else { return };

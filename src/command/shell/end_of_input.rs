@@ -2,7 +2,7 @@
 
 use super::ShellFrontend;
 
-impl ShellFrontend {
+impl ShellFrontend<'_> {
     /// Returns whether there was an `ssh` session to leave.
     pub(super) fn leave_ssh_session(&mut self) -> bool {
         let terminal = self.timeline.present().terminal(self.terminal);

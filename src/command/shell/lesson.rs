@@ -1,14 +1,14 @@
 //! Lessons in the line-based shell. The lesson sees each input line before the lab does, and responds after each
 //! command.
 
-use super::{Autosave, ShellFrontend, Terminal};
+use super::{Saver, ShellFrontend, Terminal};
 use crate::engine::Time;
 use crate::lesson::{InputResult, LessonPresenter};
 use crate::session::{EnterOutcome, Stop, Timeline, TravelError};
 use std::io::IsTerminal;
 
 /// Runs a lesson on a terminal or on piped input. Returns the exit status and the lesson's final state.
-pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, autosave: Autosave) -> (u8, LessonPresenter) {
+pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, saver: &mut Saver) -> (u8, LessonPresenter) {
     timeline.set_locale(presenter.locale());
     timeline.set_in_lesson(true);
     let interactive = std::io::stdin().is_terminal();
@@ -19,18 +19,18 @@ pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, autosave: A
         timeline,
         presenter.guide.learner,
         if interactive { Terminal::open() } else { None },
+        saver,
     );
     front.interactive = interactive;
     front.hints = interactive;
     front.lesson = Some(presenter);
-    front.autosave = autosave;
     let status = front.run_input();
     let status = front.finish(status);
     let presenter = front.lesson.take().expect("it was just put there");
     (status, presenter)
 }
 
-impl ShellFrontend {
+impl ShellFrontend<'_> {
     /// Whether the student has finished the lesson and asked for the next one.
     pub(super) fn next_lesson_requested(&self) -> bool {
         self.lesson.as_ref().is_some_and(LessonPresenter::next_requested)
@@ -49,8 +49,12 @@ impl ShellFrontend {
         let Some(lesson) = &mut self.lesson else { return false };
         match lesson.handle_line(&mut self.timeline, text) {
             InputResult::Told(message) => {
-                self.autosave();
-                out!("\n{message}\n");
+                // The last screen names the file to hand in, which is known only after the save.
+                if self.autosave() {
+                    self.show_current_step();
+                } else {
+                    out!("\n{message}\n");
+                }
                 true
             }
             InputResult::Lab => false,

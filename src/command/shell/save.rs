@@ -1,10 +1,51 @@
-//! The `save` command. The file is written outside the simulation, after the shell has gone past the command.
+//! The autosave, and the `save` command. Its file is written outside the simulation, after the shell has gone past it.
 
 use super::ShellFrontend;
 use crate::command::output;
+use crate::i18n::Text;
 use std::path::Path;
 
-impl ShellFrontend {
+/// Beyond this many inputs a script is saved only when it has grown by a tenth, which keeps the total cost linear.
+const LONG_SCRIPT: usize = 500;
+
+impl ShellFrontend<'_> {
+    /// Saves if anything has changed. Returns whether a lesson's last screen has to be shown again.
+    pub(super) fn autosave(&mut self) -> bool {
+        let (inputs, saved) = (self.timeline.present().inputs().len(), self.saver.autosave.saved_inputs());
+        if !self.interactive && self.lesson.is_none() && saved > LONG_SCRIPT && inputs < saved + saved / 10 {
+            return false;
+        }
+        let line = |text: Text, locale| format!("swarmlab: {}\n", text.render(locale));
+        let warning = self.saver.update(self.timeline.present(), self.lesson.as_ref());
+        if let Some(warning) = warning.filter(|_| !self.interactive) {
+            self.notice_stderr(&line(warning, self.timeline.locale()));
+        }
+        for notice in self.saver.autosave.take_notices() {
+            // A lesson's output is a dialogue, whereas that of a lab may be a script's data.
+            match line(notice.text(), self.timeline.locale()) {
+                line if self.lesson.is_some() => self.notice_stdout(&line),
+                line => self.notice_stderr(&line),
+            }
+        }
+        self.lesson.as_mut().is_some_and(|lesson| lesson.set_submission(self.saver.autosave.submission(lesson)))
+    }
+
+    /// Keeps a failure to save in view, above each prompt.
+    pub(super) fn repeat_save_warning(&self) {
+        if let Some(warning) = self.saver.autosave.failure() {
+            errln!("swarmlab: {}", warning.render(self.timeline.locale()));
+        }
+    }
+
+    /// Saves for the last time and returns the exit status.
+    pub(super) fn finish(&mut self, status: u8) -> u8 {
+        if self.saver.finish(self.timeline.present(), self.lesson.as_ref(), self.timeline.locale()) {
+            status
+        } else {
+            2
+        }
+    }
+
     /// Saves the session as a recording or a scenario. Prints the error and returns false on failure.
     pub(super) fn save(&self, path: &Path) -> bool {
         output::announce(path, output::save(path, &self.timeline.recording()))

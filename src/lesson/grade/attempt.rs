@@ -110,7 +110,7 @@ impl<'a> Grader<'a> {
         }
         let lesson = revision(entry, self.sources, claim.revision).unwrap_or_else(|| current.clone());
         let restored = Restored::replay(recording, &lesson)?;
-        let grade = score(self.course, &lesson, &restored.flow);
+        let grade = score(self.course.points, &lesson, &restored.flow);
         Ok((restored, grade))
     }
 

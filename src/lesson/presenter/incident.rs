@@ -5,9 +5,9 @@ mod panel;
 
 use super::{IDLE_ADVANCE, InputResult, LessonPresenter};
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::incident::{HINT_COST, Phrase, REFUSAL_COST, Tracker, Unmet};
+use crate::lesson::incident::{HINT_COST, Phrase, REFUSAL_COST, Score, Tracker, Unmet};
 use crate::lesson::input::{command_alias, other_layout};
-use crate::lesson::{Guide, LessonText};
+use crate::lesson::{Guide, LessonText, grade};
 use crate::session::{Directive, Timeline};
 use std::sync::Arc;
 
@@ -26,6 +26,12 @@ impl Dialogue {
     pub(crate) fn new(tracker: Tracker) -> Option<Self> {
         let reports = tracker.incident.symptoms(tracker.start()?);
         Some(Self { tracker, reports, confirming: None })
+    }
+
+    pub(super) fn score(&self) -> grade::Score {
+        let score = self.tracker.score.clone().unwrap_or_else(Score::unsubmitted);
+        let (points, most) = score.total();
+        grade::Score { passed: score.passed(), points, most }
     }
 
     fn title(&self) -> Text {

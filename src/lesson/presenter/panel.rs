@@ -142,8 +142,9 @@ impl LessonPresenter {
             Phase::Done => ("done", self.result_blocks(timeline), vec![Action::enter("continue")]),
             Phase::Over => {
                 let recap = Block::List(self.lesson_text.recap.iter().map(|fact| spans(fact)).collect());
+                let submission = parse(&self.submission_text());
                 let complete =
-                    Block::note(Tone::Success, self.text(t!(panel_complete, number = self.number)), Vec::new());
+                    Block::note(Tone::Success, self.text(t!(panel_complete, number = self.number)), submission);
                 let next = (self.next == Next::Offered).then(|| Action::enter("next"));
                 ("over", vec![complete, recap], next.into_iter().collect())
             }

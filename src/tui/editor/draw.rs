@@ -86,8 +86,8 @@ fn draw_text(editor: &Editor, canvas: &mut Canvas<'_>, area: Rect) {
 
 /// Draws the message if there is one, or else as many keys as fit.
 fn draw_keys(lab: &Lab, editor: &Editor, canvas: &mut Canvas<'_>, line: Rect) {
-    if let Some(message) = &editor.message {
-        canvas.row(line, 0, &[(&lab.labels.render(message), StyleRole::Strong)]);
+    if let Some(message) = editor.message(lab.save_warning.is_none()) {
+        canvas.row(line, 0, &[(&lab.labels.render(&message), StyleRole::Strong)]);
         return;
     }
     let mut keys = vec![("^X", t!(editor_key_exit)), ("^O", t!(editor_key_save)), ("^G", t!(editor_key_help))];

@@ -27,7 +27,7 @@ enum Check<'a> {
 }
 
 impl Editor {
-    pub(in crate::tui) fn view(&self, locale: Locale) -> EditorView<'_> {
+    pub(in crate::tui) fn view(&self, locale: Locale, is_lab_saved: bool) -> EditorView<'_> {
         let text = self.area().lines().join("\n");
         EditorView {
             id: self.opened_at,
@@ -37,7 +37,7 @@ impl Editor {
             yaml: self.file.is_yaml(),
             modified: self.is_modified(),
             // The notice for a new file names nano's keys.
-            message: self.message.as_ref().filter(|it| **it != t!(editor_new_file)).map(|it| it.render(locale)),
+            message: self.message(is_lab_saved).filter(|it| *it != t!(editor_new_file)).map(|it| it.render(locale)),
             check: match &self.check {
                 FileCheck::Skipped => Check::Skipped,
                 FileCheck::Passed => Check::Passed,

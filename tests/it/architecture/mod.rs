@@ -31,6 +31,7 @@ const LAYERS: &[(&str, i32)] = &[
     ("lesson", 5),
     ("report", 5),
     ("drill", 6),
+    ("store", 6),
     ("tui", 6),
     ("compat", 7),
     ("args", 7),
@@ -49,7 +50,7 @@ const LONG_FILES: &[(&str, &str)] = &[];
 const MAX_LINES: usize = 600;
 
 /// The files that may use the operating system.
-const IO_FILES: &[&str] = &["args.rs", "command.rs", "command/", "session/path.rs", "tui/terminal.rs"];
+const IO_FILES: &[&str] = &["args.rs", "command.rs", "command/", "session/path.rs", "store/disk.rs", "tui/terminal.rs"];
 
 struct Source {
     /// Path relative to `src/`.
@@ -375,4 +376,22 @@ fn compat_is_used_only_by_re_exports_and_entry_points() {
         }
     }
     assert_no_violations("only re-exports and public entry points use compat or deprecated items", violations);
+}
+
+#[test]
+fn the_subcommands_that_open_a_lab_do_not_call_each_other_in_a_circle() {
+    let order = ["saving", "screen", "shell", "learn", "play", "menu", "shot"];
+    let mut violations = Vec::new();
+    for source in sources() {
+        let module = source.path.strip_prefix("command/").and_then(|path| path.split(['/', '.']).next());
+        let Some(rank) = order.iter().position(|name| Some(*name) == module) else { continue };
+        for (number, line) in source.code() {
+            let paths = line.split(|c: char| !c.is_alphanumeric() && !"_:".contains(c));
+            let paths = paths.filter(|path| !path.starts_with("crate::") || path.starts_with("crate::command::"));
+            let modules = paths.flat_map(|path| path.rsplit("::").skip(1));
+            let later = modules.filter(|module| order[rank + 1..].contains(module));
+            violations.extend(later.map(|module| format!("src/{}:{number}: uses {module}", source.path)));
+        }
+    }
+    assert_no_violations(&format!("each of {order:?} uses only those before it"), violations);
 }

@@ -422,7 +422,7 @@ fn the_ui_runs_and_resizes_in_a_real_terminal() {
     let home = scratch_folder("screens");
     let terminal = Pty::start_in(&home, root(), &[]);
     terminal.wait_for_text("Swarm with 3 managers and 3 workers");
-    terminal.send("\r");
+    terminal.send("j\r");
     terminal.wait_for_text("m3");
     terminal.send("docker service create --name web --replicas 2 nginx\r");
     terminal.wait_for_text("converged");

@@ -134,7 +134,7 @@ fn a_session_survives_resizing_and_saves_files() {
     let terminal = Pty::start_in(&home, &home, &[]);
     terminal.wait_for_text("Swarm with 3 managers and 3 workers");
     terminal.wait_for_text("Lessons");
-    terminal.send("\r");
+    terminal.send("j\r");
     terminal.wait_for_text("m3");
     terminal.send("docker service create --name web --replicas 2 nginx\r");
     terminal.wait_for_text("converged");

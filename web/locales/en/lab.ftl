@@ -11,7 +11,7 @@ prompt_run = Run
 prompt_interrupt = Interrupt
 completions = Completions
 fork_title = Change the past?
-fork_about = You are viewing an earlier moment. This command starts a new branch from here, and the old branch is kept.
+fork_about = You are viewing an earlier moment. This command starts a new branch from here. The old branch stays among your saved labs on the start page.
 fork_confirm = Start a branch
 
 ## Lesson panel
@@ -49,6 +49,8 @@ editor_save = Save
 editor_save_close = Save and close
 editor_close = Close the editor
 editor_ask = Save the changes to { $path }?
+editor_leave = The editor has unsaved changes. Leave and discard them?
+download_attempt = Download the file to hand in
 editor_discard = Discard
 editor_passed = No Compose errors found
 editor_error_at = Line { $line }: { $message }

@@ -22,13 +22,21 @@ export class DrillJob {
   /** A worker of its own, so that cancelling loses nothing else. */
   readonly simulator = new Simulator();
 
+  /** The stack as it was put into the editor. */
+  private loaded = "";
+
+  /** Whether a reload would lose something that was typed. */
+  get hasUnsavedText() {
+    return this.text.value.trim() !== "" && this.text.value !== this.loaded;
+  }
+
   /** Changes whenever a drill could give another result. */
   get input() {
     return JSON.stringify([this.source.value.path, this.text, this.files, this.variables, this.seeds]);
   }
 
   setStack(path: string, text: string) {
-    this.text.value = text;
+    this.text.value = this.loaded = text;
     this.source.value = { path };
   }
 

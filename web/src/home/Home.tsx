@@ -5,7 +5,7 @@ import type { App } from "../app";
 import { formatLink, randomSeed } from "../link";
 import { language, t } from "../messages";
 import type { Catalogue } from "../protocol";
-import { deleteLab, progress, type SavedLab, savedLabs, student } from "../storage";
+import { deleteLab, isStored, progress, type SavedLab, savedLabs, student } from "../storage";
 import { downloadRecording } from "../transfer";
 import { Button } from "../ui/Button";
 import { Icon, type IconName } from "../ui/Icon";
@@ -135,23 +135,30 @@ function SavedLabs() {
     <section>
       <h2>{t("saved_labs")}</h2>
       <ul id="saved" class="tiles">
-        {labs.map((lab) => {
-          const date = new Date(lab.savedAt).toLocaleString(language(), { dateStyle: "medium", timeStyle: "short" });
-          return (
-            <li key={lab.id}>
-              <a href={formatLink({ lab: lab.id })}>
-                <Caption title={lab.title} note={lab.student ? `${date} · ${lab.student}` : date} />
-              </a>
-              <Button
-                class="quiet"
-                label={t("download")}
-                onClick={() => downloadRecording(lab.recording, lab.lesson, lab.student)}
-              />
-              <Button class="quiet" label={t("delete")} onClick={() => remove(lab)} />
-            </li>
-          );
-        })}
+        {labs.map((lab) => (
+          <li key={lab.id}>
+            <a href={formatLink({ lab: lab.id })}>
+              <Caption title={lab.title} note={describe(lab)} />
+            </a>
+            <Button
+              class="quiet"
+              label={t("download")}
+              onClick={() => downloadRecording(lab.recording, lab.lesson, lab.student)}
+            />
+            <Button class="quiet" label={t("delete")} onClick={() => remove(lab)} />
+          </li>
+        ))}
       </ul>
     </section>
   );
+}
+
+/** What tells the attempts at a lesson, or the branches of a lab, apart. */
+function describe({ id, savedAt, student, progress, score, lastCommand }: SavedLab) {
+  const date = new Date(savedAt).toLocaleString(language(), { dateStyle: "medium", timeStyle: "short" });
+  const isFinished = progress === "done" || progress === "assisted";
+  const state = score?.passed ? "passed" : isFinished ? "finished" : "open";
+  const points = score && (score.points || isFinished) && t("saved_points", { points: score.points, most: score.most });
+  const parts = [isStored(id) ? date : t("unsaved"), student, progress && t(`saved_${state}`), points, lastCommand];
+  return parts.filter(Boolean).join(" · ");
 }

@@ -3,6 +3,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Lab } from "../lab";
 import { t } from "../messages";
+import { report } from "../notices";
 import { Button } from "../ui/Button";
 import { Icon, type IconName } from "../ui/Icon";
 import type { Block, Span, Tone } from "./types";
@@ -44,6 +45,9 @@ export function Lesson({ lab }: { lab: Lab }) {
       </div>
       <div class="lesson-actions">
         {view.past && <Button class="primary" label={t("return_to_lesson")} onClick={() => lab.send("now")} />}
+        {view.phase === "over" && !view.past && (
+          <Button icon="download" label={t("download_attempt")} onClick={() => lab.download().catch(report)} />
+        )}
         {view.actions.map(({ kind, line, primary }) => (
           <Button
             key={primary || kind}

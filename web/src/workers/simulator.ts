@@ -9,7 +9,7 @@ async function load(): Promise<(request: unknown) => Reply> {
   // Addresses arrive as signed integers.
   const memory = (address: number, length: number) => new Uint8Array(exports.memory.buffer, address >>> 0, length);
   const host = {
-    now: () => performance.now(),
+    now: () => Date.now(),
     progress: (verifying: number, done: number, total: number) =>
       postMessage({ progress: { verifying: verifying !== 0, done, total } } satisfies WorkerMessage),
     output(address: number, length: number) {

@@ -13,7 +13,7 @@ static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 
 #[link(wasm_import_module = "host")]
 unsafe extern "C" {
-    /// Milliseconds on a monotonic clock.
+    /// Milliseconds since the Unix epoch.
     safe fn now() -> f64;
     /// Hands UTF-8 text to the host, which copies it: a reply, or the message of a panic.
     safe fn output(text: *const u8, length: usize);

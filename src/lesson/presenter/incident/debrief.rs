@@ -16,7 +16,12 @@ impl LessonPresenter {
         let head = if score.passed() { t!(incident_passed, points, most) } else { t!(incident_failed, points, most) };
         let lines: String = self.score_lines(dialogue, score).iter().map(|line| self.item("- ", line)).collect();
         let replay = self.line(t!(incident_replay, mark = HEALTHY_MARK, reported = dialogue.tracker.reported()));
-        format!("{}{lines}\n{}{replay}", self.line(head), self.answer_key_of(dialogue))
+        let (head, key, submission) = (self.line(head), self.answer_key_of(dialogue), self.submission_text());
+        // A pane shows the start of a long text, and a scrolling terminal its end.
+        match submission.trim_end() {
+            last if !self.live && !last.is_empty() => format!("{head}{lines}\n{key}{replay}\n{last}\n"),
+            _ => format!("{head}{lines}\n{submission}{key}{replay}"),
+        }
     }
 
     fn score_lines(&self, dialogue: &Dialogue, score: &Score) -> Vec<String> {

@@ -1,0 +1,67 @@
+## Opening an attempt or a lab
+
+store_resumes_student = Resuming the attempt of { $student }.
+store_recorded_in = This attempt is recorded in { $file }.
+store_resumes_finished = This attempt is already finished. To start a new one, add `--anew`.
+store_completed_before = You have finished this before, and that attempt is kept. The start menu and `--list` show it.
+store_interrupted = `{ $line }` was still running when this session was saved, and has been interrupted.
+store_editor_closed = The editor of `{ $line }` was open when this session was saved, and has been closed. The file is as you last saved it.
+store_still_running = `{ $line }` was running when this session was saved, and could not be interrupted.
+
+## Saving
+
+store_other_window = Another window has changed this work. Both versions are kept, and the start menu lists them.
+store_keeps_better = { $file } keeps your better result ({ $points } of { $most } points) until this version equals it.
+store_write_failed = write failed: { $error }
+store_cannot_write = { $error }, while writing { $file }
+store_holds_better = holds a better result ({ $points } of { $most } points) and was not replaced; choose another name
+store_bad_progress = { $file }: progress is not saved until this file is fixed or removed: { $problem }
+store_file_not_saved = { $file } is not saved: { $reason }
+store_only_in_file = Work is saved only in the file of `--record`, not in the data folder: { $reason }
+store_editor_unsaved = Wrote { $file } on the simulated host, but the lab is not saved
+store_kept = An earlier version is kept as { $file }. The start menu lists it.
+store_backup = { $file }: previous content saved as { $backup }
+
+## Handing in
+
+store_submit = The file to hand in is { $file }
+store_submit_better = The file to hand in is { $file }. It keeps your better result: { $points } of { $most } points.
+store_submit_save = To get a file to hand in, type `save { $file }`.
+store_submit_failed = Do not hand in { $file }: it could not be written. Free some space, or type `save` and another path.
+store_submit_download = To hand in this attempt, download its recording.
+store_attempt_saved = The attempt is saved. To resume, run `{ $command }`.
+store_attempt_not_saved = Not saved: your latest work could not be written, and is lost.
+store_file_out_of_date = Do not hand in { $file }: it could not be written. To get an up-to-date file, run `{ $command }`.
+store_superseded = Another window has saved newer work on this exercise. It was left unchanged.
+store_complete_export =
+    The attempt is saved in { $file }
+    To get a file to hand in, run `{ $command }`.
+
+## Listing and exporting attempts
+
+store_result_passed = passed, { $points } of { $most }
+store_result_failed = not passed, { $points } of { $most }
+store_result_open = in progress, { $points } of { $most }
+store_age_now = just now
+store_age_minutes = { $minutes } min ago
+store_age_hours = { $hours } h ago
+store_age_days = { $days } days ago
+store_column_lesson = LESSON
+store_column_student = STUDENT
+store_column_result = RESULT
+store_column_saved = SAVED
+store_column_file = FILE TO HAND IN
+store_list_usage =
+    To open one, run `{ $command } --attempt N`.
+    To get a file to hand in, run `{ $command } --attempt N --export FILE`.
+store_no_attempts = There are no such saved attempts.
+store_several_students = Several students have attempts here. Add `--student ID`, or choose one with `--list` and `--attempt N`.
+store_exported = Exported { $lesson } ({ $attempt }) to { $file }
+
+## The start menu
+
+menu_course_start = Start the course: lesson { $number }, { $title }
+menu_course_continue = Continue the course: lesson { $number }, { $title }
+menu_group_attempts = Saved attempts
+menu_group_labs = Saved labs
+menu_saved_lab = Lab

@@ -1,0 +1,67 @@
+## Opening an attempt or a lab
+
+store_resumes_student = Продолжается попытка студента { $student }.
+store_recorded_in = Эта попытка записывается в { $file }.
+store_resumes_finished = Эта попытка уже завершена. Чтобы начать новую, добавьте `--anew`.
+store_completed_before = Вы уже завершали это задание, и та попытка сохранена. Она есть в начальном меню и в выводе `--list`.
+store_interrupted = Команда `{ $line }` ещё выполнялась, когда сеанс был сохранён. Она прервана.
+store_editor_closed = Редактор (`{ $line }`) был открыт, когда сеанс был сохранён. Он закрыт, а файл остался таким, каким вы его сохранили.
+store_still_running = Команда `{ $line }` выполнялась, когда сеанс был сохранён. Прервать её не удалось.
+
+## Saving
+
+store_other_window = Эту работу изменили в другом окне. Сохранены обе версии; они есть в начальном меню.
+store_keeps_better = В файле { $file } остаётся ваш лучший результат (баллы: { $points } из { $most }), пока эта версия его не повторит.
+store_write_failed = ошибка записи: { $error }
+store_cannot_write = { $error } при записи файла { $file }
+store_holds_better = содержит лучший результат (баллы: { $points } из { $most }) и не заменён; выберите другое имя
+store_bad_progress = { $file }: прогресс не сохраняется, пока этот файл не исправлен или не удалён: { $problem }
+store_file_not_saved = Файл { $file } не сохранён: { $reason }
+store_only_in_file = Работа сохраняется только в файл `--record`, но не в папку данных: { $reason }
+store_editor_unsaved = Файл { $file } записан на модельном хосте, но сеанс не сохранён
+store_kept = Прежняя версия сохранена как { $file }. Она есть в начальном меню.
+store_backup = { $file }: прежнее содержимое сохранено как { $backup }
+
+## Handing in
+
+store_submit = Файл для сдачи: { $file }
+store_submit_better = Файл для сдачи: { $file }. В нём остаётся ваш лучший результат (баллы: { $points } из { $most }).
+store_submit_save = Чтобы получить файл для сдачи, введите `save { $file }`.
+store_submit_failed = Не сдавайте файл { $file }: его не удалось записать. Освободите место или введите `save` с другим путём.
+store_submit_download = Чтобы сдать эту попытку, скачайте её запись.
+store_attempt_saved = Попытка сохранена. Чтобы продолжить, выполните `{ $command }`.
+store_attempt_not_saved = Не сохранено: последние изменения не удалось записать, и они потеряны.
+store_file_out_of_date = Не сдавайте файл { $file }: его не удалось записать. Чтобы получить актуальный файл, выполните `{ $command }`.
+store_superseded = В другом окне сохранена более новая работа над этим заданием. Она не изменена.
+store_complete_export =
+    Попытка сохранена в { $file }
+    Чтобы получить файл для сдачи, выполните `{ $command }`.
+
+## Listing and exporting attempts
+
+store_result_passed = зачтено, { $points } из { $most }
+store_result_failed = не зачтено, { $points } из { $most }
+store_result_open = начато, { $points } из { $most }
+store_age_now = только что
+store_age_minutes = { $minutes } мин назад
+store_age_hours = { $hours } ч назад
+store_age_days = { $days } дн. назад
+store_column_lesson = УРОК
+store_column_student = СТУДЕНТ
+store_column_result = РЕЗУЛЬТАТ
+store_column_saved = СОХРАНЕНО
+store_column_file = ФАЙЛ ДЛЯ СДАЧИ
+store_list_usage =
+    Чтобы открыть попытку, выполните `{ $command } --attempt N`.
+    Чтобы получить файл для сдачи, выполните `{ $command } --attempt N --export FILE`.
+store_no_attempts = Таких сохранённых попыток нет.
+store_several_students = Здесь есть попытки нескольких студентов. Добавьте `--student ID` или выберите попытку с помощью `--list` и `--attempt N`.
+store_exported = Попытка { $lesson } ({ $attempt }) записана в { $file }
+
+## The start menu
+
+menu_course_start = Начать курс: урок { $number }, { $title }
+menu_course_continue = Продолжить курс: урок { $number }, { $title }
+menu_group_attempts = Сохранённые попытки
+menu_group_labs = Сохранённые сеансы
+menu_saved_lab = Сеанс

@@ -1,0 +1,132 @@
+//! What `learn` and `incident` share: listing and exporting saved attempts, and running one until the student leaves.
+
+use crate::args::SavedArgs;
+use crate::command::output::{self, create_parent, shell_word};
+use crate::command::saving::{self, Saver};
+use crate::command::{screen, shell};
+use crate::i18n::Locale;
+use crate::lesson::LessonPresenter;
+use crate::lesson::grade::personal_seed;
+use crate::lesson::incident::Request;
+use crate::session::{Recording, Timeline};
+use crate::store::{Entry, Group, Opened, Store, Wanted, attempts_table, nothing_saved};
+use std::path::Path;
+
+/// Formats options that have a value, each with a leading space.
+pub fn options<const N: usize>(options: [(&str, Option<String>); N]) -> String {
+    options.into_iter().filter_map(|(name, value)| Some(format!(" --{name} {}", shell_word(&value?)))).collect()
+}
+
+/// The attempts that a command line selects, newest first.
+pub struct Selection {
+    pub store: Store,
+    pub attempts: Vec<Entry>,
+    /// The command line, without `--list`, `--attempt` and `--export`.
+    pub command: String,
+    pub locale: Locale,
+}
+
+impl Selection {
+    /// Selects the attempts for which `accepts` holds, given the id of the lesson and the recording. With a `seed` or a
+    /// `student`, only the attempts with that seed or that student's count.
+    pub fn attempts(
+        store: &Store,
+        seed: Option<u64>,
+        student: Option<&str>,
+        accepts: impl Fn(&str, &Recording) -> bool,
+    ) -> Vec<Entry> {
+        let mut entries = store.entries(None);
+        entries.retain(|entry| {
+            let Group::Attempts(id) = &entry.group else { return false };
+            let seed = seed.or_else(|| Some(personal_seed(student?, id)));
+            entry.recording().is_some_and(|it| accepts(id, &it) && seed.is_none_or(|seed| it.start.seed.0 == seed))
+        });
+        entries
+    }
+
+    /// Serves `--list` and `--export`. Returns the attempt to open, if `--attempt` is given alone.
+    pub fn serve(&self, args: &SavedArgs) -> Result<Option<&Entry>, String> {
+        if self.attempts.is_empty() && args.list {
+            outln!("{}", nothing_saved().render(self.locale));
+        } else if args.list {
+            outln!("{}", attempts_table(&self.store, &self.attempts, &self.command).render(self.locale));
+        }
+        let chosen = args.attempt.map(|number| {
+            let missing = || format!("there is no attempt {number}; run `{} --list`", self.command);
+            self.attempts.get(usize::from(number.get()) - 1).ok_or_else(missing)
+        });
+        let Some(path) = &args.export else { return chosen.transpose() };
+        let best = || self.store.best(&self.attempts).map_err(|problem| problem.render(self.locale));
+        self.export(chosen.unwrap_or_else(best)?, path).map(|()| None)
+    }
+
+    fn export(&self, entry: &Entry, path: &Path) -> Result<(), String> {
+        let failed = |problem: String| format!("swarmlab: {}: {problem}", path.display());
+        if output::is_toml(path) {
+            return Err(failed("an attempt is handed in as a recording; use a .rec file".into()));
+        }
+        let recording = entry.recording().ok_or_else(|| format!("{}: is damaged", self.store.location(entry)))?;
+        output::check_lab_file(path).and_then(|()| create_parent(path)).map_err(failed)?;
+        let backup = saving::files(entry.summary.course.as_deref()).save(path, &recording, &entry.text);
+        output::announce(path, Ok(backup.map_err(|problem| failed(problem.render(self.locale)))?));
+        errln!("{}", self.store.exported(entry, &path.display().to_string()).render(self.locale));
+        Ok(())
+    }
+}
+
+/// Opens an attempt. A `--record` file that is written only on exit is not one that the attempt can remember.
+pub fn open(store: &Store, wanted: &Wanted<'_>) -> Opened {
+    store.open_attempt(&Wanted { file: wanted.file.filter(|path| !saving::is_written_on_exit(path)), ..*wanted })
+}
+
+/// Prepares the files of an attempt. Prints the problem and returns `None` if the `--record` file cannot be used.
+pub fn saver(opened: Opened, record: Option<&Path>) -> Option<Saver> {
+    let Some(path) = record else { return Some(opened.autosave.into()) };
+    // A folder that cannot be created is reported with the file.
+    let _ = create_parent(path);
+    if saving::is_written_on_exit(path) {
+        return Saver::from(opened.autosave).recording_to(record);
+    }
+    if path.metadata().ok().is_none_or(|file| file.is_dir() || file.len() == 0) {
+        saving::check_record_file(path)?;
+    }
+    Some(opened.autosave.into())
+}
+
+/// The file to hand in, as the student would type it.
+pub fn file(saver: &Saver) -> Option<String> {
+    saver.autosave.file().map(|path| saving::files(None).shown(path))
+}
+
+/// Runs an attempt in the terminal UI or in line mode. Returns the exit status and its final state.
+pub fn run(
+    mut timeline: Timeline,
+    mut presenter: LessonPresenter,
+    saver: &mut Saver,
+    use_tui: bool,
+) -> Option<(u8, LessonPresenter)> {
+    saver.autosave.reopen(&mut timeline, Some(&mut presenter));
+    if use_tui {
+        screen::teach(timeline, presenter, None, saver)
+    } else {
+        Some(shell::learn(timeline, presenter, saver))
+    }
+}
+
+/// Prints whether an attempt is saved, and what to hand in. `recording` is any state of it, and `resume` is the sentence that
+/// says how to continue it.
+pub fn say_farewell(saver: &Saver, presenter: &LessonPresenter, recording: &Recording, resume: Option<String>) {
+    let student = presenter.student();
+    let selector = match Request::of(recording) {
+        Some(request) => {
+            let seed = student.is_none().then(|| recording.start.seed.0.to_string());
+            let (level, topic) = (Some(request.level().to_string()), request.topic().map(str::to_owned));
+            let options = options([("level", level), ("topic", topic), ("student", student), ("seed", seed)]);
+            format!("swarmlab incident{options}")
+        }
+        None => format!("swarmlab learn {}{}", presenter.guide.flow.lesson.id, options([("student", student)])),
+    };
+    if let Some(text) = saver.autosave.farewell(presenter, resume, &selector) {
+        outln!("{}", text.render(presenter.locale()));
+    }
+}

@@ -1,0 +1,108 @@
+//! The start menu of `swarmlab`, with the user's progress and saved work.
+
+use super::saving::{self, Saver};
+use super::scenarios::{self, Source};
+use super::{learn, locale, play, screen};
+use crate::args::{IncidentArgs, LearnArgs, PlayArgs};
+use crate::lesson::progress::{Progress, State};
+use crate::store::{Entry, Group, Store};
+use crate::tui::config::Config;
+use crate::tui::{Choice, Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
+use std::path::{Path, PathBuf};
+
+/// The folder of local scenarios.
+const SCENARIOS: &str = "scenarios";
+
+/// Shows the start menu and runs the chosen lab.
+pub fn welcome() -> u8 {
+    let Some(config) = screen::config(locale(None)) else { return 2 };
+    let store = saving::store(None);
+    let saved = store.entries(None);
+    let menu = menu(&config, &saving::progress().unwrap_or_default(), Some((&store, &saved)));
+    let Some(mut screen) = screen::open() else { return 2 };
+    let item = match screen.menu(&menu) {
+        Ok(Some(item)) => item,
+        Ok(None) => return 0,
+        Err(error) => return screen::terminal_error(&error),
+    };
+    let (sandbox, prepare): (_, fn(&mut Lab)) = match item {
+        MenuItem::Open(Choice::Sandbox) => (Sandbox::Swarm, |_| {}),
+        MenuItem::Open(Choice::Machines) => (Sandbox::Machines, |_| {}),
+        MenuItem::PolicyLab => (Sandbox::Zones, Lab::start_policy_lab),
+        // These leave the alternate screen first, so that their errors stay visible.
+        MenuItem::Incident(level) => {
+            drop(screen);
+            return learn::incident::incident(&IncidentArgs { level: Some(level), ..IncidentArgs::default() });
+        }
+        MenuItem::Open(Choice::Lesson(number)) => {
+            drop(screen);
+            return learn::learn(&LearnArgs { lesson: Some(number.to_string()), ..LearnArgs::default() });
+        }
+        MenuItem::Open(Choice::File(path)) => {
+            drop(screen);
+            let play = || play::play(&PlayArgs { file: Some(path.clone()), ..PlayArgs::default() });
+            let is_chosen = |entry: &&Entry| entry.group != Group::Labs && path == Path::new(&store.location(entry));
+            return saved.iter().find(is_chosen).map_or_else(play, learn::reopen);
+        }
+    };
+    screen::run(screen, sandbox.start(), config, &mut Saver::new_lab(), None, prepare).0
+}
+
+/// The menu as a new user sees it.
+pub fn for_newcomer(config: &Config) -> Welcome {
+    menu(config, &Progress::default(), None)
+}
+
+fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &[Entry])>) -> Welcome {
+    let lessons = learn::titles(config.words.locale());
+    let state = |id: &str| progress.lessons.get(id).map_or(State::New, |record| record.state);
+    let saved: Vec<_> = saved.iter().flat_map(|(store, all)| all.iter().map(move |entry| (*store, entry))).collect();
+    let lesson_of = |entry: &Entry| lessons.iter().find(|(_, id, _)| entry.group == Group::Attempts(id.clone()));
+    let item = |(store, entry): &(&Store, &Entry)| SavedItem {
+        path: store.location(entry).into(),
+        is_attempt: entry.group != Group::Labs,
+        title: match (lesson_of(entry), &entry.summary.lesson) {
+            (Some((number, _, title)), _) => format!("{number:>2} {title}"),
+            (None, Some(id)) if entry.summary.title.is_empty() => id.clone(),
+            (None, _) => entry.summary.title.clone(),
+        },
+        description: store.describe(entry),
+    };
+    let items: Vec<SavedItem> = saved.iter().map(item).collect();
+
+    // The lesson last worked on if it is not complete, and otherwise the first such lesson after it.
+    let last = saved.iter().find_map(|(_, entry)| lesson_of(entry)).map_or(0, |(number, ..)| *number);
+    let open = || lessons.iter().filter(|(_, id, _)| state(id) < State::Assisted).map(|(number, ..)| *number);
+    let next = open().find(|number| *number >= last).or_else(|| open().next());
+    let states: Vec<(usize, State)> = lessons.iter().map(|(number, id, _)| (*number, state(id))).collect();
+    let entries = MenuEntries {
+        last: items.iter().find(|item| !item.is_attempt).map(|item| item.path.clone()),
+        lessons: lessons.iter().map(|(number, _, title)| (*number, title.clone())).collect(),
+        recordings: files(Path::new("."), "rec"),
+        scenarios: scenario_entries(),
+    };
+    let next = lessons.iter().find(|(number, ..)| Some(*number) == next);
+    let next = next.map(|(number, _, title)| (*number, title.as_str()));
+    Welcome::new(config, entries).with_incidents().with_saved(items).with_progress(&states, next)
+}
+
+/// The local and the built-in scenarios, with their descriptions.
+fn scenario_entries() -> Vec<(PathBuf, String)> {
+    let about = |path: PathBuf| {
+        let about = Source::find(&path).map(|source| source.about()).unwrap_or_default();
+        (path, about)
+    };
+    let local = files(Path::new(SCENARIOS), "toml");
+    let is_local = |name: &&str| local.iter().any(|path| path.file_stem().is_some_and(|stem| stem == *name));
+    let built_in = scenarios::names().filter(|name| !is_local(name)).map(PathBuf::from);
+    local.iter().cloned().chain(built_in).map(about).collect()
+}
+
+/// The sorted paths of a folder's files with this extension.
+fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut files: Vec<PathBuf> =
+        entries.filter(|path| path.extension().is_some_and(|actual| actual == extension)).collect();
+    files.sort();
+    files
+}

@@ -1,0 +1,183 @@
+//! The store of attempts and labs. Every front end opens and saves its work here. See docs/compatibility.md, "Autosave".
+//!
+//! Two rules keep finished work from being lost:
+//!
+//! 1. A save replaces a stored recording only if it [continues](history::continues) it. Otherwise both are kept.
+//! 2. The file that a student hands in is never replaced by a worse result.
+//!
+//! [`Store::open_attempt`] and [`Store::open_recording`] choose what to open and return its [`Autosave`]. A [`Backend`]
+//! holds the entries: [`DataFolder`] on a disk, or [`LocalStorage`] in a browser.
+
+#![cfg_attr(not(feature = "native"), allow(dead_code, unused_imports, reason = "a browser has no files"))]
+
+mod autosave;
+mod data_folder;
+#[cfg(feature = "native")]
+mod disk;
+mod history;
+mod local_storage;
+mod open;
+mod record_file;
+mod report;
+mod slot;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use autosave::{Autosave, Notice};
+pub(crate) use data_folder::DataFolder;
+#[cfg(feature = "native")]
+pub(crate) use disk::RealDisk;
+pub(crate) use local_storage::LocalStorage;
+pub(crate) use open::{Opened, Wanted};
+pub(crate) use record_file::{Disk, Files, back_up, backups};
+pub(crate) use report::{attempts_table, nothing_saved};
+
+use crate::i18n::Text;
+use crate::lesson::grade::Score;
+use crate::lesson::progress::State;
+use crate::lesson::{Claim, Flow};
+use crate::session::Recording;
+use serde::{Deserialize, Serialize};
+use std::any::Any;
+use std::cmp::Reverse;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+/// The format version of a [`Summary`].
+const FORMAT: u32 = 1;
+
+/// The entries that are listed together.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Group {
+    /// Sandboxes, scenarios, presentations and other people's recordings.
+    Labs,
+    /// The attempts at the lesson or kind of incident with this id.
+    Attempts(String),
+}
+
+/// What is stored beside a recording, so that it can be listed without a replay. The browser's start page reads these keys.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(crate) struct Summary {
+    /// 0 for the entries of releases that had no format version.
+    pub format: u32,
+    pub title: String,
+    /// Milliseconds since the Unix epoch.
+    pub saved_at: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lesson: Option<String>,
+    /// Empty unless the recording has the personal seed of a student.
+    pub student: String,
+    pub progress: Option<State>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub score: Option<Score>,
+    /// Tells labs apart. Attempts have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_command: Option<String>,
+    /// The absolute path of the file to hand in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file: Option<PathBuf>,
+    /// The absolute path of the course whose causes an incident uses.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub course: Option<PathBuf>,
+    /// The time that the browser showed, if it was in the past.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at: Option<String>,
+    /// The index of the view that the browser showed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub view: Option<usize>,
+}
+
+impl Summary {
+    /// The part that a recording tells without a replay.
+    fn of(recording: &Recording) -> Self {
+        let Some((_, claim)) = Claim::of(recording) else {
+            return Self { last_command: history::last_command(recording), ..Self::default() };
+        };
+        let progress = if history::is_finished(recording, false) { State::Done } else { State::Started };
+        let student = claim.student(recording).unwrap_or_default();
+        Self { lesson: Some(claim.id), student, progress: Some(progress), ..Self::default() }
+    }
+
+    pub(crate) fn is_finished(&self) -> bool {
+        self.progress >= Some(State::Assisted)
+    }
+}
+
+/// A stored attempt or lab.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    /// Identifies the entry within its back end.
+    pub name: String,
+    pub group: Group,
+    pub summary: Summary,
+    /// The recording, as it would be handed in.
+    pub text: String,
+}
+
+impl Entry {
+    pub(crate) fn recording(&self) -> Option<Recording> {
+        Recording::parse(&self.text).ok()
+    }
+}
+
+/// Where entries are kept. A write is atomic: if it fails, the old entry remains.
+pub(crate) trait Backend {
+    /// The readable entries of a group, or of all groups.
+    fn entries(&self, group: Option<&Group>) -> Vec<Entry>;
+    fn read(&self, name: &str) -> Result<Option<Entry>, Text>;
+    fn write(&self, entry: &Entry) -> Result<(), Text>;
+    /// A failure leaves a redundant entry, so it is not reported.
+    fn remove(&self, name: &str);
+    /// The name under which scripts expect a group's latest entry, if there is such a name.
+    fn latest_name(&self, group: &Group) -> Option<String>;
+    /// A name that no entry has.
+    fn free_name(&self, group: &Group) -> String;
+    /// Merges an attempt's progress into that of the course.
+    fn save_progress(&self, flow: &Flow, summary: &Summary) -> Result<(), Text>;
+    /// Milliseconds since the Unix epoch.
+    fn now(&self) -> u64;
+    /// Where the user finds an entry.
+    fn location(&self, name: &str) -> String {
+        name.to_owned()
+    }
+    /// Keeps other windows from saving until the result is dropped.
+    fn lock(&self) -> Option<Box<dyn Any>> {
+        None
+    }
+}
+
+/// The attempts and labs of one user.
+#[derive(Clone)]
+pub(crate) struct Store {
+    /// The error says why nothing can be stored.
+    backend: Result<Rc<dyn Backend>, Text>,
+    files: Option<Files>,
+}
+
+impl Store {
+    /// `files` gives access to the files that students hand in.
+    pub(crate) fn new(backend: Result<Rc<dyn Backend>, Text>, files: Option<Files>) -> Self {
+        Self { backend, files }
+    }
+
+    /// The entries of a group, or of all groups, newest first.
+    pub(crate) fn entries(&self, group: Option<&Group>) -> Vec<Entry> {
+        let mut entries = self.backend.as_ref().map_or_else(|_| Vec::new(), |backend| backend.entries(group));
+        entries.sort_by_key(|entry| Reverse(entry.summary.saved_at));
+        entries
+    }
+
+    pub(crate) fn entry(&self, name: &str) -> Option<Entry> {
+        self.backend.as_ref().ok()?.read(name).ok()?
+    }
+
+    pub(crate) fn location(&self, entry: &Entry) -> String {
+        self.backend.as_ref().map_or_else(|_| String::new(), |backend| backend.location(&entry.name))
+    }
+
+    /// An entry's score. Earlier releases stored none, so their entries are graded.
+    pub(crate) fn score(&self, entry: &Entry) -> Option<Score> {
+        entry.summary.score.or_else(|| (self.files.as_ref()?.grade)(&entry.text))
+    }
+}

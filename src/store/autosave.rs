@@ -1,0 +1,268 @@
+//! Keeps one window's work saved. It writes after each input, so a killed process loses at most that input.
+
+use super::history::{command, is_work};
+use super::record_file::{Files, RecordFile};
+use super::slot::Slot;
+use super::{FORMAT, Group, Summary};
+use crate::engine::Duration;
+use crate::i18n::{Text, t};
+use crate::lesson::grade::Score;
+use crate::lesson::progress::Progress;
+use crate::lesson::{LessonPresenter, Phase, Points};
+use crate::session::{Entry, Input, Recording, Session, TerminalId, Timeline};
+use std::path::Path;
+use std::rc::Rc;
+
+/// Real milliseconds after which a failed save is tried again, or a running command's progress is saved.
+const REPEAT_MILLISECONDS: u64 = 2_000;
+
+/// Virtual time that a command gets to end after each Ctrl-C.
+const INTERRUPT_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// Maximum number of times that Ctrl-C is pressed. Nested shells and queued lines need one each.
+const MAX_INTERRUPTS: usize = 20;
+
+/// The state of a session at one save.
+#[derive(Clone)]
+pub(super) struct Version {
+    pub recording: Recording,
+    pub text: Rc<str>,
+    /// Set for an attempt.
+    pub score: Option<Score>,
+}
+
+/// Changes whenever there may be something to save: an input, a mark, the end of a command, or a completed step.
+#[derive(PartialEq)]
+struct Activity {
+    inputs: usize,
+    last_input: Option<Entry>,
+    marks: usize,
+    busy: usize,
+    phase: Option<Phase>,
+}
+
+/// Changes only with the user's work. A window that is only watched or closed displaces nothing.
+#[derive(PartialEq)]
+struct Work {
+    inputs: Vec<Entry>,
+    marks: usize,
+    score: Option<Score>,
+}
+
+/// Something that the user is told once.
+#[derive(Debug, PartialEq)]
+pub(crate) enum Notice {
+    /// Another window has changed the same work, so this one is saved separately.
+    OtherWindow,
+    Message(Text),
+}
+
+impl Notice {
+    pub(crate) fn text(self) -> Text {
+        match self {
+            Self::OtherWindow => t!(store_other_window),
+            Self::Message(text) => text,
+        }
+    }
+}
+
+/// Saves a session to the store, to the file of `--record`, to both, or nowhere.
+#[derive(Default)]
+pub(crate) struct Autosave {
+    pub(super) slot: Option<Slot>,
+    pub(super) file: Option<RecordFile>,
+    /// The scoring rules of the lesson's course.
+    pub points: Points,
+    /// The parts of the summary that only the front end knows: a lab's title, the course and the position.
+    pub details: Summary,
+    activity: Option<Activity>,
+    /// The work at the last save, or when the window opened.
+    work: Option<Work>,
+    /// The last save failed, or what was opened has yet to be written.
+    pub(super) is_pending: bool,
+    /// The window holds something that was stored or typed, rather than a new lab or lesson.
+    pub(super) has_content: bool,
+    has_saved: bool,
+    /// The file is written even before the first input.
+    pub(super) creates_file: bool,
+    /// That also holds if it has other content, which is backed up.
+    overwrites_file: bool,
+    /// The number of events at the last save.
+    events: u64,
+    repeat_at: u64,
+    pub(super) store_error: Option<Text>,
+    pub(super) file_error: Option<Text>,
+    pub(super) progress_error: Option<Text>,
+    pub(super) notices: Vec<Notice>,
+}
+
+impl Autosave {
+    /// Also records a lab in a file.
+    pub(crate) fn record_to(&mut self, files: Files, path: &Path) {
+        let path = files.absolute(path);
+        self.creates_file = files.is_free(&path);
+        self.file = Some(RecordFile::new(files, path));
+    }
+
+    /// The file of `--record`.
+    pub(crate) fn file(&self) -> Option<&Path> {
+        self.file.as_ref().map(|file| file.path.as_path())
+    }
+
+    /// The name of the entry that holds this window's work, once it has been saved or reopened.
+    pub(crate) fn entry_name(&self) -> Option<&str> {
+        self.slot.as_ref().filter(|_| self.has_content).map(|slot| slot.name.as_str())
+    }
+
+    /// The number of inputs at the last update.
+    pub(crate) fn saved_inputs(&self) -> usize {
+        self.activity.as_ref().map_or(0, |activity| activity.inputs)
+    }
+
+    pub(crate) fn take_notices(&mut self) -> Vec<Notice> {
+        std::mem::take(&mut self.notices)
+    }
+
+    /// Makes the next update save, even if nothing has changed.
+    pub(crate) fn request_save(&mut self) {
+        (self.is_pending, self.activity) = (true, None);
+    }
+
+    /// Makes the next checkpoint write the file, even if the user has done nothing.
+    pub(crate) fn create_file(&mut self) {
+        self.creates_file = true;
+        self.overwrites_file = !self.has_saved;
+    }
+
+    /// Prepares a replayed session for input. A command that was running when it was saved would hold the prompt, so it is
+    /// interrupted.
+    pub(crate) fn reopen(&mut self, timeline: &mut Timeline, mut presenter: Option<&mut LessonPresenter>) {
+        self.work = Some(self.work(timeline.present(), presenter.as_deref()));
+        let interactive = timeline.present().terminals().iter().rfind(|terminal| terminal.width.is_some());
+        let terminal = presenter.as_ref().map(|presenter| presenter.guide.learner).or(interactive.map(|it| it.id));
+        let is_busy = |timeline: &Timeline, id: TerminalId| {
+            !timeline.present().is_idle(id) && !timeline.present().terminal(id).exited
+        };
+        let Some(terminal) = terminal.filter(|id| is_busy(timeline, *id)) else { return };
+        let mut typed = timeline.present().inputs().iter().rev().map(|entry| &entry.input);
+        let line = typed.find(|input| matches!(input, Input::Typed { terminal: at, .. } if *at == terminal));
+        let line = line.and_then(command).unwrap_or_default();
+        let was_editing = timeline.present().edited_file(terminal).is_some();
+        for round in 0..MAX_INTERRUPTS {
+            if !is_busy(timeline, terminal) {
+                break;
+            }
+            // A shell in a container answers Ctrl-C with another prompt.
+            if round > 0 && timeline.present().file_requests().iter().any(|want| want.terminal == terminal) {
+                timeline.supply_input(terminal, Err("end of input".into()));
+            } else {
+                timeline.interrupt(terminal);
+            }
+            let until = timeline.now() + INTERRUPT_TIMEOUT;
+            match &mut presenter {
+                Some(presenter) => presenter.guide.run_terminal(timeline, terminal, until),
+                None => timeline.run_terminal(terminal, until),
+            };
+        }
+        timeline.take_output(terminal);
+        self.notices.push(Notice::Message(match was_editing {
+            _ if is_busy(timeline, terminal) => t!(store_still_running, line),
+            true => t!(store_editor_closed, line),
+            false => t!(store_interrupted, line),
+        }));
+    }
+
+    /// Saves if anything has changed. Call it once before the first input. Returns whether there was new work.
+    pub(crate) fn update(&mut self, session: &Session, presenter: Option<&LessonPresenter>) -> bool {
+        let busy = session.terminals().iter().filter(|terminal| !terminal.is_idle()).count();
+        let activity = Some(Activity {
+            inputs: session.inputs().len(),
+            last_input: session.inputs().last().cloned(),
+            marks: session.marks().len(),
+            busy,
+            phase: presenter.map(|presenter| presenter.guide.flow.phase()),
+        });
+        let has_run_on = self.has_saved && busy > 0 && session.moment().event != self.events;
+        let is_due = (self.is_pending || has_run_on)
+            && self.slot.as_ref().is_some_and(|slot| slot.backend.now() >= self.repeat_at);
+        let has_changed = std::mem::replace(&mut self.activity, activity) != self.activity;
+        (has_changed || is_due) && self.checkpoint(session, presenter)
+    }
+
+    fn work(&self, session: &Session, presenter: Option<&LessonPresenter>) -> Work {
+        Work {
+            inputs: session.inputs().iter().filter(|entry| is_work(&entry.input)).cloned().collect(),
+            marks: session.marks().len(),
+            score: presenter.map(|presenter| presenter.score(self.points)),
+        }
+    }
+
+    /// Saves the present, even if only time has passed. Nothing is stored before the user has done any work. Returns
+    /// whether there was new work.
+    pub(crate) fn checkpoint(&mut self, session: &Session, presenter: Option<&LessonPresenter>) -> bool {
+        if self.slot.is_none() && self.file.is_none() && self.store_error.is_none() {
+            return false;
+        }
+        let work = self.work(session, presenter);
+        let (score, is_new) = (work.score, self.is_pending || self.work.as_ref().is_some_and(|saved| *saved != work));
+        self.work = Some(work);
+        self.has_saved |= is_new;
+        self.has_content |= is_new;
+        if !self.has_saved && !self.creates_file {
+            return false;
+        }
+        let recording = session.recording();
+        self.events = recording.end.event;
+        let version =
+            Version { text: recording.to_text().into(), recording, score: score.filter(|_| self.is_attempt()) };
+        let _lock = self.slot.as_ref().map(|slot| slot.backend.lock());
+        // The file comes first: after a kill between the two writes, it is the one that gets graded.
+        self.save_file(&version, is_new || self.overwrites_file);
+        if self.has_saved {
+            self.save_entry(&version, presenter, is_new);
+            self.is_pending = self.file_error.is_some() || (self.slot.is_some() && self.store_error.is_some());
+        }
+        is_new
+    }
+
+    pub(crate) fn is_attempt(&self) -> bool {
+        self.details.lesson.is_some()
+    }
+
+    fn save_file(&mut self, version: &Version, is_new: bool) {
+        let Some(file) = &mut self.file else { return };
+        let was_better = file.better.is_some();
+        self.file_error = file.save(version, is_new, self.slot.is_some() && self.store_error.is_none()).err();
+        if let Some(old) = file.abandoned.take() {
+            let text = t!(lesson_new_recording, old = file.files.shown(&old), new = file.shown());
+            self.notices.push(Notice::Message(text));
+        }
+        if let Some(Score { points, most, .. }) = file.better.filter(|_| !was_better && !file.is_superseded) {
+            self.notices.push(Notice::Message(t!(store_keeps_better, file = file.shown(), points, most)));
+        }
+    }
+
+    fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, is_new: bool) {
+        let mut summary = Summary { format: FORMAT, score: version.score, ..Summary::of(&version.recording) };
+        let is_storable = |path: &&Path| path.to_str().is_some();
+        summary.file = self.file().filter(|_| self.is_attempt()).filter(is_storable).map(Path::to_owned);
+        summary.course = self.details.course.as_deref().filter(is_storable).map(Path::to_owned);
+        (summary.at, summary.view) = (self.details.at.clone(), self.details.view);
+        summary.title = presenter.map_or(&self.details.title, |presenter| &presenter.words().title).clone();
+        let flow = presenter.map(|presenter| &presenter.guide.flow);
+        if let Some(flow) = flow {
+            let mut progress = Progress::default();
+            progress.note(flow);
+            summary.progress = Some(progress.of(&flow.lesson).0);
+        }
+        let Some(slot) = &mut self.slot else { return };
+        self.store_error = slot.save(version, &summary, is_new).err();
+        self.repeat_at = slot.backend.now() + REPEAT_MILLISECONDS;
+        self.notices.extend(std::mem::take(&mut slot.has_split).then_some(Notice::OtherWindow));
+        if let (Some(flow), Group::Attempts(_), None, false) =
+            (flow, &slot.group, &self.store_error, slot.is_superseded)
+        {
+            self.progress_error = slot.backend.save_progress(flow, &summary).err();
+        }
+    }
+}

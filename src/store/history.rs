@@ -1,0 +1,67 @@
+//! What recordings tell without a replay: whether one continues another, and whether a lesson is finished.
+
+use crate::engine::Time;
+use crate::lesson::Claim;
+use crate::session::{Directive, Entry, Input, Marker, Moment, Recording};
+use std::sync::Arc;
+
+/// Maximum length of a command in a list of labs, in characters.
+const COMMAND_CHARS: usize = 60;
+
+/// Whether `new` holds everything that `old` does, so that replacing `old` loses nothing.
+///
+/// Time counts too, because a step may be completed by waiting. The width of a window does not, and neither does a final
+/// `exit`, which a resumed lesson drops.
+pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
+    let is_exit = |entry: &Entry| matches!(&entry.input, Input::Typed { text, .. } if text.trim() == "exit");
+    let mut old_inputs: Vec<&Entry> = without_resizes(old).collect();
+    let old_end = old_inputs.pop_if(|last| is_exit(last)).map_or(old.end, |exit| exit.at);
+    let mut new_inputs = without_resizes(new);
+    old_inputs.into_iter().all(|entry| new_inputs.next() == Some(entry))
+        && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
+        && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
+}
+
+fn without_resizes(recording: &Recording) -> impl Iterator<Item = &Entry> {
+    recording.inputs.iter().filter(|entry| !matches!(entry.input, Input::Resize { .. }))
+}
+
+/// The seed and the initial cluster, as text.
+fn setup(recording: &Recording) -> String {
+    let (start, end) = (recording.start.clone(), Moment { at: Time::ZERO, event: 0 });
+    Recording { model: String::new(), start, inputs: Arc::default(), marks: Arc::default(), end, fingerprint: None }
+        .to_text()
+}
+
+/// Whether both are attempts at the same lesson with the same seed, which makes their scores comparable.
+pub(super) fn is_same_exercise(one: &Recording, other: &Recording) -> bool {
+    let lesson = |recording| Claim::of(recording).map(|(_, claim)| claim.id);
+    one.start.seed == other.start.seed && lesson(one).is_some_and(|id| Some(id) == lesson(other))
+}
+
+/// Whether the student has reached the summary. `has_end_step` says that a step is called `end`, as the summary is.
+pub(super) fn is_finished(recording: &Recording, has_end_step: bool) -> bool {
+    let end = Some(Directive::Next("end".into()));
+    recording.inputs.iter().filter(|entry| Directive::of(&entry.input) == end).count() > usize::from(has_end_step)
+}
+
+/// Whether an input is the user's work. Opening, resizing, interrupting and leaving a terminal are not.
+pub(super) fn is_work(input: &Input) -> bool {
+    match input {
+        Input::Typed { text, .. } => !["", "exit"].contains(&text.trim()),
+        Input::Put { .. } | Input::HandIn { content: Ok(_), .. } => true,
+        Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => false,
+    }
+}
+
+/// The start of an input's first line, if it was typed.
+pub(super) fn command(input: &Input) -> Option<String> {
+    let Input::Typed { text, .. } = input else { return None };
+    let line = Marker::strip_all(text).trim().lines().next()?.replace(char::is_control, " ");
+    let cut = line.char_indices().nth(COMMAND_CHARS).map(|(at, _)| format!("{}...", &line[..at]));
+    Some(cut.unwrap_or(line))
+}
+
+pub(super) fn last_command(recording: &Recording) -> Option<String> {
+    recording.inputs.iter().rev().filter(|entry| is_work(&entry.input)).find_map(|entry| command(&entry.input))
+}

@@ -1,0 +1,266 @@
+//! Chooses which attempt a request continues, and where it is saved.
+
+use super::history::{continues, is_finished};
+use super::record_file::{Files, RecordFile, numbered};
+use super::slot::Slot;
+use super::{Autosave, Entry, Group, Notice, Store, Summary};
+use crate::i18n::{Text, t};
+use crate::lesson::Claim;
+use crate::session::Recording;
+use std::path::{Path, PathBuf};
+
+/// A request to work on a lesson or a kind of incident.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Wanted<'a> {
+    pub lesson: &'a str,
+    /// One of its steps is called `end`, like the note that finishes a lesson.
+    pub has_end_step: bool,
+    /// Only attempts with this seed are resumed.
+    pub seed: Option<u64>,
+    /// Only this student's attempts are resumed. An empty id selects those without a student.
+    pub student: Option<&'a str>,
+    /// Starts a new attempt.
+    pub anew: bool,
+    /// Opens this entry, even if it is finished.
+    pub entry: Option<&'a Entry>,
+    /// The file of `--record`.
+    pub file: Option<&'a Path>,
+}
+
+impl Wanted<'_> {
+    fn accepts(&self, recording: &Recording) -> bool {
+        Claim::of(recording).is_some_and(|(_, claim)| claim.id == self.lesson)
+            && self.seed.is_none_or(|seed| recording.start.seed.0 == seed)
+    }
+
+    fn is_finished(&self, recording: &Recording) -> bool {
+        is_finished(recording, self.has_end_step)
+    }
+}
+
+/// The answer to a [`Wanted`].
+pub(crate) struct Opened {
+    /// What to replay, or `None` for a new attempt.
+    pub recording: Option<Recording>,
+    pub autosave: Autosave,
+}
+
+/// An entry with its parsed recording.
+struct Stored {
+    entry: Entry,
+    recording: Recording,
+}
+
+impl Stored {
+    fn of(entry: Entry) -> Option<Self> {
+        Some(Self { recording: entry.recording()?, entry })
+    }
+
+    fn file(&self) -> Option<&Path> {
+        self.entry.summary.file.as_deref()
+    }
+}
+
+#[derive(Default)]
+struct Choice<'a> {
+    recording: Option<Recording>,
+    origin: Option<&'a Stored>,
+    file: Option<PathBuf>,
+}
+
+impl<'a> Choice<'a> {
+    fn of(stored: &'a Stored, file: Option<PathBuf>) -> Self {
+        Self { recording: Some(stored.recording.clone()), origin: Some(stored), file }
+    }
+}
+
+impl Store {
+    /// Saves a new lab, or continues the entry `origin` as one.
+    pub(crate) fn open_lab(&self, origin: Option<&Entry>) -> Autosave {
+        self.autosave(Group::Labs, origin)
+    }
+
+    fn autosave(&self, group: Group, origin: Option<&Entry>) -> Autosave {
+        let mut autosave = Autosave::default();
+        autosave.details = origin.map_or_else(Summary::default, |entry| entry.summary.clone());
+        autosave.details.lesson = if let Group::Attempts(id) = &group { Some(id.clone()) } else { None };
+        autosave.has_content = origin.is_some();
+        match &self.backend {
+            Ok(backend) => autosave.slot = Some(Slot::new(backend.clone(), group, origin)),
+            Err(reason) => autosave.store_error = Some(reason.clone()),
+        }
+        autosave
+    }
+
+    /// Saves the work that continues a stored entry, or a recording from elsewhere, in the group that it belongs to.
+    pub(crate) fn open_as_own(&self, recording: &Recording, origin: Option<&Entry>) -> Autosave {
+        self.autosave(Claim::of(recording).map_or(Group::Labs, |(_, claim)| Group::Attempts(claim.id)), origin)
+    }
+
+    /// Saves the work that continues the recording in a file as a lab. The file may be a saved lab itself.
+    pub(crate) fn open_file_as_lab(&self, path: &Path) -> Autosave {
+        let path = self.files.as_ref().map(|files| files.absolute(path));
+        let labs = self.entries(Some(&Group::Labs));
+        self.open_lab(labs.iter().find(|entry| Some(PathBuf::from(self.location(entry))) == path))
+    }
+
+    /// Saves the work that continues the recording in a file. If that is one of the user's attempts, it remains one, with
+    /// its file to hand in. Anything else becomes a lab, so that looking at a student's file never changes it.
+    pub(crate) fn open_recording(&self, recording: &Recording, path: &Path) -> Autosave {
+        let Some(files) = &self.files else { return self.open_lab(None) };
+        let path = files.absolute(path);
+        let is_at = |entry: &Entry| Path::new(&self.location(entry)) == path;
+        let group = Claim::of(recording).map(|(_, claim)| Group::Attempts(claim.id));
+        let stored = group.as_ref().map_or_else(Vec::new, |group| self.parsed(group));
+        let origin = stored.iter().find(|it| is_at(&it.entry));
+        let origin = origin.or_else(|| {
+            stored
+                .iter()
+                .find(|it| it.file() == Some(path.as_path()) && it.recording.start.seed == recording.start.seed)
+        });
+        let origin = origin.or_else(|| stored.iter().find(|it| continues(&it.recording, recording)));
+        let (Some(group), Some(origin)) = (group, origin) else {
+            return self.open_file_as_lab(&path);
+        };
+        let mut autosave = self.autosave(group, Some(&origin.entry));
+        // An exported file is not remembered, and neither were those of earlier releases.
+        let is_personal_file = !origin.entry.summary.student.is_empty() && !self.entries(None).iter().any(is_at);
+        let file = origin.file().map(Path::to_owned).or(is_personal_file.then_some(path));
+        if file.as_ref().is_some_and(|file| !holds(files, file, recording)) {
+            autosave.request_save();
+        }
+        autosave.file = file.map(|file| RecordFile::new(files.clone(), file));
+        autosave
+    }
+
+    /// The attempts of a group that can be parsed, newest first.
+    fn parsed(&self, group: &Group) -> Vec<Stored> {
+        self.entries(Some(group)).into_iter().filter_map(Stored::of).collect()
+    }
+
+    /// Resumes the latest matching attempt if it is unfinished or its file is out of date, and otherwise starts a new one.
+    pub(crate) fn open_attempt(&self, wanted: &Wanted<'_>) -> Opened {
+        let group = Group::Attempts(wanted.lesson.to_owned());
+        let mut stored = self.parsed(&group);
+        stored.retain(|it| wanted.accepts(&it.recording));
+        stored.retain(|it| wanted.student.is_none_or(|student| it.entry.summary.student == student));
+        let named = wanted.entry.and_then(|entry| stored.iter().find(|it| it.entry.name == entry.name));
+        let requested = self.files.as_ref().zip(wanted.file).map(|(files, path)| (files, files.absolute(path)));
+        let choice = match (&requested, named) {
+            (Some((_, path)), Some(named)) => Choice::of(named, Some(path.clone())),
+            (None, Some(named)) => Choice::of(named, named.file().map(Path::to_owned)),
+            (Some((files, path)), None) => choose_for_file(files, path, wanted, &stored),
+            (None, None) => self.choose_latest(wanted, &stored).unwrap_or_default(),
+        };
+
+        let mut autosave = self.autosave(group, choice.origin.map(|origin| &origin.entry));
+        autosave.has_content = choice.recording.is_some();
+        if let (Some(files), Some(path)) = (&self.files, &choice.file) {
+            if !is_recorded(files, path, wanted, &choice) {
+                autosave.request_save();
+            }
+            // A numbered file is created only once the student has done something.
+            autosave.creates_file = choice.recording.is_none() && requested.iter().any(|(_, it)| it == path);
+            autosave.file = Some(RecordFile::new(files.clone(), path.clone()));
+        }
+        let notices = self.opening_notices(wanted, &choice, &stored);
+        autosave.notices.extend(notices.into_iter().map(Notice::Message));
+        Opened { recording: choice.recording, autosave }
+    }
+
+    /// Without `--record`, the latest attempt continues in the file that it remembers.
+    fn choose_latest<'a>(&self, wanted: &Wanted<'_>, stored: &'a [Stored]) -> Option<Choice<'a>> {
+        let latest = stored.first().filter(|_| !wanted.anew)?;
+        let mut choice = Choice::of(latest, latest.file().map(Path::to_owned));
+        let mut is_file_behind = false;
+        if let Some((files, path)) = self.files.as_ref().zip(latest.file()) {
+            match files.recording(path) {
+                // The file has been continued on another computer, or the last save was cut short.
+                Some(in_file) if continues(&in_file, &latest.recording) => choice.recording = Some(in_file),
+                Some(in_file) => is_file_behind = wanted.accepts(&in_file) && !wanted.is_finished(&in_file),
+                None => is_file_behind = files.disk.exists(path) && files.is_free(path),
+            }
+        }
+        (is_file_behind || !wanted.is_finished(choice.recording.as_ref()?)).then_some(choice)
+    }
+
+    /// Says whose attempt is resumed, where it is recorded, and that there is a completed one.
+    fn opening_notices(&self, wanted: &Wanted<'_>, choice: &Choice<'_>, stored: &[Stored]) -> Vec<Text> {
+        let Some(files) = &self.files else { return Vec::new() };
+        let mut notices = Vec::new();
+        let student = choice.recording.as_ref().map(|recording| Summary::of(recording).student);
+        if let Some(student) = student.filter(|student| !student.is_empty() && wanted.seed.is_none()) {
+            notices.push(t!(store_resumes_student, student));
+        }
+        match (wanted.file.map(|path| files.absolute(path)), &choice.file) {
+            (Some(old), Some(new)) if old != *new => {
+                notices.push(t!(lesson_new_recording, old = files.shown(&old), new = files.shown(new)));
+            }
+            (None, Some(file)) => notices.push(t!(store_recorded_in, file = files.shown(file))),
+            _ => {}
+        }
+        let is_open_finished = choice.recording.as_ref().is_some_and(|recording| wanted.is_finished(recording));
+        // Another random incident is not a second attempt at the earlier one.
+        let is_repeated = |it: &&Stored| wanted.seed.is_some() || it.recording.hidden_inputs() == 0;
+        if is_open_finished && wanted.entry.is_none() {
+            notices.push(t!(store_resumes_finished));
+        } else if !is_open_finished && stored.iter().filter(is_repeated).any(|it| wanted.is_finished(&it.recording)) {
+            notices.push(t!(store_completed_before));
+        }
+        notices
+    }
+}
+
+/// Whether the chosen attempt remembers its file, and the file is up to date. A finished attempt of an earlier release is
+/// copied to the file here, because saving it would convert it to the current model.
+fn is_recorded(files: &Files, path: &Path, wanted: &Wanted<'_>, choice: &Choice<'_>) -> bool {
+    let (Some(recording), origin) = (&choice.recording, choice.origin) else { return true };
+    match origin.filter(|it| it.entry.summary.format == 0 && wanted.is_finished(&it.recording)) {
+        Some(old) if files.is_free(path) => files.save(path, &old.recording, &old.entry.text).is_ok(),
+        _ => origin.and_then(Stored::file) == Some(path) && holds(files, path, recording),
+    }
+}
+
+/// Whether a file has everything that `recording` has.
+fn holds(files: &Files, path: &Path, recording: &Recording) -> bool {
+    files.recording(path).is_some_and(|in_file| continues(&in_file, recording))
+}
+
+/// With `--record s1.rec`, chooses among `s1.rec`, `s1-2.rec` and so on: the last one whose attempt is unfinished, or else
+/// the first free name.
+fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, stored: &'a [Stored]) -> Choice<'a> {
+    let used: Vec<PathBuf> = numbered(requested).take_while(|path| !files.is_free(path)).collect();
+    let free = numbered(requested).nth(used.len());
+    if wanted.anew {
+        return Choice { file: free, ..Choice::default() };
+    }
+    let is_in_used_file = |it: &Stored| it.file().is_some_and(|file| used.iter().any(|path| path == file));
+    let mut recorded = Vec::new();
+    for (index, path) in used.iter().enumerate().rev() {
+        let Some(in_file) = files.recording(path).filter(|recording| wanted.accepts(recording)) else { continue };
+        let belongs = |it: &&Stored| match is_in_used_file(it) {
+            true => it.file() == Some(path.as_path()) && it.recording.start.seed == in_file.start.seed,
+            false => continues(&it.recording, &in_file),
+        };
+        let latest = stored.iter().find(belongs);
+        // What the store does not have was done elsewhere, and is newer than anything in it.
+        let is_stored = stored.iter().any(|it| continues(&it.recording, &in_file));
+        let current = latest.filter(|_| is_stored).map_or(&in_file, |latest| &latest.recording);
+        // Without a personal seed, `student-2.rec` may be someone else's rather than a second attempt.
+        let is_own = index == 0 || wanted.seed.is_some() || latest.is_some_and(is_in_used_file);
+        if is_own && !(wanted.is_finished(current) && wanted.is_finished(&in_file)) {
+            return Choice { recording: Some(current.clone()), origin: latest, file: Some(path.clone()) };
+        }
+        recorded.push(in_file);
+    }
+    // An attempt that was begun or finished without `--record` gets the file now.
+    let needs_file = |latest: &&Stored| match latest.file() {
+        _ if recorded.iter().any(|in_file| continues(in_file, &latest.recording)) => false,
+        Some(file) if wanted.is_finished(&latest.recording) => files.disk.exists(file) && files.is_free(file),
+        _ => true,
+    };
+    match stored.first().filter(needs_file) {
+        Some(latest) => Choice::of(latest, free),
+        None => Choice { file: free, ..Choice::default() },
+    }
+}

@@ -1,0 +1,269 @@
+//! A model of a student who opens a lesson by every route, works, rewinds and loses windows, on a disk that fills up.
+//!
+//! The model remembers what the student was told is saved. After every step, that must still be true.
+
+use super::*;
+use crate::engine::{Seed, Stream, Time};
+use crate::lesson::{InputResult, Phase};
+use crate::session::{Input, Stop};
+
+const FILE: &str = "/home/s1.rec";
+const MAX_WINDOWS: usize = 2;
+const STEPS: usize = 40;
+
+/// A rule of release dde44de, which the model puts back to show that it notices.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum OldRule {
+    /// Only a command line with `--record` writes the file.
+    ForgetsFile,
+    /// A window writes its state to the file, whatever that holds.
+    LastWindowWins,
+    /// A branch replaces the stored attempt.
+    DropsBranch,
+    /// A command that was running keeps the prompt.
+    ResumesCommand,
+    /// The work is called saved, although a write has failed.
+    IgnoresFailure,
+}
+
+struct Window {
+    timeline: Timeline,
+    presenter: LessonPresenter,
+    autosave: Autosave,
+}
+
+struct Model {
+    random: Stream,
+    old_rule: Option<OldRule>,
+    school: Rc<School>,
+    disk: Rc<MemoryDisk>,
+    store: Store,
+    windows: Vec<Window>,
+    /// The best result that was reported as saved, in all and for each file that was named.
+    best: Option<Score>,
+    best_by_file: BTreeMap<PathBuf, Score>,
+    /// The lines of each state that was reported as saved.
+    saved_lines: Vec<Vec<String>>,
+    log: Vec<String>,
+}
+
+/// What the student and the lesson have typed.
+fn lines(recording: &Recording) -> Vec<String> {
+    let typed = |input: &Input| if let Input::Typed { text, .. } = input { Some(text.clone()) } else { None };
+    recording.inputs.iter().filter_map(|entry| typed(&entry.input)).collect()
+}
+
+impl Model {
+    fn new(seed: u64, school: &Rc<School>, old_rule: Option<OldRule>) -> Self {
+        let disk = Rc::new(MemoryDisk::default());
+        Self {
+            random: Seed(seed).stream("store", &0),
+            old_rule,
+            school: school.clone(),
+            store: store_on(&disk, school),
+            disk,
+            windows: Vec::new(),
+            best: None,
+            best_by_file: BTreeMap::new(),
+            saved_lines: Vec::new(),
+            log: Vec::new(),
+        }
+    }
+
+    fn pick(&mut self, count: usize) -> usize {
+        self.random.below(count as u64) as usize
+    }
+
+    /// Opens the lesson by a random route. Every attempt is begun with `--record`, and the other routes resume one.
+    fn open(&mut self) -> Result<(), String> {
+        let (entries, file) = (self.store.entries(None), Path::new(FILE));
+        let plain = Wanted { lesson: LESSON, ..Wanted::default() };
+        let recorded = Wanted { seed: Some(seed()), file: Some(file), ..plain };
+        let entry = self.pick(entries.len().max(1));
+        let route = ["--record", "--record --anew", "the menu", "--student", "--attempt", "play"][self.pick(6)];
+        let mut opened = match (route, Recording::parse(&self.disk.text(file))) {
+            ("--record --anew", _) => self.store.open_attempt(&Wanted { anew: true, ..recorded }),
+            ("the menu", _) => self.store.open_attempt(&plain),
+            ("--student", _) => self.store.open_attempt(&Wanted { file: None, ..recorded }),
+            ("--attempt", _) => self.store.open_attempt(&Wanted { entry: entries.get(entry), ..plain }),
+            ("play", Ok(it)) => Opened { autosave: self.store.open_recording(&it, file), recording: Some(it) },
+            _ => self.store.open_attempt(&recorded),
+        };
+        if !route.starts_with("--record") && (opened.recording.is_none() || !opened.autosave.is_attempt()) {
+            opened = self.store.open_attempt(&recorded);
+        } else if !route.starts_with("--record") && self.old_rule == Some(OldRule::ForgetsFile) {
+            opened.autosave.file = None;
+        }
+        self.log.push(format!("open by {route}"));
+        let (mut timeline, mut presenter) = self.school.open(opened.recording.as_ref());
+        let mut autosave = opened.autosave;
+        if self.old_rule != Some(OldRule::ResumesCommand) {
+            autosave.reopen(&mut timeline, Some(&mut presenter));
+        }
+        if !timeline.present().is_idle(presenter.guide.learner) {
+            return Err("the lesson reopens without a prompt".into());
+        }
+        self.windows.push(Window { timeline, presenter, autosave });
+        self.save(self.windows.len() - 1, Autosave::update);
+        Ok(())
+    }
+
+    /// Saves as a front end does, and notes what the student is told.
+    fn save(&mut self, index: usize, save: fn(&mut Autosave, &Session, Option<&LessonPresenter>) -> bool) {
+        let Window { timeline, presenter, autosave } = &mut self.windows[index];
+        save(autosave, timeline.present(), Some(presenter));
+        if let (Some(OldRule::LastWindowWins), Some(file)) = (self.old_rule, autosave.file()) {
+            let _ = self.disk.write(file, timeline.recording().to_text().as_bytes(), false);
+        }
+        if let (Some(OldRule::DropsBranch), Some(slot)) = (self.old_rule, &autosave.slot) {
+            slot.kept.iter().for_each(|name| slot.backend.remove(name));
+        }
+        let is_told_saved = autosave.failure().is_none() || self.old_rule == Some(OldRule::IgnoresFailure);
+        // A process that has been killed says nothing more.
+        if is_told_saved && autosave.has_content && self.disk.changes_left.get().is_none() {
+            let score = presenter.score(autosave.points);
+            self.best = self.best.max(Some(score));
+            if let Some(file) = autosave.file() {
+                let best = self.best_by_file.entry(file.to_owned()).or_insert(score);
+                *best = score.max(*best);
+            }
+            self.saved_lines.push(lines(&timeline.recording()));
+        }
+    }
+
+    /// Types a line as line mode does. A command runs for at most a minute.
+    fn type_line(&mut self, index: usize, line: &str) {
+        self.log.push(format!("window {index}: {line:?}"));
+        let Window { timeline, presenter, .. } = &mut self.windows[index];
+        if presenter.handle_line(timeline, line) == InputResult::Lab {
+            let _ = presenter.guide.enter(timeline, presenter.guide.learner, line);
+            self.save(index, Autosave::update);
+            let Window { timeline, presenter, .. } = &mut self.windows[index];
+            let (learner, until) = (presenter.guide.learner, timeline.now() + Duration::from_minutes(1));
+            while presenter.guide.run_terminal(timeline, learner, until) == Stop::Reached && timeline.now() < until {}
+            presenter.after(timeline);
+        }
+        self.save(index, Autosave::update);
+    }
+
+    /// Does what the lesson asks for next.
+    fn work(&mut self, index: usize) {
+        let flow = &self.windows[index].presenter.guide.flow;
+        match (flow.phase(), flow.step()) {
+            (Phase::Works, Some(step)) => {
+                let line = format!("docker run -d --name {} nginx:1.25", step.id);
+                self.type_line(index, &line);
+            }
+            (Phase::Broken, _) => self.type_line(index, "again"),
+            _ => self.type_line(index, ""),
+        }
+    }
+
+    /// Rewinds to a random moment of the lesson, and continues from there.
+    fn branch(&mut self, index: usize) {
+        let seconds = self.pick((self.windows[index].timeline.now() - Time::ZERO).as_secs() as usize + 1);
+        self.log.push(format!("window {index}: branch at {seconds}s"));
+        let Window { timeline, presenter, .. } = &mut self.windows[index];
+        timeline.seek(Time::ZERO + Duration::from_secs(seconds as i64)).unwrap();
+        timeline.fork_at(presenter.guide.learner);
+        presenter.guide.look(timeline);
+        self.type_line(index, "echo branched");
+    }
+
+    fn step(&mut self) -> Result<(), String> {
+        if self.windows.is_empty() || (self.windows.len() < MAX_WINDOWS && self.pick(6) == 0) {
+            return self.open();
+        }
+        let index = self.pick(self.windows.len());
+        match self.pick(20) {
+            0..=6 => self.work(index),
+            7 | 8 => (0..5).for_each(|_| self.work(index)),
+            9 => self.type_line(index, "echo aside"),
+            10 => self.type_line(index, "solution"),
+            11 => {
+                let line = ["undo", "again", "back"][self.pick(3)];
+                self.type_line(index, line);
+            }
+            12 | 13 => self.branch(index),
+            14 | 15 => {
+                self.log.push(format!("window {index}: Ctrl-D"));
+                self.save(index, Autosave::checkpoint);
+                self.windows.remove(index);
+            }
+            16 => {
+                self.type_line(index, "wait 20m");
+                self.log.push(format!("window {index}: closed"));
+                self.windows.remove(index);
+            }
+            17 => {
+                let changes = self.random.below(4);
+                self.log.push(format!("window {index}: killed after {changes} writes"));
+                self.disk.changes_left.set(Some(changes));
+                if self.pick(2) == 0 {
+                    self.work(index)
+                } else {
+                    self.branch(index)
+                }
+                self.disk.changes_left.set(None);
+                self.windows.remove(index);
+            }
+            _ => {
+                let folder = ["/", "/data", "/home"][self.pick(3)];
+                self.disk.full.set(self.disk.full.get().is_none().then_some(folder));
+                self.log.push(format!("full: {:?}", self.disk.full.get()));
+            }
+        }
+        Ok(())
+    }
+
+    fn check(&mut self) -> Result<(), String> {
+        let grade = |file: &Path| self.school.grade(&self.disk.text(file));
+        let files: Vec<PathBuf> = self.best_by_file.keys().cloned().collect();
+        // A result that was never reported may be in the file too, so the grade may be higher.
+        for (file, best) in self.best_by_file.iter().filter(|(_, best)| best.points > 0) {
+            if grade(file) < Some(*best) {
+                return Err(format!("{} was saved with {best:?}, but grades {:?}", file.display(), grade(file)));
+            }
+        }
+        if self.best.is_some_and(|best| best.points > 0) && files.iter().filter_map(|it| grade(it)).max() < self.best {
+            return Err(format!("no file to hand in grades {:?}", self.best));
+        }
+        let entries = self.store.entries(None);
+        if let Some(entry) = entries.iter().find(|entry| entry.summary.score != self.school.grade(&entry.text)) {
+            return Err(format!("{} is listed with {:?}, which is not its grade", entry.name, entry.summary.score));
+        }
+        // The file is written first, so after a kill it may be ahead of every entry.
+        let texts = entries.into_iter().map(|entry| entry.text).chain(files.iter().map(|it| self.disk.text(it)));
+        let kept: Vec<_> = texts.filter_map(|text| Recording::parse(&text).ok()).map(|it| lines(&it)).collect();
+        self.saved_lines.dedup();
+        match self.saved_lines.iter().find(|saved| !kept.iter().any(|lines| lines.starts_with(saved))) {
+            Some(lost) => Err(format!("this work was saved, and is gone: {lost:?}")),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Runs one random sequence. Returns the best result that was saved, or the violation with the steps that led to it.
+fn run(seed: u64, school: &Rc<School>, old_rule: Option<OldRule>) -> Result<Option<Score>, String> {
+    let mut model = Model::new(seed, school, old_rule);
+    let outcome = (0..STEPS).try_for_each(|_| model.step().and_then(|()| model.check()));
+    outcome.map(|()| model.best).map_err(|problem| format!("seed {seed}: {problem}\n{}", model.log.join("\n")))
+}
+
+#[test]
+fn work_that_was_reported_as_saved_is_never_lost() {
+    let (school, seeds) = (School::new(), if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { 300 } else { 8 });
+    let results = (0..seeds).map(|seed| run(seed, &school, None).unwrap_or_else(|problem| panic!("{problem}")));
+    let passed = results.flatten().filter(|best| best.passed).count() as u64;
+    assert!(passed * 2 > seeds, "only {passed} of {seeds} sequences complete the lesson");
+}
+
+#[test]
+fn each_rule_of_the_last_release_violates_the_property() {
+    use OldRule::*;
+    let school = School::new();
+    for rule in [ForgetsFile, LastWindowWins, DropsBranch, ResumesCommand, IgnoresFailure] {
+        let violation = (0..30).find_map(|seed| run(seed, &school, Some(rule)).err());
+        println!("{rule:?}: {}", violation.unwrap_or_else(|| panic!("the model does not notice {rule:?}")));
+    }
+}
