@@ -1,14 +1,15 @@
-// Labs and links that the site of release 993ca13 stored still open.
+// Labs and links that the site of releases 993ca13 and dde44de stored still open.
 
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { click, expect, inRepository, openSandbox, paused, run, shows, test } from "./support";
 
-const fixture = (name: string) => readFileSync(inRepository(`tests/compat/993ca13/web/${name}`), "utf8");
+const fixture = (name: string, release = "993ca13") =>
+  readFileSync(inRepository(`tests/compat/${release}/web/${name}`), "utf8");
 
 /** Opens the start page with the stored `localStorage`. */
-async function restoreStorage(page: Page) {
-  const stored: Record<string, string> = JSON.parse(fixture("storage.json")).localStorage;
+async function restoreStorage(page: Page, release?: string) {
+  const stored: Record<string, string> = JSON.parse(fixture("storage.json", release)).localStorage;
   await page.goto("");
   await page.evaluate((entries) => {
     for (const [key, value] of entries) localStorage.setItem(key, value);
@@ -16,8 +17,8 @@ async function restoreStorage(page: Page) {
   await page.reload();
 }
 
-async function expectSandboxState(page: Page) {
-  await run(page, "docker service inspect kept --format 'kept={{.Spec.Mode.Replicated.Replicas}} replicas'");
+async function expectSandboxState(page: Page, service = "kept") {
+  await run(page, `docker service inspect ${service} --format 'kept={{.Spec.Mode.Replicated.Replicas}} replicas'`);
   await shows(page, "kept=4 replicas");
   await run(page, "docker node ls --filter name=w1 --format '{{.Hostname}}={{.Status}}'");
   await shows(page, "w1=Down");
@@ -45,4 +46,36 @@ test("the stored lesson resumes", async ({ page }) => {
 test("a shared link opens with its state", async ({ page }) => {
   await openSandbox(page, fixture("link-fragment.txt").trim());
   await expectSandboxState(page);
+});
+
+test("the three labs of dde44de are listed, and open with their state", async ({ page }) => {
+  await restoreStorage(page, "dde44de");
+  const labs = page.locator("#saved a");
+  await expect(labs).toContainText(["Sandbox", "Incident", "Recovering from quorum loss"]);
+
+  await page.locator("#lessons a", { hasText: "In progress" }).click();
+  await paused(page);
+  await expect(page.locator(".lesson-head")).toContainText("Lesson 9 · Step 3");
+  await expect(page.locator(".student")).toHaveText("s1");
+  await expect(page.locator(".stage")).toContainText("Quorum lost");
+
+  await page.goBack();
+  await page.locator("#incidents a").first().click();
+  await paused(page);
+  await expect(page.locator(".stage")).toBeEmpty();
+  await run(page, "docker service ls --format '{{.Name}}={{.Replicas}}'");
+  await shows(page, "catalog=0/3");
+
+  await page.goBack();
+  await labs.filter({ hasText: "Sandbox" }).click();
+  await click(page, "Pause");
+  await paused(page);
+  await run(page, "ls");
+  await shows(page, "kept.yml");
+  await expectSandboxState(page, "kept_web");
+});
+
+test("a shared link of dde44de opens with its state", async ({ page }) => {
+  await openSandbox(page, fixture("link-fragment.txt", "dde44de").trim());
+  await expectSandboxState(page, "kept_web");
 });

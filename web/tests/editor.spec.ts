@@ -40,3 +40,27 @@ test("a stack file is written, corrected and deployed, and replays natively", as
   await shows(page, "Creating service app_shop");
   expect(native("shot", await downloaded(page, () => click(page, "Download")))).toContain("app_shop");
 });
+
+test("unsaved text is not left behind without a warning", async ({ page }) => {
+  const asked: string[] = [];
+  page.on("dialog", (dialog) => asked.push(dialog.type()) && dialog.dismiss());
+  await openSandbox(page);
+  await run(page, "nano a.yml");
+  const text = page.getByRole("textbox", { name: "a.yml" });
+  await replaceText(text, "typed");
+  await paused(page);
+  await page.evaluate(() => location.reload());
+  await expect.poll(() => asked).toEqual(["beforeunload"]);
+  await page.getByRole("link", { name: "swarmlab" }).click();
+  await expect.poll(() => asked).toEqual(["beforeunload", "confirm"]);
+  await expect(text).toHaveText("typed");
+
+  await click(page, "Save");
+  await paused(page);
+  await page.reload();
+  await shows(page, "The editor of `nano a.yml` was open");
+  await click(page, "Pause");
+  await run(page, "echo [$(cat a.yml)]");
+  await shows(page, "[typed]");
+  expect(asked).toHaveLength(2);
+});

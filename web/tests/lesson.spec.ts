@@ -54,8 +54,8 @@ async function enrol(page: Page, student: string) {
 }
 
 /** Downloads the recording, and returns its row of the native program's grades. */
-async function grade(page: Page) {
-  const recording = await downloaded(page, () => tool(page, "Download"));
+async function grade(page: Page, download = () => tool(page, "Download")) {
+  const recording = await downloaded(page, download);
   const [head, row] = native("grade", "--personal", "--timeout", "200", recording).split("\n");
   return Object.fromEntries(head?.split(",").map((name, column) => [name, row?.split(",")[column]]) ?? []);
 }
@@ -81,6 +81,39 @@ test("lesson 9 is finished by mouse, survives a reload, and passes natively", as
   await expect(panel(page)).toHaveAttribute("data-phase", "intro");
   await page.getByRole("link", { name: "swarmlab" }).click();
   await expect(tile).toContainText("Completed");
+});
+
+test("a finished lesson survives a branch, a forgotten tab and a restart", async ({ page, context }) => {
+  await page.goto("#lesson=1");
+  await enrol(page, "s1");
+  await study(page, 1);
+  const forgotten = await context.newPage();
+  await forgotten.goto("#lesson=1");
+  await paused(forgotten);
+  await study(page);
+  const finished = await grade(page, () => click(page, "Download the file to hand in"));
+  expect(finished).toMatchObject({ student: "s1", state: "passed" });
+
+  await run(forgotten, "echo forgotten");
+  await expect(forgotten.locator("#notices")).toContainText("another tab");
+  await run(page, "seek 30s");
+  await run(page, "docker service scale web=5");
+  await click(page, "Start a branch");
+  await shows(page, "docker service scale web=5");
+  await paused(page);
+  await page.reload();
+  await paused(page);
+  await expect(page.locator(".lesson-head")).toContainText("Step");
+  page.on("dialog", (dialog) => dialog.accept());
+  await click(page, "Restart the lesson");
+  await act(page, "Start");
+
+  await page.getByRole("link", { name: "swarmlab" }).click();
+  await expect(page.locator("#saved a")).toHaveCount(4);
+  const passed = page.locator("#saved li", { hasText: "Passed" });
+  expect(await grade(page, () => passed.getByRole("button", { name: "Download" }).click())).toEqual(finished);
+  await passed.getByRole("link").click();
+  await expect(panel(page)).toHaveAttribute("data-phase", "over");
 });
 
 test.describe("on a phone", () => {

@@ -1,6 +1,6 @@
 // Work survives closed tabs, other tabs and a lost connection, or the page says that it does not.
 
-import { click, downloaded, expect, native, openSandbox, run, screen, shows, test } from "./support";
+import { click, downloaded, expect, native, openSandbox, paused, run, screen, shows, test, type } from "./support";
 
 test("a lab survives a closed tab, and can be deleted", async ({ page, context }) => {
   await openSandbox(page);
@@ -32,6 +32,35 @@ test("two tabs on one lab both keep their work", async ({ page, context }) => {
     await shows(tab, new RegExp(`in-common.*${own}`));
     await expect(screen(tab)).not.toContainText(foreign);
   }
+});
+
+test("a lab closed during a command reopens at its prompt, and says so", async ({ page }) => {
+  await page.goto("#lesson=3&seed=1");
+  await click(page, "Start");
+  await paused(page);
+  await type(page, "docker service create --name stuck --constraint node.role==none nginx");
+  await page.waitForFunction(() => JSON.stringify(localStorage).includes("stuck"));
+  await page.reload();
+  await shows(page, "has been interrupted");
+  await run(page, "echo $((1234 * 2))");
+  await shows(page, "2468");
+});
+
+test("a branch that does not fit in the storage leaves the stored lab whole", async ({ page }) => {
+  await openSandbox(page);
+  await run(page, `echo stored-${"x".repeat(300)} > a`);
+  await page.evaluate(FAILURES.full);
+  await run(page, "undo");
+  await expect(page.getByText("Not saved", { exact: true })).toBeVisible();
+  expect(await page.evaluate(() => JSON.stringify(Object.entries(localStorage)).includes("echo stored-"))).toBe(true);
+
+  await page.evaluate(() => {
+    for (const key of Object.keys(localStorage)) if (key.startsWith("filler")) localStorage.removeItem(key);
+  });
+  await run(page, "echo branch");
+  await expect(page.getByText("Not saved", { exact: true })).toBeHidden();
+  await page.goto("");
+  await expect(page.locator("#saved a")).toContainText(["echo branch", "echo stored-"]);
 });
 
 const FAILURES = {

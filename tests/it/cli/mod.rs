@@ -1,5 +1,6 @@
 //! The `swarmlab` executable: subcommands, exit codes, reports, stored files and invalid input.
 
+mod attempts;
 mod ci_reports;
 mod commands;
 mod drill;

@@ -2,6 +2,7 @@
 
 mod release_993ca13;
 mod release_dde44de;
+mod saved_work;
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{bundled_scenarios, root};

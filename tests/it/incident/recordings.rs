@@ -95,7 +95,9 @@ fn a_student_resumes_and_is_graded_from_the_command_line() {
     assert!(first.contains("swarmlab incident --student s1"), "{first}");
     assert_eq!(sandbox.run("why class/s1.rec quorum", "").status, Some(2));
     let input = format!("{}\nsubmit\n", commands.join("\n"));
-    sandbox.run(&format!("{line} --lang ru"), &input);
+    // The attempt remembers its student and its file.
+    let last = sandbox.run("incident --lang ru", &input).stdout;
+    assert_eq!(last.matches("class/s1.rec\n").count(), 2, "the debrief and the last line name the file: {last}");
     sandbox.run(
         "incident --plain --student s2 --record class/s2.rec",
         &format!("diagnose {}\n{input}submit\n", numbers[0]),
