@@ -39,6 +39,12 @@ pub struct Guide {
 /// Timeout for the commands of a fault.
 const FAULT_TIMEOUT: Duration = Duration::from_minutes(2);
 
+/// Whether a step was completed after the session's time. Its stability period can pass without an event, so the
+/// position alone does not tell.
+fn is_ahead(flow: &Flow, session: &Session) -> bool {
+    flow.records.iter().any(|record| record.done > Some(session.world().now()))
+}
+
 impl Guide {
     /// Sets up a lesson: builds its cluster, runs its prelude and opens the student's terminal.
     ///
@@ -126,9 +132,11 @@ impl Guide {
 
     /// Syncs the flow after the timeline has advanced or been rewound.
     pub fn look(&mut self, timeline: &mut Timeline) {
-        let abandoned = (timeline.present().position() < self.last_position).then(|| self.flow.clone());
+        let present = timeline.present();
+        let is_rewound = present.position() < self.last_position || is_ahead(&self.flow, present);
+        let abandoned = is_rewound.then(|| self.flow.clone());
         if abandoned.is_some() {
-            self.restore_snapshot(timeline.present().position());
+            self.restore_snapshot(timeline.present());
             // Undoing a fault also undoes its request, so the student must inject it again.
             let fault_pending = self.flow.has_pending_fault();
             let before =
@@ -139,7 +147,7 @@ impl Guide {
                 if timeline.is_past() {
                     timeline.fork();
                 }
-                self.restore_snapshot(position);
+                self.restore_snapshot(timeline.present());
             }
         }
         self.flow.follow(timeline.present());
@@ -158,9 +166,10 @@ impl Guide {
         super::student::stored_id(&self.inputs)
     }
 
-    /// Restores the flow's latest snapshot at or before `position`.
-    fn restore_snapshot(&mut self, position: u64) {
-        self.snapshots.retain(|(saved_at, _)| *saved_at <= position);
+    /// Restores the flow's latest snapshot at or before this state of the session.
+    fn restore_snapshot(&mut self, session: &Session) {
+        let position = session.position();
+        self.snapshots.retain(|(saved_at, flow)| *saved_at <= position && !is_ahead(flow, session));
         if let Some((_, flow)) = self.snapshots.last() {
             self.flow = flow.clone();
         }
@@ -173,7 +182,7 @@ impl Guide {
             // Before the lesson began, use the initial flow.
             Some((first, flow)) if first > session.position() => self.flow = flow,
             _ => {
-                self.restore_snapshot(session.position());
+                self.restore_snapshot(session);
                 self.flow.follow(session);
             }
         }

@@ -76,11 +76,11 @@ impl Guide {
         if timeline.is_past() {
             timeline.fork();
         }
-        self.look(timeline);
         // Time may have passed between the last event and the input, and the previous step may have ended in it.
         if let Some(time) = target.1 {
-            self.run(timeline, time);
+            timeline.run(time);
         }
+        self.look(timeline);
         self.return_to_prompt(timeline);
         if abandoned.phase() != Phase::Intro && (self.flow.phase() == Phase::Intro || self.flow.step_index() != step) {
             self.next(timeline);
