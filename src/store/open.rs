@@ -211,13 +211,16 @@ impl Store {
     }
 }
 
-/// Whether the chosen attempt remembers its file, and the file is up to date. A finished attempt of an earlier release is
+/// Whether the chosen attempt remembers its file, and both are up to date. A finished attempt of an earlier release is
 /// copied to the file here, because saving it would convert it to the current model.
 fn is_recorded(files: &Files, path: &Path, wanted: &Wanted<'_>, choice: &Choice<'_>) -> bool {
     let (Some(recording), origin) = (&choice.recording, choice.origin) else { return true };
     match origin.filter(|it| it.entry.summary.format == 0 && wanted.is_finished(&it.recording)) {
         Some(old) if files.is_free(path) => files.save(path, &old.recording, &old.entry.text).is_ok(),
-        _ => origin.and_then(Stored::file) == Some(path) && holds(files, path, recording),
+        _ => {
+            origin.is_some_and(|it| it.file() == Some(path) && continues(&it.recording, recording))
+                && holds(files, path, recording)
+        }
     }
 }
 

@@ -151,7 +151,8 @@ impl RecordFile {
             let is_same = old.is_some_and(|old| is_same_exercise(&old, &version.recording));
             if is_same && version.score.is_some() {
                 let score = own.as_ref().map_or_else(|| self.grade(&text), |own| own.score);
-                self.better = score.filter(|_| score > version.score);
+                // Only the grader's own verdict may replace the file.
+                self.better = score.filter(|_| score > version.score || score > (self.files.grade)(&version.text));
             }
             self.is_superseded = own.is_none() && !is_new && (is_same || version.score.is_none());
             if self.better.is_some() || self.is_superseded {

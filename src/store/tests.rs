@@ -33,22 +33,22 @@ workers = 0
 
 [[step]]
 id = "a"
-do = ["docker run -d --name a nginx:1.25"]
-check = 'truth.containers.exists(c, c.name == "a" && c.running)'
+do = ["docker run -d -l job=a nginx:1.25"]
+check = 'truth.containers.filter(c, c.running).size() >= 1'
 
 [[step]]
 id = "b"
-do = ["docker run -d --name b nginx:1.25"]
-check = 'truth.containers.exists(c, c.name == "b" && c.running)'
+do = ["docker run -d -l job=b nginx:1.25"]
+check = 'truth.containers.filter(c, c.running).size() >= 2'
 "#;
 
 const TEXT_FILE: &str = r#"
-title = "Two containers"
-goal = "You can run a container."
-intro = "Run two."
-recap = ["Two run."]
-step.a = { title = "A", text = "Run a.", hints = ["`docker run`"], done = "It runs." }
-step.b = { title = "B", text = "Run b.", hints = ["`docker run`"], done = "It runs." }
+title = "Two"
+goal = "Run two."
+intro = "None run."
+recap = ["One.", "Two."]
+step.a = { title = "A", text = "Run a.", hints = ["Run."], missing = ["Run a."], done = "Runs." }
+step.b = { title = "B", text = "Run b.", hints = ["Run."], missing = ["Run b."], done = "Runs." }
 "#;
 
 #[derive(Default)]

@@ -172,7 +172,9 @@ export class App {
 
     const saved = storage.savedLab(tab?.lab ?? link.lab ?? "");
     if (saved) {
-      return this.reopen({ source: { saved: saved.id }, at: saved.at, view: saved.view }, { title: saved.title }, tab);
+      // An attempt that opened in the past would seem to have lost its progress.
+      const at = saved.lesson ? undefined : saved.at;
+      return this.reopen({ source: { saved: saved.id }, at, view: saved.view }, { title: saved.title }, tab);
     }
     if (kind === "lab") throw new Problem("unknown_lab");
 
