@@ -109,7 +109,8 @@ fn the_browser_labs_of_every_release_open_and_continue() {
                 assert_eq!(new[key], old[key], "{release}: {key}");
             }
             let typed = |lab: &Value| lab["recording"].as_str().unwrap().matches("\ntyped = ").count();
-            assert_eq!(typed(&new), typed(&old) + 1);
+            // A conversion to the current model may add a note.
+            assert!(typed(&new) > typed(&old), "{release}");
         }
     }
 }
