@@ -107,7 +107,7 @@ class Host:
             "--feature containerd-snapshotter=false --storage-driver overlay2 --ip6tables=false"
         )
         offline = ["env", "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1"]
-        self.daemon = self.cluster.spawn([*self.enter(), *offline, "dockerd", *options.split()], self.log())
+        self.daemon = self.cluster.spawn([*TIED, *self.enter(), *offline, "dockerd", *options.split()], self.log())
 
     def wait_for_api(self) -> None:
         ping = f"until curl -sf --unix-socket {SOCKET} http://localhost/_ping; do sleep 0.3; done"
