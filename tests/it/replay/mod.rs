@@ -8,7 +8,6 @@ mod cluster;
 mod containers;
 mod docker_20;
 mod errors;
-mod fixed_seeds;
 mod intro_lab;
 mod known_differences;
 mod networks_and_secrets;
