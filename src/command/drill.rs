@@ -105,15 +105,17 @@ fn portable(path: &str) -> String {
 fn options(args: &DrillArgs) -> Result<Options, String> {
     let directory = std::env::current_dir().map_err(|error| format!("cannot find the working directory: {error}"))?;
     let variables = std::env::vars_os().map(|(name, value)| (name.display().to_string(), value.display().to_string()));
-    let mut options = Options::default();
-    options.name = args.name.clone().unwrap_or_else(|| "app".into());
-    options.files = args.files.iter().map(|path| portable(path)).collect();
-    options.from = args.from.iter().map(|path| portable(path)).collect();
-    options.directory = portable(&directory.display().to_string());
-    options.variables = variables.collect();
-    (options.managers, options.workers) = (args.managers, args.workers);
-    (options.cluster, options.stand_ins) = (args.cluster.clone(), args.stand_in.clone());
-    Ok(options)
+    Ok(Options {
+        name: args.name.clone().unwrap_or_else(|| "app".into()),
+        files: args.files.iter().map(|path| portable(path)).collect(),
+        from: args.from.iter().map(|path| portable(path)).collect(),
+        directory: portable(&directory.display().to_string()),
+        variables: variables.collect(),
+        managers: args.managers,
+        workers: args.workers,
+        cluster: args.cluster.clone(),
+        stand_ins: args.stand_in.clone(),
+    })
 }
 
 fn run<'a>(drill: &'a Drill, seeds: &[u64], args: &DrillArgs, workers: &Workers) -> Result<Report<'a>, String> {
