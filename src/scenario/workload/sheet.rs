@@ -122,6 +122,15 @@ impl Layout {
     }
 }
 
+/// Whether a cell is what a spreadsheet writes for a failed formula, such as `#N/A`, `#DIV/0!`, `#NAME?` or `#ЗНАЧ!`.
+fn is_spreadsheet_error(cell: &str) -> bool {
+    let Some(name) = cell.strip_prefix('#') else { return false };
+    let is_code = name.chars().all(|c| c.is_uppercase() || c.is_ascii_digit() || "/_!?¡¿.".contains(c));
+    is_code
+        && name.contains(char::is_uppercase)
+        && (name.ends_with(['!', '?']) || name.contains('/') || matches!(name, "NV" | "GETTING_DATA"))
+}
+
 /// The rows of a text whose lines end in `\n`, with their line numbers. Blank rows and `#` comments are dropped.
 fn records(text: &str, delimiter: u8) -> impl Iterator<Item = (usize, StringRecord)> {
     let reader =
@@ -131,7 +140,8 @@ fn records(text: &str, delimiter: u8) -> impl Iterator<Item = (usize, StringReco
         let position = record.position()?;
         let blank_lines = text.bytes().skip(position.byte() as usize).take_while(|byte| *byte == b'\n').count();
         let line = position.line() as usize + blank_lines;
-        let is_comment = record.iter().map(str::trim).find(|cell| !cell.is_empty())?.starts_with('#');
+        let first = record.iter().map(str::trim).find(|cell| !cell.is_empty())?;
+        let is_comment = first.starts_with('#') && !is_spreadsheet_error(first);
         (!is_comment).then_some((line, record))
     })
 }
