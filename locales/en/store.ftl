@@ -30,6 +30,7 @@ store_submit_save = To get a file to hand in, type `save { $file }`.
 store_submit_failed = Do not hand in { $file }: it could not be written. Free some space, or type `save` and another path.
 store_submit_download = To hand in this attempt, download its recording.
 store_attempt_saved = The attempt is saved. To resume, run `{ $command }`.
+store_attempt_empty = The attempt is empty. To start again, run `{ $command }`.
 store_attempt_not_saved = Not saved: your latest work could not be written, and is lost.
 store_file_out_of_date = Do not hand in { $file }: it could not be written. To get an up-to-date file, run `{ $command }`.
 store_superseded = Another window has saved newer work on this exercise. It was left unchanged.

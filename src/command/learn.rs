@@ -11,7 +11,7 @@ use super::output::shell_word;
 use super::saving::{self, Saver};
 use super::{lesson, locale, screen, stdout};
 use crate::args::{LearnArgs, PresentArgs};
-use crate::i18n::Locale;
+use crate::i18n::{Locale, t};
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::Request;
 use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice};
@@ -143,6 +143,9 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     let Some((status, presenter)) = attempts::run(timeline, presenter, &mut saver, use_tui) else { return Ok(2) };
     let command = format!("swarmlab learn {}{}", selected.name, resume_options(args, attempts::file(&saver)));
     say_farewell(&saver, &presenter, &recording, Some(Notice::Saved(*number, &command).render(locale)));
+    if saver.autosave.is_empty() {
+        outln!("{}", t!(store_attempt_empty, command).render(locale));
+    }
     // The next lesson must not hide a failure to save.
     let is_saved = status != 2 && !saver.autosave.is_unsaved();
     args.lesson = selected.next.clone().filter(|_| presenter.next_requested() && is_saved);

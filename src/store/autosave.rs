@@ -114,6 +114,11 @@ impl Autosave {
         self.slot.as_ref().filter(|_| self.has_content).map(|slot| slot.name.as_str())
     }
 
+    /// Whether the window holds a new lab or lesson in which nothing has been done.
+    pub(crate) fn is_empty(&self) -> bool {
+        !self.has_content
+    }
+
     /// The number of inputs at the last update.
     pub(crate) fn saved_inputs(&self) -> usize {
         self.activity.as_ref().map_or(0, |activity| activity.inputs)
