@@ -227,8 +227,9 @@ fn chaos_has_its_own_random_stream_and_replays_as_steps() {
     let other = Options { seed: Some(5), ..Options::default() };
     assert_ne!(typed(&scenario, &data_centre(&scenario, &other)), steps.steps);
     let event_log = swarmlab::report::Report::of(&scenario, &full_run).to_text();
-    for line in steps.steps.iter().map(|step| &step.run) {
-        assert!(event_log.contains(&format!("m1$ {line}")), "{line}\n{event_log}");
+    for line in steps.steps.iter().flat_map(|step| step.run.lines().map(|line| format!("{}$ {}", step.on, line.trim())))
+    {
+        assert!(event_log.contains(&line), "{line}\n{event_log}");
     }
 }
 
