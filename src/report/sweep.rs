@@ -112,7 +112,11 @@ impl Summary {
                 name,
                 distribution.count(),
                 distribution.not_reached + distribution.not_begun,
-                PERCENTILES.map(|at| distribution.percentile(at).map(rounded)),
+                // The runs that never finished would be the longest.
+                PERCENTILES.map(|at| {
+                    let bound = if at > 0 && distribution.not_reached > 0 { "≥" } else { "" };
+                    distribution.percentile(at).map(|value| format!("{bound}{}", rounded(value)))
+                }),
             )
         });
         let numbers = self.subject.values.iter().enumerate().map(|(index, name)| {

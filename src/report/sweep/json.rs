@@ -65,6 +65,11 @@ impl Summary {
                 measures.for_each(|measure| drop(measure.remove("quantiles")));
             }
         }
+        for report in [&mut derived, &mut json] {
+            // Released shards lack this key, which `not_reached` implies.
+            let measures = report["measures"].as_array_mut()?.iter_mut().filter_map(Value::as_object_mut);
+            measures.for_each(|measure| drop(measure.remove("lower_bounds")));
+        }
         let consistent =
             ["seeds", "verdicts", "measures", "outcome", "warnings"].iter().all(|key| derived[key] == json[key]);
         (complete && consistent).then_some(summary)
@@ -144,6 +149,7 @@ impl Summary {
             "n": distribution.count(),
             "not_reached": distribution.not_reached,
             "not_begun": distribution.not_begun,
+            "lower_bounds": distribution.not_reached > 0,
             "quantiles": quantiles(&|percent| distribution.percentile(percent).map(Duration::as_nanos).into()),
             "values": self.trials.iter().filter_map(value).collect::<Value>(),
         })
