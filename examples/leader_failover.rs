@@ -20,7 +20,7 @@ fn main() -> Result<(), LabError> {
         let mut lab = Lab::with_seed(3, 2, seed);
         lab.put_file("stack.yml", STACK);
         lab.run("docker stack deploy --compose-file stack.yml shop")?;
-        lab.eventually("services['shop_web'].running == 4", "1m")?;
+        lab.eventually("services['shop_web'].live == 4", "1m")?;
         lab.run("on m2; wait 5s")?;
         lab.spawn("load http://w1:8080/ rate=10/s for=5m")?;
 
@@ -29,7 +29,8 @@ fn main() -> Result<(), LabError> {
         let election = lab.eventually("raft.leader != ''", "1m")?;
 
         lab.run("wait 30s; docker service scale shop_web=6")?;
-        lab.check("requests.total > 0 && requests.failed == 0")?;
+        lab.check("requests.success_rate == 1.0")?;
+        assert_eq!(lab.warnings(), [""; 0]);
         println!("seed {seed}: new leader after {election}");
     }
     Ok(())

@@ -1,5 +1,7 @@
 //! [`Lab`], a small interface for testing against a simulated swarm from Rust.
 
+mod audit;
+
 use crate::engine::limits::{HOSTS, MAX_DURATION};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
@@ -8,6 +10,7 @@ use crate::predicate::{Condition, Verdict};
 use crate::scenario::{MAX_MANAGERS, built_in_images};
 use crate::session::{Session, Stop, TerminalId};
 use crate::swarm::world::WorldConfig;
+use audit::Audit;
 use std::fmt;
 
 /// The virtual time that a command may take by default.
@@ -23,6 +26,7 @@ pub struct Lab {
     session: Session,
     terminal: TerminalId,
     timeout: Duration,
+    audit: Audit,
 }
 
 /// Why a command or an assertion failed. `Debug` prints the message too, so a failing test is readable.
@@ -63,7 +67,8 @@ impl Lab {
         config.catalogue = built_in_images();
         let mut session = Session::new(&config);
         let terminal = session.open(HostId(0), None);
-        Self { session, terminal, timeout: TIMEOUT }
+        session.keep_failures();
+        Self { session, terminal, timeout: TIMEOUT, audit: Audit::default() }
     }
 
     /// Runs shell lines and returns what they printed to stdout and stderr.
@@ -74,7 +79,9 @@ impl Lab {
     /// # Errors
     /// A syntax error, a non-zero status of the last command, a [timeout](Self::set_timeout) or a broken invariant.
     pub fn run(&mut self, lines: &str) -> Result<String, LabError> {
-        self.run_for(lines, self.timeout)
+        let result = self.run_for(lines, self.timeout);
+        self.audit.follow(&mut self.session, result.is_err().then_some(self.terminal));
+        result
     }
 
     /// Starts lines in the background, such as a `load`. They make progress while later commands run.
@@ -84,7 +91,9 @@ impl Lab {
     pub fn spawn(&mut self, lines: &str) -> Result<(), LabError> {
         let terminal = self.open_terminal();
         self.start(terminal, lines)?;
-        if self.session.is_idle(terminal) { self.finish(terminal, lines).map(drop) } else { Ok(()) }
+        let result = if self.session.is_idle(terminal) { self.finish(terminal, lines).map(drop) } else { Ok(()) };
+        self.audit.follow(&mut self.session, result.is_err().then_some(terminal));
+        result
     }
 
     /// Checks that a condition (`swarmlab docs conditions`) holds now.
@@ -93,10 +102,12 @@ impl Lab {
     /// The condition is invalid, false or unknown.
     pub fn check(&self, condition: &str) -> Result<(), LabError> {
         let (condition, view) = (self.condition(condition)?, WorldView(self.session.world()));
-        match condition.judge(&view) {
-            Verdict::True => Ok(()),
-            _ => Err(self.error(condition.explain(&view))),
+        self.check_request_limits(&condition)?;
+        if condition.judge(&view) != Verdict::True {
+            return Err(self.error(condition.explain(&view)));
         }
+        self.audit.held(condition, &self.session, None);
+        Ok(())
     }
 
     /// Advances time until a condition holds, and returns how long that took. `within` is a duration such as `"90s"`.
@@ -104,9 +115,14 @@ impl Lab {
     /// # Errors
     /// An argument is invalid, or the condition does not hold in time.
     pub fn eventually(&mut self, condition: &str, within: &str) -> Result<Duration, LabError> {
-        self.condition(condition)?;
+        let parsed = self.condition(condition)?;
         let (start, within) = (self.now(), self.duration(within)?);
-        self.run_for(&format!("wait until {} for up to {within}", condition.replace('\n', " ")), MAX_DURATION)?;
+        let result =
+            self.run_for(&format!("wait until {} for up to {within}", condition.replace('\n', " ")), MAX_DURATION);
+        self.audit.follow(&mut self.session, result.is_err().then_some(self.terminal));
+        self.check_request_limits(&parsed)?;
+        result?;
+        self.audit.held(parsed, &self.session, (self.now() == start).then_some(within));
         Ok(self.now().since(start))
     }
 
@@ -127,6 +143,12 @@ impl Lab {
     /// Where the run has relied on a guess, such as the behaviour of an unknown image, or ignored a setting.
     pub fn assumptions(&self) -> Vec<String> {
         self.session.world().assumptions()
+    }
+
+    /// The reasons why the checks so far may have passed without testing anything, as `swarmlab docs ci` lists them for
+    /// scenarios. Each starts with its kind, such as `unknown_name`. End a test with `assert_eq!(lab.warnings(), [""; 0])`.
+    pub fn warnings(&self) -> Vec<String> {
+        self.audit.warnings(&self.session)
     }
 
     /// The virtual time.
@@ -178,6 +200,13 @@ impl Lab {
                 Err(LabError { status: Some(status), ..self.error(message) })
             }
         }
+    }
+
+    /// Fails if the condition reads request statistics that a limit of the simulator has left incomplete.
+    fn check_request_limits(&self, condition: &Condition) -> Result<(), LabError> {
+        let traffic = &self.session.world().env.requests().traffic;
+        let limit = traffic.exceeded_limit.as_ref().filter(|_| traffic.is_incomplete);
+        limit.filter(|_| condition.reads_requests()).map_or(Ok(()), |limit| Err(self.error(limit.to_string())))
     }
 
     fn condition(&self, source: &str) -> Result<Condition, LabError> {

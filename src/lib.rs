@@ -11,8 +11,10 @@
 //! lab.spawn("load http://m1:8080/ rate=10/s for=2m")?;
 //!
 //! lab.run("kill w1")?;
-//! lab.eventually("truth.containers.filter(c, c.running).size() == 5", "1m")?;
-//! lab.check("nodes['w1'].status == 'down' && requests.longest_outage < 30")?;
+//! lab.eventually("services['web'].live == 5", "1m")?;
+//! lab.run("wait 1m")?;
+//! lab.check("requests.success_rate > 0.8")?;
+//! assert_eq!(lab.warnings(), [""; 0]); // no check passed by mistake
 //! # Ok::<(), swarmlab::LabError>(())
 //! ```
 //!

@@ -10,6 +10,7 @@ pub mod entries;
 pub(crate) mod events;
 pub(crate) mod feed;
 mod fields;
+pub(crate) mod live;
 pub mod look;
 mod nearest;
 mod object;
@@ -30,7 +31,7 @@ use crate::swarm::world::load::RequestStats;
 #[doc(hidden)]
 pub use self::{FieldValue as Datum, ObjectList as Things, ObjectRef as Thing, WorldView as Observed};
 pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
-pub(crate) use fields::{REQUESTS, USAGE};
+pub(crate) use fields::{LIVE, REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
 pub use usage::Usage;

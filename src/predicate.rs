@@ -19,10 +19,12 @@
 //! ```
 
 mod check;
+mod claims;
 mod evaluate;
 mod explain;
 mod groups;
 mod lack;
+mod lint;
 mod parse;
 pub(crate) mod score;
 mod subjects;
@@ -42,7 +44,11 @@ use syntax::Scope;
 
 #[doc(hidden)]
 pub use self::UnmetCondition as Lack;
+pub(crate) use claims::Claim;
 pub use lack::{Relation, UnmetCondition};
+#[cfg(test)]
+pub(crate) use lint::fixed_values;
+pub(crate) use lint::{Mistake, NameKind, TextTest};
 pub(crate) use subjects::Subject;
 pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
@@ -111,6 +117,7 @@ pub struct Condition {
     tree: Arc<syntax::Node>,
     roots: BTreeSet<Root>,
     reads_requests: bool,
+    reads_usage: bool,
     aggregates: Arc<[groups::Aggregate]>,
 }
 
@@ -153,7 +160,9 @@ impl Condition {
         let (tree, mut aggregates) = (Arc::new(tree), Vec::new());
         groups::find_aggregates(&tree, 0, &mut aggregates);
         let reads_requests = syntax::reads_requests(&tree);
-        Self { source: source.into(), reads_requests, tree, roots, aggregates: aggregates.into() }
+        let reads_usage =
+            groups::contains(&tree, &|kind| matches!(kind, syntax::Kind::Call(syntax::Function::Usage, _)));
+        Self { source: source.into(), reads_requests, reads_usage, tree, roots, aggregates: aggregates.into() }
     }
 
     /// The source text.
@@ -176,9 +185,29 @@ impl Condition {
         explain::explain(&self.tree, &self.source, view)
     }
 
-    /// A comparison that cannot match, such as `t.state == "Failed"`, described with its fix.
-    pub(crate) fn impossible_comparison(&self) -> Option<String> {
-        vacuity::impossible_comparison(&self.tree, &self.source)
+    /// The parts that cannot mean what they say, such as `t.state == "crashed"`.
+    pub(crate) fn mistakes(&self) -> Vec<Mistake> {
+        lint::mistakes(&self.tree, &self.source)
+    }
+
+    /// The names that it expects a run to have.
+    pub(crate) fn names(&self) -> Vec<(NameKind, TextTest)> {
+        lint::names(&self.tree)
+    }
+
+    /// What it claims about the health of the application.
+    pub(crate) fn claims(&self) -> Vec<Claim> {
+        claims::claims(&self.tree)
+    }
+
+    /// The same condition about the replicas that really run. `None` unless it reads a service's `running`.
+    pub(crate) fn with_live_counts(&self) -> Option<Self> {
+        Self::of_scenario(&lint::with_live_counts(&self.tree, &self.source)?).ok()
+    }
+
+    /// Whether it reads containers, requests or ports, which do not depend on what the managers report.
+    pub(crate) fn reads_application(&self) -> bool {
+        self.reads_requests || self.roots.contains(&Root::Containers) || self.roots.contains(&Root::Reach)
     }
 
     pub(crate) fn reads_requests(&self) -> bool {

@@ -44,7 +44,7 @@ pub(crate) mod text;
 mod threshold;
 mod value;
 mod vars;
-mod warning;
+pub(crate) mod warning;
 mod workload;
 pub mod write;
 

@@ -3,6 +3,7 @@
 pub mod lessons;
 
 use crate::command::{lesson, load};
+use crate::scenario::Plan;
 use std::path::PathBuf;
 
 /// Checks files and folders. Returns 2 if any of them is invalid.
@@ -29,7 +30,11 @@ pub fn check(paths: &[PathBuf]) -> u8 {
         return 2;
     }
     for file in &files {
-        match load(file) {
+        let plan = load(file);
+        for (line, mistake) in plan.iter().flat_map(Plan::mistakes) {
+            errln!("{}{}: warning: {mistake}", file.display(), line.map(|line| format!(":{line}")).unwrap_or_default());
+        }
+        match plan {
             Some(scenario) => outln!(
                 "{}: ok ({} hosts, {} steps, {} expectations, {} measures{})",
                 file.display(),

@@ -224,7 +224,7 @@ fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool)
         errln!("seed {seed} is left out: {error}");
     }
     for key in comparison.unused_keys() {
-        errln!("--vary {key}: every value gave the same events and results, so nothing in these runs uses this key");
+        errln!("--vary {key}: nothing in these runs uses this image; check its name and tag");
     }
     let formats: [fn(&Comparison) -> String; 3] =
         [|comparison| format!("{}\n", report::json(comparison)), report::csv, report::html];

@@ -25,12 +25,13 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         let seconds = |nanos: i64| (nanos / 1_000_000_000) as usize;
         let mut progress = Progress::of_run(&plan.name, seconds(plan.duration.as_nanos()), args.test.quiet);
         let options = Options { seed: args.seed, ..Options::default() };
-        let outcome = plan.run_observed(&options, &mut |session| {
+        let mut outcome = plan.run_observed(&options, &mut |session| {
             if session.position().is_multiple_of(PROGRESS_INTERVAL) {
                 progress.reach(seconds(session.world().now().nanos()));
             }
         });
         drop(progress);
+        plan.add_negative_control(&mut outcome);
         let mut report = RunReport::new(plan, &overrides, &outcome);
         report.summary.explain(plan);
         destinations.print(&report.summary, summaries.is_empty(), &|| report.to_text(use_colour()));

@@ -85,7 +85,9 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
         errln!("{}: resuming after {resumed} of {} seeds", plan.name, seeds.len());
     }
     let work = |seed| {
-        let trial = catch_panic(|| Trial::run(plan, seed)).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
+        let run =
+            || if seed == args.seeds.first { Trial::with_negative_control(plan, seed) } else { Trial::run(plan, seed) };
+        let trial = catch_panic(run).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
         folder_for(&trial).map_or(Ok(()), |folder| artifacts::write_seed(folder, plan, overrides, seed)).map(|()| trial)
     };
     let mut error = None;

@@ -10,6 +10,7 @@ use crate::net::HostId;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Mode, NodeState, UpdateState};
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{AnyFault, FaultRole};
 use crate::swarm::world::{Fault, World};
 
 /// One line of the event log.
@@ -34,6 +35,30 @@ pub(crate) fn is_repair(fault: &Fault) -> bool {
             | Fault::LinkFlaps { every: None, .. }
             | Fault::Registry { change: RegistryChange::Up, .. }
     )
+}
+
+/// Like [`is_repair`], and also true of a disk or link setting that is no worse than the world's default.
+pub(crate) fn restores(world: &World, fault: &Fault) -> bool {
+    match fault {
+        Fault::Disk { latency, .. } => *latency <= world.env.settings.disk_latency,
+        Fault::Link { spec, .. } => {
+            let default = world.env.net.default_link();
+            spec.latency <= default.latency
+                && spec.jitter <= default.jitter
+                && spec.loss_per_million <= default.loss_per_million
+        }
+        _ => is_repair(fault),
+    }
+}
+
+/// What a fault does to the cluster. Defining an image or taking a backup only prepares something.
+pub(crate) fn role_of(world: &World, fault: &AnyFault) -> FaultRole {
+    match fault {
+        AnyFault::Private(fault) => fault.role(),
+        AnyFault::Released(Fault::Policy(_) | Fault::Image { .. } | Fault::Backup { .. }) => FaultRole::Setting,
+        AnyFault::Released(fault) if restores(world, fault) => FaultRole::Repair,
+        AnyFault::Released(_) => FaultRole::Failure,
+    }
 }
 
 /// Whether a record is about Raft leadership or membership.

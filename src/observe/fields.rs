@@ -95,7 +95,7 @@ const UPDATE: Object = Object {
         field(
             "state",
             Kind::Text,
-            "`updating`, `paused`, `completed`, `rollback_started`, ...; empty if never updated",
+            "`updating`, `paused`, `completed`, `rollback_started`, `rollback_paused` or `rollback_completed`; empty if never updated",
         ),
         field("message", Kind::Text, "update status message"),
     ],
@@ -110,6 +110,9 @@ const PORT: Object = Object {
     ],
 };
 
+/// The field of a service that is read from the hosts. [`super::Service`] is released and lacks it, so conditions compute it.
+pub(crate) const LIVE: &str = "live";
+
 const SERVICE: Object = Object {
     name: "service",
     fields: &[
@@ -118,7 +121,12 @@ const SERVICE: Object = Object {
         field("image", Kind::Text, "image in the service spec"),
         field("mode", Kind::Text, "`replicated`, `global`, `replicated-job` or `global-job`"),
         field("replicas", Kind::Int, "desired number of replicas"),
-        field("running", Kind::Int, "number of tasks reported as running"),
+        field(
+            LIVE,
+            Kind::Int,
+            "number of replicas whose container really runs and is not starting or unhealthy; known without a leader",
+        ),
+        field("running", Kind::Int, "number of tasks reported as running, including those on hosts that are off"),
         field("desired", Kind::Int, "desired number of running tasks"),
         field("constraints", Kind::Text, "comma-separated placement constraints, such as `node.role==worker`"),
         field("update", Kind::Object(&UPDATE), "status of the latest update or rollback"),
@@ -151,8 +159,12 @@ const TASK: Object = Object {
         field("slot", Kind::Int, "slot number; 0 for a task of a global service"),
         field("name", Kind::Text, "task name without the ID, such as `web.1`"),
         field("node", Kind::Text, "node name; empty until the task is assigned"),
-        field("desired", Kind::Text, "desired state: `running`, `shutdown`, ..."),
-        field("state", Kind::Text, "last reported state: `pending`, `running`, `failed`, ..."),
+        field("desired", Kind::Text, "desired state: `ready`, `running`, `complete`, `shutdown` or `remove`"),
+        field(
+            "state",
+            Kind::Text,
+            "last reported state: `pending`, `preparing`, `starting`, `running`, `complete`, `failed`, `rejected`, `shutdown`, ...",
+        ),
         field("message", Kind::Text, "task status message"),
         field("error", Kind::Text, "error message; empty if there is none"),
         field("image", Kind::Text, "image reference"),

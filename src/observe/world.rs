@@ -17,7 +17,7 @@ use crate::swarm::manager::Manager;
 use crate::swarm::object::{self, Attachment, Mode};
 use crate::swarm::store::State;
 use crate::swarm::world::load::RequestStats;
-use crate::swarm::world::{self, DaemonState, World};
+use crate::swarm::world::{self, ChangeCounters, DaemonState, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -29,6 +29,20 @@ impl<'a> WorldView<'a> {
     /// The established leader with the highest term, if any.
     pub fn leader(self) -> Option<(HostId, &'a Manager)> {
         self.0.swarm_leader()
+    }
+
+    /// Increases whenever anything that a condition can read may have changed, apart from the time.
+    pub(crate) fn revision(self) -> u64 {
+        let (ChangeCounters { belief, raft, hosts, containers, network }, requests) =
+            (self.0.env.changes, self.0.requests());
+        belief
+            + raft
+            + hosts
+            + containers
+            + network
+            + requests.total
+            + requests.retries
+            + self.0.env.requests().servers.revision()
     }
 
     fn state(self) -> Option<&'a State> {

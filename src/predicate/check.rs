@@ -10,7 +10,7 @@ use super::syntax::{Scope, first_world_access, macro_named, operator};
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
-use crate::observe::{Object, REQUESTS, USAGE, nearest, roots};
+use crate::observe::{LIVE, Object, REQUESTS, USAGE, nearest, roots};
 use std::collections::BTreeMap;
 
 type Checked = Result<(Node, Type), ConditionError>;
@@ -82,6 +82,19 @@ pub(super) fn check_measure(source: &str) -> Result<Node, ConditionError> {
     }
 }
 
+/// Lowers `SERVICE.live`. A literal name is not looked up in `services`, so the value needs no leader.
+fn live_replicas(service: Node) -> Kind {
+    let name = match &service.kind {
+        Kind::Index(list, name)
+            if matches!((&list.kind, &name.kind), (Kind::Root(_), Kind::Literal(Value::Text(_)))) =>
+        {
+            (**name).clone()
+        }
+        _ => Node { span: service.span, kind: Kind::Field(Box::new(service), "name".into()) },
+    };
+    Kind::Call(Function::Live, vec![name])
+}
+
 fn error_at(span: Range, message: String, help: Option<String>) -> ConditionError {
     ConditionError { span, message, help }
 }
@@ -130,7 +143,15 @@ impl Checker<'_> {
                 }
                 let (operand, ty) = self.expression(&select.operand)?;
                 let result_type = self.field(node, &select.field, &ty)?;
-                (Kind::Field(Box::new(operand), select.field.as_str().into()), result_type)
+                let is_live = select.field == LIVE && matches!(ty, Type::Object(_));
+                (
+                    if is_live {
+                        live_replicas(operand)
+                    } else {
+                        Kind::Field(Box::new(operand), select.field.as_str().into())
+                    },
+                    result_type,
+                )
             }
             Expr::List(list) => {
                 let mut nodes = Vec::new();
@@ -284,7 +305,10 @@ impl Checker<'_> {
                 [IdedExpr { expr: Expr::Select(select), .. }] => {
                     let (operand, of) = self.expression(&select.operand)?;
                     self.field(&args[0], &select.field, &of)?;
-                    let kind = Kind::Has(Box::new(operand), select.field.as_str().into());
+                    // Every service has `live`, as it has a name.
+                    let field =
+                        if select.field == LIVE && matches!(of, Type::Object(_)) { "name" } else { &select.field };
+                    let kind = Kind::Has(Box::new(operand), field.into());
                     Ok((Node { kind, span }, Type::Bool))
                 }
                 _ => Err(error_at(

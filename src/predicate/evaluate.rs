@@ -11,7 +11,7 @@ use super::groups::{Index, operand};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
 use super::value::{Key, Value, arithmetic, double, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, traffic};
-use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView};
+use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView, live};
 use crate::swarm::world::load::RequestStats;
 
 /// The reason that a value is unknown.
@@ -454,6 +454,7 @@ impl<'a> Evaluator<'a> {
                 other => return Err(format!("cannot convert {} to a string", other.noun())),
             },
             Function::Spread => self.spread(node, text(0)?)?,
+            Function::Live => Value::Int(i64::try_from(live::replicas(self.view()?, text(0)?)?).unwrap_or(i64::MAX)),
             Function::Answer => {
                 let port = match args.get(1) {
                     Some(Value::Int(port)) => u16::try_from(*port).ok(),

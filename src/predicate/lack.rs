@@ -237,6 +237,10 @@ fn subject(node: &Node) -> Option<String> {
             Kind::Field(..) => subject(&args[0]),
             _ => None,
         },
+        Kind::Call(Function::Live, args) => match &args.first()?.kind {
+            Kind::Literal(Value::Text(name)) => Some(format!("{name} live")),
+            _ => None,
+        },
         Kind::Call(Function::Spread, args) => match &args.first()?.kind {
             Kind::Literal(Value::Text(service)) => Some(format!("{service} spread")),
             _ => None,

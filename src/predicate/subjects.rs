@@ -70,7 +70,10 @@ impl Search<'_> {
             Kind::Root(Root::Raft) => return self.add(Subject::Leader),
             Kind::Call(Function::Requests, _) => return self.add(Subject::Requests),
             Kind::Index(list, name) if matches!(list.kind, Kind::Root(_)) => Some(&**name),
-            Kind::Call(Function::Spread | Function::Answer | Function::Resolve | Function::Usage, args) => args.first(),
+            Kind::Call(
+                Function::Spread | Function::Live | Function::Answer | Function::Resolve | Function::Usage,
+                args,
+            ) => args.first(),
             Kind::Binary(Operator::Equal, a, b) if is_name(a) => Some(&**b),
             Kind::Binary(Operator::Equal, a, b) if is_name(b) => Some(&**a),
             _ => None,

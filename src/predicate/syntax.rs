@@ -106,6 +106,8 @@ pub(super) enum Function {
     Double,
     String,
     Spread,
+    /// The field `live` of the service with this name.
+    Live,
     Answer,
     Resolve,
     /// `requests` without an argument, `load(STEP)` with one.
@@ -230,6 +232,9 @@ pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
     }
     if let Kind::Call(Function::Spread, _) = node.kind {
         out.extend([Root::Services, Root::Nodes, Root::Tasks]);
+    }
+    if let Kind::Call(Function::Live, _) = node.kind {
+        out.extend([Root::Services, Root::Containers]);
     }
     if let Kind::Call(Function::Usage, _) = node.kind {
         // CPU use changes between events too.

@@ -3,39 +3,7 @@
 use super::evaluate::Evaluator;
 use super::explain::text;
 use super::groups::contains;
-use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
-use super::value::Value;
-
-/// Fields whose values are in lower case, although Docker prints them capitalised.
-const LOWER_CASE_FIELDS: [&str; 6] = ["state", "desired", "status", "availability", "role", "health"];
-
-pub(super) fn impossible_comparison(node: &Node, source: &str) -> Option<String> {
-    let is_state = |node: &Node| match &node.kind {
-        // A label can have any name and any value.
-        Kind::Field(operand, field) => {
-            LOWER_CASE_FIELDS.contains(&&**field)
-                && !matches!(&operand.kind, Kind::Field(_, map) if map.ends_with("labels"))
-        }
-        _ => false,
-    };
-    let capitalised = |node: &Node| {
-        contains(
-            node,
-            &|kind| matches!(kind, Kind::Literal(Value::Text(value)) if value.chars().any(char::is_uppercase)),
-        ) && matches!(node.kind, Kind::Literal(_) | Kind::List(_))
-    };
-    if let Kind::Binary(Operator::Equal | Operator::NotEqual | Operator::In, a, b) = &node.kind
-        && ((is_state(a) && capitalised(b)) || (is_state(b) && capitalised(a)))
-    {
-        return Some(format!(
-            "{} can never match, because the values of this field are in lower case",
-            text(node, source)
-        ));
-    }
-    let mut found = None;
-    visit_children(node, &mut |child| found = found.take().or_else(|| impossible_comparison(child, source)));
-    found
-}
+use super::syntax::{Function, Kind, Macro, Node, visit_children};
 
 pub(super) struct Vacuity<'a> {
     pub(super) evaluator: Evaluator<'a>,

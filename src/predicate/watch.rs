@@ -5,7 +5,7 @@
 use super::evaluate::Evaluator;
 use super::groups::Index;
 use super::vacuity::Vacuity;
-use super::{Condition, ConditionError, Verdict, check, value};
+use super::{Claim, Condition, ConditionError, Verdict, check, claims, value};
 use crate::observe::{Root, View};
 
 /// A condition with its cached verdict.
@@ -13,7 +13,7 @@ use crate::observe::{Root, View};
 pub struct Watcher {
     condition: Condition,
     stamps: Vec<(Root, u64)>,
-    /// The number of completed requests, or 0 if the condition ignores them. `None` before the first evaluation.
+    /// See [`Self::traffic_stamp`]. `None` before the first evaluation.
     requests: Option<u64>,
     index: Index,
     last: Option<Verdict>,
@@ -56,19 +56,23 @@ impl Watcher {
     /// Whether nothing but `time` has changed since the last evaluation.
     pub(crate) fn only_time_passed(&self, view: &dyn View) -> bool {
         let is_same = |&(root, seen): &(Root, u64)| root == Root::Time || view.stamp(root) == seen;
-        self.requests == Some(self.completed_requests(view)) && self.stamps.iter().all(is_same)
+        self.requests == Some(self.traffic_stamp(view)) && self.stamps.iter().all(is_same)
     }
 
     pub(crate) fn reads_time(&self) -> bool {
         self.condition.roots.contains(&Root::Time)
     }
 
-    fn completed_requests(&self, view: &dyn View) -> u64 {
-        if self.condition.reads_requests { view.requests(None).map_or(0, |stats| stats.total) } else { 0 }
+    /// A change counter for the request statistics and the servers' queues, as far as the condition reads them.
+    fn traffic_stamp(&self, view: &dyn View) -> u64 {
+        let stats = view.requests(None).filter(|_| self.condition.reads_requests);
+        let world = view.as_world().filter(|_| self.condition.reads_usage);
+        stats.map_or(0, |stats| stats.total + stats.retries)
+            + world.map_or(0, |world| world.env.requests().servers.revision())
     }
 
     fn changed(&mut self, view: &dyn View) -> bool {
-        let requests = self.completed_requests(view);
+        let requests = self.traffic_stamp(view);
         let mut changed = self.requests.replace(requests) != Some(requests);
         for (root, seen) in &mut self.stamps {
             let stamp = view.stamp(*root);
@@ -85,6 +89,16 @@ pub(crate) struct Quantity(Watcher);
 impl Quantity {
     pub(crate) fn parse(source: &str) -> Result<Self, ConditionError> {
         Ok(Self(Watcher::new(Condition::new(source, check::check_measure(source)?))))
+    }
+
+    /// The expression, for the lints of conditions. It has no verdict.
+    pub(crate) fn expression(&self) -> &Condition {
+        &self.0.condition
+    }
+
+    /// What a bound from below, or else from above, claims about the health of the application.
+    pub(crate) fn claim(&self, from_below: bool) -> Option<Claim> {
+        claims::of_bound(&self.0.condition.tree, from_below)
     }
 
     pub(crate) fn reads_requests(&self) -> bool {

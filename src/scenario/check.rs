@@ -11,7 +11,9 @@ use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
 use super::text::SpannedText;
 use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario, Step, Ties};
-use super::{Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, vars, workload};
+use super::{
+    Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, vars, warning, workload,
+};
 use crate::compat::shell::released_list;
 use crate::docker;
 use crate::engine::Duration;
@@ -47,9 +49,10 @@ pub(super) fn plan(
     for setting in &overrides {
         setting.apply(&file, parsed.get_mut());
     }
-    vars::expand(&file, parsed.get_mut());
+    let variables = vars::expand(&file, parsed.get_mut());
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
     let mut plan = read_plan(path, &file, &top, read);
+    plan.variables = variables;
     plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();
     let plan_only = file.plan_only.take();
@@ -127,6 +130,7 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     if strict {
         top.plan_only("strict");
     }
+    let accepted = warning::accepted(file, top);
     let (policy, setup) = policy::read(file, top);
     if !setup.is_empty() {
         top.plan_only("policy");
@@ -180,6 +184,7 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         sometimes,
         thresholds,
         strict,
+        accepted,
         ..scenario.into()
     }
 }

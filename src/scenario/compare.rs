@@ -22,7 +22,8 @@ pub(crate) use statistics::{Estimate, Verdict};
 pub(crate) use summary::Summary;
 
 use super::sweep::{Seeds, Shard, digest, digest_of};
-use super::{Plan, Ties, Warning};
+use super::warning::WarningKind;
+use super::{Override, Plan, Ties, Warning};
 use crate::observe::nearest;
 use crate::session::shell::{self, ShellError};
 use std::collections::BTreeMap;
@@ -197,12 +198,20 @@ impl Comparison {
         u8::from(self.errors().next().is_some() || (self.strict && is_flawed()))
     }
 
-    /// The varied keys whose values all gave the same events and results. A shard has too few seeds to tell.
+    /// The varied keys of images that no run used. A shard has too few seeds to tell.
     pub fn unused_keys(&self) -> Vec<&str> {
         if self.shard.is_some() || self.samples().next().is_none() {
             return Vec::new();
         }
         let is_unused = |axis: usize| {
+            let setting = format!("{}=", self.grid.axes[axis].key).parse::<Override>();
+            let Ok([table, image, ..]) = setting.as_ref().map(Override::path) else { return false };
+            let names_image = |it: &Warning| {
+                it.kind == WarningKind::UnusedDefinition && it.error.contains(&format!("the image {image:?}"))
+            };
+            if table != "images" || !self.runs().all(|run| run.warnings.iter().flatten().any(names_image)) {
+                return false;
+            }
             let step = self.grid.stride(axis) * self.policies.len();
             let mut later = (0..self.variants()).filter(|index| self.grid.coordinate(self.point(*index), axis) > 0);
             later.all(|index| self.samples().all(|(_, samples)| samples.get(index) == samples.get(index - step)))

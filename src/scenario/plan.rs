@@ -3,13 +3,18 @@
 use super::chaos::{self, Injection};
 use super::read::{File, Table};
 use super::run::{self, Options, Outcome};
+use super::warning::WarningKind;
 use super::workload::hosts::HostFile;
 use super::workload::{self, Workload};
-use super::{Expectation, Override, Scenario, ScenarioErrors, Step, Threshold, ValueMeasure, check};
+use super::{
+    EndCondition, Expectation, Measure, Override, Scenario, ScenarioErrors, Step, Threshold, ValueMeasure, check,
+};
 use crate::engine::Duration;
+use crate::predicate::Condition;
 use crate::session::Session;
 use crate::swarm::daemon::image::{Catalogue, Contents};
 use crate::swarm::world::WorldConfig;
+use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
@@ -36,6 +41,10 @@ pub struct Plan {
     pub lines: SourceLines,
     /// Whether warnings, such as a step whose command failed, fail the run.
     pub strict: bool,
+    /// The kinds of warning that are not reported.
+    pub(super) accepted: Vec<WarningKind>,
+    /// The values of `[vars]`.
+    pub(super) variables: Vec<String>,
 }
 
 /// The part of a scenario that a step of a run comes from.
@@ -64,6 +73,9 @@ pub struct SourceLines {
     /// The line of `[policy]`, if it has a score.
     pub(super) policy: Option<usize>,
     pub(super) chaos: Option<usize>,
+    /// The line of each `[[measure]]` and each `[images]` table, by name.
+    pub(super) measures: BTreeMap<String, usize>,
+    pub(super) images: BTreeMap<String, usize>,
 }
 
 impl SourceLines {
@@ -82,6 +94,10 @@ impl SourceLines {
             outputs: lines(top.tables("output")),
             sometimes: lines(sometimes),
             chaos: top.table("chaos").filter(|table| table.span.0 < end).map(|table| table.line()),
+            measures: top.tables("measure").iter().filter_map(|it| Some((it.text("name")?.text, it.line()))).collect(),
+            images: (top.entries("images").into_iter().filter(|(_, at, _)| at.0 < end))
+                .map(|(name, at, _)| (name, file.line_at(at.0)))
+                .collect(),
             commands: top.tables("step").iter().map(commands).collect(),
             policy: top
                 .table("policy")
@@ -153,6 +169,33 @@ impl Plan {
         steps
     }
 
+    /// The name, line and expression of each condition in the expectations and measures.
+    pub(super) fn conditions(&self) -> Vec<(&str, Option<usize>, &Condition)> {
+        let lines = &self.lines;
+        let mut found = Vec::new();
+        for (expectations, lines) in [(&self.expectations, &lines.expectations), (&self.sometimes, &lines.sometimes)] {
+            let numbered = expectations.iter().enumerate();
+            found.extend(numbered.map(|(index, it)| (&*it.name, lines.get(index).copied(), &it.condition)));
+        }
+        for Measure { name, from_when, until, .. } in &self.measures {
+            let until = if let EndCondition::Holds(until) = until { Some(until) } else { None };
+            found.extend(from_when.iter().chain(until).map(|it| (&**name, lines.measures.get(name).copied(), it)));
+        }
+        let values = self.values.iter();
+        found.extend(values.map(|it| (&*it.name, lines.measures.get(&it.name).copied(), it.quantity.expression())));
+        found
+    }
+
+    /// The line and text of each warning that needs no run.
+    pub(crate) fn mistakes(&self) -> Vec<(Option<usize>, String)> {
+        let doubts =
+            self.conditions().into_iter().flat_map(|(_, line, it)| run::doubts::mistakes(it).map(move |it| (line, it)));
+        doubts
+            .filter(|(_, doubt)| !self.accepted.contains(&doubt.kind))
+            .map(|(line, doubt)| (line, doubt.reason))
+            .collect()
+    }
+
     /// What was left out of the CSV files.
     pub(super) fn notes(&self) -> Vec<String> {
         self.host_files.iter().flat_map(|file| &file.notes).chain(self.workload.notes()).cloned().collect()
@@ -219,6 +262,8 @@ impl From<Scenario> for Plan {
             thresholds: Vec::new(),
             lines: SourceLines::default(),
             strict: false,
+            accepted: Vec::new(),
+            variables: Vec::new(),
         }
     }
 }

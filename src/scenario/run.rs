@@ -4,8 +4,11 @@
 
 mod arrivals;
 mod audit;
-mod evidence;
+mod control;
+pub(crate) mod doubts;
+pub(crate) mod evidence;
 mod execution;
+pub(crate) mod ledger;
 mod runner;
 
 pub(crate) use execution::Execution;
@@ -88,6 +91,10 @@ pub struct Outcome {
     pub faults: Vec<chaos::Injection>,
     /// The remaining results.
     pub observations: Observations,
+    /// The time of the first fault, or else of the first update.
+    first_fault: Option<Time>,
+    /// When each expectation with `eventually` first held.
+    held_at: Vec<Option<Time>>,
 }
 
 impl std::ops::Deref for Outcome {
@@ -211,53 +218,4 @@ pub fn run(scenario: &Scenario, options: &Options) -> Run {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::engine::Duration;
-    use crate::observe::{Root, View, WorldView};
-
-    /// Conditions are re-evaluated only when a stamp changes, so it must change whenever its view does.
-    #[test]
-    fn a_stamp_changes_whenever_its_view_does() {
-        let mut config = WorldConfig::swarm(5, 3, 3);
-        config.catalogue = built_in_images();
-        let mut session = Session::new(&config);
-        let mut last: Vec<(Root, u64, String)> = Vec::new();
-        let lines = [
-            ("m1", "docker service create --name web --replicas 6 --detach nginx"),
-            ("w1", "docker rm -f $(docker ps --last 1 -q)"),
-            ("m1", "kill m1"),
-            ("m2", "docker service update --detach --image redis web; kill w2 daemon"),
-            ("m2", "boot m1; boot w2; docker service scale --detach web=3"),
-            ("w3", "docker swarm leave"),
-            ("m2", "partition m1 w1 | m2 m3 w2 w3; docker node update --availability drain w2"),
-            ("m2", "heal; pause m3"),
-            ("m2", "resume m3; docker service rm web"),
-        ];
-        for (number, (host, line)) in lines.into_iter().enumerate() {
-            let host = session.world().host_named(host).expect("a host of this swarm");
-            let terminal = session.open(host, None);
-            session.type_lines(terminal, line).expect("the line is of the shell's grammar");
-            let until = Time::ZERO + Duration::from_secs(30) * (number as i64 + 1);
-            session.run(until, |session| {
-                let view = WorldView(session.world());
-                let now = [
-                    (Root::Services, format!("{:?}", view.services())),
-                    (Root::Nodes, format!("{:?}", view.nodes())),
-                    (Root::Tasks, format!("{:?}", view.tasks())),
-                    (Root::Networks, format!("{:?}", view.networks())),
-                    (Root::Raft, format!("{:?}", view.raft())),
-                    (Root::Hosts, format!("{:?}", view.hosts())),
-                    (Root::Containers, format!("{:?}", view.containers())),
-                ];
-                let now: Vec<_> = now.into_iter().map(|(root, rendered)| (root, view.stamp(root), rendered)).collect();
-                for (before, now) in last.iter().zip(&now) {
-                    let at = session.world().now();
-                    assert!(before.1 != now.1 || before.2 == now.2, "{line}, {at}: {}\nbecame {}", before.2, now.2);
-                }
-                last = now;
-                true
-            });
-        }
-    }
-}
+mod tests;

@@ -6,6 +6,7 @@ use super::value::rounded;
 use super::{Measure, Measured, Observations, Plan, ValueMeasure};
 use crate::engine::Duration;
 use crate::observe::nearest;
+use crate::predicate::Claim;
 use serde::{Deserialize, Serialize};
 use toml::de::DeValue;
 
@@ -111,7 +112,17 @@ impl Threshold {
         }
     }
 
-    fn check(&self, runs: &Runs) -> SweepCheck {
+    pub(super) fn has_maximum(&self) -> bool {
+        self.at_most.is_some()
+    }
+
+    /// What its limits on a numeric measure claim about the health of the application.
+    pub(super) fn claim(&self, measure: &ValueMeasure) -> Option<Claim> {
+        let claim = |limit: Option<f64>, from_below| limit.and_then(|_| measure.quantity.claim(from_below));
+        claim(self.at_least, true).or_else(|| claim(self.at_most, false))
+    }
+
+    pub(super) fn check(&self, runs: &Runs) -> SweepCheck {
         let mut samples: Vec<f64> =
             runs.iter().filter_map(|(durations, observations)| self.sample(durations, observations)).collect();
         samples.sort_by(f64::total_cmp);

@@ -14,10 +14,17 @@ use crate::predicate::Quantity;
 pub struct ValueMeasure {
     /// Its name, which is unique among all measures.
     pub name: String,
-    quantity: Quantity,
+    pub(super) quantity: Quantity,
     from: Duration,
     within: Option<Duration>,
     summary: Summary,
+}
+
+impl ValueMeasure {
+    /// Whether its period lasts until the end of the run, and it reads request statistics.
+    pub(super) fn reads_final_traffic(&self) -> bool {
+        self.within.is_none() && self.quantity.reads_requests()
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,6 +1,10 @@
-//! Warnings: parts of a scenario that did not happen, so that its checks may have passed without testing anything.
+//! Warnings: reasons why the checks of a scenario may have passed without testing anything.
 
+use super::problem::Problem;
+use super::read::{File, Table};
+use super::text::SpannedText;
 use crate::engine::Time;
+use serde::de::value::StrDeserializer;
 use serde::{Deserialize, Serialize};
 
 /// The kind of a warning. The serialised names are the `kind` values of the JSON reports.
@@ -14,9 +18,22 @@ pub(crate) enum WarningKind {
     IdleLoad,
     NoFaults,
     NoData,
+    InvalidComparison,
+    UnknownName,
+    UnusedDefinition,
+    HeldBeforeFault,
+    FaultWithoutTraffic,
+    StaleCount,
+    HiddenFailures,
+    UndetectedOutage,
 }
 
 impl WarningKind {
+    /// The name in JSON reports and in the key `accept`.
+    pub(crate) fn name(self) -> String {
+        serde_json::to_value(self).ok().and_then(|name| name.as_str().map(str::to_owned)).unwrap_or_default()
+    }
+
     pub(crate) fn title(self) -> &'static str {
         match self {
             Self::FailedStep => "a step failed",
@@ -26,6 +43,14 @@ impl WarningKind {
             Self::IdleLoad => "a load completed no request",
             Self::NoFaults => "[chaos] injected no fault",
             Self::NoData => "a check passed over no data",
+            Self::InvalidComparison => "a comparison cannot work",
+            Self::UnknownName => "a check names something that never existed",
+            Self::UnusedDefinition => "a definition or setting had no effect",
+            Self::HeldBeforeFault => "a condition held before the fault took effect",
+            Self::FaultWithoutTraffic => "no request met a fault",
+            Self::StaleCount => "a check counted tasks on hosts that are off",
+            Self::HiddenFailures => "a check left out failed requests",
+            Self::UndetectedOutage => "the checks cannot detect an outage",
         }
     }
 
@@ -38,6 +63,24 @@ impl WarningKind {
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
             Self::NoData => "check its names and times; to require an empty list, compare its size() with 0",
+            Self::InvalidComparison => "`swarmlab docs conditions` lists the type and the values of each field",
+            Self::UnknownName => {
+                "use the name that `hosts` or Docker shows, such as w1, or STACK_SERVICE for a stack's service"
+            }
+            Self::UnusedDefinition => "correct its name, move it before the containers are created, or remove it",
+            Self::HeldBeforeFault => {
+                "start after the symptom appears, with `from` or a measure's `from_when`; for replicas, use services[NAME].live"
+            }
+            Self::FaultWithoutTraffic => {
+                "make the load last past the fault, with a longer `for=` and the fault in a separate step"
+            }
+            Self::StaleCount => "services[NAME].live counts the replicas that really run",
+            Self::HiddenFailures => {
+                "check requests.success_rate too, and let the load run until the service has recovered"
+            }
+            Self::UndetectedOutage => {
+                "check services[NAME].live or requests.success_rate after the fault, with `at` or `from`; if the outage is expected, set accept = [\"undetected_outage\"]"
+            }
         }
     }
 }
@@ -66,4 +109,21 @@ impl Warnings {
             None => self.0.push(Warning { kind, line, count, at: at.nanos(), error }),
         }
     }
+}
+
+/// Reads `accept`: the kinds of warning that a scenario expects.
+pub(super) fn accepted(file: &File, top: &Table) -> Vec<WarningKind> {
+    let parse = |name: SpannedText| {
+        let kind = WarningKind::deserialize(StrDeserializer::<serde::de::value::Error>::new(&name.text));
+        let problem = |error: serde::de::value::Error| {
+            let help = error.to_string().split_once(", ").map(|(_, expected)| expected.to_owned()).unwrap_or_default();
+            file.problem(
+                Problem::new(name.span, format!("unknown kind of warning {:?}", name.text))
+                    .label("not recognised")
+                    .help(help),
+            );
+        };
+        kind.map_err(problem).ok()
+    };
+    top.list_of_texts("accept").into_iter().filter_map(parse).collect()
 }

@@ -47,6 +47,10 @@ impl CompletedCommand {
         self.text.contains(phrase) || Locale::EARLIER.into_iter().any(|wording| earlier(wording).contains(phrase))
     }
 
+    pub(crate) fn started(&self) -> Time {
+        self.started
+    }
+
     /// Appends output.
     pub(super) fn print(&mut self, text: &str, message: Option<Arc<Text>>) {
         // The log keeps thousands of commands, so it must not hold on to huge messages.

@@ -9,6 +9,7 @@ use super::shell::{NETWORK_CLIENTS, Verb};
 use super::terminal::Process;
 use super::{Session, TerminalId};
 use crate::engine::Duration;
+use crate::engine::limits::MAX_REQUESTS_IN_FLIGHT;
 use crate::i18n::{Text, t};
 use crate::observe::reach;
 use crate::swarm::network::connection::Outcome;
@@ -136,14 +137,14 @@ impl Session {
         }
         if let Some(arrivals) = &arrivals {
             count = arrivals.clone().count() as i64;
-            interval = duration.as_nanos() / count;
+            interval = duration.as_nanos() / count.max(1);
         }
         let client = self.new_client(id);
         let parameters = LoadParameters {
             from: source.map_or(RequestSource::Outside, RequestSource::Container),
             to: (targets[0], port),
             every: Duration::from_nanos(interval),
-            count: u64::try_from(count).unwrap_or(0).max(1),
+            count: u64::try_from(count).unwrap_or(0).max(u64::from(!options.poisson)),
             patience: options.timeout.unwrap_or(LOAD_TIMEOUT),
         };
         let load = self.world.start_load(parameters, &targets, Some(id.0), client);
@@ -201,7 +202,10 @@ impl Session {
                 let (client, load) = (*client, *load);
                 let Some(load) = self.world.env.asking.end_load(load) else { return };
                 self.terminals[id.0].print_message(reach::load_text(&self.world, &load));
-                self.end_process(id, client, i32::from(load.failed() > 0));
+                if load.is_cut_short {
+                    self.terminals[id.0].warn(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
+                }
+                self.end_process(id, client, i32::from(load.failed() > 0 || load.is_cut_short));
             }
             (Process::NetworkClient { journal, .. }, event) => {
                 if let ClientEvent::Heard { outcome, took, request, .. } = event {

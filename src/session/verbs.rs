@@ -15,7 +15,7 @@ use crate::predicate::{Condition, Verdict, Watcher};
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::ContainerId;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{AnyFault, DaemonState, Fault, SWARM_PORT};
+use crate::swarm::world::{AnyFault, DaemonState, Fault, PrivateFault, SWARM_PORT};
 use std::sync::Arc;
 
 /// The timeout of a `wait until` without `for up to`.
@@ -127,6 +127,11 @@ impl Session {
             return Err(t!(verb_mark_is_time, name));
         }
         Ok(())
+    }
+
+    /// Stops every container for good, without an input. Only for a session that is never recorded.
+    pub(crate) fn destroy_application(&mut self) {
+        self.world.inject(PrivateFault::Outage, "outage").expect("an outage applies to any state");
     }
 
     /// Injects a fault that was typed at a terminal. The reruns of `why` can leave it out.

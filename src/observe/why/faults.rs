@@ -8,9 +8,9 @@
 
 use super::History;
 use crate::engine::{Duration, Time};
-use crate::net::{HostId, LinkSpec};
+use crate::net::HostId;
 use crate::observe::WorldView;
-use crate::observe::events::is_repair;
+use crate::observe::events::restores;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::TraceEvent;
@@ -111,18 +111,7 @@ impl History<'_> {
 
     /// Whether the action is a repair.
     pub(super) fn is_repair(&self, fault: &Fault) -> bool {
-        match fault {
-            Fault::Disk { latency, .. } => *latency <= self.world.env.settings.disk_latency,
-            Fault::Link { spec, .. } => !self.is_worse(spec),
-            _ => is_repair(fault),
-        }
-    }
-
-    fn is_worse(&self, spec: &LinkSpec) -> bool {
-        let default_link = self.world.env.net.default_link();
-        spec.latency > default_link.latency
-            || spec.jitter > default_link.jitter
-            || spec.loss_per_million > default_link.loss_per_million
+        restores(self.world, fault)
     }
 
     /// Whether a fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
@@ -164,8 +153,8 @@ impl History<'_> {
             {
                 effect(true)
             }
-            (FaultTarget::LinkQuality(from, to), Fault::Link { a, b, spec }) if pair(a, b, from, to) => {
-                effect(self.is_worse(spec))
+            (FaultTarget::LinkQuality(from, to), Fault::Link { a, b, .. }) if pair(a, b, from, to) => {
+                effect(!self.is_repair(fault))
             }
             (
                 FaultTarget::Port(target),
@@ -500,7 +489,7 @@ fn private_effect(fault: &PrivateFault, _component: FaultTarget) -> Option<bool>
     match fault {
         // The released fault in its public record has the same effect.
         PrivateFault::Interface(..) => None,
-        PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) => None,
+        PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) | PrivateFault::Outage => None,
     }
 }
 

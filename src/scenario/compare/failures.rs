@@ -55,6 +55,10 @@ impl Failures {
         self.recovering.push((now, lost));
     }
 
+    pub(super) fn is_recovering(&self) -> bool {
+        !self.recovering.is_empty()
+    }
+
     pub(super) fn mean_loss(&self) -> Option<f64> {
         ratio(self.losses.iter().sum::<usize>() as f64, self.losses.len() as f64)
     }

@@ -1,8 +1,8 @@
 //! Measures the consequences of a scheduling policy by observing a world. It never changes the run.
 
-use super::Metric;
 use super::failures::Failures;
 use super::placement::{LEVELS, Placement};
+use super::{Metric, Reading};
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::swarm::store::{Key, State};
@@ -75,7 +75,7 @@ impl Meter {
     }
 
     /// Every metric but [`Metric::FailedExpectations`]. One that does not apply to the run has no value.
-    pub(crate) fn values(&self, world: &World) -> Vec<(Metric, Option<f64>)> {
+    pub(crate) fn values(&self, world: &World) -> Vec<(Metric, Reading)> {
         let now = world.now();
         let averages = self.levels.map(|level| level.until(now)).map(|level| ratio(level.area, level.seconds));
         let tasks_created = self.store.tasks.next_key().index();
@@ -89,6 +89,14 @@ impl Meter {
             (Metric::Migrations, Some(world.env.scheduling.migrations as f64)),
             (Metric::FailedRequests, (requests.total > 0).then_some(requests.failed as f64)),
         ];
-        LEVELS.into_iter().zip(averages).chain(totals).collect()
+        let reading = |(metric, value)| {
+            let is_incomplete = match metric {
+                Metric::PendingTime => self.placement.pending > 0,
+                Metric::RecoveryTime => self.failures.is_recovering(),
+                _ => false,
+            };
+            (metric, Reading { value, is_incomplete })
+        };
+        LEVELS.into_iter().zip(averages).chain(totals).map(reading).collect()
     }
 }

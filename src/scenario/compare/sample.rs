@@ -100,13 +100,18 @@ impl Sample {
             ..Self::default()
         };
         let latencies = [(Metric::LatencyP50, 500), (Metric::LatencyP95, 950), (Metric::LatencyP99, 990)];
-        let readings = (meter.values(world).into_iter().map(|(metric, value)| (metric, value.into())))
+        let readings = meter
+            .values(world)
+            .into_iter()
             .chain(lifecycles.finish(world.now()))
             .chain(latencies.map(|(metric, permille)| (metric, latency(world, permille))))
             .chain(checks(&run));
         for (metric, reading) in readings {
             sample.metrics[metric as usize] = Reading { value: reading.value.map(rounded), ..reading };
         }
+        // The wait of a task that was removed without a node is a lower bound too.
+        let has_unplaced = sample.metrics[Metric::UnplacedTasks as usize].value.is_some_and(|count| count > 0.0);
+        sample.metrics[Metric::PendingTime as usize].is_incomplete |= has_unplaced;
         Ok(sample)
     }
 }

@@ -1,7 +1,10 @@
-//! Collects warnings about parts of a scenario that had no effect: failed or unfinished steps, faults that never fired
-//! and vacuous expectations.
+//! Collects the warnings of a run, each with its line: failed or unfinished steps, faults and definitions without an
+//! effect, and doubts about checks.
 
+use super::doubts::{self, Doubt};
+use super::evidence::Review;
 use crate::engine::Time;
+use crate::observe::WorldView;
 use crate::scenario::plan::Origin;
 use crate::scenario::warning::{Warning, WarningKind, Warnings};
 use crate::scenario::{EndCondition, ExpectationOutcome, Measured, OutputRule, Plan, Step};
@@ -34,6 +37,7 @@ impl StepAudit {
 /// The results of a run.
 pub(super) struct Finished<'a> {
     pub(super) session: &'a Session,
+    pub(super) review: &'a Review<'a>,
     /// The outcome of each expectation, with the `sometimes` ones last.
     pub(super) outcomes: &'a [ExpectationOutcome],
     pub(super) measured: &'a [Measured],
@@ -174,31 +178,89 @@ impl<'a> Audit<'a> {
         warnings.add(kind, line, *at, 1, error);
     }
 
-    /// Warns that an expectation passed vacuously. `index` counts the `sometimes` expectations last.
-    pub(super) fn vacuous(&mut self, index: usize, at: Time, reason: &str) {
+    fn doubt(&mut self, name: &str, line: Option<usize>, doubt: &Doubt) {
+        self.warnings.add(doubt.kind, line, doubt.at, 1, format!("{name}: {}", doubt.reason));
+    }
+
+    /// Warns about an expectation that passed. `index` counts the `sometimes` expectations last.
+    pub(super) fn doubt_expectation(&mut self, index: usize, doubt: &Doubt) {
         let Plan { lines, sometimes, .. } = self.plan;
         let line = lines.expectations.iter().chain(&lines.sometimes).nth(index).copied();
         let Some(expectation) = self.plan.expectations.iter().chain(sometimes).nth(index) else { return };
-        self.warnings.add(WarningKind::NoData, line, at, 1, format!("{}: {reason}", expectation.name));
+        self.doubt(&expectation.name, line, doubt);
     }
 
-    /// Warns about each threshold on a measure that has no data. `numeric` selects the list that `measure` indexes.
-    pub(super) fn measure_lacks_data(&mut self, numeric: bool, measure: usize, at: Time, reason: &str) {
-        for threshold in
-            self.plan.thresholds.iter().filter(|threshold| (threshold.numeric, threshold.measure) == (numeric, measure))
-        {
-            self.warnings.add(
-                WarningKind::NoData,
-                Some(threshold.line),
-                at,
-                1,
-                format!("{}: {reason}", threshold.name),
-            );
+    /// Warns about each threshold on a measure. `numeric` selects the list that `measure` indexes.
+    pub(super) fn doubt_measure(&mut self, numeric: bool, measure: usize, doubt: &Doubt) {
+        for threshold in self.plan.thresholds.iter().filter(|it| (it.numeric, it.measure) == (numeric, measure)) {
+            self.doubt(&threshold.name, Some(threshold.line), doubt);
+        }
+    }
+
+    /// Warns about the thresholds on request statistics, as they are at the end of the run.
+    fn doubt_traffic_thresholds(&mut self, review: &Review<'_>) {
+        let (plan, world) = (self.plan, review.session.world());
+        for threshold in plan.thresholds.iter().filter(|threshold| threshold.numeric) {
+            let measure = &plan.values[threshold.measure];
+            let Some(claim) = threshold.claim(measure).filter(|_| measure.reads_final_traffic()) else { continue };
+            let hidden = doubts::hidden_failures(&claim, WorldView(world)).filter(|_| review.hides_failures(&claim));
+            let idle = doubts::fault_without_traffic(&review.disturbances, world.now(), review.session);
+            hidden.iter().chain(&idle).for_each(|doubt| self.doubt(&threshold.name, Some(threshold.line), doubt));
+        }
+    }
+
+    /// Warns about the images and settings that nothing used.
+    fn report_unused(&mut self, review: &Review<'_>) {
+        let (plan, now) = (self.plan, review.session.world().now());
+        // A variable may choose among several definitions.
+        let is_chosen = |name: &String| {
+            plan.variables.iter().any(|value| name == value || name.split([':', '/']).any(|part| part == value))
+        };
+        let has_spares = review.ledger.defines_all(&Vec::from_iter(plan.images.keys()));
+        if !plan.images.keys().any(is_chosen) {
+            // An image that only `--set` or `--vary` defines has no line, and was meant to be used.
+            for name in plan.images.keys().filter(|name| !(has_spares && plan.lines.images.contains_key(*name))) {
+                if let Some(error) = doubts::unused_image(name, &review.ledger) {
+                    self.warnings.add(
+                        WarningKind::UnusedDefinition,
+                        plan.lines.images.get(name).copied(),
+                        now,
+                        1,
+                        error,
+                    );
+                }
+            }
+        }
+        for (words, Doubt { kind, at, reason }) in doubts::unused_settings(&review.ledger, review.session) {
+            let mut steps = plan.steps.iter().enumerate();
+            let line = steps.find_map(|(index, step)| plan.lines.of_command(index, &step.run, step.run.find(&words)?));
+            self.warnings.add(kind, line, at, 1, reason);
         }
     }
 
     pub(super) fn finish(&mut self, run: &Finished<'_>) -> Vec<Warning> {
         let session = run.session;
+        for (name, line, condition) in self.plan.conditions() {
+            // A measure's missing data is reported at its thresholds.
+            let thresholds = self.plan.thresholds.iter().filter(|it| match it.numeric {
+                true => self.plan.values[it.measure].name == name,
+                false => self.plan.measures[it.measure].name == name,
+            });
+            let lines: Vec<_> = thresholds.map(|it| Some(it.line)).chain([line]).collect();
+            for doubt in run.review.misreadings(condition) {
+                let lacks_data = |it: &&mut Warning| it.kind == WarningKind::NoData && lines.contains(&it.line);
+                match (doubt.kind, self.warnings.0.iter_mut().find(lacks_data)) {
+                    (WarningKind::UnknownName, _) if !run.complete => {}
+                    // The name explains the missing data, and is not a second mistake.
+                    (WarningKind::UnknownName, Some(warning)) => warning.error += &format!("\n{}", doubt.reason),
+                    _ => self.doubt(name, line, &doubt),
+                }
+            }
+        }
+        if run.complete {
+            self.doubt_traffic_thresholds(run.review);
+            self.report_unused(run.review);
+        }
         for (measure, failures) in std::mem::take(&mut self.polls) {
             if run.measured[measure].took().is_none() {
                 self.warnings.0.extend(failures.0);
@@ -217,6 +279,7 @@ impl<'a> Audit<'a> {
                 .filter(|_| self.plan.setup.iter().filter(|line| line.starts_with("policy")).count() == 1);
             self.warnings.add(WarningKind::FailedScore, line, errors.at, errors.count, errors.first.clone());
         }
+        self.warnings.0.retain(|warning| !self.plan.accepted.contains(&warning.kind));
         std::mem::take(&mut self.warnings.0)
     }
 }

@@ -1,12 +1,56 @@
-//! Detects vacuous passes: conditions that held only because there was no data.
+//! Follows the verdicts of one check, to tell afterwards whether its pass means anything.
 
+use super::doubts::{self, Doubt, Relapse, StaleCount};
+use super::ledger::{Disturbance, Ledger};
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
-use crate::predicate::{Condition, Verdict, Watcher};
+use crate::predicate::{Claim, Condition, Verdict, Watcher};
+use crate::scenario::warning::WarningKind;
+use crate::session::Session;
+
+/// What the whole run shows, which decides whether a doubt about one check stands.
+pub(crate) struct Review<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) ledger: Ledger,
+    pub(super) disturbances: Vec<Disturbance>,
+    /// The longest random delay of a step.
+    pub(super) jitter: Duration,
+    /// Some check reads containers, requests or ports, so the author can tell reported from actual state.
+    reads_application: bool,
+    /// Some check bounds the failed requests, so a latency may leave them out.
+    pub(super) limits_failures: bool,
+}
+
+impl<'a> Review<'a> {
+    pub(crate) fn new(session: &'a Session, ledger: &Ledger, conditions: &[&Condition]) -> Self {
+        let ledger = ledger.closed(session);
+        let sound = conditions.iter().filter(|condition| condition.mistakes().is_empty());
+        Self {
+            session,
+            disturbances: ledger.disturbances(session),
+            ledger,
+            jitter: Duration::ZERO,
+            reads_application: conditions.iter().any(|condition| condition.reads_application()),
+            limits_failures: sound
+                .flat_map(|condition| condition.claims())
+                .any(|claim| doubts::limits_failures(&claim)),
+        }
+    }
+
+    /// The doubts about a condition that do not depend on its verdict.
+    pub(crate) fn misreadings(&self, condition: &Condition) -> Vec<Doubt> {
+        doubts::mistakes(condition).chain(doubts::unknown_names(condition, &self.ledger, self.session)).collect()
+    }
+
+    /// Whether a doubt about failures that a claim leaves out stands.
+    pub(super) fn hides_failures(&self, claim: &Claim) -> bool {
+        doubts::limits_failures(claim) || !self.limits_failures
+    }
+}
 
 /// The data behind the verdicts of one expectation or measure.
-#[derive(Default)]
-pub(super) struct Evidence {
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Evidence {
     /// The period of an `always`, for which one true verdict with data is enough. Otherwise the last one decides.
     period: Option<(Time, Time)>,
     has_data: bool,
@@ -17,18 +61,28 @@ pub(super) struct Evidence {
     /// The total length of the earlier periods in which it was unknown, and the start and reason of the last one.
     unknown_before: (Duration, Option<(Time, String)>),
     was_known: bool,
+    last_verdict: Time,
     /// The number of completed requests at the first and the last verdict.
     requests: Option<(u64, u64)>,
+    /// The condition's claims about requests, each with the failures that it left out at the last true verdict.
+    traffic: Vec<(Claim, Option<Doubt>)>,
+    stale_count: Option<StaleCount>,
+    was_stale: Option<Doubt>,
+    /// Set if the condition was awaited and held at once.
+    pub(crate) relapse: Option<Relapse>,
 }
 
 impl Evidence {
-    pub(super) fn throughout(period: (Time, Time)) -> Self {
-        Self { period: Some(period), ..Self::default() }
+    /// `period` is that of an `always`.
+    pub(crate) fn new(condition: &Condition, period: Option<(Time, Time)>) -> Self {
+        let traffic = condition.claims().into_iter().filter(|claim| *claim != Claim::Runs).map(|claim| (claim, None));
+        Self { period, traffic: traffic.collect(), stale_count: StaleCount::of(condition), ..Self::default() }
     }
 
     /// Records a new verdict of `watcher`.
-    pub(super) fn observe(&mut self, verdict: &Verdict, watcher: &mut Watcher, view: &WorldView<'_>) {
+    pub(crate) fn observe(&mut self, verdict: &Verdict, watcher: &mut Watcher, view: &WorldView<'_>) {
         let (now, total, always) = (view.now(), view.0.requests().total, self.period.is_some());
+        self.last_verdict = now;
         self.requests.get_or_insert((total, total)).1 = total;
         if let Verdict::Unknown { reason } = verdict {
             let since = self.unknown.as_ref().map_or(now, |(since, _)| *since);
@@ -43,13 +97,36 @@ impl Evidence {
             self.vacuous = watcher.missing_data(view, always).map(|reason| (now, reason));
             self.has_data = self.vacuous.is_none();
         }
+        if *verdict == Verdict::True {
+            self.traffic.iter_mut().for_each(|(claim, hidden)| *hidden = doubts::hidden_failures(claim, *view));
+            self.was_stale = self.was_stale.take().or_else(|| self.stale_count.as_ref()?.check(*view));
+        }
+    }
+
+    /// Goes on evaluating a condition that held at once, for as long as a relapse matters.
+    pub(crate) fn follow_relapse(&mut self, watcher: &mut Watcher, view: &WorldView<'_>) {
+        if let Some(relapse) = self.relapse.as_mut().filter(|relapse| view.now() <= relapse.deadline()) {
+            relapse.observe(view.now(), watcher.judge(view).0);
+        }
+    }
+
+    /// The doubts about a check that passed.
+    pub(crate) fn doubts(&self, condition: &Condition, review: &Review<'_>) -> Vec<Doubt> {
+        let gap = self.gap(condition).map(|(at, reason)| Doubt { kind: WarningKind::NoData, at, reason });
+        let mut found = Vec::from_iter(gap);
+        found.extend(self.relapse.as_ref().and_then(|relapse| relapse.doubt(&review.disturbances, review.jitter)));
+        found.extend(self.was_stale.clone().filter(|_| !review.reads_application));
+        let hiding = self.traffic.iter().filter(|(claim, _)| review.hides_failures(claim));
+        found.extend(hiding.filter_map(|(_, hidden)| hidden.clone()).take(1));
+        if !self.traffic.is_empty() {
+            let checked = self.period.map_or(self.last_verdict, |(_, until)| until);
+            found.extend(doubts::fault_without_traffic(&review.disturbances, checked, review.session));
+        }
+        found
     }
 
     /// Returns a time and reason if `condition` lacked data.
-    pub(super) fn gap(&self, condition: &Condition) -> Option<(Time, String)> {
-        if let Some(reason) = condition.impossible_comparison() {
-            return Some((Time::ZERO, reason));
-        }
+    fn gap(&self, condition: &Condition) -> Option<(Time, String)> {
         if self.vacuous.is_some() || !self.was_known {
             return self.vacuous.clone().or_else(|| self.unknown.clone());
         }

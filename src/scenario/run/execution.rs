@@ -1,6 +1,7 @@
 //! One run of a plan from boot to outcome.
 
 use super::audit::Finished;
+use super::ledger::first_fault;
 use super::runner::Runner;
 use super::{Observations, Options, Outcome, Run, data_centre};
 use crate::engine::{Duration, Time};
@@ -51,6 +52,11 @@ impl<'a> Execution<'a> {
         self.session.skip_idle_rounds(false);
     }
 
+    /// Stops every container for good. The session's recording will not replay.
+    pub(super) fn destroy_application(&mut self) {
+        self.session.destroy_application();
+    }
+
     /// Like [`Self::finish`], and also calls `observer` at this interval, since an idle cluster has no events.
     pub(crate) fn finish_sampled(mut self, every: Duration, observer: &mut dyn FnMut(&Session)) -> Outcome {
         let mut next = Time::ZERO + every;
@@ -66,6 +72,7 @@ impl<'a> Execution<'a> {
         self.run_until(Time::ZERO + self.plan.duration, observer);
         let Self { plan, session, faults, mut runner, stop_reason: broken } = self;
         let measured = runner.finish_measures();
+        let held_at = runner.held_at();
         let mut judgements = runner.finish_expectations(&session);
         let mut fired: BTreeMap<String, u64> =
             plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect();
@@ -74,7 +81,9 @@ impl<'a> Execution<'a> {
                 *count += u64::from(runner.succeeded(&session, step));
             }
         }
+        let review = runner.review(plan, &session);
         let warnings = runner.warnings(&Finished {
+            review: &review,
             session: &session,
             outcomes: &judgements,
             measured: &measured,
@@ -92,11 +101,14 @@ impl<'a> Execution<'a> {
             faults: fired,
         };
         let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
+        let first_fault = first_fault(&review.disturbances).map(|fault| fault.at);
         let (seed, Runner { printed, quiet, .. }) = (session.world().env.seed.0, runner);
         Outcome {
             run: Run { seed, session, printed, quiet, judgements, measured, outputs, broken },
             faults,
             observations,
+            first_fault,
+            held_at,
         }
     }
 }

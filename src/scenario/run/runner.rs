@@ -5,17 +5,19 @@
 use super::Printed;
 use super::arrivals::Arrivals;
 use super::audit::{Audit, Finished, StepAudit};
-use super::evidence::Evidence;
+use super::doubts::{self, Doubt, Relapse};
+use super::evidence::{Evidence, Review};
+use super::ledger::Ledger;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::predicate::Watcher;
 use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
+use crate::scenario::warning::WarningKind;
 use crate::scenario::{
     EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
 };
 use crate::session::{Session, Stop, TerminalId, Transcript};
-use crate::swarm::world::ChangeCounters;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -38,7 +40,10 @@ pub(super) struct Runner<'a> {
     judges: Vec<Judge>,
     /// Indexed by expectation.
     evidence: Vec<Evidence>,
-    /// The sum of the world's change counters when the expectations were last judged.
+    /// The number of expectations without `sometimes`.
+    required: usize,
+    ledger: Ledger,
+    /// The world's revision when the expectations were last judged.
     revision: u64,
     /// For each expectation that was undecided at the end of its window, its explanation at that time.
     final_explanations: Vec<Option<String>>,
@@ -67,6 +72,7 @@ struct TrackedMeasure {
     evidence: Evidence,
     /// The index of the expectation that ends the measure.
     follows: Option<usize>,
+    within: Option<Duration>,
 }
 
 /// A running step.
@@ -97,20 +103,25 @@ impl<'a> Runner<'a> {
                 EndCondition::Expectation(index) => Some(index),
                 _ => None,
             },
-            evidence: Evidence::default(),
+            evidence: match &measure.until {
+                EndCondition::Holds(condition) => Evidence::new(condition, None),
+                _ => Evidence::default(),
+            },
+            within: measure.within,
             gauge: Gauge::new(measure.clone()),
         };
         let gauges: Vec<TrackedMeasure> = plan.measures.iter().map(tracked).collect();
         let start_times = gauges.iter().map(|tracked| tracked.gauge.first());
         let periods = samplers.iter().flat_map(|sampler| sampler.period);
-        let evidence = |judge: &Judge, when: When| match when {
-            When::Always(..) => Evidence::throughout(judge.span()),
-            _ => Evidence::default(),
+        let evidence = |(judge, expectation): (&Judge, &crate::scenario::Expectation)| {
+            Evidence::new(&expectation.condition, matches!(expectation.when, When::Always(..)).then(|| judge.span()))
         };
         Self {
             audit: Audit::new(plan, origins),
             arrivals: Arrivals::new(plan, seed, steps.len()),
-            evidence: judges.iter().zip(expectations.clone()).map(|(judge, e)| evidence(judge, e.when)).collect(),
+            evidence: judges.iter().zip(expectations.clone()).map(evidence).collect(),
+            required: plan.expectations.len(),
+            ledger: Ledger::default(),
             schedule: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
             check_times: judges
                 .iter()
@@ -158,17 +169,24 @@ impl<'a> Runner<'a> {
             let next_stop = self.next_poll(session.world().now()).map_or(next_stop, |poll| poll.min(next_stop));
             self.schedule_changed = false;
             let stop = session.run(next_stop, |session| {
-                self.update_checks(session, next_stop);
+                // The steps that are due at `next_stop` come first, so that a window that opens then sees their faults.
+                if session.world().now() < next_stop {
+                    self.update_checks(session, next_stop);
+                }
+                self.ledger.follow(session);
                 if self.active.iter().any(|active| session.has_output_or_is_idle(active.audit.terminal))
                     || session.needs_front_end()
                 {
                     self.collect(session);
                 }
                 observer(session);
-                !self.schedule_changed
+                !self.schedule_changed && session.world().env.requests().traffic.exceeded_limit.is_none()
             });
             if let Stop::Broken(text) = stop {
                 return Err(text);
+            }
+            if let Some(limit) = &session.world().env.requests().traffic.exceeded_limit {
+                return Err(format!("the run stopped at {}: {limit}", session.world().now()));
             }
             if self.schedule_changed {
                 // The newly scheduled step may be due before `next_stop`.
@@ -250,12 +268,15 @@ impl<'a> Runner<'a> {
     fn judge(&mut self, session: &Session) {
         let view = WorldView(session.world());
         let now = session.world().now();
-        for ((watcher, judge), evidence) in self.watchers.iter_mut().zip(&mut self.judges).zip(&mut self.evidence) {
-            if judge.settled().is_some() || now > judge.span().1 {
+        let checks = self.watchers.iter_mut().zip(&mut self.judges).zip(&mut self.evidence);
+        for (index, ((watcher, judge), evidence)) in checks.enumerate() {
+            // Verdicts before the window opens do not matter, and the condition is evaluated when it opens.
+            let (from, until) = judge.span();
+            if now < from || now > until {
                 continue;
             }
-            // Verdicts before the window opens do not matter, and the condition is evaluated when it opens.
-            if now < judge.span().0 {
+            if judge.settled().is_some() {
+                evidence.follow_relapse(watcher, &view);
                 continue;
             }
             // A verdict stays valid until the next one, so skip conditions whose inputs are unchanged.
@@ -263,15 +284,15 @@ impl<'a> Runner<'a> {
             let verdict = verdict.clone();
             evidence.observe(&verdict, watcher, &view);
             judge.observe(now, &verdict, || watcher.condition().explain(&view));
+            if judge.held_at() == Some(from) && index < self.required {
+                evidence.relapse = Some(Relapse::new(from, until));
+            }
         }
     }
 
     /// Updates expectations and measures. No expectation's window opens before `next_stop`.
     fn update_checks(&mut self, session: &Session, next_stop: Time) {
-        let world = session.world();
-        let now = world.now();
-        let ChangeCounters { belief, raft, hosts, containers, network } = world.env.changes;
-        let revision = belief + raft + hosts + containers + network + world.requests().total;
+        let (now, revision) = (session.world().now(), WorldView(session.world()).revision());
         if std::mem::replace(&mut self.revision, revision) != revision || now >= next_stop {
             self.judge(session);
             if self.measures_each_event {
@@ -286,6 +307,9 @@ impl<'a> Runner<'a> {
             sampler.observe(&view);
         }
         for tracked in &mut self.gauges {
+            if let Some(end) = &mut tracked.end {
+                tracked.evidence.follow_relapse(end, &view);
+            }
             while let Some(side) = tracked.gauge.wants(now) {
                 let watcher = if side == Side::Begin { &mut tracked.begin } else { &mut tracked.end };
                 let Some(watcher) = watcher else { break };
@@ -295,6 +319,10 @@ impl<'a> Runner<'a> {
                     tracked.evidence.observe(&verdict, watcher, &view);
                 }
                 if !tracked.gauge.observe(now, &verdict) {
+                    if tracked.gauge.finish().took() == Some(Duration::ZERO) {
+                        let until = tracked.within.map_or(Time::MAX, |within| now.saturating_add(within));
+                        tracked.evidence.relapse = Some(Relapse::new(now, until));
+                    }
                     break;
                 }
             }
@@ -383,25 +411,40 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Collects warnings about parts of the scenario that did not take effect.
+    /// When each expectation with `eventually` first held.
+    pub(super) fn held_at(&self) -> Vec<Option<Time>> {
+        self.judges.iter().map(Judge::held_at).collect()
+    }
+
+    pub(super) fn review<'s>(&self, plan: &Plan, session: &'s Session) -> Review<'s> {
+        let conditions: Vec<_> = plan.conditions().into_iter().map(|(_, _, condition)| condition).collect();
+        let mut review = Review::new(session, &self.ledger, &conditions);
+        review.jitter = plan.steps.iter().map(|step| step.jitter).max().unwrap_or_default();
+        let numeric = plan.thresholds.iter().filter(|threshold| threshold.numeric);
+        let mut claims = numeric.filter_map(|threshold| threshold.claim(&plan.values[threshold.measure]));
+        review.limits_failures |= claims.any(|claim| doubts::limits_failures(&claim));
+        review
+    }
+
+    /// Collects the warnings.
     pub(super) fn warnings(&mut self, run: &Finished<'_>) -> Vec<Warning> {
         for active in self.active.iter().filter(|_| run.complete) {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);
         }
         for (index, (evidence, watcher)) in self.evidence.iter().zip(&self.watchers).enumerate() {
-            if run.outcomes[index] == ExpectationOutcome::Held
-                && let Some((at, reason)) = evidence.gap(watcher.condition())
-            {
-                self.audit.vacuous(index, at, &reason);
+            if run.outcomes[index] == ExpectationOutcome::Held {
+                let doubts = evidence.doubts(watcher.condition(), run.review);
+                doubts.iter().for_each(|doubt| self.audit.doubt_expectation(index, doubt));
             }
         }
         for (index, TrackedMeasure { end, evidence, .. }) in self.gauges.iter().enumerate() {
-            if let Some((at, reason)) = end.as_ref().and_then(|end| evidence.gap(end.condition())) {
-                self.audit.measure_lacks_data(false, index, at, &reason);
+            for doubt in end.iter().flat_map(|end| evidence.doubts(end.condition(), run.review)) {
+                self.audit.doubt_measure(false, index, &doubt);
             }
         }
         for (index, sampler) in self.samplers.iter().enumerate().filter(|(_, sampler)| sampler.lacks_requests) {
-            self.audit.measure_lacks_data(true, index, sampler.period[1], "no request had completed");
+            let reason = "no request had completed".into();
+            self.audit.doubt_measure(true, index, &Doubt { kind: WarningKind::NoData, at: sampler.period[1], reason });
         }
         self.audit.finish(run)
     }

@@ -73,6 +73,13 @@ impl Trial {
         Self::of(plan, &plan.run(&Options::of_sweep(seed)))
     }
 
+    /// Like [`Self::run`], and in strict mode also checks that the run would have failed during an outage.
+    pub(crate) fn with_negative_control(plan: &Plan, seed: u64) -> Self {
+        let mut outcome = plan.run(&Options::of_sweep(seed));
+        plan.add_negative_control(&mut outcome);
+        Self::of(plan, &outcome)
+    }
+
     /// Summarises a finished run.
     pub fn of(plan: &Plan, outcome: &Outcome) -> Self {
         let mut trial = Self { observations: outcome.observations.clone(), ..Self::of_run(plan, outcome) };

@@ -182,6 +182,8 @@ pub struct Catalogue {
     default_behaviour: Arc<ImageBehaviour>,
     /// Contents that a scenario describes: as written, and with the derived fields filled in.
     contents: BTreeMap<String, [Arc<Contents>; 2]>,
+    /// Every container stays in the state of starting. Only a negative control sets it.
+    pub(crate) never_starts: bool,
 }
 
 /// Key of the fallback entry for undescribed, unofficial images. Not a valid image name.

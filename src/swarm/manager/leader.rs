@@ -454,6 +454,7 @@ impl Manager {
             (TurnHolder::Rebalancer, Some(ControlLoops { scheduler, orchestrators, rebalancer, .. })) => {
                 scheduler.set_strategy(cx.strategy());
                 rebalancer.write(scheduler, orchestrators, &mut tx, cx.ids, cx.loops);
+                scheduler.take_score_errors().into_iter().for_each(|errors| cx.trace(Trace::ScoreErrors(errors)));
             }
             (TurnHolder::SwarmKit(writer), Some(loops)) => loops.orchestrators.write(writer, &mut tx, cx.ids, cx.loops),
             (_, None) => {}

@@ -69,6 +69,8 @@ pub struct Load {
     /// Replaces the fixed interval: when the next request is due, and the times of those after it.
     schedule: Option<(Time, Arrivals)>,
     pub(crate) retries: Retries,
+    /// It stopped sending at a limit of the simulator.
+    pub(crate) is_cut_short: bool,
     /// How many successful requests a queueing server has answered, and the sums of their times in it.
     service_times: (i64, ServiceTimes),
     next_failure_trace: Time,
@@ -104,6 +106,7 @@ impl Load {
             sent: 0,
             schedule: None,
             retries: Retries::default(),
+            is_cut_short: false,
             service_times: Default::default(),
             next_failure_trace: now,
             client,
@@ -128,6 +131,12 @@ impl Load {
         if let Some((next, arrivals)) = &mut self.schedule {
             *next = self.started + arrivals.next().unwrap_or(arrivals.length());
         }
+    }
+
+    /// Gives up a request that has been counted as sent, and all that have not. None of them counts in the results.
+    pub(crate) fn cut_short(&mut self) {
+        self.parameters.count = self.parameters.count.min(self.sent) - 1;
+        self.is_cut_short = true;
     }
 
     /// The period covered by the requests sent so far.

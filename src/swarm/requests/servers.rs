@@ -13,11 +13,17 @@ pub(crate) struct Servers {
     hosts: BTreeMap<HostId, Arc<HostCpu>>,
     /// The pending request timers that stand for a completion, by time and request.
     timers: BTreeMap<(Time, u64), HostId>,
+    /// Increases whenever a server may have changed.
+    revision: u64,
 }
 
 impl Servers {
     pub(crate) fn is_empty(&self) -> bool {
         self.hosts.is_empty()
+    }
+
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
     }
 
     pub(crate) fn hosts(&self) -> impl Iterator<Item = (HostId, &HostCpu)> {
@@ -29,10 +35,12 @@ impl Servers {
     }
 
     pub(crate) fn host_mut(&mut self, host: HostId) -> Option<&mut HostCpu> {
+        self.revision += 1;
         self.hosts.get_mut(&host).map(Arc::make_mut)
     }
 
     pub(crate) fn host_or_insert(&mut self, host: HostId, capacity: i64, now: Time) -> &mut HostCpu {
+        self.revision += 1;
         Arc::make_mut(self.hosts.entry(host).or_insert_with(|| Arc::new(HostCpu::new(capacity, now))))
     }
 

@@ -3,7 +3,7 @@
 use super::Scheduler;
 use super::mirror::Mirror;
 use super::policy::Rank;
-use super::ranking::Ranking;
+use super::ranking::{Ranking, ScoreErrors};
 use crate::engine::Time;
 use crate::swarm::object::constraint::label_of;
 use crate::swarm::object::{Node, NodeKey, Task, TaskKey, TaskState};
@@ -73,10 +73,17 @@ impl<'a> MovePlanner<'a> {
                 groups(task, node).for_each(|group| *replicas.entry(group).or_insert(0) += count);
             }
         }
+        let (errors, now) = (&mut self.scheduler.score_errors, self.now);
         let costs = nodes.iter().filter_map(|&node| {
-            let groups = groups(task, &mirror.nodes.get(node)?.node);
+            let (info, rank) = (mirror.nodes.get(node)?, ranking.rank_in(mirror, node));
+            if rank == Rank::LAST
+                && let Some(first) = ranking.error(info, mirror.load(task.service, node))
+            {
+                errors.get_or_insert(ScoreErrors { count: 0, first, at: now }).count += 1;
+            }
+            let groups = groups(task, &info.node);
             let counts: Vec<u32> = groups.map(|group| replicas.get(&group).copied().unwrap_or(0)).collect();
-            Some(((counts, ranking.rank_in(mirror, node)), node))
+            Some(((counts, rank), node))
         });
         let best = costs.min_by(|a, b| a.0.cmp(&b.0));
         self.settled.hold(task);

@@ -4,7 +4,7 @@
 //! of the fingerprint.
 
 use super::Env;
-use super::fault::PrivateFault;
+use super::fault::{AnyFault, PrivateFault};
 use super::record::TraceEvent;
 use crate::engine::{Record, Time};
 use crate::net::HostId;
@@ -13,12 +13,10 @@ use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub(super) enum Detail {
-    Fault(Arc<PrivateFault>),
+    /// A fault, and the command that injected it.
+    Fault(Arc<(Box<str>, AnyFault)>),
     /// An election that a leadership transfer started.
-    TransferElection {
-        host: HostId,
-        term: u64,
-    },
+    TransferElection { host: HostId, term: u64 },
     /// The first scheduler turn under this policy.
     SchedulerTurn(Strategy),
 }
@@ -31,9 +29,20 @@ impl Env {
 
     /// The private fault whose injection this is the public record of, and the command that injected it.
     pub(crate) fn private_fault<'a>(&'a self, record: &'a Record<TraceEvent>) -> Option<(&'a str, &'a PrivateFault)> {
-        let (TraceEvent::Fault { text, .. } | TraceEvent::Note { text }) = &record.what else { return None };
+        let (TraceEvent::Fault { .. } | TraceEvent::Note { .. }) = &record.what else { return None };
         self.details.of(record.event).find_map(|detail| match &detail.what {
-            Detail::Fault(fault) => Some((&**text, &**fault)),
+            Detail::Fault(injection) => match &**injection {
+                (text, AnyFault::Private(fault)) => Some((&**text, fault)),
+                (_, AnyFault::Released(_)) => None,
+            },
+            _ => None,
+        })
+    }
+
+    /// The time, command and value of every fault so far, also while the public trace is off.
+    pub(crate) fn injections(&self) -> impl Iterator<Item = (Time, &str, &AnyFault)> {
+        self.details.iter().filter_map(|record| match &record.what {
+            Detail::Fault(injection) => Some((record.at, &*injection.0, &injection.1)),
             _ => None,
         })
     }

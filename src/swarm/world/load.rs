@@ -87,9 +87,17 @@ impl World {
             load.record_retry(&mut self.env.asking.traffic);
             return self.send_attempt(number, attempt);
         }
+        if load.sent >= load.parameters.count {
+            // A Poisson process can be empty, and a load that was cut short still has its timer.
+            if load.sent == 0 {
+                self.finish_load_if_done(number);
+            }
+            return;
+        }
         let request_due = load.span().1 <= now;
         if request_due {
             load.advance();
+            self.env.asking.traffic.last_sent = Some(now);
         }
         if load.sent < load.parameters.count {
             let next_check = load.balancer.as_ref().map_or(Time::MAX, |balancer| balancer.next_check);
@@ -104,8 +112,10 @@ impl World {
     fn send_attempt(&mut self, number: u32, attempt: Attempt) {
         let now = self.env.kernel.now();
         if self.env.asking.open.len() >= MAX_REQUESTS_IN_FLIGHT && !self.env.asking.servers.is_empty() {
-            self.env.assume(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
-            return self.record_load_failure(number, now - attempt.delay, "not sent", None);
+            self.env.exceed_limit(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
+            self.env.asking.traffic.is_incomplete = true;
+            self.env.asking.loads.entry(number).and_modify(Load::cut_short);
+            return self.finish_load_if_done(number);
         }
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
         let LoadParameters { from, mut to, count, patience: timeout, .. } = load.parameters;

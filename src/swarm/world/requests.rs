@@ -192,6 +192,8 @@ impl World {
         let sent = send_first_packet(&self.hosts, &self.env, (from, to), entry, (rng, attempt), explain);
         if let Some(entry) = sent.entry.filter(|_| sent.fresh) {
             entry.take(self.host_mut(entry.host).0);
+            // The next connection goes to another backend.
+            self.env.changes.network += 1;
             self.check_backend_choice(&entry);
         }
         sent
@@ -313,7 +315,7 @@ impl World {
             return self.build_response(number, server, source, return_time, &results);
         };
         if self.env.asking.count_call(number) > MAX_CALLS_PER_REQUEST {
-            self.env.assume(t!(traffic_call_limit, limit = MAX_CALLS_PER_REQUEST));
+            self.env.exceed_limit(t!(traffic_call_limit, limit = MAX_CALLS_PER_REQUEST));
             let text = format!("more than {MAX_CALLS_PER_REQUEST} calls for one request");
             let page = Arc::new(HttpPage { status: 500, text, file: None, by: server, seen: source });
             return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Answered(page)));

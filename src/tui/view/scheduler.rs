@@ -300,7 +300,9 @@ fn draw_metrics(cx: &ViewContext<'_>, state: &Metered, canvas: &mut Canvas<'_>, 
     });
     let subjects: Vec<_> = a.iter().map(|(metric, _)| Subject::Other(labels.render(&metric.label()).into())).collect();
     canvas.list(inside, &subjects, |canvas, line, index| {
-        let [a, b] = &[&a[index], &b[index]].map(|(metric, value)| metric.format(*value));
+        let [a, b] = &[&a[index], &b[index]].map(|(metric, reading)| {
+            format!("{}{}", if reading.is_incomplete { "≥" } else { "" }, metric.format(reading.value))
+        });
         draw(canvas, line, [&subjects[index].name(), a, b], if a == b { StyleRole::Plain } else { StyleRole::Differs });
     });
     hidden_rows(cx, canvas, inside, subjects.len());

@@ -30,5 +30,6 @@ fn a_request_over_the_limit_fails_and_ends() {
     let lab = after_recursion(8);
     lab.check("requests.total == 2 && requests.failed == 2").unwrap();
     assert!(lab.assumptions().iter().any(|note| note.contains("more than 1000 calls")), "{:?}", lab.assumptions());
+    assert!(lab.warnings().iter().any(|warning| warning.starts_with("limit_reached")));
     assert!(lab.session().world().env.kernel.handled() < 20_000);
 }

@@ -2,6 +2,7 @@
 
 mod availability;
 pub(crate) mod determinism;
+mod false_passes;
 mod incremental;
 mod mutants;
 mod run_output;

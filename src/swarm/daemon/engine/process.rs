@@ -58,7 +58,7 @@ impl Engine {
         out: &mut EngineOutbox,
     ) {
         let host_time = cx.now + self.ahead;
-        if self.container_at_generation(id, generation).is_none() {
+        if cx.catalogue.never_starts || self.container_at_generation(id, generation).is_none() {
             return;
         }
         if let Err(error) = self.set_up_networking(id, cx, out) {

@@ -7,7 +7,7 @@ use crate::engine::{Distribution, Duration, Stream};
 /// The fixed-point scale of rates.
 const SCALE: i128 = 1 << 30;
 
-/// Yields the time of each request, measured from the start. The first is zero.
+/// Yields the time of each request, measured from the start. The first is zero, except in a Poisson process.
 #[derive(Clone, Debug)]
 pub(crate) struct Arrivals {
     /// The requests in each `per`, at the start and at the end.
@@ -23,7 +23,12 @@ pub(crate) struct Arrivals {
 impl Arrivals {
     pub(crate) fn new((first, last): (u32, u32), per: Duration, length: Duration, poisson: Option<Stream>) -> Self {
         let (rates, poisson) = ((first.into(), last.into()), poisson.map(Box::new));
-        Self { rates, per: per.as_nanos(), length, poisson, threshold: 0, last: Duration::ZERO }
+        let mut arrivals = Self { rates, per: per.as_nanos(), length, poisson, threshold: 0, last: Duration::ZERO };
+        if arrivals.poisson.is_some() {
+            // The process begins with a gap. A request at the start would be one more than its rate gives.
+            arrivals.next();
+        }
+        arrivals
     }
 
     /// The integral of the rate over the whole load, multiplied by `per`.

@@ -3,6 +3,7 @@
 use super::timeline::Timeline;
 use super::{MAX_LATENCY_MICROS, OUTAGE_GAP};
 use crate::engine::{Duration, Time};
+use crate::i18n::Text;
 use crate::swarm::requests::activity::Activity;
 use hdrhistogram::Histogram;
 use std::collections::BTreeMap;
@@ -23,6 +24,8 @@ pub struct RequestStats {
     pub outages: Vec<(Time, Time)>,
     /// Attempts after the first. A request counts once in the other fields, with the latency of all its attempts.
     pub retries: u64,
+    /// When the last successful request was sent.
+    pub(crate) last_served: Option<Time>,
     /// The sum of the latencies of successful requests, in nanoseconds.
     latency_sum: i128,
     /// Latencies of successful requests in microseconds, shared between checkpoints.
@@ -44,7 +47,8 @@ impl RequestStats {
     pub(super) fn record(&mut self, result: RequestResult) {
         self.total += 1;
         match result {
-            RequestResult::Served { latency, .. } => {
+            RequestResult::Served { sent, latency } => {
+                self.last_served = self.last_served.max(Some(sent));
                 self.latency_sum += i128::from(latency.as_nanos());
                 let empty =
                     || Arc::new(Histogram::new_with_bounds(1, MAX_LATENCY_MICROS, 2).expect("the bounds are valid"));
@@ -86,6 +90,11 @@ pub(super) enum RequestResult {
 pub(crate) struct Traffic {
     pub(crate) overall: RequestStats,
     pub(crate) timeline: Timeline,
+    pub(crate) last_sent: Option<Time>,
+    /// The first limit of the simulator that requests have exceeded.
+    pub(crate) exceeded_limit: Option<Text>,
+    /// A limit has kept requests from being sent, so the statistics lack them.
+    pub(crate) is_incomplete: bool,
     /// The latest requests of every kind, not only of loads.
     pub(crate) activity: Activity,
     /// By terminal number.

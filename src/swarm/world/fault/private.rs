@@ -19,6 +19,8 @@ pub(crate) enum PrivateFault {
     Interface(HostId, Interface),
     Policy(Strategy),
     Rebalancer(Rebalancing),
+    /// Kills every container, and keeps all later ones from starting. Only a negative control injects it.
+    Outage,
 }
 
 /// A released or a private fault.
@@ -56,6 +58,7 @@ impl PrivateFault {
             Self::Interface(..) => "interface",
             Self::Policy(_) => "policy",
             Self::Rebalancer(_) => "rebalance",
+            Self::Outage => "outage",
         }
     }
 
@@ -64,6 +67,7 @@ impl PrivateFault {
             Self::Interface(_, new) if new.unplugged || new.unreachable_address().is_some() => FaultRole::Failure,
             Self::Interface(..) => FaultRole::Repair,
             Self::Policy(_) | Self::Rebalancer(_) => FaultRole::Setting,
+            Self::Outage => FaultRole::Failure,
         }
     }
 }
@@ -83,31 +87,37 @@ impl World {
     fn check(&self, fault: &AnyFault) -> Result<(), FaultError> {
         match fault {
             AnyFault::Released(fault) => self.check_fault(fault),
-            AnyFault::Private(PrivateFault::Interface(..) | PrivateFault::Policy(_) | PrivateFault::Rebalancer(_)) => {
-                Ok(())
-            }
+            AnyFault::Private(
+                PrivateFault::Interface(..)
+                | PrivateFault::Policy(_)
+                | PrivateFault::Rebalancer(_)
+                | PrivateFault::Outage,
+            ) => Ok(()),
         }
     }
 
     pub(super) fn inject_checked(&mut self, fault: AnyFault, text: &str) {
-        match fault {
+        let released = match &fault {
             AnyFault::Released(fault) => {
-                self.wake_for(Some(&fault));
-                self.input(TraceEvent::Fault { text: text.into(), fault: Arc::new(fault.clone()) });
-                self.apply(fault);
+                self.wake_for(Some(fault));
+                Some(fault.clone())
             }
             AnyFault::Private(fault) => {
                 // A private fault wakes everything, so that a new one cannot miss a sleeping heartbeat.
                 if fault.role() != FaultRole::Setting {
                     self.wake_for(None);
                 }
-                self.input(match self.released_record(&fault) {
-                    Some(released) => TraceEvent::Fault { text: text.into(), fault: Arc::new(released) },
-                    None => TraceEvent::Note { text: text.into() },
-                });
-                self.env.record_detail(Detail::Fault(Arc::new(fault.clone())));
-                self.apply_private(fault);
+                self.released_record(fault)
             }
+        };
+        self.input(match released {
+            Some(released) => TraceEvent::Fault { text: text.into(), fault: Arc::new(released) },
+            None => TraceEvent::Note { text: text.into() },
+        });
+        self.env.record_detail(Detail::Fault(Arc::new((text.into(), fault.clone()))));
+        match fault {
+            AnyFault::Released(fault) => self.apply(fault),
+            AnyFault::Private(fault) => self.apply_private(fault),
         }
         self.gossip_connectivity_changed();
         self.env.changes.all();
@@ -128,6 +138,7 @@ impl World {
             }
             PrivateFault::Policy(strategy) => Some(Fault::Policy(strategy.released_policy())),
             PrivateFault::Rebalancer(_) => Some(Fault::Policy(self.env.policy)),
+            PrivateFault::Outage => None,
         }
     }
 
@@ -139,6 +150,17 @@ impl World {
             }
             PrivateFault::Policy(strategy) => self.env.set_strategy(strategy),
             PrivateFault::Rebalancer(rebalancing) => self.set_rebalancing(rebalancing),
+            PrivateFault::Outage => self.stop_all_containers(),
+        }
+    }
+
+    fn stop_all_containers(&mut self) {
+        Arc::make_mut(&mut self.env.catalogue).never_starts = true;
+        for host in self.hosts.iter().map(|host| host.id).collect::<Vec<_>>() {
+            let running = self.host(host).engine.containers.values().filter(|container| container.runs());
+            for container in running.map(|container| container.id).collect::<Vec<_>>() {
+                self.apply(Fault::Crash { host, container, code: 137 });
+            }
         }
     }
 }

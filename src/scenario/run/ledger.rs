@@ -1,0 +1,228 @@
+//! What the commands and faults of a run did: the names that they used, and when they disturbed the cluster.
+
+use crate::docker::command_named;
+use crate::engine::{Duration, Time};
+use crate::observe::events::role_of;
+use crate::observe::{WorldView, nearest};
+use crate::predicate::{NameKind, TextTest};
+use crate::session::{CompletedCommand, Session};
+use crate::swarm::daemon::image::{canonical, familiar, repository, without_registry};
+use crate::swarm::world::FaultRole;
+use std::collections::BTreeSet;
+
+/// A fault, a repair, or a docker command that changes the cluster.
+#[derive(Clone, Debug)]
+pub(crate) struct Disturbance {
+    pub(crate) at: Time,
+    pub(crate) command: String,
+    pub(crate) kind: DisturbanceKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DisturbanceKind {
+    Fault,
+    Repair,
+    /// An update, a rollback or a drain.
+    Replacement,
+    /// Any other change, such as creating, scaling or removing a service.
+    Change,
+}
+
+/// Follows a session's command log, which keeps only the latest commands.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Ledger {
+    /// The number of completed commands that have been read.
+    read: usize,
+    /// Some commands left the log before they were read, so any name may have been used.
+    has_gap: bool,
+    /// The services that existed or that a command tried to create.
+    services: BTreeSet<String>,
+    /// The stacks whose deploy failed, and whose services are therefore unknown.
+    failed_stacks: BTreeSet<String>,
+    networks: BTreeSet<String>,
+    /// The images of services, and the arguments of docker commands that may be images.
+    images: BTreeSet<String>,
+    /// The images of services and containers.
+    deployed: BTreeSet<String>,
+    /// An image was built, so any other may have been its base.
+    has_built: bool,
+    changes: Vec<Disturbance>,
+    /// The time, image and text of each `image` command.
+    pub(super) image_commands: Vec<(Time, String, String)>,
+}
+
+impl Ledger {
+    /// Reads the commands that have completed since the last call.
+    #[inline]
+    pub(crate) fn follow(&mut self, session: &Session) {
+        if self.read != session.done() {
+            let commands = session.done_since(self.read);
+            self.has_gap |= commands.len() < session.done() - self.read;
+            self.read = session.done();
+            commands.iter().for_each(|command| self.add(command, session));
+        }
+    }
+
+    /// A copy that also has the commands that are still running, and the objects that exist now.
+    pub(crate) fn closed(&self, session: &Session) -> Self {
+        let mut ledger = self.clone();
+        ledger.follow(session);
+        session.running_commands().for_each(|command| ledger.add(command, session));
+        ledger.add_objects(session);
+        ledger
+    }
+
+    fn add(&mut self, command: &CompletedCommand, session: &Session) {
+        let words = &command.words[..];
+        let (name, arguments) = match words.split_first() {
+            Some((program, rest)) if program == "docker" => match command_named(rest) {
+                Some((name, length)) => (name, &rest[length..]),
+                None => return,
+            },
+            Some((program, [image, _, ..])) if program == "image" && command.status == 0 => {
+                return self.image_commands.push((command.started(), image.clone(), words.join(" ")));
+            }
+            _ => return,
+        };
+        let arguments = || arguments.iter().flat_map(|word| word.splitn(2, '='));
+        let values = || arguments().filter(|word| !word.starts_with('-')).map(str::to_owned);
+        match name {
+            "service create" => match arguments().skip_while(|word| *word != "--name").nth(1) {
+                Some(service) => _ = self.services.insert(service.to_owned()),
+                None => self.add_objects(session),
+            },
+            "stack deploy" if command.status != 0 => self.failed_stacks.extend(values()),
+            "build" => self.has_built = true,
+            "network create" => self.networks.extend(values()),
+            _ => {}
+        }
+        if matches!(name, "stack deploy" | "lab-api" | "compose up") {
+            self.add_objects(session);
+        }
+        if matches!(name, "service create" | "service update" | "run" | "create" | "pull" | "push" | "tag") {
+            self.images.extend(values());
+        }
+        let kind = match name {
+            "service update" | "service rollback" => DisturbanceKind::Replacement,
+            "node update" if arguments().any(|word| word == "drain") => DisturbanceKind::Replacement,
+            _ => DisturbanceKind::Change,
+        };
+        if command.changed {
+            // A workload makes a change for each arrival, and no warning quotes one.
+            let text = if kind == DisturbanceKind::Change { String::new() } else { words.join(" ") };
+            self.changes.push(Disturbance { at: command.started(), command: text, kind });
+        }
+    }
+
+    fn add_objects(&mut self, session: &Session) {
+        let world = session.world();
+        for manager in world.manager_hosts().filter_map(|host| host.manager.as_ref()) {
+            for service in manager.state.services.values() {
+                self.services.insert(service.name().to_string());
+                self.deployed.insert(service.spec.task.image.to_string());
+            }
+            self.networks.extend(manager.state.networks.values().map(|network| network.name().to_string()));
+        }
+        let containers = world.hosts().iter().flat_map(|host| host.engine.containers.values());
+        self.deployed.extend(containers.map(|container| container.image.to_string()));
+        self.images.extend(self.deployed.iter().cloned());
+    }
+
+    /// The faults, repairs and changes so far, in order.
+    pub(crate) fn disturbances(&self, session: &Session) -> Vec<Disturbance> {
+        let world = session.world();
+        let faults = world.env.injections().filter_map(|(at, command, fault)| {
+            let kind = match role_of(world, fault) {
+                FaultRole::Failure => DisturbanceKind::Fault,
+                FaultRole::Repair => DisturbanceKind::Repair,
+                FaultRole::Setting => return None,
+            };
+            Some(Disturbance { at, command: command.to_owned(), kind })
+        });
+        let mut all: Vec<_> = self.changes.iter().cloned().chain(faults).collect();
+        all.sort_by_key(|disturbance| disturbance.at);
+        all
+    }
+
+    /// Describes a name that nothing had, unless a command tried to create it.
+    pub(crate) fn unknown_name(&self, kind: NameKind, test: &TextTest, session: &Session) -> Option<String> {
+        let (name, hosts) = (&*test.literal, session.world().hosts());
+        let (noun, name, known): (_, _, Vec<String>) = match kind {
+            NameKind::Host => ("host", name, hosts.iter().map(|host| host.name.to_string()).collect()),
+            _ if self.has_gap => return None,
+            NameKind::Service => ("service", name, self.services.iter().cloned().collect()),
+            NameKind::Task if test.is_exact() => (
+                "service",
+                name.rsplit_once('.').map_or(name, |(service, _)| service),
+                self.services.iter().cloned().collect(),
+            ),
+            NameKind::Task => return None,
+            NameKind::Network => ("network", name, self.networks.iter().cloned().collect()),
+            NameKind::Image => {
+                ("image", name, self.images.iter().flat_map(|image| [image.clone(), tagged(image)]).collect())
+            }
+        };
+        let exists = known.iter().any(|known| if test.is_exact() { known == name } else { test.accepts(known) });
+        let in_failed_stack = name.split_once('_').is_some_and(|(stack, _)| self.failed_stacks.contains(stack));
+        if kind == NameKind::Image && test.is_exact() && self.lacks_tag(name, session) {
+            return Some(format!("no image is written {name:?}; did you mean {:?}?", tagged(name)));
+        }
+        if exists || in_failed_stack {
+            return None;
+        }
+        let in_stack = known.iter().map(String::as_str).find(|known| known.ends_with(&format!("_{name}")));
+        let near = in_stack.or_else(|| nearest(name, known.iter().map(String::as_str)));
+        let fix = near.map(|near| format!("; did you mean {near:?}?")).unwrap_or_default();
+        Some(format!("no {noun} in this run matches {name:?}{fix}"))
+    }
+
+    /// Whether only services use an image, and the name omits the tag that Docker adds for them.
+    fn lacks_tag(&self, name: &str, session: &Session) -> bool {
+        let Some((_, leader)) = WorldView(session.world()).leader() else { return false };
+        let has = |image: &str| leader.state.services.values().any(|service| &*service.spec.task.image == image);
+        let mut containers = session.world().hosts().iter().flat_map(|host| host.engine.containers.values());
+        has(&tagged(name)) && !has(name) && !containers.any(|container| &*container.image == name)
+    }
+
+    /// Whether any command or service used an image that the definition for `reference` describes.
+    pub(super) fn uses_image(&self, reference: &str) -> bool {
+        let is_unknown = self.has_gap || self.has_built || !self.failed_stacks.is_empty();
+        is_unknown || self.images.iter().any(|image| describes(reference, image))
+    }
+
+    /// Whether images were used, and each has a definition of exactly its name. No other definition was then meant for one.
+    pub(super) fn defines_all(&self, definitions: &[&String]) -> bool {
+        let is_defined = |image: &String| definitions.iter().any(|definition| tagged(definition) == tagged(image));
+        !self.deployed.is_empty() && self.deployed.iter().all(is_defined)
+    }
+
+    /// The used image that is closest to `reference`.
+    pub(super) fn similar_image(&self, reference: &str) -> Option<&str> {
+        let images = self.images.iter().map(String::as_str);
+        images.clone().find(|image| repository(image) == repository(reference)).or_else(|| nearest(reference, images))
+    }
+}
+
+/// The familiar form of a reference, with its tag.
+fn tagged(image: &str) -> String {
+    familiar(&canonical(image)).to_owned()
+}
+
+/// Whether a definition can apply to an image, as in `Catalogue::behaviour`.
+pub(super) fn describes(definition: &str, image: &str) -> bool {
+    let (definition, image) = (familiar(definition), tagged(image));
+    [&image, without_registry(&image)].into_iter().any(|image| {
+        let tag = |reference: &'_ str| reference[repository(reference).len()..].trim_start_matches(':').to_owned();
+        let is_variant = matches!(&*tag(definition), "fpm" | "alpine") && tag(image).contains(&tag(definition));
+        repository(image) == repository(definition) && (tag(definition).is_empty() || image == definition || is_variant)
+    })
+}
+
+/// The first fault, or else the first update, rollback or drain.
+pub(crate) fn first_fault(disturbances: &[Disturbance]) -> Option<&Disturbance> {
+    let first = |kind| disturbances.iter().find(|disturbance| disturbance.kind == kind);
+    first(DisturbanceKind::Fault).or_else(|| first(DisturbanceKind::Replacement))
+}
+
+/// The longest that Swarm takes to notice a fault, with a margin. A later symptom is not attributed to it.
+pub(crate) const DETECTION_TIME: Duration = Duration::from_secs(30);
