@@ -201,7 +201,7 @@ impl<'a> Audit<'a> {
     fn doubt_traffic_thresholds(&mut self, review: &Review<'_>) {
         let (plan, world) = (self.plan, review.session.world());
         for threshold in plan.thresholds.iter().filter(|threshold| threshold.numeric) {
-            let measure = &plan.values[threshold.measure];
+            let Some(measure) = plan.values.get(threshold.measure) else { continue };
             let Some(claim) = threshold.claim(measure).filter(|_| measure.reads_final_traffic()) else { continue };
             let hidden = doubts::hidden_failures(&claim, WorldView(world)).filter(|_| review.hides_failures(&claim));
             let idle = doubts::fault_without_traffic(&review.disturbances, world.now(), review.session);
@@ -243,8 +243,8 @@ impl<'a> Audit<'a> {
         for (name, line, condition) in self.plan.conditions() {
             // A measure's missing data is reported at its thresholds.
             let thresholds = self.plan.thresholds.iter().filter(|it| match it.numeric {
-                true => self.plan.values[it.measure].name == name,
-                false => self.plan.measures[it.measure].name == name,
+                true => self.plan.values.get(it.measure).is_some_and(|measure| measure.name == name),
+                false => self.plan.measures.get(it.measure).is_some_and(|measure| measure.name == name),
             });
             let lines: Vec<_> = thresholds.map(|it| Some(it.line)).chain([line]).collect();
             for doubt in run.review.misreadings(condition) {

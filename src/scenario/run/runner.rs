@@ -421,7 +421,7 @@ impl<'a> Runner<'a> {
         let mut review = Review::new(session, &self.ledger, &conditions);
         review.jitter = plan.steps.iter().map(|step| step.jitter).max().unwrap_or_default();
         let numeric = plan.thresholds.iter().filter(|threshold| threshold.numeric);
-        let mut claims = numeric.filter_map(|threshold| threshold.claim(&plan.values[threshold.measure]));
+        let mut claims = numeric.filter_map(|threshold| threshold.claim(plan.values.get(threshold.measure)?));
         review.limits_failures |= claims.any(|claim| doubts::limits_failures(&claim));
         review
     }
