@@ -95,8 +95,8 @@ fn run_seed(seed: u64) -> RunResult {
             break;
         }
     }
-    // The final state must still hold a minute later.
-    let later = session.world().now() + Duration::from_minutes(1);
+    // The final state must still hold a minute later, and after the election that a returning manager can force when TCP reconnects.
+    let later = (session.world().now() + Duration::from_minutes(1)).max(killed + Duration::from_minutes(4));
     run_and_check(&mut session, later, &mut result, &mut last_checked);
     check_final_state(&session, &mut result);
     result
