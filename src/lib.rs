@@ -29,6 +29,8 @@
 //! compatibility with programs written against earlier releases, and gain no new items. `swarmlab docs architecture`
 //! describes them.
 
+#![cfg_attr(not(feature = "native"), allow(dead_code, reason = "some items serve only the command line"))]
+
 #[cfg(feature = "native")]
 mod args;
 mod browser;

@@ -8,7 +8,7 @@
 //! [`Store::open_attempt`] and [`Store::open_recording`] choose what to open and return its [`Autosave`]. A [`Backend`]
 //! holds the entries: [`DataFolder`] on a disk, or [`LocalStorage`] in a browser.
 
-#![cfg_attr(not(feature = "native"), allow(dead_code, unused_imports, reason = "a browser has no files"))]
+#![cfg_attr(not(feature = "native"), allow(unused_imports, reason = "a browser has no files"))]
 
 mod autosave;
 mod data_folder;
