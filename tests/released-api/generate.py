@@ -8,7 +8,7 @@ Then, in this checkout:
 
     python3 tests/released-api/generate.py RELEASE CHECKOUT/target/doc/swarmlab.json
 
-With --check and this checkout's own JSON, it instead fails on any public path that is neither released nor in ADDITIONS.
+With --check and the JSON of this checkout, it fails on any public path that is neither released nor in ADDITIONS.
 
 Items of earlier releases are kept. tests/it/compatibility/released_api.rs defines the macros that the output calls.
 """
