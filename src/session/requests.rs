@@ -153,9 +153,8 @@ impl Session {
     pub(super) fn end_load(&mut self, load: u32) -> Option<(Text, i32)> {
         let load = self.world.env.asking.end_load(load)?;
         let mut summary = reach::load_text(&self.world, &load, !self.is_restricted());
-        if let Omitted { outages, served } = load.omitted
-            && outages + served > 0
-        {
+        let Omitted { outages, served } = load.omitted;
+        if outages + served > 0 {
             let omitted = t!(background_omitted, outages = outages.to_string(), served = served.to_string());
             summary = Text::join([summary, omitted.line()], "");
         }

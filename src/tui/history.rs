@@ -245,8 +245,9 @@ impl EventHistory {
             TraceEvent::ContainerEnded { host, name, .. } => {
                 self.containers.remove(&(*host, name.clone()));
             }
-            TraceEvent::Fault { fault, .. } if let Fault::PowerCut(off) = &**fault => {
-                self.containers.retain(|(host, _)| host != off)
+            TraceEvent::Fault { fault, .. } => {
+                let Fault::PowerCut(off) = &**fault else { return };
+                self.containers.retain(|(host, _)| host != off);
             }
             _ => return,
         }
