@@ -14,6 +14,7 @@ def main() -> None:
     graph = json.load(sys.stdin)["resolve"]
     root = next(node for node in graph["nodes"] if node["id"] == graph["root"])
     names = {dependency["pkg"]: dependency["name"] for dependency in root["deps"]}
+    names[root["id"]] = "swarmlab"
     libraries: dict[str, Path] = {}
     for message in map(json.loads, Path(sys.argv[1]).read_text(encoding="utf-8").splitlines()):
         for file in message.get("filenames", []):

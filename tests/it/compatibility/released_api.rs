@@ -66,6 +66,7 @@ macro_rules! unchecked {
 }
 
 /// The test hooks of the `mutants` feature, which the generated list does not cover.
+#[cfg(feature = "mutants")]
 fn reseeding_hooks() {
     use swarmlab::swarm::{agent::Agent, dispatcher::Dispatcher, orchestrator::Orchestrators, scheduler::Scheduler};
     let _ = (Agent::redraw, Dispatcher::redraw, Orchestrators::redraw_slots, Scheduler::redraw);

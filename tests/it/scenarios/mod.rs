@@ -4,6 +4,7 @@ mod availability;
 pub(crate) mod determinism;
 mod false_passes;
 mod incremental;
+#[cfg(feature = "mutants")]
 mod mutants;
 mod run_output;
 mod shrinking;

@@ -197,6 +197,7 @@ fn a_fault_after_many_cycles_and_at_the_instant_of_a_tick_runs_the_same() {
 }
 
 #[test]
+#[cfg(feature = "mutants")]
 fn the_comparison_finds_a_missing_wake() {
     let script = "wait 1m; block w1 2377 out; wait 1m";
     assert_eq!(difference(&SETTINGS.map(|setting| scripted(setting, script, |_| {}))), None);
