@@ -21,7 +21,7 @@ fn main() {
         println!("cargo::rerun-if-changed={folder}");
     }
     let (_, english) = read_locale(Path::new("locales/en"));
-    let mut code = String::from("const SOURCES: &[(&str, &str)] = &[\n");
+    let mut code = String::new();
     let mut locales = Vec::new();
     for folder in entries(Path::new("locales")).iter().filter(|path| path.is_dir()) {
         let (source, signatures) = read_locale(folder);
@@ -39,7 +39,11 @@ fn main() {
         locales.push((name, signatures));
     }
     let names: Vec<&String> = locales.iter().map(|(name, _)| name).collect();
-    code += &format!("];\npub(crate) mod locale_index {{\npub const CODES: &[&str] = &{names:?};\n");
+    // A `const` would be copied into every code generation unit that reads it.
+    let count = locales.len();
+    code =
+        format!("const LOCALE_COUNT: usize = {count};\nstatic SOURCES: [(&str, &str); LOCALE_COUNT] = [\n{code}];\n");
+    code += &format!("pub(crate) mod locale_index {{\npub const CODES: &[&str] = &{names:?};\n");
     for (index, name) in names.iter().enumerate().filter(|(_, name)| ["en", "ru"].contains(&name.as_str())) {
         code += &format!("pub const {}: usize = {index};\n", name.to_uppercase());
     }

@@ -74,8 +74,8 @@ impl Locale {
 
     /// Parses the catalogue on first use.
     fn bundle(self) -> Option<&'static FluentBundle<FluentResource>> {
-        static BUNDLES: [OnceLock<FluentBundle<FluentResource>>; SOURCES.len()] =
-            [const { OnceLock::new() }; SOURCES.len()];
+        static BUNDLES: [OnceLock<FluentBundle<FluentResource>>; LOCALE_COUNT] =
+            [const { OnceLock::new() }; LOCALE_COUNT];
         let index = SOURCES.iter().position(|(code, _)| *code == self.0)?;
         Some(BUNDLES[index].get_or_init(|| {
             let mut bundle = FluentBundle::new_concurrent(vec![self.0.parse().unwrap_or_default()]);
