@@ -19,20 +19,13 @@ struct Course {
 
 impl Course {
     fn new(sources: Sources) -> Self {
-        let outline = read_part(&sources, "");
+        let outline = TranslatedCourse::read_part(&[], &sources);
         Self { parsed: vec![OnceCell::new(); outline.lessons.len()], sources, outline }
     }
 
     fn file(&self, entry: &Entry, stem: &str) -> Option<toml::Table> {
         self.sources.get(&format!("{}/{stem}.toml", entry.folder))?.parse().ok()
     }
-}
-
-/// Reads `course.toml` and one folder. The errors are dropped, because most concern the files that are left out.
-fn read_part(sources: &Sources, folder: &str) -> TranslatedCourse {
-    let mut part = sources.clone();
-    part.retain(|path, _| path == "course.toml" || path.split('/').next() == Some(folder));
-    TranslatedCourse::read(".", &part).0
 }
 
 /// As on the command line, the user's course takes precedence over the built-in one.
@@ -92,7 +85,8 @@ impl Courses {
         let custom = self.custom.as_ref().filter(|course| course.outline.find(name).is_some());
         let course = custom.unwrap_or(&self.built_in);
         let (index, listed) = course.outline.find(name)?;
-        let parsed = course.parsed[index].get_or_init(|| read_part(&course.sources, &listed.folder));
+        let parsed =
+            course.parsed[index].get_or_init(|| TranslatedCourse::read_part(&[&listed.folder], &course.sources));
         let (entry, later) = parsed.lessons[index..].split_first()?;
         let next = later.iter().find(|next| course.file(next, "lesson").is_some()).map(|next| next.id.as_str());
         let (lesson, words) = (entry.lesson.as_ref()?, parsed.words(entry, locale)?);

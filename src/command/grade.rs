@@ -18,7 +18,11 @@ pub fn grade(args: &GradeArgs) -> u8 {
     if args.worker {
         return worker::serve(args);
     }
-    let (course_name, sources) = course_files(args, "");
+    let (course_name, mut sources) = course_files(args, "");
+    // Each worker reads the lesson that it grades. Here, only the pages of the report need the lessons' content.
+    if args.report.is_none() {
+        sources.retain(|path, _| !path.contains('/'));
+    }
     let (course, errors) = TranslatedCourse::read(&course_name, &sources);
     if course.lessons.is_empty() {
         errors.iter().for_each(|errors| err!("{}", errors.render()));

@@ -129,6 +129,18 @@ impl TranslatedCourse {
         }
         (Self { course, words: reader.texts, misconception_texts: beliefs, detours }, reader.errors)
     }
+
+    /// Reads the list of lessons and the content of those in `folders`, which is much quicker than reading every lesson.
+    /// It reports no errors, because most would concern the files that are left out.
+    pub(crate) fn read_part(folders: &[&str], sources: &Sources) -> Self {
+        let is_wanted = |path: &str| match path.split_once('/') {
+            Some((folder, _)) => folders.contains(&folder),
+            None => path == "course.toml",
+        };
+        let mut part = sources.clone();
+        part.retain(|path, _| is_wanted(path));
+        Self::read(".", &part).0
+    }
 }
 
 struct Reader<'s> {

@@ -27,7 +27,9 @@ impl Selected {
     /// Finds a lesson by number or id.
     pub fn find(name: &str, locale: Locale) -> Result<Self, String> {
         let (display_name, sources) = lesson::containing(name);
-        let (course, errors) = read(&display_name, &sources)?;
+        let is_built_in = sources == lesson::built_in();
+        let (course, errors) =
+            if is_built_in { (read_built_in(name, &sources), Vec::new()) } else { read(&display_name, &sources)? };
         let (index, entry) = course
             .find(name)
             .ok_or_else(|| format!("unknown lesson {name:?}; run `swarmlab learn` to list the lessons"))?;
@@ -46,7 +48,8 @@ impl Selected {
             let (id, number) = (&course.lessons[index].id, (index + 1).to_string());
             if lesson::containing(&number).1 == sources { number } else { id.clone() }
         };
-        let next = (index + 1..course.lessons.len()).find(|next| course.lessons[*next].lesson.is_some()).map(name_of);
+        let opens = |next: &usize| is_built_in || course.lessons[*next].lesson.is_some();
+        let next = (index + 1..course.lessons.len()).find(opens).map(name_of);
         let (name, points) = (name_of(index), course.points);
         Ok(Self { name, next, number: index + 1, points, entry: entry.clone(), lesson, words, sources })
     }
@@ -58,6 +61,15 @@ impl Selected {
             presenter.ends_course();
         }
         presenter
+    }
+}
+
+/// The built-in course with the content of one lesson. The others are known to be valid.
+fn read_built_in(name: &str, sources: &Sources) -> TranslatedCourse {
+    let outline = TranslatedCourse::read_part(&[], sources);
+    match outline.find(name) {
+        Some((_, entry)) => TranslatedCourse::read_part(&[&entry.folder], sources),
+        None => outline,
     }
 }
 
