@@ -6,6 +6,7 @@
 #![allow(deprecated)]
 
 pub(crate) mod batch;
+pub(crate) mod client;
 pub(crate) mod english;
 pub(crate) mod menu;
 pub(crate) mod phrases;

@@ -1,7 +1,7 @@
 //! The Docker CLI, version 29.7.2. Turns arguments into Engine API requests to the local daemon, and reproduces
 //! Docker's tables, messages and exit codes.
 //!
-//! A [`Client`] is one `docker` process, written as a resumable state machine: it emits [`Effect`]s and is stepped with
+//! A [`Client`] is one `docker` process, written as a resumable state machine: it emits actions and is stepped with
 //! [`Input`]s until it exits. It is plain data and can be cloned at any time. It never accesses a store, a file or a
 //! clock directly, and sees the cluster only through the API.
 //!
@@ -36,6 +36,7 @@ mod testing;
 mod tests;
 mod value;
 
+pub use crate::compat::client::Effect;
 pub use complete::{Completion, CompletionSet, Objects, complete};
 pub(crate) use daemon_address::{DOCKER_HOST, DaemonAddress, DialError, is_daemon_socket};
 pub use help::documentation;
@@ -45,7 +46,7 @@ pub use script::{DETACH_KEYS, TERMINAL};
 #[doc(hidden)]
 pub use self::{CompletionSet as Offer, PromptKind as Asked, usage_error as refusal};
 use crate::i18n::Text;
-use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, json, template};
+use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, call, json, template};
 use invocation::{Invocation, Resolved};
 use progress::{Event, NextAction, ProgressPoller};
 use script::{CommandInput, Context, Finish, OnInterrupt, Output, PendingInput, RecordedInput, Stop, Wait};
@@ -109,31 +110,25 @@ pub enum PromptKind {
     Secret,
 }
 
-/// An action that the caller must perform for the client.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Effect {
-    /// Send a request to the local daemon.
-    Request {
-        /// Request ID, repeated in [`Input::Answer`].
+/// What the session must do for a client.
+#[derive(Clone, Debug)]
+pub(crate) enum Action {
+    /// Send a call to the daemon. The response repeats the ID in `request`.
+    Call {
         request: u64,
-        /// The request.
-        body: Request,
+        call: call::ApiCall,
     },
-    /// Deliver [`Input::Timer`] after a delay.
+    /// Deliver [`Input::Timer`] after this many nanoseconds.
     Timer {
-        /// Delay in nanoseconds.
         after: i64,
     },
-    /// Read a file on the client's host.
+    /// Read a file on the client's host. The path is as the user typed it.
     ReadFile {
-        /// The path as the user typed it.
         path: String,
     },
-    /// Write to stdout.
     Stdout(String),
-    /// Write to stderr.
     Stderr(String),
-    /// Exit with this status. Always the last effect.
+    /// Always the last action.
     Exit(i32),
 }
 
@@ -224,7 +219,7 @@ struct ProgressState {
 
 impl Client {
     /// Starts a process. `args` excludes `docker`; `now` is virtual time in nanoseconds.
-    pub fn start(args: &[String], environment: Environment, now: i64) -> (Client, Vec<Effect>) {
+    pub(crate) fn spawn(args: &[String], environment: Environment, now: i64) -> (Client, Vec<Action>) {
         let mut client = Client {
             environment,
             invocation: None,
@@ -245,8 +240,8 @@ impl Client {
         if args.first().is_some_and(|word| word == http::COMMAND) {
             let (exchange, step) = http::Exchange::start(&args[1..], &client.environment, now);
             client.state = exchange.map_or(State::Ended, |exchange| State::Http(Box::new(exchange)));
-            let effects = client.respond(step);
-            return (client, effects);
+            let actions = client.respond(step);
+            return (client, actions);
         }
         let mut resolved = invocation::resolve(args);
         match DaemonAddress::of(args, &client.environment.variables) {
@@ -256,25 +251,25 @@ impl Client {
             }
             Err(_) => {}
         }
-        let effects = match resolved {
+        let actions = match resolved {
             Resolved::Run(invocation) => {
                 client.assumptions.extend(invocation::inert_global_flags(args));
                 client.invocation = Some(invocation);
                 client.run()
             }
             Resolved::Print { stdout, stderr, status } => {
-                let mut effects = Vec::new();
-                write(&mut effects, Output::Out(stdout));
-                write(&mut effects, Output::Err(stderr));
-                effects.push(Effect::Exit(status));
-                effects
+                let mut actions = Vec::new();
+                write(&mut actions, Output::Out(stdout));
+                write(&mut actions, Output::Err(stderr));
+                actions.push(Action::Exit(status));
+                actions
             }
         };
-        (client, effects)
+        (client, actions)
     }
 
     /// Handles an input. Unexpected inputs, and all inputs after exit, are ignored.
-    pub fn step(&mut self, input: Input, now: i64) -> Vec<Effect> {
+    pub(crate) fn handle(&mut self, input: Input, now: i64) -> Vec<Action> {
         match (&mut self.state, input) {
             (State::Ended, _) => Vec::new(),
             (State::Http(exchange), input) => {
@@ -283,7 +278,9 @@ impl Client {
             }
             // Ctrl-C interrupts the command in a container's shell; the shell then prompts again.
             (
-                State::Script { wanted: Some(PendingInput::Request(Request::ContainerExec(request))) },
+                State::Script {
+                    wanted: Some(PendingInput::Request(call::ApiCall::Engine(Request::ContainerExec(request)))),
+                },
                 Input::Interrupt,
             ) if request.shell.is_some() => {
                 let shell = request.shell.clone().map(ShellState::interrupted);
@@ -301,34 +298,34 @@ impl Client {
                 if self.interrupts == FORCE_EXIT_INTERRUPTS {
                     self.state = State::Ended;
                     let text = format!("\ngot {FORCE_EXIT_INTERRUPTS} SIGTERM/SIGINTs, forcefully exiting\n");
-                    return vec![Effect::Stderr(text), Effect::Exit(1)];
+                    return vec![Action::Stderr(text), Action::Exit(1)];
                 }
                 // This response is ignored: the pending request reports the outcome.
                 self.requests += 1;
                 let request = self.requests;
                 match self.interrupt.clone() {
-                    Some(OnInterrupt::KeepWaiting(body)) => vec![Effect::Request { request, body }],
-                    Some(OnInterrupt::Exit(body)) => {
+                    Some(OnInterrupt::KeepWaiting(call)) => vec![Action::Call { request, call }],
+                    Some(OnInterrupt::Exit(call)) => {
                         self.state = State::Ended;
-                        vec![Effect::Request { request, body }, Effect::Exit(130)]
+                        vec![Action::Call { request, call }, Action::Exit(130)]
                     }
-                    Some(OnInterrupt::Print(body, text)) => {
+                    Some(OnInterrupt::Print(call, text)) => {
                         self.state = State::Ended;
-                        vec![Effect::Request { request, body }, Effect::Stdout(text), Effect::Exit(130)]
+                        vec![Action::Call { request, call }, Action::Stdout(text), Action::Exit(130)]
                     }
                     None => Vec::new(),
                 }
             }
             (State::Script { .. }, Input::Interrupt) => {
                 self.state = State::Ended;
-                vec![Effect::Exit(130)]
+                vec![Action::Exit(130)]
             }
             (State::Progress(progress), Input::Interrupt) => {
-                let mut effects = Vec::new();
-                write(&mut effects, Output::Out(progress.poller.interrupt()));
-                effects.push(Effect::Exit(0));
+                let mut actions = Vec::new();
+                write(&mut actions, Output::Out(progress.poller.interrupt()));
+                actions.push(Action::Exit(0));
                 self.state = State::Ended;
-                effects
+                actions
             }
             (State::Script { wanted: Some(PendingInput::Request(_)) }, Input::Answer { request, answer })
                 if request == self.pending_request =>
@@ -350,6 +347,21 @@ impl Client {
             }
             (State::Progress(progress), Input::Timer) if !progress.poller.awaits_response() => {
                 self.progress(Event::Timer, now)
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Handles a private reply to a request. An unexpected one is ignored.
+    pub(crate) fn handle_reply(&mut self, request: u64, reply: Arc<call::Reply>, now: i64) -> Vec<Action> {
+        match &mut self.state {
+            State::Http(exchange) => {
+                let step = exchange.handle_reply(request, &reply);
+                self.respond(step)
+            }
+            State::Script { wanted: Some(PendingInput::Request(_)) } if request == self.pending_request => {
+                self.history.push(RecordedInput { at: now, input: CommandInput::Reply(reply) });
+                self.run()
             }
             _ => Vec::new(),
         }
@@ -402,18 +414,18 @@ impl Client {
         matches!(self.state, State::Ended)
     }
 
-    fn respond(&mut self, (part, request): http::Step) -> Vec<Effect> {
-        let mut effects = Vec::new();
-        write(&mut effects, Output::Out(part.printed()));
-        effects.extend(request);
+    fn respond(&mut self, (part, request): http::Step) -> Vec<Action> {
+        let mut actions = Vec::new();
+        write(&mut actions, Output::Out(part.printed()));
+        actions.extend(request);
         if let Some(status) = part.exit {
-            self.exit(&mut effects, &[], status);
+            self.exit(&mut actions, &[], status);
         }
         self.response = Some(part);
-        effects
+        actions
     }
 
-    fn run(&mut self) -> Vec<Effect> {
+    fn run(&mut self) -> Vec<Action> {
         let Some(invocation) = self.invocation.clone() else { return Vec::new() };
         let checkpoints = std::mem::take(&mut self.checkpoints);
         let mut context = Context::new(&self.environment, &invocation, &self.history, self.started, checkpoints);
@@ -425,50 +437,50 @@ impl Client {
         let skipped = context.skipped_outputs;
         let (output, wanted, interrupt) = context.close();
         self.interrupt = interrupt;
-        let mut effects = Vec::new();
+        let mut actions = Vec::new();
         let already_printed = self.printed.saturating_sub(skipped);
         self.printed = skipped + output.len();
-        output.into_iter().skip(already_printed).for_each(|text| write(&mut effects, text));
+        output.into_iter().skip(already_printed).for_each(|text| write(&mut actions, text));
         match (result, wanted) {
             (Err(Stop::Pending), Some(wanted)) => {
-                effects.push(match &wanted {
-                    PendingInput::Request(body) => self.request(body.clone()),
-                    PendingInput::File(path) => Effect::ReadFile { path: path.clone() },
+                actions.push(match &wanted {
+                    PendingInput::Request(call) => self.request(call.clone()),
+                    PendingInput::File(path) => Action::ReadFile { path: path.clone() },
                 });
                 self.state = State::Script { wanted: Some(wanted) };
             }
             (Err(Stop::Pending), None) => {
-                self.exit(&mut effects, &["swarmlab: internal error: no request is pending".into()], 1)
+                self.exit(&mut actions, &["swarmlab: internal error: no request is pending".into()], 1)
             }
-            (Err(Stop::Failed(error)), _) => self.exit(&mut effects, &[error], 1),
-            (Err(Stop::Status(status)), _) => self.exit(&mut effects, &[], status),
-            (Ok(Finish { errors, waits }), _) => self.wait(&mut effects, waits, errors, now),
+            (Err(Stop::Failed(error)), _) => self.exit(&mut actions, &[error], 1),
+            (Err(Stop::Status(status)), _) => self.exit(&mut actions, &[], status),
+            (Ok(Finish { errors, waits }), _) => self.wait(&mut actions, waits, errors, now),
         }
-        effects
+        actions
     }
 
     /// Starts the next progress wait, or exits if none is left.
-    fn wait(&mut self, effects: &mut Vec<Effect>, mut waits: VecDeque<Wait>, errors: Vec<String>, now: i64) {
+    fn wait(&mut self, actions: &mut Vec<Action>, mut waits: VecDeque<Wait>, errors: Vec<String>, now: i64) {
         let Some(wait) = waits.pop_front() else {
             let status = i32::from(!errors.is_empty());
-            return self.exit(effects, &errors, status);
+            return self.exit(actions, &errors, status);
         };
         let poller = ProgressPoller::new(&wait, self.environment.terminal_width);
         self.state = State::Progress(Box::new(ProgressState { poller, wait, rest: waits, errors }));
-        effects.extend(self.progress(Event::Begin, now));
+        actions.extend(self.progress(Event::Begin, now));
     }
 
-    fn progress(&mut self, event: Event, now: i64) -> Vec<Effect> {
+    fn progress(&mut self, event: Event, now: i64) -> Vec<Action> {
         let State::Progress(progress) = &mut self.state else { return Vec::new() };
-        let mut effects = Vec::new();
+        let mut actions = Vec::new();
         let (output, next) = progress.poller.step(event, now);
-        write(&mut effects, Output::Out(output));
+        write(&mut actions, Output::Out(output));
         match next {
             NextAction::Request(body) => {
-                let request = self.request(body);
-                effects.push(request);
+                let request = self.request(body.into());
+                actions.push(request);
             }
-            NextAction::Sleep(after) => effects.push(Effect::Timer { after }),
+            NextAction::Sleep(after) => actions.push(Action::Timer { after }),
             NextAction::Done(result) => {
                 let mut errors = std::mem::take(&mut progress.errors);
                 let rest = std::mem::take(&mut progress.rest);
@@ -482,35 +494,35 @@ impl Client {
                         _ => error,
                     });
                 }
-                self.wait(&mut effects, rest, errors, now);
+                self.wait(&mut actions, rest, errors, now);
             }
         }
-        effects
+        actions
     }
 
-    fn request(&mut self, body: Request) -> Effect {
+    fn request(&mut self, call: call::ApiCall) -> Action {
         self.requests += 1;
         self.pending_request = self.requests;
-        Effect::Request { request: self.requests, body }
+        Action::Call { request: self.requests, call }
     }
 
-    fn exit(&mut self, effects: &mut Vec<Effect>, errors: &[String], status: i32) {
+    fn exit(&mut self, actions: &mut Vec<Action>, errors: &[String], status: i32) {
         for error in errors {
-            write(effects, Output::Err(format!("{error}\n")));
+            write(actions, Output::Err(format!("{error}\n")));
         }
-        effects.push(Effect::Exit(status));
+        actions.push(Action::Exit(status));
         self.state = State::Ended;
     }
 }
 
 /// Appends output, merging consecutive writes to the same stream.
-fn write(effects: &mut Vec<Effect>, output: Output) {
-    match (effects.last_mut(), output) {
+fn write(actions: &mut Vec<Action>, output: Output) {
+    match (actions.last_mut(), output) {
         (_, Output::Out(text) | Output::Err(text)) if text.is_empty() => {}
-        (Some(Effect::Stdout(last)), Output::Out(text)) | (Some(Effect::Stderr(last)), Output::Err(text)) => {
+        (Some(Action::Stdout(last)), Output::Out(text)) | (Some(Action::Stderr(last)), Output::Err(text)) => {
             last.push_str(&text);
         }
-        (_, Output::Out(text)) => effects.push(Effect::Stdout(text)),
-        (_, Output::Err(text)) => effects.push(Effect::Stderr(text)),
+        (_, Output::Out(text)) => actions.push(Action::Stdout(text)),
+        (_, Output::Err(text)) => actions.push(Action::Stderr(text)),
     }
 }

@@ -77,6 +77,8 @@ use crate::engine::Seed;
 use crate::engine::{Fingerprint, Replay, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
+use crate::swarm::api::call::Reply;
+use crate::swarm::rules::Rules;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
@@ -302,9 +304,7 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(Directive::Restrict | Directive::LegacyRecovery) => {
-                self.start_lines(id, &Marker::PlainNote.append_to(text))
-            }
+            Some(Directive::Restrict | Directive::Rules(_)) => self.start_lines(id, &Marker::PlainNote.append_to(text)),
             _ => self.start_lines(id, text),
         }
     }
@@ -321,7 +321,9 @@ impl Session {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
         self.update_restriction(id, text);
-        self.world.env.legacy_recovery |= Directive::parse(text) == Some(Directive::LegacyRecovery);
+        if let Some(Directive::Rules(model)) = Directive::parse(text) {
+            self.world.env.rules = Rules::of_model(&model);
+        }
         let (mut lines, mut end) = (Vec::new(), 0);
         for raw_line in text.split_inclusive('\n') {
             end += raw_line.len();
@@ -421,7 +423,7 @@ impl Session {
             return false;
         }
         if !self.world.env.told.is_empty() {
-            self.world.take_told().into_iter().for_each(|event| self.route_client_event(event));
+            self.route_client_events();
         }
         if !self.busy.is_empty() {
             self.run_terminals();
@@ -481,14 +483,20 @@ impl Session {
     }
 
     #[inline(never)]
-    fn route_client_event(&mut self, event: ClientEvent) {
+    fn route_client_events(&mut self) {
+        for (event, reply) in self.world.take_client_events() {
+            self.route_client_event(event, reply);
+        }
+    }
+
+    fn route_client_event(&mut self, event: ClientEvent, reply: Option<Arc<Reply>>) {
         let client = match &event {
             ClientEvent::Answer { client, .. }
             | ClientEvent::Timer { client, .. }
             | ClientEvent::Heard { client, .. } => *client,
         };
         match self.clients.get(&client).copied() {
-            Some(terminal) => self.deliver(terminal, client, event),
+            Some(terminal) => self.deliver(terminal, client, event, reply),
             None => {
                 if !self.end_job(client.0) {
                     self.world.on_autoscaler_event(client, &event);

@@ -33,6 +33,7 @@ pub(crate) mod proxy;
 pub(crate) mod rebalancer;
 pub(crate) mod requests;
 mod rpc;
+pub(crate) mod rules;
 pub mod scheduler;
 mod settings;
 pub mod store;

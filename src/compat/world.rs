@@ -1,7 +1,6 @@
 //! Compatibility paths in `swarm::daemon` and `swarm::network`, for public items that take the whole world or are
 //! unused internally.
 
-mod api_call;
 pub mod arithmetic;
 pub mod caller;
 pub mod condition;

@@ -13,8 +13,9 @@ mod watch;
 
 pub use message::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 
-use super::{Effect, Environment, Input};
-use crate::swarm::api::distribution::{self, Credentials, Operation};
+use super::{Action, Environment, Input};
+use crate::swarm::api::call::{self, Reply};
+use crate::swarm::api::distribution::{Credentials, Operation};
 use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::time::rfc3339_fixed;
 use crate::swarm::api::{ApiError, EventsRequest, Failure, LogLine, Request, Response};
@@ -40,7 +41,7 @@ fn not_modelled(feature: &str) -> ApiError {
 }
 
 /// The next part of the response, and the next request to the daemon.
-pub(super) type Step = (ResponsePart, Option<Effect>);
+pub(super) type Step = (ResponsePart, Option<Action>);
 
 fn unexpected_response() -> ApiError {
     ApiError::new(500, "swarmlab: unexpected response type from the daemon")
@@ -50,12 +51,12 @@ fn log_format(tty: bool) -> BodyFormat {
     if tty { BodyFormat::Raw } else { BodyFormat::Multiplexed }
 }
 
-fn operation(operation: Operation) -> Request {
-    distribution::ApiCall::Distribution(operation).encode()
+fn operation(operation: Operation) -> call::ApiCall {
+    call::ApiCall::Distribution(operation)
 }
 
-fn sample(query: StatsQuery) -> Request {
-    distribution::ApiCall::Query(Query::Stats(query)).encode()
+fn sample(query: StatsQuery) -> call::ApiCall {
+    call::ApiCall::Query(Query::Stats(query))
 }
 
 fn error_response(error: &ApiError) -> Step {
@@ -143,14 +144,15 @@ impl Exchange {
                 Request::Events(EventsRequest { since: None, until: Some(i64::MIN), ..events })
             }
             Endpoint::Engine(request) => return self.proceed(Phase::Main, request),
+            Endpoint::Create(call) => return self.proceed(Phase::Main, *call),
             Endpoint::Operation(requested) => return self.proceed(Phase::Main, operation(requested)),
             Endpoint::Stats(query, _) => return self.proceed(Phase::Main, sample(query)),
-            Endpoint::Query(query) => return self.proceed(Phase::Main, distribution::ApiCall::Query(query).encode()),
+            Endpoint::Query(query) => return self.proceed(Phase::Main, call::ApiCall::Query(query)),
         };
         self.proceed(Phase::Probe, probe)
     }
 
-    fn proceed(&mut self, phase: Phase, request: Request) -> Step {
+    fn proceed(&mut self, phase: Phase, request: impl Into<call::ApiCall>) -> Step {
         self.phase = phase;
         (ResponsePart::default(), Some(self.send(request)))
     }
@@ -160,9 +162,9 @@ impl Exchange {
         (ResponsePart { exit: next.is_none().then_some(0), ..part }, next.map(|next| self.send(next)))
     }
 
-    fn send(&mut self, body: Request) -> Effect {
+    fn send(&mut self, call: impl Into<call::ApiCall>) -> Action {
         self.last_request += 1;
-        Effect::Request { request: self.last_request, body }
+        Action::Call { request: self.last_request, call: call.into() }
     }
 
     pub(super) fn step(&mut self, input: Input, now: i64) -> Step {
@@ -176,7 +178,6 @@ impl Exchange {
                 (Err(failure), _) => self.fail(failure),
                 (Ok(_), Phase::Credentials) => self.begin(),
                 (Ok(response), Phase::Probe) => self.after_probe(&response),
-                (Ok(response), _) if matches!(self.endpoint, Endpoint::Stats(..)) => self.send_stats(&response),
                 (Ok(response), Phase::Main) => (self.respond(&response, clock), None),
                 (Ok(response), Phase::Streaming) => self.continue_stream(&response, clock),
                 (Ok(response), Phase::Watching(watch)) => {
@@ -186,6 +187,23 @@ impl Exchange {
             },
             _ => Step::default(),
         }
+    }
+
+    pub(super) fn handle_reply(&mut self, request: u64, reply: &Reply) -> Step {
+        if request != self.last_request {
+            return Step::default();
+        }
+        let document = match (&self.endpoint, reply) {
+            (Endpoint::Stats(..), Reply::Document(Value::Array(samples))) => return self.send_stats(samples),
+            (Endpoint::Query(query), Reply::Document(document)) => {
+                let mut document = document.clone();
+                version::adjust_document(query, &mut document, &self.target);
+                document
+            }
+            (_, Reply::ImagesPruned(report)) => json!(report),
+            _ => return error_response(&unexpected_response()),
+        };
+        (ResponsePart::begin(200, BodyFormat::Json).with(0, self.json_lines(vec![document])).end(0), None)
     }
 
     fn fail(&self, failure: Failure) -> Step {
@@ -255,15 +273,18 @@ impl Exchange {
     }
 
     /// Passes on a sample, and asks for the next one of a stream.
-    fn send_stats(&mut self, response: &Response) -> Step {
-        let (Endpoint::Stats(query, stream), Some(Value::Array(samples))) = (&self.endpoint, response.document())
-        else {
+    fn send_stats(&mut self, samples: &[Value]) -> Step {
+        let Endpoint::Stats(query, stream) = &self.endpoint else {
             return error_response(&unexpected_response());
         };
         let next = stream.then(|| sample(StatsQuery { wait: 1, with_previous: true, ..query.clone() }));
         let is_first = matches!(std::mem::replace(&mut self.phase, Phase::Streaming), Phase::Main);
         let head = is_first.then(|| ResponseHead::new(200, BodyFormat::Json, *stream));
-        self.stream((ResponsePart { head, ..ResponsePart::default() }.with(0, self.json_lines(samples)), next))
+        let part = ResponsePart { head, ..ResponsePart::default() }.with(0, self.json_lines(samples.to_vec()));
+        match next {
+            Some(next) => (part, Some(self.send(next))),
+            None => (part.end(0), None),
+        }
     }
 
     /// The complete response of a call that is not a stream.
@@ -282,10 +303,8 @@ impl Exchange {
             (Endpoint::Engine(_), _) if self.target.path.ends_with("/resize") => (200, Vec::new()),
             (Endpoint::Engine(request), _) => encode::response(request, response, clock),
             (Endpoint::Operation(operation), Response::Executed(output)) => encode::operation(operation, output),
-            (Endpoint::Query(query), _) => {
-                let mut document = response.document().unwrap_or_default();
-                version::adjust_document(query, &mut document, &self.target);
-                (200, vec![document])
+            (Endpoint::Create(call), _) => {
+                encode::response(&Request::ContainerCreate(Box::new(call.config.clone())), response, clock)
             }
             _ => return error_response(&unexpected_response()).0,
         };

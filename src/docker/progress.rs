@@ -11,7 +11,7 @@ mod stack;
 mod updater;
 
 use super::script::{Wait, request_error};
-use crate::swarm::api::distribution::ApiCall;
+use crate::swarm::api::call::ApiCall;
 use crate::swarm::api::{Answer, Filters, Node, Request, Response, Service, Task};
 use rotation::Rotation;
 pub use rotation::trust_root;
@@ -108,7 +108,7 @@ impl ProgressPoller {
                 NextAction::Request(self.request())
             }
             Event::Answer(Err(failure)) => {
-                NextAction::Done(Err(request_error(&failure, &ApiCall::Engine(&self.request())).text))
+                NextAction::Done(Err(request_error(&failure, &ApiCall::Engine(self.request())).text))
             }
             Event::Answer(Ok(response)) => match &mut self.subject {
                 Subject::Service(progress) => progress.on_response(response, &mut self.screen, now),

@@ -16,7 +16,8 @@ use super::flags::ParsedFlags;
 use super::invocation::Invocation;
 use super::table::Command;
 use crate::i18n::Text;
-use crate::swarm::api::distribution::{ApiCall, Operation};
+use crate::swarm::api::call::{ApiCall, Reply};
+use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::query::Query;
 use crate::swarm::api::{
     Answer, AttachChunk, ContainerInspect, ContainerSummary, Events, EventsRequest, ExecRequest, ExecResult, Failure,
@@ -49,6 +50,8 @@ pub struct RecordedInput {
 pub enum CommandInput {
     /// The daemon's response.
     Answer(Answer),
+    /// The daemon's private reply.
+    Reply(Arc<Reply>),
     /// The contents of a file, or the read error.
     File(Result<Arc<[u8]>, String>),
 }
@@ -57,7 +60,7 @@ pub enum CommandInput {
 #[derive(Clone, Debug)]
 pub enum PendingInput {
     /// The response to this request.
-    Request(Request),
+    Request(ApiCall),
     /// The contents of the file at this path.
     File(String),
 }
@@ -179,11 +182,11 @@ pub struct Context<'a> {
 #[derive(Clone, Debug)]
 pub enum OnInterrupt {
     /// Send the request and keep waiting for the response.
-    KeepWaiting(Request),
+    KeepWaiting(ApiCall),
     /// Send the request and exit.
-    Exit(Request),
+    Exit(ApiCall),
     /// Send the request, print the text and exit.
-    Print(Request, String),
+    Print(ApiCall, String),
 }
 
 impl<'a> Context<'a> {
@@ -225,17 +228,17 @@ impl<'a> Context<'a> {
 
     /// Makes Ctrl-C send `request` to the daemon instead of terminating the client.
     pub fn on_interrupt(&mut self, request: Request) {
-        self.interrupt = Some(OnInterrupt::KeepWaiting(request));
+        self.interrupt = Some(OnInterrupt::KeepWaiting(request.into()));
     }
 
     /// Makes Ctrl-C send `request` to the daemon before terminating the client.
     pub fn on_interrupt_exit(&mut self, request: Request) {
-        self.interrupt = Some(OnInterrupt::Exit(request));
+        self.interrupt = Some(OnInterrupt::Exit(request.into()));
     }
 
-    /// Makes Ctrl-C send `request` and print `text` before terminating the client.
-    pub fn on_interrupt_print(&mut self, request: Request, text: String) {
-        self.interrupt = Some(OnInterrupt::Print(request, text));
+    /// Makes Ctrl-C send `call` and print `text` before terminating the client.
+    pub fn on_interrupt_print(&mut self, call: ApiCall, text: String) {
+        self.interrupt = Some(OnInterrupt::Print(call, text));
     }
 
     /// The positional arguments.
@@ -286,7 +289,7 @@ impl<'a> Context<'a> {
     pub fn file(&mut self, path: &str) -> Result<Result<Arc<[u8]>, String>, Stop> {
         match self.next_input(|| PendingInput::File(path.to_owned()))? {
             CommandInput::File(content) => Ok(content.clone()),
-            CommandInput::Answer(_) => {
+            CommandInput::Answer(_) | CommandInput::Reply(_) => {
                 Err(Stop::Failed("swarmlab: internal error: expected a file, got an API response".into()))
             }
         }
@@ -294,33 +297,52 @@ impl<'a> Context<'a> {
 
     /// Sends a request to the daemon.
     pub fn request(&mut self, request: &Request) -> ApiResult<Response> {
-        self.call(&ApiCall::Engine(request))
+        self.call(|| request.clone().into())
     }
 
     /// Sends a build or distribution request for an image or a plugin.
     pub fn distribute(&mut self, operation: Operation) -> ApiResult<Response> {
-        self.call(&ApiCall::Distribution(operation))
+        self.call(|| ApiCall::Distribution(operation.clone()))
     }
 
     /// Asks the daemon for a JSON document.
     pub fn query(&mut self, query: Query) -> ApiResult<serde_json::Value> {
-        match self.call(&ApiCall::Query(query))? {
+        self.fetch(&ApiCall::Query(query), |reply| match reply {
+            Reply::Document(document) => Some(document.clone()),
+            _ => None,
+        })
+    }
+
+    /// Sends a call that has a private reply, and extracts the expected data.
+    pub(super) fn fetch<T>(&mut self, call: &ApiCall, extract: impl FnOnce(&Reply) -> Option<T>) -> ApiResult<T> {
+        match self.exchange(&|| call.clone())? {
             Err(request_error) => Ok(Err(request_error)),
-            Ok(response) => response.document().map(Ok).ok_or_else(unexpected_response),
+            Ok(CommandInput::Reply(reply)) => extract(reply).map(Ok).ok_or_else(unexpected_response),
+            Ok(_) => Err(unexpected_response()),
         }
     }
 
-    pub(super) fn call(&mut self, call: &ApiCall<'_>) -> ApiResult<Response> {
+    /// Sends a call that has a released response.
+    pub(super) fn call(&mut self, call: impl Fn() -> ApiCall) -> ApiResult<Response> {
+        match self.exchange(&call)? {
+            Err(request_error) => Ok(Err(request_error)),
+            Ok(CommandInput::Answer(Ok(response))) => Ok(Ok(response.clone())),
+            Ok(_) => Err(unexpected_response()),
+        }
+    }
+
+    /// Sends a call and returns the input that answers it. The call is not built again when its success is replayed.
+    fn exchange(&mut self, call: &dyn Fn() -> ApiCall) -> ApiResult<&'a CommandInput> {
         let dial_error = self.dial_error;
-        match self.next_input(|| PendingInput::Request(call.encode()))? {
-            CommandInput::Answer(Ok(response)) => Ok(Ok(response.clone())),
+        match self.next_input(|| PendingInput::Request(call()))? {
             CommandInput::Answer(Err(Failure::NoAnswer(_))) if dial_error.is_some() => {
                 Ok(Err(RequestError { text: dial_error.unwrap_or_default().to_owned(), status: 0 }))
             }
-            CommandInput::Answer(Err(failure)) => Ok(Err(request_error(failure, call))),
+            CommandInput::Answer(Err(failure)) => Ok(Err(request_error(failure, &call()))),
             CommandInput::File(_) => {
                 Err(Stop::Failed("swarmlab: internal error: expected an API response, got a file".into()))
             }
+            input => Ok(Ok(input)),
         }
     }
 
@@ -453,7 +475,7 @@ requests! {
 }
 
 /// Converts a failed call to the error that the Docker CLI prints.
-pub fn request_error(failure: &Failure, call: &ApiCall<'_>) -> RequestError {
+pub fn request_error(failure: &Failure, call: &ApiCall) -> RequestError {
     match failure {
         Failure::Api(error) => {
             RequestError { text: format!("Error response from daemon: {}", error.message.trim()), status: error.status }
@@ -479,7 +501,7 @@ pub fn request_error(failure: &Failure, call: &ApiCall<'_>) -> RequestError {
             let (method, path) = match call {
                 ApiCall::Engine(request) => endpoint(request),
                 ApiCall::CancelInfo => endpoint(&Request::Info),
-                ApiCall::Create(_) => endpoint(&call.encode()),
+                ApiCall::Create(call) => endpoint(&Request::ContainerCreate(Box::new(call.config.clone()))),
                 ApiCall::Distribution(operation) => ("Post", operation.path()),
                 ApiCall::Query(query) => ("Get", query.path()),
             };

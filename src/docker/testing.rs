@@ -178,12 +178,12 @@ pub fn cluster(request: &Request) -> Answer {
             let text = format!("{} '{id}' is in use by the following service: web", kind.noun());
             return Err(ApiError::grpc(Code::InvalidArgument, text).into());
         }
-        _ => match distribution::ApiCall::decode(request) {
-            distribution::ApiCall::Query(query::Query::Container { id, .. }) => {
+        _ => match call::ApiCall::from_released(request.clone()) {
+            call::ApiCall::Query(query::Query::Container { id, .. }) => {
                 let Response::Container(container) = cluster(&Request::ContainerInspect(id))? else { unreachable!() };
-                Response::from_document(&serde_json::json!(*container))
+                call::Reply::Document(serde_json::json!(*container)).to_released()
             }
-            distribution::ApiCall::Query(_) => return api_error(404, "No such image"),
+            call::ApiCall::Query(_) => return api_error(404, "No such image"),
             _ => Response::Done,
         },
     })

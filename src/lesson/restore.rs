@@ -11,6 +11,7 @@ use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::i18n::{Locale, Text, t};
 use crate::session::Directive;
 use crate::session::{self, Input, MODEL, Pacer, Recording, Session, TerminalId, is_read_only_line};
+use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 /// How often a query is repeated while a step waits for a slower model.
@@ -108,8 +109,9 @@ impl Restored {
     ) -> Result<(), Outcome> {
         let mut pacer = Pacer::new(MAX_GRADED_EVENTS);
         pacer.align(&self.session, recording.inputs[start_index].at.at);
-        if recording.has_legacy_recovery() {
-            let text = Directive::LegacyRecovery.to_string();
+        // A note in the recording overrides this one, if the attempt was begun with a still earlier model.
+        if Rules::of_model(&recording.model) != Rules::CURRENT {
+            let text = Directive::Rules(recording.model.clone()).to_string();
             self.session
                 .apply_recorded(&Input::Typed { terminal: self.flow.teacher(), text })
                 .map_err(Outcome::Unknown)?;

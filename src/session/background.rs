@@ -145,7 +145,7 @@ impl Session {
         let terminal = &mut self.terminals[id.0];
         terminal.running.iter_mut().for_each(|running| running.changed = true);
         terminal.process = Some(Process::StopLoads { loads });
-        self.world.take_told().into_iter().for_each(|event| self.route_client_event(event));
+        self.route_client_events();
         Ok(())
     }
 

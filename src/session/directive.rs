@@ -8,6 +8,9 @@ use std::fmt;
 /// The prefix of the notes that record lesson actions.
 pub const NOTE_PREFIX: &str = "note lesson:";
 
+/// The model whose rules release f45fd38 selects with the note `legacy-recovery`.
+const LEGACY_RECOVERY_MODEL: &str = "1.4";
+
 /// A lesson's action, stored as a `note`. [`fmt::Display`] gives the whole line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Directive {
@@ -21,8 +24,8 @@ pub(crate) enum Directive {
         revision: u32,
         digest: String,
     },
-    /// The attempt was begun with a model before 1.5, whose recovery rules apply from here on.
-    LegacyRecovery,
+    /// The attempt was begun with this version of the model, whose rules apply from here on.
+    Rules(String),
     Student(String),
     /// Enters the step with this id, or the summary with `end`.
     Next(String),
@@ -114,7 +117,8 @@ impl Directive {
             ["abandoned", step, ref lines @ ..] => {
                 Self::Abandoned { step: step.into(), lines: lines.iter().filter_map(|line| decode(line)).collect() }
             }
-            ["legacy-recovery"] => Self::LegacyRecovery,
+            ["legacy-recovery"] => Self::Rules(LEGACY_RECOVERY_MODEL.into()),
+            ["rules", model] => Self::Rules(model.into()),
             ["restored"] => Self::Restored,
             ["retake"] => Self::Retake,
             ["refused"] => Self::Refused,
@@ -144,7 +148,8 @@ impl fmt::Display for Directive {
             }
             Self::Restrict => f.write_str(" restrict"),
             Self::Submit => f.write_str(" submit"),
-            Self::LegacyRecovery => f.write_str(" legacy-recovery"),
+            Self::Rules(model) if model == LEGACY_RECOVERY_MODEL => f.write_str(" legacy-recovery"),
+            Self::Rules(model) => write!(f, " rules {model}"),
             Self::Restored => f.write_str(" restored"),
             Self::Retake => f.write_str(" retake"),
             Self::Refused => f.write_str(" refused"),
@@ -234,6 +239,7 @@ mod tests {
             "restrict",
             "submit",
             "legacy-recovery",
+            "rules 1.5",
             "restored",
             "refused",
             "retake",

@@ -19,6 +19,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::shell::{Effect, Environment, Exec, Pid, Stream, limits};
+use crate::swarm::api::call::Reply;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
@@ -96,11 +97,11 @@ impl Session {
         client
     }
 
-    /// Passes a reply or a timer to the terminal that owns the client.
-    pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, reply: ClientEvent) {
+    /// Passes a response or a timer to the terminal that owns the client.
+    pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, event: ClientEvent, reply: Option<Arc<Reply>>) {
         let terminal = &mut self.terminals[id.0];
         let Some(index) = terminal.sleepers.iter().position(|(sleeper, _)| *sleeper == client) else {
-            return terminal.client_events.push_back(reply);
+            return terminal.client_events.push_back((event, reply));
         };
         terminal.shell.finish(terminal.sleepers.remove(index).1, 0);
         terminal.blocked = false;
@@ -229,7 +230,7 @@ impl Session {
 
     fn run_program(&mut self, id: TerminalId, mut exec: Exec) {
         exec.argv[0] = program_name(&exec.argv[0]).to_owned();
-        if exec.argv[0] == "docker-compose" && self.runs_tutorial_commands() {
+        if exec.argv[0] == "docker-compose" && self.world.env.rules.tutorial_commands_run {
             exec.argv.splice(..1, ["docker", "compose"].map(str::to_owned));
         }
         self.log_start(id, exec.argv.clone());

@@ -47,7 +47,9 @@ impl Session {
                 Ok(_) => return self.ssh(id, &words[2..], Some(exec)),
                 Err(error) => Err(error.into()),
             },
-            [_, action @ ("stop" | "kill" | "start" | "restart"), names @ ..] if self.runs_tutorial_commands() => {
+            [_, action @ ("stop" | "kill" | "start" | "restart"), names @ ..]
+                if self.world.env.rules.tutorial_commands_run =>
+            {
                 match self.power_script(action, names) {
                     Ok(script) => return self.delegate_script(id, &script, None),
                     Err(error) => Err(error),
@@ -63,12 +65,6 @@ impl Session {
             }
             Err(text) => terminal.fail_with(text),
         }
-    }
-
-    /// False in a stored attempt of a release that only gave a notice for `docker-compose` and `docker-machine stop`.
-    /// Running them now could change its grade.
-    pub(super) fn runs_tutorial_commands(&self) -> bool {
-        !self.world.env.legacy_recovery
     }
 
     /// The lab commands that stop, kill, start or restart machines.

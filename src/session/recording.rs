@@ -15,10 +15,7 @@ pub use file::{HEAD as RECORDING_HEAD, MAX_BYTES as MAX_RECORDING_BYTES, Recordi
 
 /// The version of the simulation model, independent of the crate's. Raise it whenever the same inputs produce different
 /// events: recordings of this version must replay exactly. See docs/compatibility.md.
-pub const MODEL: &str = "1.5";
-
-/// The models in which managers recovered sooner, and with fewer side effects, than on Docker.
-const LEGACY_RECOVERY_MODELS: &[&str] = &["0.1.0", "1.0", "1.1", "1.2", "1.3", "1.4"];
+pub const MODEL: &str = "1.6";
 
 /// A point in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,11 +109,6 @@ pub struct Recording {
 }
 
 impl Recording {
-    /// Whether the recording's grade may depend on recovery rules that have since been corrected.
-    pub(crate) fn has_legacy_recovery(&self) -> bool {
-        LEGACY_RECOVERY_MODELS.contains(&self.model.as_str())
-    }
-
     /// Serialises the recording.
     pub fn to_text(&self) -> String {
         file::write(self)

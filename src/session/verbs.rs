@@ -377,8 +377,8 @@ impl Session {
             && machine.awaits_terminal_input()
         {
             let (client, path) = (*client, TERMINAL.to_owned());
-            let effects = machine.step(ClientInput::File { path, content }, now);
-            return self.apply_effects(id, client, effects);
+            let actions = machine.handle(ClientInput::File { path, content }, now);
+            return self.apply_actions(id, client, actions);
         }
         let terminal = &mut self.terminals[id.0];
         let Some(Process::Put { .. }) = terminal.process.as_ref() else { return };

@@ -5,7 +5,7 @@
 pub struct ClientId(pub u32);
 
 /// Identifies a request to a daemon, and the client that waits for its response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RequestId {
     pub client: ClientId,
     pub number: u64,

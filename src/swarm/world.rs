@@ -17,6 +17,7 @@ mod disk;
 mod distribution;
 mod engine;
 pub mod event;
+mod exchanges;
 pub mod fault;
 mod gossip;
 mod host;
@@ -58,7 +59,7 @@ use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, See
 use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};
 use crate::swarm::agent::AgentOutbox;
-use crate::swarm::api::{Answer, Request};
+use crate::swarm::api::Answer;
 use crate::swarm::client::RequestId;
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::daemon::EngineOutbox;
@@ -68,6 +69,7 @@ use crate::swarm::daemon::registry::Registry;
 use crate::swarm::manager::context::Output;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::rpc::PacketPool;
+use crate::swarm::rules::Rules;
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::Lineage;
 use check::Checks;
@@ -149,9 +151,9 @@ pub struct Env {
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
     details: Trace<detail::Detail>,
-    /// Whether the recovery rules of models before 1.5 apply, so that work recorded with them keeps its grade. See
-    /// docs/compatibility.md.
-    pub(crate) legacy_recovery: bool,
+    /// Those of an earlier model while an attempt that was begun with it is replayed or resumed.
+    pub(crate) rules: Rules,
+    exchanges: exchanges::Exchanges,
     /// See [`Env::assume`].
     pub(crate) assumptions: Arc<Vec<Text>>,
 }
@@ -293,6 +295,8 @@ impl Env {
 
     /// Sends a response to a client, after the API latency.
     pub fn answer(&mut self, client: ClientId, number: u64, response: Answer) {
+        // A request can fail before a daemon has served it.
+        self.exchanges.calls.remove(&RequestId { client, number });
         let after = self.settings.api_latency;
         self.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
     }
@@ -415,23 +419,12 @@ impl World {
         true
     }
 
-    /// Takes the pending client events.
-    pub fn take_told(&mut self) -> Vec<ClientEvent> {
-        std::mem::take(&mut self.env.told)
-    }
-
     /// Records an external input as an event of its own, which becomes the cause of what follows.
     pub fn input(&mut self, event: TraceEvent) -> EventId {
         self.env.changes.all();
         let id = self.env.kernel.begin(&event);
         self.env.record(event);
         id
-    }
-
-    /// Sends a client's request to the daemon on `host`.
-    pub fn request(&mut self, client: ClientId, number: u64, host: HostId, body: Request) {
-        let after = self.env.settings.api_latency;
-        self.env.kernel.schedule_in(after, Event::Request { client, number, host, body: Arc::new(body) });
     }
 
     /// Sets a timer for a client.

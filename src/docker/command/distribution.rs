@@ -17,12 +17,6 @@ pub fn run_operation(context: &mut Context, operation: Operation) -> Result<Arc<
     }
 }
 
-/// Runs an operation whose response is a JSON document.
-pub fn fetch_json<T: serde::de::DeserializeOwned>(context: &mut Context, operation: Operation) -> Result<T, Stop> {
-    let output = run_operation(context, operation)?;
-    serde_json::from_str(&output.stdout).map_err(|error| Stop::Failed(format!("swarmlab: invalid response: {error}")))
-}
-
 /// Implements `--with-registry-auth` for the service requests that follow.
 pub fn forward_credentials(context: &mut Context) -> Result<(), Stop> {
     if context.flags.is_set("with-registry-auth") {

@@ -4,6 +4,7 @@ use super::distribution::{image_name, prompt, run_operation};
 use crate::docker::format::truncate_id;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
+use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::Operation;
 
 const LISTING: Listing = Listing {
@@ -34,17 +35,18 @@ pub fn install(context: &mut Context) -> Result<Finish, Stop> {
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let mut rows = Vec::new();
-    for line in run_operation(context, Operation::PluginList)?.stdout.lines() {
-        if let [id, name, enabled] = line.split(' ').collect::<Vec<_>>()[..] {
-            let id = if flags.is_set("no-trunc") { id } else { truncate_id(id) };
-            let enabled = (enabled == "true").into();
-            rows.push(row([
-                ("ID", id.into()),
-                ("Name", name.into()),
-                ("Description", "".into()),
-                ("Enabled", enabled),
-            ]));
-        }
+    let plugins = context.fetch(&ApiCall::Distribution(Operation::PluginList), |reply| match reply {
+        Reply::Plugins(plugins) => Some(plugins.clone()),
+        _ => None,
+    })??;
+    for plugin in plugins {
+        let id = if flags.is_set("no-trunc") { &plugin.id } else { truncate_id(&plugin.id) };
+        rows.push(row([
+            ("ID", id.into()),
+            ("Name", plugin.name.as_str().into()),
+            ("Description", "".into()),
+            ("Enabled", plugin.enabled.into()),
+        ]));
     }
     rows::print(context, &LISTING, &rows, flags.is_set("quiet"))?;
     Ok(Finish::default())

@@ -2,12 +2,12 @@
 //!
 //! Source: docker/cli `cli/command/system/prune.go` and the `prune.go` of each kind of object.
 
-use super::distribution::fetch_json;
 use super::network::confirm;
 use crate::docker::format::{natural_cmp, total_size};
 use crate::docker::script::{Context, Finish, Stop};
+use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::Operation;
-use crate::swarm::api::distribution::usage::{ImageDeletion, ImagePruneReport};
+use crate::swarm::api::distribution::usage::ImageDeletion;
 use crate::swarm::api::{Filters, Pruned, Request};
 
 /// Asks for confirmation unless `--force` is given. Declining ends the command with status 0 and no message.
@@ -49,7 +49,10 @@ fn remove_volumes(context: &mut Context, filters: Filters) -> Result<i64, Stop> 
 fn remove_images(context: &mut Context) -> Result<i64, Stop> {
     let mut filters = context.flags.filters();
     filters.add("dangling", if context.flags.is_set("all") { "false" } else { "true" });
-    let report: ImagePruneReport = fetch_json(context, Operation::ImagePrune(filters.0))?;
+    let report = context.fetch(&ApiCall::Distribution(Operation::ImagePrune(filters.0)), |reply| match reply {
+        Reply::ImagesPruned(report) => Some(report.clone()),
+        _ => None,
+    })??;
     let line = |deletion: &ImageDeletion| match deletion {
         ImageDeletion::Untagged(name) => format!("untagged: {name}"),
         ImageDeletion::Deleted(id) => format!("deleted: {id}"),

@@ -8,8 +8,8 @@ use super::{health, host_options, image, service_carried};
 use crate::docker::flags::ParsedFlags;
 use crate::docker::script::{Context, DETACH_KEYS, Finish, RequestError, Stop, TERMINAL};
 use crate::docker::{format, mount, port, value};
+use crate::swarm::api::call::ApiCall;
 use crate::swarm::api::create::{CreateCall, split_tmpfs};
-use crate::swarm::api::distribution::ApiCall;
 use crate::swarm::api::{
     AttachChunk, BadReference, ContainerCreate, ContainerInspect, ContainerSpec, EndpointRequest, ExecRequest,
     MountRequest, PortRequest, Reference, Request, Resources, Response, ShellState,
@@ -46,8 +46,8 @@ pub(super) fn create_container(context: &mut Context, call: &CreateCall) -> Resu
     {
         return Ok(Err(error));
     }
-    let request = ApiCall::Create(Box::new(call.clone()));
-    let mut response = context.call(&request)?;
+    let request = || ApiCall::from(call.clone());
+    let mut response = context.call(request)?;
     if let Err(error) = &response
         && error.is_not_found()
         && error.text.contains("No such image")
@@ -59,7 +59,7 @@ pub(super) fn create_container(context: &mut Context, call: &CreateCall) -> Resu
         if let Err(error) = image::fetch(context, &tagged, quiet)? {
             return Ok(Err(error));
         }
-        response = context.call(&request)?;
+        response = context.call(request)?;
     }
     match response {
         Err(error) => Ok(Err(error)),

@@ -2,15 +2,15 @@
 //!
 //! Source: docker/cli `cli/command/formatter/disk_usage.go`. The model has no build cache.
 
-use super::distribution::fetch_json;
 use super::{container, image, volume};
 use crate::docker::format::{decimal_size, total_size};
 use crate::docker::invocation::unmodelled;
 use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::Filters;
+use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::Operation;
-use crate::swarm::api::distribution::usage::{DiskUsage, Usage, VolumeUsage};
+use crate::swarm::api::distribution::usage::{Usage, VolumeUsage};
 
 const DISK_USAGE: Listing = Listing {
     go_type: "*formatter.diskUsageContext",
@@ -61,7 +61,10 @@ const EMPTY_BUILD_CACHE: &str =
 
 /// Shows the disk usage of images, containers and volumes.
 pub fn df(context: &mut Context) -> Result<Finish, Stop> {
-    let usage: DiskUsage = fetch_json(context, Operation::DiskUsage)?;
+    let usage = context.fetch(&ApiCall::Distribution(Operation::DiskUsage), |reply| match reply {
+        Reply::DiskUsage(usage) => Some(usage.clone()),
+        _ => None,
+    })??;
     if context.flags.is_set("verbose") {
         return print_objects(context, &usage.volumes);
     }

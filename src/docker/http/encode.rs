@@ -128,7 +128,7 @@ pub(super) fn operation(operation: &Operation, output: &ExecResult) -> (u16, Vec
             let progress = output.stdout.lines().map(|line| json!({ "status": line }));
             (200, progress.chain(output.stderr.lines().map(error)).collect())
         }
-        _ => (200, output.stdout.parse().into_iter().collect()),
+        _ => (200, Vec::new()),
     }
 }
 

@@ -6,7 +6,8 @@ use super::version::USAGE_TYPES;
 use super::watch::Goal;
 use super::{invalid, not_modelled};
 use crate::docker::command::distribution::image_name;
-use crate::swarm::api::distribution::{ApiCall, Credentials, Operation};
+use crate::swarm::api::create::CreateCall;
+use crate::swarm::api::distribution::{Credentials, Operation};
 use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{ApiError, EventsRequest, ExecRequest, FileKind, Request, RotateFlags};
 use serde_json::Value;
@@ -15,6 +16,7 @@ use serde_json::Value;
 #[derive(Clone, Debug)]
 pub(super) enum Endpoint {
     Engine(Request),
+    Create(Box<CreateCall>),
     Operation(Operation),
     Query(Query),
     Watch(String, Goal),
@@ -105,6 +107,10 @@ pub(super) fn route(
             Endpoint::Operation(Operation::Commit(query.text("container").into(), new_image_name(query)?, changes))
         }
 
+        ("POST", ["containers", "create"]) => {
+            let json = parse_body(body)?;
+            Endpoint::Create(decode::container::create(Field::root(&json), query.text("name"), query.api_version)?)
+        }
         ("POST", ["containers", _, "attach"]) => Endpoint::Watch(id, Goal::Output),
         ("POST", ["containers", _, "wait"]) => match query.text("condition") {
             "" | "not-running" => Endpoint::Watch(id, Goal::NotRunning),
@@ -116,11 +122,19 @@ pub(super) fn route(
     })
 }
 
+/// An empty body is null.
+fn parse_body(body: &str) -> Result<Value, ApiError> {
+    if body.trim().is_empty() {
+        return Ok(Value::Null);
+    }
+    body.parse().map_err(|error| invalid(format!("invalid JSON: {error}")))
+}
+
 /// Routes the endpoints that a [`Request`] describes.
 fn engine_request(method: &str, path: &[&str], query: &Target, body: &str) -> Result<Request, ApiError> {
-    let json = if body.trim().is_empty() { Ok(Value::Null) } else { body.parse::<Value>() };
+    let json = parse_body(body);
     // Body errors are deferred, so that an unknown endpoint is reported first.
-    let body = || json.as_ref().map(Field::root).map_err(|error| invalid(format!("invalid JSON: {error}")));
+    let body = || json.as_ref().map(Field::root).map_err(ApiError::clone);
     let id = path.get(1).copied().unwrap_or_default().to_owned();
     let kind = if path[0] == "secrets" { FileKind::Secret } else { FileKind::Config };
     let force = query.flag("force");
@@ -234,9 +248,6 @@ fn engine_request(method: &str, path: &[&str], query: &Target, body: &str) -> Re
             Request::ImagePull(query.image_to_pull()?)
         }
 
-        ("POST", ["containers", "create"]) => {
-            ApiCall::Create(decode::container::create(body()?, query.text("name"), query.api_version)?).encode()
-        }
         ("GET", ["containers", _, "top"]) => {
             Request::ContainerTop { id, options: query.text("ps_args").split_whitespace().map(str::to_owned).collect() }
         }

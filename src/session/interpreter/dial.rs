@@ -7,7 +7,8 @@ use crate::net::{EPHEMERAL, HostId};
 use crate::session::ssh::{Destination, SSH_PORT};
 use crate::session::terminal::Process;
 use crate::session::{Session, TerminalId};
-use crate::swarm::api::{Failure, NoAnswer, Request};
+use crate::swarm::api::call::ApiCall;
+use crate::swarm::api::{Failure, NoAnswer};
 use crate::swarm::network::connection::ARP_TIMEOUT;
 use crate::swarm::world::DaemonState;
 use crate::swarm::world::event::{ClientId, Event};
@@ -20,20 +21,20 @@ const SSH_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Session {
     /// Sends a request of a terminal's docker client, or fails it if the daemon cannot be reached.
-    pub(super) fn send_api_request(&mut self, id: TerminalId, client: ClientId, number: u64, body: Request) {
+    pub(super) fn send_api_request(&mut self, id: TerminalId, client: ClientId, number: u64, call: ApiCall) {
         let local = self.terminals[id.0].host;
         let address = match &self.terminals[id.0].process {
             Some(Process::Docker { machine, .. }) => machine.address.clone(),
             _ => None,
         };
-        let Some(address) = address else { return self.world.request(client, number, local, body) };
+        let Some(address) = address else { return self.world.call(client, number, local, call) };
         match self.dial(local, &address) {
             Ok(host) => {
                 if matches!(address, DaemonAddress::Tcp { .. }) {
                     self.world.env.assume(t!(hosts_tcp_assumed));
                 }
                 self.world.env.registry.client_connected(client, local, host);
-                self.world.request(client, number, host, body);
+                self.world.call(client, number, host, call);
             }
             Err(error) => {
                 if let Some(Process::Docker { machine, .. }) = &mut self.terminals[id.0].process {

@@ -1,7 +1,7 @@
 //! The commands that take virtual time at a terminal: the docker client, waits and requests.
 
 use super::{POLL, POLL_EVERY, Progress};
-use crate::docker::{Client, Effect, Environment, Input as ClientInput, TERMINAL};
+use crate::docker::{Action, Client, Environment, Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::WorldView;
@@ -58,7 +58,7 @@ impl Session {
     pub(super) fn advance_process(&mut self, id: TerminalId) -> Progress {
         let now = self.world.now();
         let terminal = &mut self.terminals[id.0];
-        let event = terminal.client_events.pop_front();
+        let (event, reply) = terminal.client_events.pop_front().unzip();
         let Some(process) = terminal.process.as_mut() else { return Progress::Blocked };
         match process {
             Process::Sleep { client } => match event {
@@ -118,14 +118,23 @@ impl Session {
                     clock_offset: (self.world.host(terminal.host).clock.wall(now) - now).as_nanos(),
                 };
                 let environment = Environment { terminal_width: self.terminals[id.0].stdout_width(), ..environment };
-                let (machine, effects) = Client::start(&args, environment, now.nanos());
+                let (machine, actions) = Client::spawn(&args, environment, now.nanos());
                 if let Some(process) = self.terminals[id.0].process.as_mut() {
                     *process = Process::Docker { client, machine: Box::new(machine), stdin, args: args.into() };
                 }
-                self.apply_effects(id, client, effects);
+                self.apply_actions(id, client, actions);
                 Progress::More
             }
             Process::Docker { client, machine, .. } => {
+                let client = *client;
+                if let (Some(ClientEvent::Answer { number, .. }), Some(reply)) = (&event, reply.flatten()) {
+                    if let Some(running) = &mut terminal.running {
+                        running.changed |= reply.is_change();
+                    }
+                    let actions = machine.handle_reply(*number, reply, now.nanos());
+                    self.apply_actions(id, client, actions);
+                    return Progress::More;
+                }
                 let input = match event {
                     None => return Progress::Blocked,
                     Some(ClientEvent::Answer { number, answer, .. }) => {
@@ -136,31 +145,30 @@ impl Session {
                     }
                     Some(ClientEvent::Timer { .. } | ClientEvent::Heard { .. }) => ClientInput::Timer,
                 };
-                let client = *client;
-                let effects = machine.step(input, now.nanos());
-                self.apply_effects(id, client, effects);
+                let actions = machine.handle(input, now.nanos());
+                self.apply_actions(id, client, actions);
                 Progress::More
             }
         }
     }
 
-    pub(in crate::session) fn apply_effects(&mut self, id: TerminalId, client: ClientId, effects: Vec<Effect>) {
+    pub(in crate::session) fn apply_actions(&mut self, id: TerminalId, client: ClientId, actions: Vec<Action>) {
         let now = self.world.now().nanos();
         self.collect_response(id);
-        let mut queue: VecDeque<Effect> = effects.into();
+        let mut queue: VecDeque<Action> = actions.into();
         let mut last_stderr = String::new();
-        while let Some(effect) = queue.pop_front() {
-            match effect {
-                Effect::Request { request, body } => {
+        while let Some(action) = queue.pop_front() {
+            match action {
+                Action::Call { request, call } => {
                     self.take_client_assumptions(id);
-                    self.send_api_request(id, client, request, body);
+                    self.send_api_request(id, client, request, call);
                 }
-                Effect::Timer { after } => {
+                Action::Timer { after } => {
                     self.world.client_timer(client, 0, Duration::from_nanos(after));
                 }
                 // Wait for the user to type the input.
-                Effect::ReadFile { path } if path == TERMINAL => {}
-                Effect::ReadFile { path } => {
+                Action::ReadFile { path } if path == TERMINAL => {}
+                Action::ReadFile { path } => {
                     let file = self.read_host_file(self.terminals[id.0].host, &self.path_at(id, &path));
                     if let Some(Process::Docker { machine, stdin, .. }) = self.terminals[id.0].process.as_mut() {
                         let content = match path.as_str() {
@@ -168,15 +176,15 @@ impl Session {
                             _ => file.ok_or("no such file or directory"),
                         };
                         let content = content.map_err(str::to_owned);
-                        queue.extend(machine.step(ClientInput::File { path, content }, now));
+                        queue.extend(machine.handle(ClientInput::File { path, content }, now));
                     }
                 }
-                Effect::Stdout(text) => self.terminals[id.0].print(&text),
-                Effect::Stderr(text) => {
+                Action::Stdout(text) => self.terminals[id.0].print(&text),
+                Action::Stderr(text) => {
                     self.terminals[id.0].print_err(&text);
                     last_stderr = text;
                 }
-                Effect::Exit(status) => {
+                Action::Exit(status) => {
                     self.take_client_assumptions(id);
                     let args = match self.terminals[id.0].process.as_ref() {
                         Some(Process::Docker { args, .. }) if status != 0 => Some(args.to_vec()),
@@ -197,8 +205,8 @@ impl Session {
             self.kill_process(id, 130);
             return true;
         };
-        let (client, effects) = (*client, machine.step(ClientInput::Interrupt, now));
-        self.apply_effects(id, client, effects);
+        let (client, actions) = (*client, machine.handle(ClientInput::Interrupt, now));
+        self.apply_actions(id, client, actions);
         // An attached client forwards the signal to its container, and `service create` stops watching and succeeds.
         self.terminals[id.0].process.is_none() && self.terminals[id.0].status != 0
     }

@@ -70,7 +70,7 @@ fn docker_machine_stops_and_starts_hosts() {
         );
     }
     assert_eq!(lab.run("docker-machine status h1 h2 h3"), ok("Running\nRunning\nStopped\n"));
-    lab.session.world.env.legacy_recovery = true;
+    lab.session.world.env.rules.tutorial_commands_run = false;
     assert_eq!(lab.run("docker-machine stop h2").2, 1);
 }
 

@@ -1,25 +1,12 @@
 //! The Engine API endpoints for building and distributing images and plugins.
 //!
-//! The response to an [`Operation`] is a `Response::Executed` with the daemon's progress output.
+//! The response to an [`Operation`] is a `Response::Executed` with the daemon's progress output, unless it names a
+//! [`Reply`](super::call::Reply).
 
 pub(crate) mod usage;
 
-use super::Request;
-use super::create::CreateCall;
-use super::query::Query;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-/// A request to a daemon: an Engine API request, a container's creation, a distribution operation or a query.
-#[derive(Clone, Debug)]
-pub(crate) enum ApiCall<'a> {
-    Engine(&'a Request),
-    Create(Box<CreateCall>),
-    Distribution(Operation),
-    Query(Query),
-    /// The client has closed the connection of its pending `GET /info`. There is no response.
-    CancelInfo,
-}
 
 /// What an API client's `AuthConfig` amounts to. The model accepts any password, so it never sees one.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -54,11 +41,11 @@ pub(crate) enum Operation {
     PluginInstall(String, String),
     /// Name, new state (`None` removes the plugin), and whether to force it.
     PluginChange(String, Option<bool>, bool),
-    /// Returns one line per plugin: ID, name and whether it is enabled.
+    /// Returns `Reply::Plugins`.
     PluginList,
-    /// The filters. Returns a `usage::ImagePruneReport` as JSON.
+    /// The filters. Returns `Reply::ImagesPruned`.
     ImagePrune(BTreeMap<String, Vec<String>>),
-    /// Returns a `usage::DiskUsage` as JSON.
+    /// Returns `Reply::DiskUsage`.
     DiskUsage,
     /// A container, and its new limit in nanocores.
     UpdateCpus(String, i64),

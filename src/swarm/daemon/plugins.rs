@@ -6,6 +6,7 @@ use super::{Daemon, Output};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::ApiError;
+use crate::swarm::api::call::PluginSummary;
 use crate::swarm::object::{Plugin, PluginKind};
 use std::sync::Arc;
 
@@ -61,10 +62,12 @@ impl Daemon<'_> {
         Ok(())
     }
 
-    pub fn plugin_list(&self) -> String {
-        let line = |installed: &InstalledPlugin| {
-            format!("{} {} {}\n", digest(&installed.plugin.name), installed.plugin.name, installed.enabled)
+    pub(crate) fn plugin_list(&self) -> Vec<PluginSummary> {
+        let summary = |installed: &InstalledPlugin| PluginSummary {
+            id: digest(&installed.plugin.name),
+            name: installed.plugin.name.to_string(),
+            enabled: installed.enabled,
         };
-        self.engine.plugins.iter().map(line).collect()
+        self.engine.plugins.iter().map(summary).collect()
     }
 }

@@ -13,6 +13,7 @@ use crate::swarm::dispatcher::{DispatcherError, Route, ToAgent};
 use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
+use crate::swarm::rules::Rules;
 use crate::swarm::scheduler::{Policy, ScoreErrors, Strategy};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
@@ -35,8 +36,7 @@ pub(crate) struct Context<'a> {
     pub(crate) net: &'a Net,
     /// The listen port and advertised port of each host that does not use the default.
     pub(crate) ports: &'a BTreeMap<HostId, (u16, u16)>,
-    /// Whether the recovery rules of models before 1.5 apply.
-    pub(crate) legacy_recovery: bool,
+    pub(crate) rules: &'a Rules,
     pub(crate) names: &'a [Arc<str>],
     /// The first objects of a cluster that this host has created.
     pub(crate) setup: Option<&'a Setup>,

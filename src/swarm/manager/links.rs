@@ -173,7 +173,7 @@ impl Manager {
     pub(crate) fn peer_reached(&mut self, host: HostId, snapshot: bool, cx: &mut Context<'_>) {
         let mut changed = false;
         for (_, peer) in self.peers.on_mut(host) {
-            if cx.legacy_recovery || peer.resumes_at(cx.now).is_none() {
+            if !cx.rules.connections_wait_for_tcp || peer.resumes_at(cx.now).is_none() {
                 changed |= !peer.active;
                 peer.reached();
             }

@@ -54,7 +54,7 @@ impl Manager {
             is_member |= change.member == self.member;
             has_campaigned
         });
-        if !waits || cx.legacy_recovery {
+        if !waits || !cx.rules.restart_delays_campaign {
             self.input(Input::Campaign, cx);
         }
     }

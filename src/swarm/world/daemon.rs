@@ -4,9 +4,9 @@ use super::event::{ClientId, Event};
 use super::{DaemonState, Env, Host};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
-use crate::swarm::api::distribution::ApiCall;
+use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::query::{Query, StatsQuery};
-use crate::swarm::api::{Failure, NoAnswer, Request, Response};
+use crate::swarm::api::{Failure, NoAnswer, Request};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::engine::EngineEvent;
 use crate::swarm::daemon::{Context, Daemon, EngineTimer, Handling, Output};
@@ -66,39 +66,9 @@ impl Host {
     pub fn api_request(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
         let request_id = RequestId { client, number };
         match self.daemon {
-            DaemonState::Running if self.serves => match ApiCall::decode(request) {
-                ApiCall::Engine(_) => self.dispatch(request_id, request, false, env),
-                ApiCall::CancelInfo => self.cancel_info(client, env),
-                ApiCall::Create(call) => {
-                    env.changes.containers += 1;
-                    let started =
-                        self.with_daemon(env, |daemon| daemon.create_with(&call.config, &call.tmpfs, request_id));
-                    if let Err(error) = started {
-                        env.reply(request_id, Err(error.into()));
-                    }
-                }
-                ApiCall::Query(Query::Stats(query)) if query.wait > 0 => {
-                    let second = (env.kernel.now() - Time::ZERO).as_secs() + i64::from(query.wait);
-                    let body = Arc::new(ApiCall::Query(Query::Stats(StatsQuery { wait: 0, ..query })).encode());
-                    let event = Event::Request { client, number, host: self.id, body };
-                    env.kernel.schedule(Time::ZERO + Duration::from_secs(second), event);
-                }
-                ApiCall::Query(query) => {
-                    if let Query::Stats(_) = query {
-                        env.assume(t!(load_stats_assumed));
-                    }
-                    let document = self.with_daemon(env, |daemon| daemon.query(&query, client));
-                    env.reply(
-                        request_id,
-                        document.map(|document| Response::from_document(&document)).map_err(Into::into),
-                    );
-                }
-                // The request was queued while the daemon was starting or paused. Reschedule it, because `World`
-                // handles image distribution.
-                ApiCall::Distribution(_) => {
-                    let event = Event::Request { client, number, host: self.id, body: request.clone() };
-                    env.kernel.schedule_in(env.settings.api_latency, event);
-                }
+            DaemonState::Running if self.serves => match env.take_call(request_id) {
+                Some(call) => self.serve_call(request_id, call, env),
+                None => self.dispatch(request_id, request, false, env),
             },
             // The socket accepts connections before the daemon serves them.
             DaemonState::Starting | DaemonState::Running => {
@@ -108,6 +78,38 @@ impl Host {
                 env.reply(request_id, Err(Failure::NoAnswer(NoAnswer::NoSocket)))
             }
             DaemonState::Killed => env.reply(request_id, Err(Failure::NoAnswer(NoAnswer::Refused))),
+        }
+    }
+
+    fn serve_call(&mut self, request_id: RequestId, call: ApiCall, env: &mut Env) {
+        match call {
+            ApiCall::Engine(request) => self.dispatch(request_id, &Arc::new(request), false, env),
+            ApiCall::CancelInfo => self.cancel_info(request_id.client, env),
+            ApiCall::Create(call) => {
+                env.changes.containers += 1;
+                let started = self.with_daemon(env, |daemon| daemon.create_with(&call.config, &call.tmpfs, request_id));
+                if let Err(error) = started {
+                    env.reply(request_id, Err(error.into()));
+                }
+            }
+            ApiCall::Query(Query::Stats(query)) if query.wait > 0 => {
+                let now = env.kernel.now();
+                let due = Time::ZERO + Duration::from_secs((now - Time::ZERO).as_secs() + i64::from(query.wait));
+                let sample = ApiCall::Query(Query::Stats(StatsQuery { wait: 0, ..query }));
+                env.send_call(request_id, self.id, sample, due - now);
+            }
+            ApiCall::Query(query) => {
+                if let Query::Stats(_) = query {
+                    env.assume(t!(load_stats_assumed));
+                }
+                match self.with_daemon(env, |daemon| daemon.query(&query, request_id.client)) {
+                    Ok(document) => env.send_reply(request_id, Reply::Document(document)),
+                    Err(error) => env.reply(request_id, Err(error.into())),
+                }
+            }
+            // The request was queued while the daemon was starting or paused. Reschedule it, because `World` handles image
+            // distribution.
+            ApiCall::Distribution(_) => env.send_call(request_id, self.id, call, env.settings.api_latency),
         }
     }
 

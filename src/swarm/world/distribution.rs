@@ -7,15 +7,16 @@ use super::{DaemonState, World};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
-use crate::swarm::api::distribution::{ApiCall, Build, Operation};
+use crate::swarm::api::call::{ApiCall, Reply};
+use crate::swarm::api::distribution::{Build, Operation};
 use crate::swarm::api::{ApiError, ExecResult, Filters, Request, Response};
+use crate::swarm::client::RequestId;
 use crate::swarm::daemon::EngineTimer;
 use crate::swarm::daemon::build::{Builder, context};
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag};
 use crate::swarm::daemon::registry::{HUB, NO_CREDENTIALS, Storage, domain, layers_of};
 use crate::swarm::network::path::{PacketOutcome, RequestSource};
 use crate::swarm::network::record::Endpoint;
-use serde_json::json;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -26,6 +27,8 @@ const BUILD_STEP: Duration = Duration::from_millis(100);
 #[derive(Default)]
 struct Progress {
     output: ExecResult,
+    /// The data that the operation returns in place of output.
+    reply: Option<Reply>,
     duration: Duration,
 }
 
@@ -40,7 +43,8 @@ impl World {
             }
             _ => return false,
         };
-        let ApiCall::Distribution(operation) = ApiCall::decode(request) else {
+        let request_id = RequestId { client, number };
+        let Some(ApiCall::Distribution(operation)) = self.env.exchanges.calls.get(&request_id).map(Arc::as_ref) else {
             if let Request::ServiceCreate { spec, .. } | Request::ServiceUpdate { spec, .. } = request {
                 self.discover_registry(host, &spec.task_template.container_spec.image);
             } else if let Request::ImagePull(image) = request {
@@ -52,8 +56,14 @@ impl World {
         if daemon.daemon != DaemonState::Running || !daemon.serves || daemon.is_paused() {
             return false;
         }
+        let operation = operation.clone();
+        self.env.exchanges.calls.remove(&request_id);
         let mut progress = Progress::default();
         let result = self.run_operation(operation, client, host, &mut progress);
+        if let Some(reply) = progress.reply {
+            self.env.send_reply(request_id, reply);
+            return true;
+        }
         let response = result.map(|()| Response::Executed(Arc::new(progress.output))).map_err(Into::into);
         let after = self.env.settings.api_latency + progress.duration;
         self.env.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
@@ -104,17 +114,19 @@ impl World {
             Operation::PluginChange(name, state, force) => {
                 host.with_daemon(env, |daemon| daemon.plugin_change(&name, state, force))?
             }
-            Operation::PluginList => progress.output.stdout = host.with_daemon(env, |daemon| daemon.plugin_list()),
+            Operation::PluginList => {
+                progress.reply = Some(Reply::Plugins(host.with_daemon(env, |daemon| daemon.plugin_list())));
+            }
             Operation::ImagePrune(filters) => {
                 let report = host.with_daemon(env, |daemon| daemon.prune_images(&Filters(filters)))?;
-                progress.output.stdout = json!(report).to_string();
+                progress.reply = Some(Reply::ImagesPruned(report));
             }
             Operation::UpdateCpus(name, limit) => {
                 env.changes.containers += 1;
                 host.with_daemon(env, |daemon| daemon.update_cpus(&name, limit))?;
             }
             Operation::DiskUsage => {
-                progress.output.stdout = json!(host.with_daemon(env, |daemon| daemon.disk_usage())).to_string();
+                progress.reply = Some(Reply::DiskUsage(host.with_daemon(env, |daemon| daemon.disk_usage())));
             }
         }
         if let Some(reason) = failure {

@@ -98,7 +98,10 @@ impl Env {
             self.record(TraceEvent::Dropped { from, to });
             return;
         }
-        if matches!(packet.body, Body::Raft(_)) && !self.net.passable(to, from, EPHEMERAL) && !self.legacy_recovery {
+        if matches!(packet.body, Body::Raft(_))
+            && !self.net.passable(to, from, EPHEMERAL)
+            && self.rules.connections_wait_for_tcp
+        {
             // TCP delivers nothing for long without acknowledgements.
             return self.on_packet_lost(packet);
         }
@@ -171,7 +174,7 @@ impl Env {
     /// When a connection attempt that began at `dialled` fails with "no route to host", if it does.
     pub(super) fn no_route_at(&self, from: HostId, to: HostId, dialled: Time) -> Option<Time> {
         let now = self.kernel.now();
-        let fails = !self.legacy_recovery && self.net.path(from, to, self.swarm_port(to)).is_unroutable(now);
+        let fails = self.rules.dials_fail && self.net.path(from, to, self.swarm_port(to)).is_unroutable(now);
         fails.then(|| now.max(dialled + ARP_TIMEOUT))
     }
 

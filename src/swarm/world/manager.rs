@@ -51,7 +51,7 @@ impl Host {
             rebalancing: &env.scheduling.rebalancing,
             net: &env.net,
             ports: &env.ports,
-            legacy_recovery: env.legacy_recovery,
+            rules: &env.rules,
             names: &env.names,
             setup: self.setup.as_deref(),
             recovery,
@@ -101,7 +101,10 @@ impl Host {
     /// When a packet on a Raft connection leaves, if it has to wait for a retransmission.
     #[inline]
     fn queued_until(&self, packet: &Packet, env: &Env) -> Option<Time> {
-        let manager = self.manager.as_ref().filter(|_| !env.legacy_recovery)?;
+        if !env.rules.connections_wait_for_tcp {
+            return None;
+        }
+        let manager = self.manager.as_ref()?;
         let uses_raft_connection = matches!(packet.body, Body::Raft(_) | Body::HealthCheck { .. });
         uses_raft_connection
             .then(|| manager.peers.on(packet.to).find_map(|peer| peer.queued_until(env.kernel.now())))?

@@ -85,7 +85,7 @@ impl World {
     pub(crate) fn tcp_backoffs(&self) -> Vec<TcpBackoff<'_>> {
         let now = self.now();
         let mut found = Vec::new();
-        for from in self.manager_hosts().filter(|_| !self.env.legacy_recovery) {
+        for from in self.manager_hosts().filter(|_| self.env.rules.connections_wait_for_tcp) {
             for (_, peer) in from.manager.iter().flat_map(|manager| manager.peers.iter()) {
                 let to = self.host(peer.host);
                 if let Some(at) = peer.resumes_at(now).filter(|_| to.manager.is_some()) {

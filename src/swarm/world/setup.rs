@@ -15,6 +15,7 @@ use crate::swarm::controlapi::{Setup, new_cluster, new_node};
 use crate::swarm::daemon::image::{Catalogue, Hosts};
 use crate::swarm::manager::{Input, RaftDisk, member_context};
 use crate::swarm::object::{Availability, Generic, Labels, NodeDescription, NodeKey, Plugin, Role};
+use crate::swarm::rules::Rules;
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Lineage, LineageId};
 use std::net::Ipv4Addr;
@@ -224,7 +225,8 @@ impl World {
             calls: 0,
             request_cause: None,
             details: Trace::new(0, |_| true),
-            legacy_recovery: false,
+            rules: Rules::CURRENT,
+            exchanges: Default::default(),
             assumptions: Arc::default(),
         };
         let mut world = Self { env, hosts: Vec::new() };

@@ -89,7 +89,7 @@ impl World {
             blacklist.nodes().next()?;
             Some(blacklist.holds(self.host(packet.from).disk.credentials.as_ref()?.certificate.node))
         };
-        packet.body.is_manager_only() && !self.env.legacy_recovery && is_listed() == Some(true)
+        packet.body.is_manager_only() && self.env.rules.removed_managers_are_refused && is_listed() == Some(true)
     }
 
     /// Whether the agent times out before its session is established. TCP, TLS and registration take one round trip

@@ -3,7 +3,7 @@
 use super::{Source, assert_no_violations, modules_named, sources};
 
 /// The modules of `swarm`, lowest first.
-const ORDER: &str = "api client clock filesystem object store component ca allocator scheduler orchestrator rebalancer \
+const ORDER: &str = "api client clock filesystem rules object store component ca allocator scheduler orchestrator rebalancer \
                      invariants dispatcher agent networkdb settings rpc controlapi logbroker manager network cpu \
                      requests autoscaler proxy daemon world control";
 

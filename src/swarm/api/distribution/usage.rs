@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// The disk usage of one host.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct DiskUsage {
     pub image_usage: Usage,
@@ -15,7 +15,7 @@ pub(crate) struct DiskUsage {
 }
 
 /// The disk usage of one kind of object, in bytes.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct Usage {
     pub active_count: usize,
@@ -36,7 +36,7 @@ impl FromIterator<(i64, bool)> for Usage {
     }
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct VolumeUsage {
     pub name: String,
@@ -45,14 +45,14 @@ pub(crate) struct VolumeUsage {
     pub size: i64,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct ImagePruneReport {
     pub images_deleted: Vec<ImageDeletion>,
     pub space_reclaimed: i64,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum ImageDeletion {
     /// A name was removed.
     Untagged(String),

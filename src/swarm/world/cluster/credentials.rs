@@ -217,7 +217,7 @@ impl Host {
                 Ok(()) => {
                     if self.may_start(true, false, env) {
                         let call = self.open_call(request_id, super::call::CallKind::Unlock, env);
-                        if env.legacy_recovery {
+                        if !env.rules.waits_for_readiness {
                             self.schedule_call_timer(call, UNLOCK_DURATION, super::CallTimer::Finish, env);
                         }
                         return self.start_swarm_unlocked(env);

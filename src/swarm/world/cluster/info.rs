@@ -72,8 +72,8 @@ impl Host {
             node_addr: self.addr.to_string(),
             local_node_state: match () {
                 // The daemon never forgets that it has scheduled a restart.
-                () if self.run.restarted && !env.legacy_recovery => "error".into(),
-                () if self.run.ready || (self.manager.is_some() && env.legacy_recovery) => "active".into(),
+                () if self.run.restarted && env.rules.failures_persist => "error".into(),
+                () if self.run.ready || (self.manager.is_some() && !env.rules.waits_for_readiness) => "active".into(),
                 () => "pending".into(),
             },
             control_available: self.manager.is_some(),

@@ -301,7 +301,7 @@ impl Host {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };
         let in_background = join.in_background;
-        if in_background && join.granted && !env.legacy_recovery {
+        if in_background && join.granted && env.rules.failures_persist {
             // Only a `swarm join` that is still waiting cleans up.
             return self.on_swarm_failure(text.into(), env);
         }

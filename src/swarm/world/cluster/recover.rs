@@ -74,7 +74,7 @@ impl Host {
         self.close_relayed(None, env);
         self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
         (self.run, self.broken) = (NodeRun::default(), None);
-        let stop_duration = if env.legacy_recovery {
+        let stop_duration = if !env.rules.forced_cluster_restarts_node {
             let has_containers = self.engine.containers.values().any(|container| container.runs());
             if has_containers { LEGACY_STOP_DURATION } else { Duration::ZERO }
         } else {
@@ -129,7 +129,8 @@ impl Host {
 
     /// Whether `--force-new-cluster` would fail here because the keys on disk are encrypted.
     pub(crate) fn autolock_prevents_recovery(&self, env: &Env) -> bool {
-        !env.legacy_recovery && self.disk.credentials.is_some_and(|credentials| credentials.keys.is_locked())
+        env.rules.forced_cluster_restarts_node
+            && self.disk.credentials.is_some_and(|credentials| credentials.keys.is_locked())
     }
 
     /// Leaves the daemon without a swarm node until it restarts. The swarm directory is not changed.

@@ -74,7 +74,7 @@ impl DialFailure {
         let now = env.kernel.now();
         match env.no_route_at(from, to, now) {
             Some(at) => Some((Self::NoRoute, at)),
-            None if env.legacy_recovery => None,
+            None if !env.rules.dials_fail => None,
             None if env.net.path(from, to, env.swarm_port(to)) != Path::Open => {
                 Some((Self::Timeout, now + CONNECT_TIMEOUT))
             }
@@ -179,7 +179,7 @@ impl Host {
     /// Chooses the manager to ask for a Raft membership. It need not be alive.
     fn pick_manager(&mut self, env: &Env) -> Option<HostId> {
         let agent = self.agent.as_mut()?;
-        let preferred = if env.legacy_recovery { agent.manager() } else { self.run.joined_through };
+        let preferred = if env.rules.role_changes_use_connections { self.run.joined_through } else { agent.manager() };
         preferred.filter(|host| *host != self.id).or_else(|| agent.choose_other_manager(self.id))
     }
 
@@ -307,13 +307,13 @@ impl Host {
     pub(super) fn frozen_peer_delay(&self, env: &Env) -> Duration {
         let is_frozen = |(_, peer): (_, &Peer)| env.net.host(peer.host) == HostState::Paused;
         let waits = self.manager.as_ref().is_some_and(|manager| manager.peers.iter().any(is_frozen));
-        if waits && !env.legacy_recovery { GOAWAY_TIMEOUT } else { Duration::ZERO }
+        if waits && env.rules.role_changes_use_connections { GOAWAY_TIMEOUT } else { Duration::ZERO }
     }
 
     fn leave_own_manager(&mut self, env: &mut Env) {
-        let legacy = env.legacy_recovery;
+        let uses_connections = env.rules.role_changes_use_connections;
         self.agent_do(env, |agent, now, out| {
-            if !legacy {
+            if uses_connections {
                 agent.close_local_connection();
             }
             agent.set_own_manager(None, now, out);

@@ -69,7 +69,7 @@ impl Host {
         }
         // A real manager becomes ready on a full disk, because its log is preallocated. The model fails it sooner.
         let would_be_ready = self.disk.full && self.disk.raft.is_some();
-        if self.run.ready || would_be_ready || self.run.restarted || env.legacy_recovery {
+        if self.run.ready || would_be_ready || self.run.restarted || !env.rules.failures_persist {
             let failure = SwarmFailure::after(self.broken.as_ref(), error);
             env.kernel.schedule_in(self.clock.timer(failure.restart_delay()), Event::SwarmUp(self.id, self.boot));
             self.broken = Some(failure);
