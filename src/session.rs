@@ -72,9 +72,7 @@ pub use self::{
     JournalItem as Shown, is_immediate as is_sudden, is_read_only_line as is_reading_line,
 };
 use crate::docker::TERMINAL;
-#[cfg(any(test, feature = "mutants"))]
-use crate::engine::Seed;
-use crate::engine::{Fingerprint, Replay, Time};
+use crate::engine::{Fingerprint, Replay, Seed, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::swarm::api::call::Reply;
@@ -227,7 +225,7 @@ impl Session {
     }
 
     /// Reseeds all further random draws. For tests only: recordings do not capture it.
-    #[cfg(any(test, feature = "mutants"))]
+    #[doc(hidden)]
     pub fn redraw(&mut self, seed: u64) {
         self.world.redraw(Seed(seed));
     }

@@ -105,7 +105,7 @@ enum Session {
 
 impl Agent {
     /// Replaces the random number stream.
-    #[cfg(any(test, feature = "mutants"))]
+    #[doc(hidden)]
     pub fn reseed(&mut self, stream: Stream) {
         self.rng = stream;
     }

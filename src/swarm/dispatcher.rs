@@ -491,7 +491,7 @@ impl Dispatcher {
     }
 
     /// Reseeds the heartbeat jitter.
-    #[cfg(any(test, feature = "mutants"))]
+    #[doc(hidden)]
     pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
         let term = self.term;

@@ -164,7 +164,7 @@ impl Scheduler {
     }
 
     /// Replaces the tie-breaking order.
-    #[cfg(any(test, feature = "mutants"))]
+    #[doc(hidden)]
     pub fn set_ties(&mut self, ties: Ties) {
         self.ties = ties;
     }

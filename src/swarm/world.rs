@@ -450,7 +450,6 @@ impl World {
     }
 
     /// Calls `act` for each host.
-    #[cfg(any(test, feature = "mutants"))]
     pub(in crate::swarm) fn each_host(&mut self, act: impl Fn(&mut Host, &mut Env)) {
         self.wake_all();
         self.hosts.iter_mut().for_each(|host| act(Arc::make_mut(host), &mut self.env));

@@ -8,7 +8,6 @@
 
 mod call;
 mod logs;
-#[cfg(any(test, feature = "mutants"))]
 mod redraw;
 
 use super::context::{Audit, Context, Output, Trace};

@@ -16,14 +16,10 @@ use super::Mutant;
 use super::restart::Supervisor;
 use super::slot::Slot;
 use super::update_worker::Workers;
-#[cfg(any(test, feature = "mutants"))]
-use crate::engine::Seed;
-use crate::engine::{Duration, Time};
+use crate::engine::{Duration, Seed, Time};
 use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
-#[cfg(any(test, feature = "mutants"))]
-use crate::swarm::object::Mode;
 use crate::swarm::object::{
-    FailureAction, Id, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
+    FailureAction, Id, Mode, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
 };
 use crate::swarm::store::{ChangeReason, Transaction};
 use std::collections::{BTreeSet, VecDeque};
@@ -181,7 +177,6 @@ impl Updater {
     }
 
     /// Reshuffles the slots that are not dispatched yet, unless a scale-down determined their order.
-    #[cfg(any(test, feature = "mutants"))]
     pub(super) fn reshuffle(&mut self, seed: Seed) {
         let before = self.service.previous_spec.as_ref().map(|spec| spec.mode);
         if let (Some(Mode::Replicated { replicas: before }), Mode::Replicated { replicas }) =

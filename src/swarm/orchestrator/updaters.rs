@@ -34,7 +34,6 @@ impl Updaters {
     }
 
     /// Reshuffles the remaining slots of running updates.
-    #[cfg(any(test, feature = "mutants"))]
     pub(super) fn reshuffle(&mut self, seed: Seed) {
         for updater in self.running.values_mut() {
             updater.reshuffle(seed);

@@ -358,9 +358,9 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
     }
 }
 
-#[cfg(any(test, feature = "mutants"))]
 impl World {
     /// Reseeds all randomness from `seed`. Conformance tests use it to follow a recording of a real swarm.
+    #[doc(hidden)]
     pub fn redraw(&mut self, seed: crate::engine::Seed) {
         self.env.seed = seed;
         self.each_host(|host, env| {
