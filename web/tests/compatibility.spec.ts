@@ -1,4 +1,4 @@
-// Labs and links that the site of releases 993ca13 and dde44de stored still open.
+// Labs and links that the site of each release stored still open.
 
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
@@ -78,4 +78,25 @@ test("the three labs of dde44de are listed, and open with their state", async ({
 test("a shared link of dde44de opens with its state", async ({ page }) => {
   await openSandbox(page, fixture("link-fragment.txt", "dde44de").trim());
   await expectSandboxState(page, "kept_web");
+});
+
+async function expectRolledBackSwarm(page: Page) {
+  await run(page, "docker service inspect web --format 'web={{.Spec.Mode.Replicated.Replicas}} replicas'");
+  await shows(page, "web=6 replicas");
+  await expect(page.getByRole("switch")).toBeChecked();
+}
+
+test("the three labs of f45fd38 are listed, and its swarm opens under traffic", async ({ page }) => {
+  await restoreStorage(page, "f45fd38");
+  const labs = page.locator("#saved a");
+  await expect(labs).toContainText(["Scheduling and scaling", "Scheduling and scaling", "A swarm under traffic"]);
+  await labs.last().click();
+  await click(page, "Pause");
+  await paused(page);
+  await expectRolledBackSwarm(page);
+});
+
+test("a shared link of f45fd38 opens with its state", async ({ page }) => {
+  await openSandbox(page, fixture("link-fragment.txt", "f45fd38").trim());
+  await expectRolledBackSwarm(page);
 });

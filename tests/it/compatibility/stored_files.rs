@@ -2,6 +2,7 @@
 
 mod release_993ca13;
 mod release_dde44de;
+mod release_f45fd38;
 mod saved_work;
 
 use crate::support::sandbox::Sandbox;
@@ -156,8 +157,8 @@ fn recordings_keep_their_grades() {
     assert_grade_files(&sandbox, &["grades.csv", "grades-custom.csv"]);
 }
 
-/// Compares CSV files and grades.xml with those in `expected/`, apart from virtual times and new columns.
-fn assert_grade_files(sandbox: &Sandbox, csv_files: &[&str]) {
+/// Compares a CSV file of grades with the one in `expected/`, apart from virtual times and new columns.
+fn assert_grade_columns(sandbox: &Sandbox, file: &str) {
     let columns = |file: &str| -> Vec<String> {
         let stable = |line: &str| {
             line.split(',')
@@ -169,8 +170,13 @@ fn assert_grade_files(sandbox: &Sandbox, csv_files: &[&str]) {
         };
         sandbox.read(file).lines().map(stable).collect()
     };
+    assert_eq!(columns(file), columns(&format!("expected/{file}")));
+}
+
+/// Compares CSV files of grades, and grades.xml, with those in `expected/`.
+fn assert_grade_files(sandbox: &Sandbox, csv_files: &[&str]) {
     for file in csv_files {
-        assert_eq!(columns(file), columns(&format!("expected/{file}")));
+        assert_grade_columns(sandbox, file);
     }
     let cases = |file: &str| {
         crate::support::compiled(r#" (time|classname)="[^"]*""#).replace_all(&sandbox.read(file), "").into_owned()

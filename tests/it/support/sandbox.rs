@@ -20,7 +20,7 @@ impl Sandbox {
 
     pub fn copy_in(&self, from: &Path, to: &str) {
         if from.is_file() {
-            return self.write(to, &std::fs::read_to_string(from).unwrap());
+            return self.write_bytes(to, &std::fs::read(from).unwrap());
         }
         for entry in std::fs::read_dir(from).unwrap().flatten() {
             self.copy_in(&entry.path(), &format!("{to}/{}", entry.file_name().display()));
@@ -32,9 +32,13 @@ impl Sandbox {
     }
 
     pub fn write(&self, file: &str, text: &str) {
+        self.write_bytes(file, text.as_bytes());
+    }
+
+    fn write_bytes(&self, file: &str, bytes: &[u8]) {
         let path = self.0.join(file);
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
+        std::fs::write(path, bytes).unwrap();
     }
 
     pub fn edit(&self, file: &str, from: &str, to: &str) {

@@ -84,7 +84,7 @@ fn the_browser_labs_of_every_release_open_and_continue() {
         let reply: Value = serde_json::from_str(&browser.handle(request.to_string().as_bytes())).unwrap();
         reply.get("Ok").unwrap_or_else(|| panic!("{reply}")).clone()
     };
-    for (release, count) in [("993ca13", 2), ("dde44de", 3)] {
+    for (release, count) in [("993ca13", 2), ("dde44de", 3), ("f45fd38", 3)] {
         let stored = std::fs::read_to_string(root().join(format!("tests/compat/{release}/web/storage.json"))).unwrap();
         let stored: Value = serde_json::from_str(&stored).unwrap();
         let unprefixed = |(key, value): (&String, &Value)| (key.replace("swarmlab:/swarmlab/:", ""), value.clone());
@@ -96,6 +96,8 @@ fn the_browser_labs_of_every_release_open_and_continue() {
             // A lesson is opened as its tile on the start page does.
             let source = match (&old["lesson"], old["student"].as_str().filter(|id| !id.is_empty())) {
                 (Value::Null, _) => json!({ "saved": old["id"] }),
+                // This release stored two versions of one lesson, and a tile opens only the later.
+                _ if release == "f45fd38" => json!({ "saved": old["id"] }),
                 (name, student) => {
                     json!({ "lesson": { "name": name, "student": student, "random": 1, "resume": true } })
                 }
@@ -107,6 +109,9 @@ fn the_browser_labs_of_every_release_open_and_continue() {
             let new: Value = serde_json::from_str(writes[0][2].as_str().unwrap()).unwrap();
             for key in ["lesson", "student", "progress"] {
                 assert_eq!(new[key], old[key], "{release}: {key}");
+            }
+            if let Some(score) = old.get("score") {
+                assert_eq!(&new["score"], score, "{release}");
             }
             let typed = |lab: &Value| lab["recording"].as_str().unwrap().matches("\ntyped = ").count();
             // A conversion to the current model may add a note.
