@@ -2,16 +2,19 @@
 
 import { expect, native, SCENARIOS, scenarioRunner, test } from "./support";
 
-test("every shipped scenario has the native fingerprint", async ({ page }) => {
-  const runScenario = await scenarioRunner(page);
-  expect(SCENARIOS).toContain("lose-quorum");
-  for (const name of SCENARIOS) {
-    for (const seed of [undefined, "2"]) {
+// The site is a release build without assertions, so this also finds a fingerprint that depends on the build profile.
+for (const seed of [undefined, "1", "2", "3"]) {
+  test(`every shipped scenario has the native fingerprint with ${seed ? `seed ${seed}` : "its own seed"}`, async ({
+    page,
+  }) => {
+    const runScenario = await scenarioRunner(page);
+    expect(SCENARIOS).toContain("lose-quorum");
+    for (const name of SCENARIOS) {
       const expected = native("run", name, ...(seed ? ["--seed", seed] : []))
         .trimEnd()
         .split("\n")
         .at(-1);
       expect.soft(`fingerprint ${(await runScenario(name, seed)).fingerprint}`, name).toBe(expected);
     }
-  }
-});
+  });
+}
