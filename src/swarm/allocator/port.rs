@@ -1,4 +1,4 @@
-//! Allocation of published ports. Source: control-plane.md §9; `manager/allocator/cnmallocator/portallocator.go`.
+//! Allocation of published ports. Source: control-plane.md §9; `manager/allocator/portallocator.go`.
 
 use crate::swarm::object::{PortConfig, Protocol, Service};
 use std::collections::{BTreeMap, BTreeSet};
