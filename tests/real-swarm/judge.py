@@ -25,6 +25,8 @@ class Verdict:
     # The first of the seeds with the fewest differences.
     seed: int
     differences: list[Difference]
+    # The number of differences for each seed that was chosen regardless of its result.
+    sample: dict[int, int]
 
     def report(self) -> str:
         name, counts = self.recording.name, f"{len(self.differences)} of {self.recording.counted()}"
@@ -35,29 +37,44 @@ class Verdict:
         return "\n".join(lines) + "\n"
 
 
-def judge(recording: Recording, binary: Path, seeds: Sequence[int] = SEEDS) -> Verdict:
-    best: Verdict | None = None
+def judge(recording: Recording, binary: Path, seeds: Sequence[int] = SEEDS, best_only: bool = False) -> Verdict:
+    """With `best_only`, abandons a seed once it cannot be the best, and stops at a seed that agrees."""
+    complete: dict[int, list[Difference]] = {}
     for seed in seeds:
-        limit = len(best.differences) if best else sys.maxsize
+        limit = min(map(len, complete.values())) if best_only and complete else sys.maxsize
+        if limit == 0:
+            break
         try:
             with closing(Simulator(binary, recording.managers, recording.workers, seed)) as simulator:
                 differences = Replay(recording, simulator).differences(limit)
         except (SimulatorError, OSError) as error:
             raise InputError(f"{recording.name}, seed {seed}: {error}") from error
         if differences is not None:
-            best = Verdict(recording, seed, differences)
-            if not differences:
-                break
-    assert best
-    return best
+            complete[seed] = differences
+    best = min(complete, key=lambda seed: len(complete[seed]))
+    # Of a search for the best seed, only the first is a fair sample.
+    sample = seeds[:1] if best_only else seeds
+    return Verdict(recording, best, complete[best], {seed: len(complete[seed]) for seed in sample})
 
 
-def summary(verdicts: list[Verdict]) -> str:
-    agreeing = sum(not verdict.differences for verdict in verdicts)
-    different = sum(len(verdict.differences) for verdict in verdicts)
+def summary(verdicts: list[Verdict], seeds: Sequence[int]) -> str:
     total = sum(verdict.recording.counted() for verdict in verdicts)
-    share = f"{different} of {total} commands differ ({100 * different / total:.1f} %)"
-    return f"{agreeing} of {len(verdicts)} recordings agree; {share}\n"
+
+    def figures(counts: list[int], digits: int) -> str:
+        runs = len(counts) / len(verdicts)
+        agreeing = f"{counts.count(0) / runs:.{digits}f} of {len(verdicts)} recordings agree"
+        different = sum(counts) / runs
+        return f"{agreeing}; {different:.{digits}f} of {total} commands differ ({100 * different / total:.1f} %)"
+
+    best = figures([len(verdict.differences) for verdict in verdicts], 0)
+    if len(seeds) == 1:
+        return f"Seed {seeds[0]}: {best}\n"
+    counts = [count for verdict in verdicts for count in verdict.sample.values()]
+    if len(counts) == len(verdicts):
+        typical = f"Seed {seeds[0]}: {figures(counts, 0)}"
+    else:
+        typical = f"Mean of {len(seeds)} seeds: {figures(counts, 1)}"
+    return f"Best of {len(seeds)} seeds: {best}\n{typical}\n"
 
 
 def find_recordings(paths: list[Path]) -> list[Recording]:
@@ -71,18 +88,19 @@ def run(options: argparse.Namespace) -> int:
     recordings = find_recordings(options.recordings)
     expected = read_text(options.expect) if options.expect else None
     seeds = SEEDS if options.seed is None else [options.seed]
+    best_only = options.best_only or expected is not None
     verdicts, report = [], ""
     with ThreadPoolExecutor(options.jobs) as pool:
-        for verdict in pool.map(lambda recording: judge(recording, options.binary, seeds), recordings):
+        for verdict in pool.map(lambda recording: judge(recording, options.binary, seeds, best_only), recordings):
             verdicts.append(verdict)
             if verdict.differences:
                 report += verdict.report()
                 if expected is None:
                     print(verdict.report(), end="", flush=True)
-    print(summary(verdicts), end="")
+    print(summary(verdicts, seeds), end="")
     if expected is None:
         return int(bool(report))
-    actual = (report + summary(verdicts)).splitlines()
+    actual = (report + summary(verdicts, seeds)).splitlines()
     changes = list(difflib.unified_diff(expected.splitlines(), actual, str(options.expect), "now", lineterm=""))
     print(*changes, sep="\n", end="\n" if changes else "")
     return int(bool(changes))
@@ -92,7 +110,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=Path, help="the swarmlab executable")
     parser.add_argument("recordings", type=Path, nargs="+", help="recordings, or folders of them")
-    parser.add_argument("--expect", type=Path, help="an earlier report; fail only if this one is not the same")
+    parser.add_argument("--expect", type=Path, help="an earlier report of --best-only; fail only if it has changed")
+    parser.add_argument("--best-only", action="store_true", help="save time: report seed 1 instead of the mean")
     parser.add_argument("--seed", type=int, help="try only this seed, not 1 to 20")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="recordings to replay at once")
     options = parser.parse_args()

@@ -12,9 +12,13 @@ from script import FAULT, HOST_NAME, Assign, Command, Fault, InputError, host_na
 @dataclass(frozen=True)
 class Answer:
     status: int
-    # Standard output and standard error together.
-    text: str
+    stdout: str
     duration_ms: int
+    stderr: str = ""
+
+    @property
+    def text(self) -> str:
+        return f"{self.stdout}\n{self.stderr}"
 
 
 @dataclass(frozen=True)
@@ -92,8 +96,8 @@ def load(path: Path) -> Recording:
             elif step := parse_step(entry, host_names(recording.managers, recording.workers)):
                 start, duration = field(entry, "t_ms", int), field(entry, "dur_ms", int, 0)
                 status, index = (field(entry, key, int) if isinstance(step, Command) else 0 for key in ("rc", "i"))
-                text = field(entry, "stdout", str, "") + "\n" + field(entry, "stderr", str, "")
-                recording.rows.append(Row(step, start - end, Answer(status, text, duration), index))
+                answer = Answer(status, field(entry, "stdout", str, ""), duration, field(entry, "stderr", str, ""))
+                recording.rows.append(Row(step, start - end, answer, index))
                 end = start + duration
         except (ValueError, RecursionError) as error:
             raise InputError(f"{path}:{number}: {error}; expected a file that record.py wrote") from error

@@ -3,8 +3,9 @@
 from dataclasses import dataclass
 
 from compare import Comparison, is_read_only, leader
+from placement import Placement
 from recording import Answer, Recording, Row
-from script import Assign, Command, Fault
+from script import Assign, Command, Fault, host_names
 from simulator import Simulator
 
 # A command that changes nothing may give the recorded answer this much earlier or later.
@@ -22,12 +23,13 @@ class Difference:
     start_ms: int
     last_change_ms: int
     roles: dict[str, str]
+    comparison: Comparison
 
 
 class Replay:
     def __init__(self, recording: Recording, simulator: Simulator) -> None:
         self.recording, self.simulator = recording, simulator
-        self.comparison = Comparison(recording)
+        self.placement = Placement.initial(host_names(recording.managers, recording.workers))
         # The last leader that Docker showed, unless an election has been due since.
         self.incumbent: str | None = "m1"
         self.last_change_ms = 0
@@ -47,11 +49,14 @@ class Replay:
         simulator, difference = self.simulator, None
         simulator.wait(row.gap_ms)
         start = simulator.now_ms
+        self.placement = self.placement.after(row)
         match row.step:
             case Command(_, line, counted) as command:
-                lines = self.comparison.differences(line, row.answer, self.follow_election(command, row.answer))
+                comparison = Comparison(self.recording, self.placement)
+                lines = comparison.differences(line, row.answer, self.follow_election(command, row.answer))
                 if lines and counted:
-                    difference = Difference(row, command, lines, start, self.last_change_ms, dict(simulator.roles))
+                    roles = dict(simulator.roles)
+                    difference = Difference(row, command, lines, start, self.last_change_ms, roles, comparison)
             case Assign(name, host, line):
                 simulator.assign(name, host, line)
             case Fault(text):
@@ -75,7 +80,7 @@ class Replay:
                 continue
             simulator.wait(moment - simulator.now_ms)
             answer = simulator.run(command.host, command.line)
-            if not self.comparison.differences(command.line, difference.row.answer, answer):
+            if not difference.comparison.differences(command.line, difference.row.answer, answer):
                 return True
         return False
 

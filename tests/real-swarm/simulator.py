@@ -3,6 +3,7 @@
 import re
 import shlex
 import subprocess
+import tempfile
 import threading
 from pathlib import Path
 
@@ -22,11 +23,13 @@ class Simulator:
 
     def __init__(self, binary: Path, managers: int, workers: int, seed: int) -> None:
         options = f"shell --pace instant --managers {managers} --workers {workers} --seed {seed}"
+        # Unlike a second pipe, a file cannot fill up while standard output is being read.
+        self.stderr = tempfile.TemporaryFile(buffering=0)
         self.process = subprocess.Popen(
             [binary.resolve(), *options.split()],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
+            stderr=self.stderr,
             env={"SWARMLAB_LANG": "en"},
             encoding="utf-8",
         )
@@ -42,6 +45,16 @@ class Simulator:
         self.watchdog.cancel()
         self.process.kill()
         self.process.communicate()
+        self.stderr.close()
+
+    def take_stderr(self) -> str:
+        """What swarmlab has written to standard error since the last call, without its own notes."""
+        self.stderr.seek(0)
+        lines = self.stderr.read().decode().splitlines(keepends=True)
+        # swarmlab shares the position in the file.
+        self.stderr.seek(0)
+        self.stderr.truncate()
+        return "".join(line for line in lines if not line.startswith("swarmlab: note: "))
 
     def send(self, line: str) -> Answer:
         assert self.process.stdin and self.process.stdout
@@ -51,16 +64,15 @@ class Simulator:
         for output in self.process.stdout:
             if end := re.fullmatch(r"(.*)@@end (\d+) (\d+)\n", output):
                 started, self.now_ms = self.now_ms, int(end[3]) // 1_000_000 - self.epoch_ms
-                return Answer(int(end[2]), text + end[1], self.now_ms - started)
-            if not output.startswith("swarmlab: note: "):
-                text += output
-        raise SimulatorError(f"swarmlab ended at `{line}`: {text.strip()}")
+                return Answer(int(end[2]), text + end[1], self.now_ms - started, self.take_stderr())
+            text += output
+        raise SimulatorError(f"swarmlab ended at `{line}`: {(text + self.take_stderr()).strip()}")
 
     def must(self, line: str) -> str:
         answer = self.send(line)
         if answer.status:
             raise SimulatorError(f"`{line}` failed: {answer.text.strip()}")
-        return answer.text
+        return answer.stdout
 
     def prepare(self, settle_ms: int) -> None:
         """Provides what the recorder provides: the image and the join tokens."""
@@ -97,7 +109,7 @@ class Simulator:
 
     def run(self, host: str, line: str) -> Answer:
         answer = self.send(f"on {self.roles[host]}; {self.shell_line(line)}")
-        return Answer(answer.status, self.outward(answer.text), answer.duration_ms)
+        return Answer(answer.status, self.outward(answer.stdout), answer.duration_ms, self.outward(answer.stderr))
 
     def assign(self, name: str, host: str, line: str) -> None:
         self.send(f"on {self.roles[host]}; export {name}=$({self.shell_line(line)})")

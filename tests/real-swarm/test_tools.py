@@ -11,9 +11,10 @@ from pathlib import Path
 
 import recording
 import script
-from compare import Comparison, is_read_only
+from compare import Age, Comparison, is_read_only
 from generate import generate
-from judge import judge
+from judge import Verdict, judge, summary
+from placement import Placement
 from recording import Answer, Recording, Row
 from script import Command, Fault, InputError
 
@@ -38,6 +39,29 @@ def swarm(*steps):
         for index, step in enumerate(steps)
     ]
     return Recording("example", 3, 1, 5000, True, rows)
+
+
+def comparison_after(example):
+    placement = Placement.initial(script.host_names(example.managers, example.workers))
+    for row in example.rows:
+        placement = placement.after(row)
+    return Comparison(example, placement)
+
+
+def comparison_of(*steps):
+    """The comparison after some faults and successful docker commands."""
+    return comparison_after(swarm(*((0, "m1", step, "") if step.startswith("docker") else step for step in steps)))
+
+
+def agree(comparison, command, real, simulated):
+    return not comparison.differences(command, Answer(0, real, 0), Answer(0, simulated, 0))
+
+
+def ending_at(source, index, **changes):
+    """The recording up to a command, with changes to that command's answer."""
+    at = next(at for at, row in enumerate(source.rows) if row.index == index and isinstance(row.step, Command))
+    last = source.rows[at]
+    return replace(source, rows=[*source.rows[:at], replace(last, answer=replace(last.answer, **changes))])
 
 
 class Generator(unittest.TestCase):
@@ -70,7 +94,7 @@ class Generator(unittest.TestCase):
 
 class Judge(unittest.TestCase):
     def differing(self, example, seeds=(1, 2, 3)):
-        return [difference.row.index for difference in judge(example, BINARY, seeds).differences]
+        return [difference.row.index for difference in judge(example, BINARY, seeds, best_only=True).differences]
 
     def test_the_wrong_answers_of_release_dde44de_are_rejected(self):
         rejected = 0
@@ -80,7 +104,10 @@ class Judge(unittest.TestCase):
             for entry in map(json.loads, path.read_text().splitlines()):
                 if entry.get("verdict") == "silent":
                     old, row = Answer(entry["swarmlab"]["rc"], entry["swarmlab"]["text"], 0), rows[entry["i"]]
-                    self.assertTrue(Comparison(source).differences(row.step.line, row.answer, old), entry)
+                    # That release's answers were stored with both streams together.
+                    real = Answer(row.answer.status, row.answer.text, 0)
+                    comparison = comparison_after(ending_at(source, row.index))
+                    self.assertTrue(comparison.differences(row.step.line, real, old), entry)
                     rejected += 1
         self.assertEqual(rejected, 38)
 
@@ -89,9 +116,9 @@ class Judge(unittest.TestCase):
         self.assertEqual(self.differing(source, range(1, 21)), [])
         changes = [("Ready", "Down"), ("Reachable", "Unreachable"), ("Running Running", "Shutdown Failed"), ("m2 ", "")]
         for old, new in changes:
-            matching = ((at, row) for at, row in enumerate(source.rows) if old in row.answer.text)
+            matching = ((at, row) for at, row in enumerate(source.rows) if old in row.answer.stdout)
             at, row = next((at, row) for at, row in matching if row.step.counted)
-            wrong = replace(row.answer, text=row.answer.text.replace(old, new, 1))
+            wrong = replace(row.answer, stdout=row.answer.stdout.replace(old, new, 1))
             for answer in (wrong, replace(row.answer, status=1), replace(row.answer, duration_ms=20_000)):
                 changed = replace(source, rows=[*source.rows[:at], replace(row, answer=answer)])
                 self.assertIn(row.index, self.differing(changed), answer)
@@ -119,9 +146,7 @@ class Judge(unittest.TestCase):
 
     def test_placement_is_ignored_only_for_tasks_that_can_move(self):
         create = "docker service create --name"
-        comparison = Comparison(
-            swarm((0, "m1", f"{create} web x", ""), (0, "m1", f"{create} agent --mode global x", ""))
-        )
+        comparison = comparison_of(f"{create} web x", f"{create} agent --mode global x", "kill w1")
         for command, real, simulated, agrees in [
             ("docker service ps web", "m1 Running Running", "m2 Running Running", True),
             ("docker service ps agent", "m1 Running Running", "m2 Running Running", False),
@@ -132,8 +157,113 @@ class Judge(unittest.TestCase):
             ("docker service ls", "web 6/5", "web 5/5", False),
             ("docker service ls", "agent 7/5", "agent 6/5", False),
         ]:
-            found = comparison.differences(command, Answer(0, real, 0), Answer(0, simulated, 0))
-            self.assertEqual(not found, agrees, (command, real, simulated))
+            self.assertEqual(agree(comparison, command, real, simulated), agrees, (command, real, simulated))
+
+    def test_falsified_recordings_are_rejected(self):
+        restarts = recording.load(RECORDINGS / "written/104-restart-policies.jsonl")
+        drains = recording.load(RECORDINGS / "written/105-drains.jsonl")
+        failed = 'two.1 Shutdown Failed 19 seconds ago "task: non-zero exit (2)"\n'
+        for fault, source, index, old, new in [
+            ("a task on a drained node", drains, 7, "w2 Running", "w1 Running"),
+            ("a task that breaks its constraint", drains, 25, "w2 Running", "m1 Running"),
+            ("too many restarts", restarts, 5, failed, 8 * failed),
+            ("too many replicas", restarts, 28, "2/1", "9/1"),
+            ("a survivor has restarted", drains, 7, "Running 18 seconds", "Running 1 second"),
+        ]:
+            with self.subTest(fault):
+                original = ending_at(source, index)
+                self.assertNotIn(index, self.differing(original, [1]))
+                stdout = original.rows[-1].answer.stdout.replace(old, new, 1)
+                self.assertIn(index, self.differing(ending_at(source, index, stdout=stdout)))
+
+    def test_each_line_must_be_on_its_stream(self):
+        error = "no such service: web\n"
+        example = swarm((0, "m1", "docker service ps web", ""), (0, "m1", "echo a", "a"))
+        on_stderr = replace(example.rows[0], answer=Answer(1, "", 0, error))
+        on_stdout = replace(example.rows[0], answer=Answer(1, error, 0))
+        self.assertEqual(self.differing(replace(example, rows=[on_stderr, on_stderr, example.rows[1]])), [])
+        self.assertEqual(self.differing(replace(example, rows=[on_stdout])), [0])
+        self.assertEqual(self.differing(ending_at(swarm((0, "m1", "echo a", "")), 0, stderr="a")), [0])
+
+    def test_a_current_task_must_be_on_an_eligible_node(self):
+        create, node, update = "docker service create --name web", "docker node update", "docker service update"
+        ssd = f"{create} --constraint 'node.labels.disk == ssd' x"
+        labelled = f"{node} --label-add disk=ssd m3"
+        for steps, eligible in [
+            ([f"{create} x"], "m1 m2 m3 w1"),
+            ([f"{create} x", f"{node} --availability drain w1"], "m1 m2 m3"),
+            ([f"{create} x", f"{node} --availability drain w1", f"{node} --availability=pause w1"], "m1 m2 m3 w1"),
+            ([f"{create} --constraint node.hostname!=m2 x"], "m1 m3 w1"),
+            ([f"{create} --constraint node.role==worker x", "docker node demote m3"], "m3 w1"),
+            ([f"{create} --constraint node.role==manager x", "docker node promote w1"], "m1 m2 m3 w1"),
+            ([f"{create} --constraint node.platform.os==linux x"], "m1 m2 m3 w1"),
+            ([ssd, labelled], "m3"),
+            ([ssd, labelled, f"{node} --label-rm disk m3"], ""),
+            ([ssd, f"{update} --constraint-rm node.labels.disk==ssd web"], "m1 m2 m3 w1"),
+            ([f"{create} x", f"{update} --constraint-add node.role==worker web"], "w1"),
+            ([ssd, "docker service rollback web"], "m1 m2 m3 w1"),
+            ([ssd, "docker node rm -f w1"], "w1"),
+        ]:
+            comparison = comparison_of(*steps)
+            for host in ["m1", "m2", "m3", "w1"]:
+                masked = comparison.line("docker service ps web", f"{host} Running Running").text
+                self.assertEqual(masked.startswith("<node>"), host in eligible, (steps, host))
+                self.assertTrue(agree(comparison, "docker service ps web", f"{host} Shutdown", "m1 Shutdown"))
+
+    def test_a_drain_that_failed_leaves_the_node_eligible(self):
+        example = swarm((0, "m1", "docker node update --availability drain w1", ""))
+        self.assertTrue(comparison_after(ending_at(example, 0, status=124)).placement.is_eligible("w1", "web"))
+
+    def test_counts_are_exact_until_a_node_is_disturbed(self):
+        create, failed = "docker service create --name web x", "m1 Shutdown Failed\n"
+        for steps, exact in [
+            ([], True),
+            (["docker node update --availability pause w1", "docker service update --force web"], True),
+            (["docker node update --availability drain w1"], False),
+            (["partition m1 m2 m3 / w1", "heal"], False),
+            (["docker kill c"], False),
+        ]:
+            comparison = comparison_of(create, *steps)
+            self.assertEqual(agree(comparison, "docker service ps web", failed, 2 * failed), not exact, steps)
+            self.assertEqual(agree(comparison, "docker service ls", "web 3/2", "web 4/2"), not exact, steps)
+        self.assertFalse(agree(comparison_of(create, "kill w1"), "docker service ls", "web 3/2", "web 5/2"))
+
+    def test_ages_of_running_tasks_may_differ_by_ten_seconds(self):
+        for first, second, near in [
+            ("Less than a second", "10 seconds", True),
+            ("1 second", "12 seconds", False),
+            ("50 seconds", "about a minute", True),
+            ("49 seconds", "About a minute", False),
+            ("about a minute", "2 minutes", True),
+            ("about a minute", "3 minutes", False),
+        ]:
+            self.assertEqual(Age.parse(first).is_near(Age.parse(second)), near, (first, second))
+            self.assertEqual(Age.parse(second).is_near(Age.parse(first)), near, (first, second))
+        create, tasks = "docker service create --name web x", "docker service ps web"
+        old, new = "m1 Running Running 50 seconds ago\n", "m2 Running Running 5 seconds ago\n"
+        self.assertFalse(agree(comparison_of(create), tasks, old + old + new, old + new + new))
+        self.assertTrue(agree(comparison_of(create, "kill w1"), tasks, old + old + new, old + new + new))
+        self.assertFalse(agree(comparison_of(create, "kill w1"), tasks, old + new, old + old))
+        lost_old, lost_new = (line.replace("Running", "Shutdown", 1) for line in (old, new))
+        self.assertTrue(agree(comparison_of(create, "kill w1"), tasks, old + lost_new, new + lost_old))
+
+    def test_the_mean_counts_the_seeds_that_the_best_hides(self):
+        # Depending on the seed, the node is Down 5 s later or not.
+        example = swarm("kill w1", (6, "m1", "docker node inspect w1 --format '{{.Status.State}}'", "down"))
+        seeds = range(1, 9)
+        alone = {seed: len(self.differing(example, [seed])) for seed in seeds}
+        self.assertEqual(set(alone.values()), {0, 1})
+        verdict = judge(example, BINARY, seeds)
+        self.assertEqual((verdict.sample, verdict.differences), (alone, []))
+        quick = judge(example, BINARY, seeds, best_only=True)
+        self.assertEqual((quick.seed, quick.sample), (verdict.seed, {1: alone[1]}))
+
+    def test_the_summary_has_the_mean_beside_the_best(self):
+        example = swarm(*5 * [(0, "m1", "true", "")])
+        verdicts = [Verdict(example, 1, [], {1: 0, 2: 3}), Verdict(example, 1, [], {1: 0, 2: 0})]
+        best, mean = summary(verdicts, [1, 2]).splitlines()
+        self.assertRegex(best, r"2 of 2 .* 0 of 10 .*0\.0 %")
+        self.assertRegex(mean, r"1\.5 of 2 .* 1\.5 of 10 .*15\.0 %")
 
     def test_only_commands_without_an_effect_are_repeated(self):
         self.assertTrue(is_read_only("timeout 8 docker node inspect $(docker node ls -q) | sort"))
