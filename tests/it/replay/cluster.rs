@@ -16,7 +16,7 @@ const MEMORY: i64 = 25_276_502_016;
 
 /// The images of the recordings, preloaded on every host. They held small stand-in programs, not the book's
 /// applications.
-pub fn images() -> Catalogue {
+fn images() -> Catalogue {
     let mut catalogue = built_in_images();
     let mut add = |name: &str, command: &str, change: fn(&mut ImageBehaviour)| {
         let reference = format!("diamol/{name}");
@@ -42,6 +42,17 @@ pub fn images() -> Catalogue {
     catalogue
 }
 
+/// The hosts that a recording was made on.
+pub fn hosts(recording: &RecordedSession) -> Vec<HostSpec> {
+    let host = |&(name, last, role): &(&str, u8, Option<Role>)| HostSpec {
+        address: Some([10, 90, 0, last].into()),
+        nano_cpus: 2_000_000_000,
+        memory_bytes: MEMORY,
+        ..HostSpec::new(name, role)
+    };
+    recording.hosts.iter().map(host).collect()
+}
+
 /// A session with one terminal per host and terminal width.
 #[derive(Clone, Debug)]
 pub struct ReplayCluster {
@@ -52,13 +63,7 @@ pub struct ReplayCluster {
 impl ReplayCluster {
     /// Builds the cluster in its state at the start of the recording.
     pub fn new(recording: &RecordedSession, seed: u64) -> Self {
-        let host = |&(name, last, role): &(&str, u8, Option<Role>)| HostSpec {
-            address: Some([10, 90, 0, last].into()),
-            nano_cpus: 2_000_000_000,
-            memory_bytes: MEMORY,
-            ..HostSpec::new(name, role)
-        };
-        let mut config = WorldConfig::of(seed, recording.hosts.iter().map(host).collect());
+        let mut config = WorldConfig::of(seed, hosts(recording));
         config.catalogue = images();
         // The recorded kernels lacked IPVS, so the routing mesh bound no ports.
         config.settings.ipvs = false;
@@ -160,7 +165,7 @@ impl ReplayCluster {
         let is_tty =
             self.terminals.iter().any(|((_, columns), id)| *id == terminal && columns.is_some_and(|width| width > 1));
         match self.session.type_lines(terminal, line) {
-            Ok(()) => Ok(RunningCommand { terminal, is_tty, deadline: self.now() + limit }),
+            Ok(()) => Ok(RunningCommand { terminal, is_tty, started: self.now(), deadline: self.now() + limit }),
             Err(error) => {
                 Err(CapturedOutput { status: Some(2), stderr: error.render(line), ..CapturedOutput::default() })
             }
@@ -181,6 +186,7 @@ impl ReplayCluster {
         }
         let mut output = CapturedOutput {
             status: Some(self.session.terminal(command.terminal).status),
+            took: self.now() - command.started,
             ..CapturedOutput::default()
         };
         for chunk in self.session.take_output(command.terminal) {
@@ -197,6 +203,8 @@ pub struct RunningCommand {
     terminal: TerminalId,
     /// Whether the command writes to a TTY rather than a pipe.
     is_tty: bool,
+    /// The simulated time at which it started, in milliseconds.
+    started: i64,
     /// The simulated time at which to interrupt it, in milliseconds.
     deadline: i64,
 }

@@ -2,27 +2,24 @@
 //! and addresses masked.
 //!
 //! The match counts and the list of differences are a snapshot. The expected and actual output of each difference is
-//! written to `target/tmp`.
+//! written to `target/tmp`. Many commands must also meet `requirements`, such as a duration.
 
 mod cluster;
-mod containers;
 mod docker_20;
 mod errors;
-mod intro_lab;
 mod known_differences;
-mod networks_and_secrets;
 mod normalise;
 mod output;
 mod player;
 mod polling;
-mod quorum;
 mod recording;
+mod requirements;
 mod reseeding;
 mod tally;
+mod targeted;
 mod transcripts;
 mod verbatim;
 mod version_changes;
-mod worker_failure;
 
 use known_differences::KnownDifferences;
 use player::RecordedSession;
@@ -115,10 +112,13 @@ const RECORDINGS: &[RecordedSession] = &[
     },
 ];
 
+/// The recordings that only a full run replays. Each takes longer than any other, because it polls for minutes.
+const SLOW: [&str; 2] = ["docker-29/02-multinode", "docker-29/04-updates"];
+
 #[test]
 #[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
 fn replayed_output_matches_the_recordings() {
-    let sessions = || crate::support::sample(RECORDINGS, 4);
+    let sessions = || RECORDINGS.iter().filter(|session| crate::support::full_run() || !SLOW.contains(&session.name));
     let tallies: Vec<_> = std::thread::scope(|scope| {
         let threads: Vec<_> = sessions()
             .map(|session| scope.spawn(|| reseeding::replay(session, &recording::read(session.recording))))
@@ -130,7 +130,9 @@ fn replayed_output_matches_the_recordings() {
     let mut known_differences = KnownDifferences::load("differing.txt", &names);
     let mut lists = String::new();
     let (mut compared, mut equal) = (0, 0);
-    for tally in &tallies {
+    let mut unmet = Vec::new();
+    for (session, tally) in sessions().zip(&tallies) {
+        unmet.extend(requirements::unmet(session, tally));
         let _ = writeln!(text, "{}", tally.summary_row());
         lists += &known_differences.list(tally);
         compared += tally.total();
@@ -139,6 +141,7 @@ fn replayed_output_matches_the_recordings() {
     }
     let percent = |part: usize| format!("{}.{} %", part * 100 / compared, part * 1000 / compared % 10);
     let _ = writeln!(text, "{equal} of {compared} compare equal: {}", percent(equal));
+    assert!(unmet.is_empty(), "requirements of tests/recordings/required.txt are not met:\n{}", unmet.join("\n"));
     if crate::support::full_run() {
         crate::support::snapshot_settings().bind(|| insta::assert_snapshot!("recordings-replayed", text + &lists));
     }

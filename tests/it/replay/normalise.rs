@@ -3,8 +3,36 @@
 use crate::support::cluster::cells;
 use regex::Regex;
 use serde_json::Value;
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
+use std::thread::LocalKey;
+
+/// The capacity of a cache. Polling mostly produces text that was already normalised.
+const CACHE_CAPACITY: usize = 20_000;
+
+/// A thread's results of a function, by input.
+pub type Cache<T> = RefCell<BTreeMap<String, T>>;
+
+/// Returns `compute(text)`, from `cache` if possible.
+pub fn cached<T: Clone>(cache: &'static LocalKey<Cache<T>>, text: &str, compute: fn(&str) -> T) -> T {
+    cache.with_borrow_mut(|cache| {
+        if let Some(result) = cache.get(text) {
+            return result.clone();
+        }
+        if cache.len() == CACHE_CAPACITY {
+            cache.clear();
+        }
+        let result = compute(text);
+        cache.insert(text.to_owned(), result.clone());
+        result
+    })
+}
+
+/// Compiles a pattern with ASCII word boundaries. Unicode ones select a much slower engine for text that has a `…`.
+fn compile(pattern: &str) -> Regex {
+    Regex::new(&pattern.replace(r"\b", r"(?-u:\b)")).expect("a pattern")
+}
 
 static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     [
@@ -35,12 +63,12 @@ static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         (r"(?m) +$", ""),
     ]
     .into_iter()
-    .map(|(pattern, word)| (Regex::new(pattern).expect("a pattern"), word))
+    .map(|(pattern, word)| (compile(pattern), word))
     .collect()
 });
 
 /// A generated container name, such as `eager_turing`.
-static GENERATED_NAME: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\b[a-z]{3,}_[a-z]{3,}\b").expect("a pattern"));
+static GENERATED_NAME: LazyLock<Regex> = LazyLock::new(|| compile(r"\b[a-z]{3,}_[a-z]{3,}\b"));
 
 /// Real words that match the pattern of generated names.
 const NOT_GENERATED: [&str; 13] = [
@@ -59,10 +87,8 @@ const NOT_GENERATED: [&str; 13] = [
     "vxlanid_list",
 ];
 
-static ID: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"\b(?:[0-9a-f]{64}|[0-9a-z]{50}|[0-9a-z]{49}|[0-9a-z]{25}|[0-9a-f]{12}|[0-9a-z]{12})\b")
-        .expect("a pattern")
-});
+static ID: LazyLock<Regex> =
+    LazyLock::new(|| compile(r"\b(?:[0-9a-f]{64}|[0-9a-z]{50}|[0-9a-z]{49}|[0-9a-z]{25}|[0-9a-f]{12}|[0-9a-z]{12})\b"));
 
 /// Distinguishes a short ID from a twelve-letter word.
 fn is_id(word: &str) -> bool {
@@ -76,6 +102,13 @@ pub fn ids(text: &str) -> Vec<&str> {
 
 /// Replaces random and time-dependent values with placeholders.
 pub fn mask(text: &str) -> String {
+    thread_local! {
+        static CACHE: Cache<String> = const { RefCell::new(BTreeMap::new()) };
+    }
+    cached(&CACHE, text, mask_uncached)
+}
+
+fn mask_uncached(text: &str) -> String {
     let mut masked = text.replace('\r', "");
     for (pattern, placeholder) in PATTERNS.iter() {
         masked = pattern.replace_all(&masked, *placeholder).into_owned();
@@ -101,11 +134,6 @@ pub struct LooseOutput {
 const AGE_TOLERANCE: i64 = 3;
 
 impl LooseOutput {
-    /// Whether the lines are equal and the ages are close.
-    pub fn matches(&self, other: &Self) -> bool {
-        self.lines == other.lines && self.ages_match(other)
-    }
-
     /// Whether the ages are close.
     pub fn ages_match(&self, other: &Self) -> bool {
         let near = |(a, b): (&(i64, i64), &(i64, i64))| {
@@ -119,10 +147,8 @@ impl LooseOutput {
 
 /// The ages in a text, as ranges of seconds.
 fn ages(text: &str) -> Vec<(i64, i64)> {
-    static AGE: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r"\b([Aa]bout an?|[Ll]ess than a|\d+) (second|minute|hour|day|week|month|year)s?\b")
-            .expect("a pattern")
-    });
+    static AGE: LazyLock<Regex> =
+        LazyLock::new(|| compile(r"\b([Aa]bout an?|[Ll]ess than a|\d+) (second|minute|hour|day|week|month|year)s?\b"));
     let seconds = |unit: &str| match unit {
         "second" => 1,
         "minute" => 60,
@@ -314,15 +340,14 @@ fn progress(lines: &[&str]) -> Vec<String> {
 
 /// Masks the slot number of a progress line.
 fn mask_progress_slot(line: &str) -> String {
-    static SLOT: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"^\d+/(\d+): +").expect("a pattern"));
+    static SLOT: LazyLock<Regex> = LazyLock::new(|| compile(r"^\d+/(\d+): +"));
     SLOT.replace(line, "<slot>/$1: ").into_owned()
 }
 
 /// Reduces a help line to its usage, heading, command or flag, because swarmlab has its own descriptions.
 fn help_item(line: &str) -> Option<String> {
     static NAMES: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r"^(?:Usage:.*|[A-Z][A-Za-z ]+:|  [a-z][a-z-]+ | {2,6}(?:-\w, )?--[a-z-]+(?: [a-z-]+)?)")
-            .expect("a pattern")
+        compile(r"^(?:Usage:.*|[A-Z][A-Za-z ]+:|  [a-z][a-z-]+ | {2,6}(?:-\w, )?--[a-z-]+(?: [a-z-]+)?)")
     });
     NAMES.find(line).map(|found| found.as_str().trim().to_owned())
 }
@@ -346,9 +371,8 @@ fn describes_host(line: &str) -> bool {
 
 /// Masks the slot and node in a line about a task.
 fn mask_placement(line: &str) -> String {
-    static NODE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\b(?:manager|worker)\d\b").expect("a pattern"));
-    static TASK: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r"^(<name>|[a-z][a-z0-9_-]*)\.\d+ ").expect("a pattern"));
+    static NODE: LazyLock<Regex> = LazyLock::new(|| compile(r"\b(?:manager|worker)\d\b"));
+    static TASK: LazyLock<Regex> = LazyLock::new(|| compile(r"^(<name>|[a-z][a-z0-9_-]*)\.\d+ "));
     if TASK.is_match(line) {
         let line = TASK.replace(line, "$1.<slot> ");
         return NODE.replace_all(&line, "<node>").into_owned();
@@ -358,8 +382,7 @@ fn mask_placement(line: &str) -> String {
 
 /// Masks the slot in a task name.
 fn mask_slot(text: &str) -> String {
-    static SLOT: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r"(<name>|\b[a-z][a-z0-9_-]*)\.\d+(\.<id>|$)").expect("a pattern"));
+    static SLOT: LazyLock<Regex> = LazyLock::new(|| compile(r"(<name>|\b[a-z][a-z0-9_-]*)\.\d+(\.<id>|$)"));
     SLOT.replace_all(&mask(text), "$1.<slot>$2").into_owned()
 }
 
@@ -380,6 +403,12 @@ impl IdMap {
                 }
             }
         }
+    }
+
+    /// Whether each ID in the simulated text stands for the same object as its counterpart in the recorded text.
+    pub fn same_objects(&self, recorded: &str, simulated: &str) -> bool {
+        let expected = ids(recorded).into_iter().map(|id| self.simulated.get(id).map(String::as_str));
+        expected.eq(ids(simulated).into_iter().map(Some))
     }
 
     /// Replaces the recorded IDs in a command with simulated ones. Prefixes and deliberate typos are preserved.

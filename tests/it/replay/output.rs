@@ -1,6 +1,6 @@
 //! The output of a recorded or simulated command, and its comparison.
 
-use super::normalise::{LooseOutput, loose_output, mask};
+use super::normalise::{Cache, LooseOutput, cached, loose_output, mask};
 use super::recording::Row;
 use super::tally::Verdict;
 use std::cell::RefCell;
@@ -11,25 +11,12 @@ use std::sync::Arc;
 /// The last lines that an interrupted client prints.
 const INTERRUPT_MESSAGES: [&str; 2] = ["Operation continuing in background.", "Use `docker service ps "];
 
-/// The cache capacity. Polling mostly produces output that was already normalised.
-const CACHE_CAPACITY: usize = 20_000;
-
 /// Reduces a text for loose comparison, with caching.
 fn cached_loose_output(text: &str) -> Arc<LooseOutput> {
     thread_local! {
-        static CACHE: RefCell<BTreeMap<String, Arc<LooseOutput>>> = const { RefCell::new(BTreeMap::new()) };
+        static CACHE: Cache<Arc<LooseOutput>> = const { RefCell::new(BTreeMap::new()) };
     }
-    CACHE.with_borrow_mut(|cache| {
-        if let Some(reduced) = cache.get(text) {
-            return reduced.clone();
-        }
-        if cache.len() == CACHE_CAPACITY {
-            cache.clear();
-        }
-        let reduced = Arc::new(loose_output(text));
-        cache.insert(text.to_owned(), reduced.clone());
-        reduced
-    })
+    cached(&CACHE, text, |text| Arc::new(loose_output(text)))
 }
 
 /// A command's output and exit status.
@@ -43,6 +30,8 @@ pub struct CapturedOutput {
     pub stderr: String,
     /// Whether Ctrl-C ended the command.
     pub interrupted: bool,
+    /// The command's duration in milliseconds.
+    pub took: i64,
 }
 
 impl CapturedOutput {
@@ -53,6 +42,7 @@ impl CapturedOutput {
             stdout: row.stdout.clone(),
             stderr: row.stderr.clone(),
             interrupted: row.interrupted.is_some(),
+            took: row.took,
         }
     }
 

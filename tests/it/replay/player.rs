@@ -6,7 +6,7 @@ use super::normalise::IdMap;
 use super::output::CapturedOutput;
 use super::polling::Poller;
 use super::recording::{Item, Purpose, Row, start_time};
-use super::tally::{Tally, Verdict};
+use super::tally::{Measurement, Tally, Verdict};
 use std::sync::Arc;
 use swarmlab::swarm::object::Role;
 
@@ -328,18 +328,24 @@ impl Player {
             return self.next(row);
         }
         let compare = if row.step.is_some() { CapturedOutput::compare_untimed } else { CapturedOutput::compare };
-        let verdict = compare(&expected, &actual).or_else(|| {
+        let same_objects = self.ids.same_objects(&expected.stdout, &actual.stdout)
+            && self.ids.same_objects(&expected.stderr, &actual.stderr);
+        let matched = compare(&expected, &actual).map(|verdict| (verdict, 0)).or_else(|| {
             let mut later = before?;
+            let due = later.now();
             (0..RETRY_WINDOW / RETRY_INTERVAL).find_map(|_| {
                 later.advance_to(later.now() + RETRY_INTERVAL);
+                let offset = later.now() - due;
                 let again = later.run(&row.host, row.columns, line, timeout(row)).rendered(row.columns);
-                compare(&expected, &again)
-                    .map(|_| self.ids.learn(&expected.stdout, &again.stdout))
-                    .map(|()| Verdict::Late)
+                compare(&expected, &again)?;
+                self.ids.learn(&expected.stdout, &again.stdout);
+                Some((Verdict::Late, offset))
             })
         });
-        match verdict {
-            Some(verdict) => self.tally.record(row, verdict),
+        let offset = matched.map(|(_, offset)| offset);
+        self.tally.measure(row, Measurement { took: actual.took, offset, same_objects });
+        match matched {
+            Some((verdict, _)) => self.tally.record(row, verdict),
             None => self.tally.record_difference(row, expected, actual),
         }
         self.next(row);

@@ -5,7 +5,7 @@ use super::normalise::IdMap;
 use super::output::{CapturedOutput, Key};
 use super::player::out_of_scope;
 use super::recording::Row;
-use super::tally::Tally;
+use super::tally::{Measurement, Tally};
 use std::sync::Arc;
 
 /// Polls repeat after each simulation event, so that brief states are seen. These are the maximum wait for an event and
@@ -16,6 +16,8 @@ const TIME_STEP: i64 = 20;
 const LAST_POLL_WINDOW: i64 = 300;
 /// How late a recorded state may appear before a search counts it as missing, in milliseconds.
 const GRACE: i64 = 1_500;
+/// A poll that takes at least this many milliseconds has blocked.
+const BLOCKED: i64 = 1_000;
 
 /// Consecutive polls whose output differs only in ages.
 #[derive(Clone, Debug)]
@@ -24,11 +26,13 @@ struct Observation {
     output: Arc<CapturedOutput>,
     /// The normalised output for each distinct set of ages.
     keys: Vec<Arc<Key>>,
+    /// The start of the first poll, in milliseconds on the recording's clock.
+    since: i64,
 }
 
 impl Observation {
-    fn new(output: CapturedOutput) -> Self {
-        Self { keys: vec![Arc::new(output.key())], output: Arc::new(output) }
+    fn new(output: CapturedOutput, since: i64) -> Self {
+        Self { keys: vec![Arc::new(output.key())], output: Arc::new(output), since }
     }
 
     fn same_lines(&self, other: &Self) -> bool {
@@ -50,6 +54,10 @@ pub struct Poller {
     rows: Arc<Vec<Vec<Row>>>,
     recorded: Arc<Vec<Vec<Observation>>>,
     simulated: Vec<Vec<Arc<Observation>>>,
+    /// The recorded polls that the recorder gave up on, each with the index of its command.
+    abandoned: Arc<[(usize, Row)]>,
+    /// The shortest and the longest simulated poll of each command, in milliseconds.
+    durations: Vec<(i64, i64)>,
     reached_final_state: Vec<bool>,
     /// The start in milliseconds, on the recording's clock and on the simulation's.
     recorded_start: i64,
@@ -72,8 +80,11 @@ impl Poller {
         simulated_start: i64,
         tally: &mut Tally,
     ) -> Self {
+        let mut abandoned = Vec::new();
         for row in rows.iter().filter(|row| row.status.is_none()) {
             tally.skip(row, out_of_scope(row).unwrap_or_default());
+            let index = polled.iter().position(|(host, line)| *host == row.host && *line == row.line);
+            abandoned.extend(index.map(|index| (index, Row::clone(row))));
         }
         let rows_of = |(host, line): &(String, String)| {
             let is_polled = |row: &&&Row| (&row.host, &row.line) == (host, line) && row.status.is_some();
@@ -82,7 +93,7 @@ impl Poller {
         let rows: Vec<Vec<Row>> = polled.iter().map(rows_of).collect();
         let recorded: Vec<Vec<Observation>> = rows
             .iter()
-            .map(|rows| rows.iter().map(|row| Observation::new(CapturedOutput::from_row(row))).collect())
+            .map(|rows| rows.iter().map(|row| Observation::new(CapturedOutput::from_row(row), row.at)).collect())
             .collect();
         let changes = rows.iter().zip(&recorded).flat_map(|(rows, recorded)| {
             let new = |index: &usize| *index == 0 || !recorded[*index].same_lines(&recorded[index - 1]);
@@ -92,6 +103,8 @@ impl Poller {
         Self {
             polled: polled.into(),
             simulated: vec![Vec::new(); polled.len()],
+            abandoned: abandoned.into(),
+            durations: vec![(i64::MAX, 0); polled.len()],
             reached_final_state: vec![false; polled.len()],
             rows: Arc::new(rows),
             recorded: Arc::new(recorded),
@@ -112,7 +125,11 @@ impl Poller {
     /// Polls each command once and waits for the next event. Returns whether polling is finished.
     pub fn poll(&mut self, cluster: &mut ReplayCluster, ids: &IdMap) -> bool {
         for (index, (host, line)) in self.polled.iter().enumerate() {
-            let observation = Observation::new(cluster.run(host, None, &ids.translate(line), 40_000));
+            let since = self.recorded_start + self.elapsed(cluster);
+            let observation = Observation::new(cluster.run(host, None, &ids.translate(line), 40_000), since);
+            let (shortest, longest) = &mut self.durations[index];
+            *shortest = observation.output.took.min(*shortest);
+            *longest = observation.output.took.max(*longest);
             match self.simulated[index].last_mut().filter(|last| last.same_lines(&observation)) {
                 Some(last) => {
                     // Store the output only if its ages changed.
@@ -165,10 +182,32 @@ impl Poller {
         self.due.1
     }
 
-    /// Records a verdict for each recorded row.
+    /// Measures a recorded poll of the command at `index`. A poll that blocked is given the longest simulated duration,
+    /// and any other the shortest.
+    fn measure(&self, index: usize, row: &Row, recorded: Option<&Observation>) -> Measurement {
+        let (shortest, longest) = self.durations[index];
+        let simulated = &self.simulated[index];
+        // A state lasts until the next one is observed.
+        let ends = simulated.iter().skip(1).map(|next| next.since).chain([i64::MAX]);
+        let offset = simulated
+            .iter()
+            .zip(ends)
+            .filter(|(state, _)| recorded.is_some_and(|recorded| recorded.same_lines(state)))
+            .map(|(state, end)| (row.at.clamp(state.since, end) - row.at).abs())
+            .min();
+        Measurement { took: if row.took >= BLOCKED { longest } else { shortest }, offset, same_objects: false }
+    }
+
+    /// Records a verdict and a measurement for each recorded row.
     pub fn record_verdicts(&self, ids: &mut IdMap, tally: &mut Tally) {
-        for ((rows, recorded), simulated) in self.rows.iter().zip(&*self.recorded).zip(&self.simulated) {
+        for (command, row) in self.abandoned.iter() {
+            tally.measure(row, self.measure(*command, row, None));
+        }
+        for (command, rows) in self.rows.iter().enumerate() {
+            let recorded = &self.recorded[command];
+            let simulated = &self.simulated[command];
             for (index, (row, matched)) in rows.iter().zip(align(recorded, simulated)).enumerate() {
+                tally.measure(row, self.measure(command, row, Some(&recorded[index])));
                 let expected = &recorded[index].output;
                 match matched {
                     Some(simulated) => {

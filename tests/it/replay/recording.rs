@@ -76,6 +76,11 @@ pub fn read(recording: &str) -> Vec<Item> {
     values.filter_map(|value| parse_item(&value)).collect()
 }
 
+/// The commands of a recording.
+pub fn rows(recording: &str) -> Vec<Row> {
+    read(recording).into_iter().filter_map(|item| if let Item::Row(row) = item { Some(row) } else { None }).collect()
+}
+
 /// Reads a transcript. It has the format of a recording, but also lists polls and restarts of a daemon. The status of an
 /// HTTP call is its HTTP status.
 pub fn read_transcript(transcript: &str) -> Vec<Item> {

@@ -19,6 +19,17 @@ pub enum Verdict {
     Different,
 }
 
+/// What the replay observed about a command, apart from its verdict. Times are in milliseconds.
+#[derive(Clone, Copy, Debug)]
+pub struct Measurement {
+    /// The simulated command's duration.
+    pub took: i64,
+    /// How long before or after its recorded time the recorded output appeared, if it did.
+    pub offset: Option<i64>,
+    /// Whether the IDs in the output name the recorded objects. This is not determined for polls.
+    pub same_objects: bool,
+}
+
 /// A command's label in reports: its time or number, host and command line.
 pub fn label(row: &Row) -> String {
     let position = row.step.map_or_else(|| format!("{:.3}", row.at as f64 / 1000.0), |(number, _)| number.to_string());
@@ -31,6 +42,8 @@ pub struct Tally {
     name: &'static str,
     skipped: BTreeMap<&'static str, usize>,
     comparisons: Vec<Arc<Comparison>>,
+    /// Keyed by the command's time in the recording.
+    measurements: BTreeMap<i64, Measurement>,
     /// The number of reseeds.
     pub reseeds: usize,
 }
@@ -48,7 +61,7 @@ struct Comparison {
 impl Tally {
     /// An empty tally.
     pub fn new(name: &'static str) -> Self {
-        Self { name, skipped: BTreeMap::new(), comparisons: Vec::new(), reseeds: 0 }
+        Self { name, skipped: BTreeMap::new(), comparisons: Vec::new(), measurements: BTreeMap::new(), reseeds: 0 }
     }
 
     /// The recording's name.
@@ -70,6 +83,22 @@ impl Tally {
     pub fn record_difference(&mut self, row: &Row, expected: CapturedOutput, actual: CapturedOutput) {
         let outputs = Some([expected, actual]);
         self.comparisons.push(Arc::new(Comparison { label: label(row), verdict: Verdict::Different, outputs }));
+    }
+
+    /// Records a command's measurement.
+    pub fn measure(&mut self, row: &Row, measurement: Measurement) {
+        self.measurements.insert(row.at, measurement);
+    }
+
+    /// A command's measurement, unless it was not run.
+    pub fn measurement(&self, row: &Row) -> Option<Measurement> {
+        self.measurements.get(&row.at).copied()
+    }
+
+    /// A command's verdict, unless it was skipped.
+    pub fn verdict(&self, row: &Row) -> Option<Verdict> {
+        let wanted = label(row);
+        self.verdicts().find(|(label, _)| *label == wanted).map(|(_, verdict)| verdict)
     }
 
     /// The number of commands with this verdict.
