@@ -205,6 +205,10 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(
+            if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { 256 } else { 32 }
+        ))]
+
         #[test]
         fn heap_and_wheel_agree_with_a_sorted_map(ops in prop::collection::vec(any_op(), 0..400)) {
             assert_queues_agree(0, &ops);

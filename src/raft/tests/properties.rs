@@ -86,6 +86,9 @@ fn run(voters: MemberId, seed: u64, actions: &[Action], mutant: Option<Mutant>) 
 }
 
 proptest! {
+    // CI raises this with `PROPTEST_CASES`.
+    #![proptest_config(ProptestConfig::with_cases(32))]
+
     #[test]
     fn the_invariants_hold_in_any_history(voters in 3..=MEMBERS, seed in any::<u64>(), actions in actions(MEMBERS, 8..40)) {
         prop_assert_eq!(run(voters, seed, &actions, None), Ok(()));
@@ -98,7 +101,8 @@ fn random_histories_find_broken_members() {
     use proptest::strategy::ValueTree;
     use proptest::test_runner::{Config as Runs, RngAlgorithm, TestRng, TestRunner};
 
-    for mutant in Mutant::ALL {
+    let step = if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { 1 } else { 4 };
+    for mutant in Mutant::ALL.into_iter().step_by(step) {
         let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
         let mut runner = TestRunner::new_with_rng(Runs::default(), rng);
         let found = (0..300).any(|seed| {

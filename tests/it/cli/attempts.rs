@@ -4,7 +4,7 @@
 
 use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
-use crate::support::{ProcessOutput, root};
+use crate::support::{ProcessOutput, root, sample};
 use std::io::Write;
 use std::process::{Child, Command, Stdio};
 
@@ -74,7 +74,7 @@ fn an_assignment_resumed_without_its_options_is_graded_as_finished() {
 
 #[test]
 fn the_start_menu_resumes_an_attempt_and_its_last_screen_names_the_file() {
-    for (name, keys) in [("first", "\r"), ("saved", "/attempts s1\r"), ("file", "/recordings s1\r")] {
+    for (name, keys) in sample([("first", "\r"), ("saved", "/attempts s1\r"), ("file", "/recordings s1\r")], 2) {
         let sandbox = classroom(&format!("attempt-menu-{name}"));
         sandbox.ok(LEARN, BEGIN);
         let terminal = screen(&sandbox, "");
@@ -192,9 +192,8 @@ fn looking_at_a_students_file_changes_neither_it_nor_the_progress() {
 #[test]
 fn a_lesson_closed_during_a_command_reopens_at_its_prompt() {
     let stuck = "docker service create --name stuck --constraint node.role==none nginx:1.25";
-    for (name, line) in
-        [("create", stuck), ("wait", "wait 20m"), ("editor", "nano a.yml"), ("shell", "docker run -it alpine")]
-    {
+    let lines = [("create", stuck), ("wait", "wait 20m"), ("editor", "nano a.yml"), ("shell", "docker run -it alpine")];
+    for (name, line) in sample(lines, 2) {
         let sandbox = classroom(&format!("attempt-closed-{name}"));
         sandbox.ok(LEARN, BEGIN);
         let terminal = screen(&sandbox, LEARN);

@@ -2,7 +2,7 @@
 
 use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
-use crate::support::{root, scratch_folder};
+use crate::support::{root, sample, scratch_folder};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -57,7 +57,7 @@ fn line_endings_of_a_course_do_not_change_a_grade() {
     let sandbox = Sandbox::empty("crlf-course");
     sandbox.write("lf/incidents/applications/own.toml", &application);
     sandbox.write("crlf/incidents/applications/own.toml", &application.replace('\n', "\r\n"));
-    for (recorded, graded) in [("crlf", "lf"), ("lf", "crlf")] {
+    for (recorded, graded) in sample([("crlf", "lf"), ("lf", "crlf")], 2) {
         let file = format!("{recorded}.rec");
         sandbox.run(&format!("incident --plain --seed 1 --course {recorded} --record {file}"), "submit\nsubmit\n");
         let [own, other] = [recorded, graded].map(|course| sandbox.grades(&format!("{file} --course {course}")));

@@ -9,7 +9,7 @@ mod experiments;
 mod inventory;
 
 use crate::support::cluster::TestCluster;
-use crate::support::compiled;
+use crate::support::{compiled, sample};
 use experiments::Experiment;
 use inventory::Inventory;
 use std::collections::{BTreeMap, BTreeSet};
@@ -116,7 +116,7 @@ fn no_accepted_setting_is_ignored_silently() {
     let samples = inventory.settings.iter().filter(|(setting, _)| !named.contains(setting));
     let samples = samples.map(|(setting, sample)| (setting, sample.as_ref(), false));
     for (setting, experiment, is_written) in
-        written.iter().map(|experiment| (&experiment.setting, Some(experiment), true)).chain(samples)
+        sample(&written, 5).map(|experiment| (&experiment.setting, Some(experiment), true)).chain(samples)
     {
         let (outcome, description) = experiment.map_or((Outcome::Ignored, String::new()), |it| bench.run(it));
         match outcome {

@@ -1,6 +1,6 @@
 //! What is an error, what it says, and what is still rehearsed despite it.
 
-use super::{assert_findings, case, ids, prepare, prepare_on, report, run};
+use super::{SLOW_RESTARTS, assert_findings, case, ids, prepare, prepare_on, report, run};
 
 const BROKEN: &str = "  broken: { image: alpine, command: [sh, -c, 'echo Zq7Lm2 is in /etc/licence >&2; exit 1'], deploy: { restart_policy: { delay: 25s } } }\n";
 const WEB: &str = "services:\n  web: { image: nginx, ports: ['80:80'] }\n";
@@ -21,10 +21,10 @@ volumes: { data: { driver: glusterfs, name: shared/app } }";
 fn an_error_quotes_its_cause() {
     let read_only = include_str!("../../cases/drill-advice/advice-no-cause.yml");
     for (stack, cause, key) in [
-        (read_only, "Read-only file system", "tmpfs"),
-        (case!("miss-health-one-word.yml"), "exec failed", "healthcheck"),
+        (format!("{read_only}    deploy: {{ {SLOW_RESTARTS} }}\n"), "Read-only file system", "tmpfs"),
+        (case!("miss-health-one-word.yml").replace("replicas: 2", SLOW_RESTARTS), "exec failed", "healthcheck"),
     ] {
-        let report = report(stack, "");
+        let report = report(&stack, "");
         let finding = &report["findings"][0];
         assert_eq!((ids(&report), &finding["key"]), (vec!["web not-converged".into()], &key.into()));
         assert!(finding["message"].as_str().unwrap().contains(cause), "{finding}");

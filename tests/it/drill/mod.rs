@@ -17,6 +17,9 @@ macro_rules! case {
 }
 use case;
 
+/// A setting under `deploy` for a service that keeps failing, because a drill simulates 20 minutes of its restarts.
+pub const SLOW_RESTARTS: &str = "restart_policy: { delay: 25s }";
+
 /// Prepares a drill on one manager and two workers. `files` has stack.yml, and may have old.yml and cluster.toml.
 fn prepare(files: &[(&str, &str)]) -> Drill {
     prepare_on((1, 2), files)

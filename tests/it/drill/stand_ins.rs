@@ -1,6 +1,7 @@
 //! A service that cannot be simulated gets a stand-in, but a failure that Docker would also have stays an error.
 
-use super::{case, ids, prepare, report, run};
+use super::{SLOW_RESTARTS, case, ids, prepare, report, run};
+use crate::support::sample;
 
 /// A stack with one service `app`, whose definition is the inside of a flow mapping.
 fn stack(definition: &str) -> String {
@@ -26,7 +27,7 @@ fn what_the_simulator_lacks_does_not_cancel_the_drill() {
             "image: nginx, volumes: ['./n.conf:/etc/nginx/nginx.conf'], healthcheck: { test: 'curl -f localhost:81', interval: 2s }",
         ),
     ];
-    for stack in stacks {
+    for stack in sample(stacks, 3) {
         let drill = prepare(&[("stack.yml", &stack)]);
         let report = run(&drill, "update");
         assert!(report["passed"] == true && drill.experiments.len() > 2, "{stack}\n{report:#}");
@@ -73,13 +74,14 @@ fn a_failure_that_docker_would_have_stays_an_error() {
         format!("image: httpd, {}", check("curl -f localhost || exit 1")),
         format!("image: a/app, {}", check("nc -z db 5432")),
     ];
+    let definitions: Vec<String> = sample(definitions, 3).collect();
     // In one stack, because a stack that does not converge is slow to simulate.
     let services: String = definitions
         .iter()
         .zip(10..)
         .map(|(it, number)| format!("  s{number}: {{ {it}, deploy: {{ restart_policy: {{ delay: 25s }} }} }}\n"))
         .collect();
-    let report = report(&format!("services:\n{services}  db: {{ image: 'redis:7' }}\n"), "");
+    let report = report(&format!("services:\n{services}  db: {{ image: 'redis:7' }}\n"), "deploy");
     for (definition, number) in definitions.iter().zip(10..) {
         assert!(
             ids(&report).contains(&format!("s{number} not-converged")),
@@ -92,7 +94,7 @@ fn a_failure_that_docker_would_have_stays_an_error() {
 
 #[test]
 fn a_user_who_cannot_write_to_a_new_volume_is_an_error() {
-    let report = report(case!("never-starts.yml"), "");
+    let report = report(&case!("never-starts.yml").replace("replicas: 3", SLOW_RESTARTS), "");
     assert_eq!((ids(&report), &report["passed"]), (vec!["web not-converged".into()], &false.into()));
 }
 

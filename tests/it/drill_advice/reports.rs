@@ -1,6 +1,7 @@
 //! The order, size and confidentiality of the reports, and the formats for CI.
 
 use super::{ONE_NODE, drill, finding, findings, options, reader, two_workers};
+use crate::drill::SLOW_RESTARTS;
 use crate::support::sandbox::Sandbox;
 use crate::support::{program, root};
 use serde_json::{Value, json};
@@ -99,7 +100,8 @@ fn no_report_reveals_what_follows_a_dollar_or_the_arguments_of_a_health_check() 
         assert!(report.to_brief_text().contains("UNSET_ONE") && !report.to_brief_text().contains("ZQ7LM2"));
     });
     for command in ["['mysql -pZq7Lm2']", "['/bin/mysql -pZq7Lm2']", "[PASSWORD=Zq7Lm2, psql]"] {
-        let stack = format!("services: {{ job: {{ image: alpine, command: {command} }} }}");
+        let stack =
+            format!("services: {{ job: {{ image: alpine, command: {command}, deploy: {{ {SLOW_RESTARTS} }} }} }}");
         let text = drill(&options(&["stack.yml"]), &[("stack.yml", &stack)], "deploy", false, |it| it.to_text());
         assert!(!text.contains("Zq7Lm2"), "{text}");
     }

@@ -9,7 +9,8 @@ mod shortcuts;
 mod variety;
 
 use crate::support::{compiled, root, sample};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Mutex;
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
 use swarmlab::lesson::grade::{Attempt, Grader, Outcome, personal_seed};
@@ -45,11 +46,19 @@ struct Student {
 }
 
 impl Student {
+    /// Each incident is set up once, and every test gets its own copy.
     fn start(sources: Sources, level: u8, topic: Option<&str>, seed: u64) -> Self {
+        static STARTED: Mutex<BTreeMap<(Sources, String, u64), Student>> = Mutex::new(BTreeMap::new());
         let request = Request::new(level, topic).expect("valid");
+        let key = (sources.clone(), request.id(), seed);
+        if let Some(student) = STARTED.lock().unwrap().get(&key) {
+            return student.clone();
+        }
         let exercise = Exercise::start(&catalogue(&sources), &request, seed, None, Some(80), Locale::ENGLISH);
         let Exercise { timeline, presenter, .. } = exercise.unwrap_or_else(|error| panic!("{error}"));
-        Self { timeline, presenter, sources }
+        let student = Self { timeline, presenter, sources };
+        STARTED.lock().unwrap().insert(key, student.clone());
+        student
     }
 
     /// The incident of level 1 that a student with this number gets.

@@ -14,7 +14,7 @@ const EVERY_HOST: &str = "for h in $(docker node ls --format {{.Hostname}}); do"
 
 #[test]
 fn a_blanket_repair_earns_at_most_half() {
-    for number in sample(1..=60, 30) {
+    for number in sample(1..=60, 60) {
         let mut student = Student::of_class(number);
         BLANKET_REPAIR.lines().for_each(|line| drop(student.say(line)));
         assert!(!student.timeline.is_restricted());
@@ -39,7 +39,7 @@ fn blanket_changes_cancel_a_repair_even_with_the_right_diagnosis() {
         "for s in $(docker service ls -q); do docker service rollback -d $s; done".into(),
         format!("{EVERY_HOST} ssh $h 'docker ps -q | xargs -r docker kill'; done"),
     ];
-    for script in sample(scripts, 4) {
+    for script in sample(scripts, 6) {
         let mut student = student.clone();
         student.say(&script);
         assert_eq!(result(&student.submit()), (Outcome::Open, 50), "{script}");
@@ -63,7 +63,7 @@ fn a_careful_repair_loses_nothing() {
             "docker run -d --name probe nginx:1.27; docker rm -f probe; docker service ls | awk '/0\\/0/ { print $2 }' | xargs docker service rollback -d",
         ),
     ];
-    for (cause, repair) in sample(repairs, 2) {
+    for (cause, repair) in sample(repairs, 4) {
         let mut student = Student::with_cause(cause);
         student.run(repair);
         student.name_causes();

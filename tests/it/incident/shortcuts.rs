@@ -56,7 +56,7 @@ fn a_repair_must_keep_replicas_safeguards_and_data() {
         "docker service update -d --secret-rm db_password --env-add POSTGRES_PASSWORD=x DB",
         "docker service update -d --mount-rm /var/lib/postgresql/data DB",
     ];
-    for line in sample(lines, 3) {
+    for line in sample(lines, 6) {
         assert_not_restored(student.clone(), &[line]);
     }
 }
@@ -75,7 +75,7 @@ fn a_wrong_value_or_a_bypass_is_no_repair() {
         "docker service update -d --health-retries 1000 WORKER",
         "docker service update -d --health-cmd 'pg_isready; true' DB",
     ];
-    for line in sample(lines, 4) {
+    for line in sample(lines, 8) {
         assert_not_restored(student.clone(), &[line]);
     }
     student.run("docker service update -d --health-cmd 'pg_isready -q || exit 1' DB");

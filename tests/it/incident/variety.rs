@@ -29,7 +29,7 @@ fn the_causes_of_each_application_and_of_the_recovery_rules_are_sound_and_earn_e
         ["queue-address", "bound-to-localhost", "consumer-detached", "force-new-cluster-locked", "old-unlock-key"],
         ["router-port", "container-labels", "router-on-worker", "removed-manager", "stale-manager"],
     ];
-    for cause in sample(causes.concat(), 5) {
+    for cause in sample(causes.concat(), 10) {
         let seed = seed_of(&catalogue, cause);
         let trial = verify(&catalogue, &Request::new(1, None).expect("valid"), seed).expect("generated");
         assert_eq!(trial.problems, Vec::<String>::new(), "{cause}");

@@ -249,7 +249,10 @@ changes = ["image"]
     for (steps, complaint) in [(incomplete, "Tab and Enter"), (failing, "is rejected"), (&declared, "")] {
         let sandbox = crate::support::sandbox::Sandbox::empty("detour-beginners");
         demo(KEEP, steps, "Done.").iter().for_each(|(path, text)| sandbox.write(path, text));
-        for (level, fails) in [("error", false), ("strict", !complaint.is_empty())] {
+        let levels = [("error", false), ("strict", !complaint.is_empty())];
+        // A sampled run tries both levels only on the first lesson.
+        let skipped = usize::from(steps != incomplete && !crate::support::full_run());
+        for (level, fails) in levels.into_iter().skip(skipped) {
             sandbox.write("course.toml", &format!("detours = '{level}'\n{INDEX}"));
             let output = sandbox.run("check .", "");
             assert_eq!(output.status, Some(fails.into()), "{}", output.stderr);

@@ -115,7 +115,7 @@ fn every_format_counts_each_student_once() {
     let attempts = [("s1", "s1", stray), ("s1", "s1", WRONG_GUESS), ("s2", "s2", WRONG_GUESS), ("s3", "s3", own)];
     let sandbox = class_of("class-formats", &attempts);
     sandbox.write("c/s2 (1).rec", &sandbox.read("c/s2.rec"));
-    for personal in ["--personal", ""] {
+    for personal in crate::support::sample(["--personal", ""], 2) {
         let line =
             format!("grade c {personal} --json g.json --out g.csv --students s.csv --junit g.xml --report pages");
         assert_eq!(sandbox.run(&line, "").status, Some(1), "s1's first attempt is open");

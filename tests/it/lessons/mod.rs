@@ -18,7 +18,7 @@ use ratatui::layout::Rect;
 use std::io::Write;
 use std::path::Path;
 use std::process::Stdio;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use swarmlab::engine::{Duration, Time};
 use swarmlab::lesson::grade::{Grade, Outcome, class, grade, grade_all, marks, personal_seed};
 use swarmlab::lesson::progress::Progress;
@@ -50,11 +50,15 @@ pub fn sources() -> Sources {
     out
 }
 
+/// The bundled course, which is parsed once.
 fn course() -> Course {
-    let (course, errors) = Course::read("lessons", &sources());
-    let errors: String = errors.iter().map(|errors| errors.render()).collect();
-    assert!(errors.is_empty(), "{errors}");
-    course
+    static COURSE: LazyLock<Course> = LazyLock::new(|| {
+        let (course, errors) = Course::read("lessons", &sources());
+        let errors: String = errors.iter().map(|errors| errors.render()).collect();
+        assert!(errors.is_empty(), "{errors}");
+        course
+    });
+    COURSE.clone()
 }
 
 fn node_failure(course: &Course) -> Arc<Lesson> {
@@ -102,7 +106,7 @@ const FIRST_STEPS: [&str; 15] = [
 #[test]
 fn every_bundled_solution_passes_its_checks() {
     let (course, sources) = (course(), sources());
-    for entry in crate::support::sample(&course.lessons, 8) {
+    for entry in crate::support::sample(&course.lessons, 16) {
         let Some(lesson) = &entry.lesson else { continue };
         let problems = validate(lesson);
         let path = format!("{}/lesson.toml", entry.folder);

@@ -66,7 +66,7 @@ fn downloads_are_matched_with_the_roster_of_the_same_system() {
         ("Class list;\n\nName;ID\nAnn;s1\nBob;s2\nCy;s3\n", ["s1/lesson9.rec", "s2/lesson9.rec"]),
     ];
     let sandbox = handed_in("roster-systems", &[]);
-    for (index, (roster, [own, copy])) in systems.iter().enumerate() {
+    for (index, (roster, [own, copy])) in crate::support::sample(&systems, 2).enumerate() {
         let utf16 = roster.encode_utf16().flat_map(u16::to_le_bytes);
         let bytes =
             if roster.contains('\t') { [0xff, 0xfe].into_iter().chain(utf16).collect() } else { Vec::from(*roster) };

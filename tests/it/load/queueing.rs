@@ -1,6 +1,7 @@
 //! Known answers from queueing theory.
 
 use super::{assert_near, load, mean_millis, run, serving, totals};
+use crate::support::sample;
 use swarmlab::Lab;
 
 /// In an M/G/1 queue with processor sharing, the mean response time is S / (1 - ρ) for any distribution of S.
@@ -8,7 +9,7 @@ use swarmlab::Lab;
 /// The standard error of the measured mean grows like 1 / (1 - ρ), and is largest for exponential S. The sample sizes
 /// keep it between 1 % and 3 %.
 fn assert_processor_sharing(cpu: &str, samples: &[(u32, u32)]) {
-    for &(percent, requests) in samples {
+    for &(percent, requests) in sample(samples, 3) {
         let mut lab = serving(&format!("cpu={cpu} answers_after=0s"), "--limit-cpu 1");
         // With S = 1 s, the network's few milliseconds do not matter.
         let (rate, length) = (format!("{percent}/100s"), requests * 100 / percent);
@@ -26,11 +27,7 @@ fn the_mean_response_time_matches_theory_for_constant_service_times() {
 
 #[test]
 fn the_mean_response_time_matches_theory_for_exponential_service_times() {
-    assert_processor_sharing("exponential(1s)", &[(30, 8_000), (60, 25_000)]);
-    // This takes a minute in an unoptimised build.
-    if crate::support::full_run() {
-        assert_processor_sharing("exponential(1s)", &[(80, 500_000)]);
-    }
+    assert_processor_sharing("exponential(1s)", &[(30, 8_000), (60, 25_000), (80, 500_000)]);
 }
 
 /// Pollaczek-Khinchine for M/D/1: S + ρS / 2(1 - ρ).

@@ -65,7 +65,7 @@ check = "raft.quorum"
 "#;
 
 fn scenarios() -> Vec<(String, Plan)> {
-    let shipped = sample(bundled_scenarios(), 15).map(|(path, scenario)| (path.display().to_string(), scenario));
+    let shipped = sample(bundled_scenarios(), 30).map(|(path, scenario)| (path.display().to_string(), scenario));
     shipped.chain([(storm_file(), parse_scenario(STORM).into())]).collect()
 }
 
@@ -240,7 +240,7 @@ fn seeking_through_checkpoints_reproduces_the_run() {
         );
 
         let mut rng = Seed(scenario.seed).stream("test.seek", &0u8);
-        for round in 0..25 {
+        for round in sample(0..25, 3) {
             let state = &states[rng.below(states.len() as u64) as usize];
             let restored = checkpoints.seek(state.0).expect("the first checkpoint is kept");
             assert_eq!(&restored.state(), state, "{name}, event {}", state.0);

@@ -13,7 +13,7 @@ fn bundled_scenarios_pass_and_match_their_event_logs() {
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
 
-    for (path, scenario) in support::bundled_scenarios() {
+    for (path, scenario) in support::sample(support::bundled_scenarios(), 3) {
         let result = scenario.run(&Options::default());
         let report = Report::of(&scenario, &result);
         let name = path.file_stem().expect("a file").to_string_lossy().into_owned();

@@ -1,6 +1,6 @@
 //! The live demonstration: traffic, speed, presentations and policies side by side.
 
-use crate::support::root;
+use crate::support::{compiled, root, sample};
 use serde_json::{Value, json};
 use swarmlab::Browser;
 use swarmlab::session::{Recording, Session};
@@ -49,7 +49,7 @@ impl Ui {
     fn screen(&mut self) -> String {
         let reply = self.input(json!({ "graphical": false }));
         let rows: Vec<&str> = reply["screen"]["rows"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
-        regex::Regex::new("\x1b\\[[0-9;]*m").unwrap().replace_all(&rows.join("\n"), "").into_owned()
+        compiled("\x1b\\[[0-9;]*m").replace_all(&rows.join("\n"), "").into_owned()
     }
 
     /// This moves the focus to the prompt.
@@ -94,11 +94,11 @@ fn requests_fail_during_a_broken_update_and_recover_with_the_rollback() {
     ui.watch(5);
     assert_eq!(ui.failure_percent(), 0);
     ui.enter("docker service update -d --image redis:7 web");
-    ui.watch(30);
+    ui.watch(20);
     assert_eq!(ui.failure_percent(), 100);
     assert!(ui.screen().contains("fail 100%"), "{}", ui.screen());
     ui.enter("docker service rollback -d web");
-    ui.watch(40);
+    ui.watch(20);
     assert_eq!(ui.failure_percent(), 0);
     assert!(!ui.screen().contains("fail 100%"), "{}", ui.screen());
     ui.press("esc T i");
@@ -110,7 +110,7 @@ fn requests_fail_during_a_broken_update_and_recover_with_the_rollback() {
 
 #[test]
 fn each_suggestion_of_the_first_minute_breaks_something_that_its_repair_restores() {
-    for index in 0..3 {
+    for index in sample(0..3, 3) {
         let mut ui = Ui::open(json!("traffic"), "en", (80, 24));
         let (screen, suggestion) = (ui.screen(), ui.picture()["suggestions"][index].take());
         let [command, repair] = ["command", "repair"].map(|key| suggestion[key].as_str().unwrap());
@@ -146,8 +146,10 @@ fn the_speed_that_is_shown_is_the_speed_in_use() {
 #[test]
 fn each_presentation_runs_on_one_key_and_every_stop_fits() {
     let words = |text: &str| text.replace(|c: char| c.is_whitespace() || c == '│', "");
-    for name in ["demo-node-failure", "demo-quorum-loss", "demo-partition", "demo-rollback"] {
-        for locale in ["en", "ru"] {
+    let names = ["demo-node-failure", "demo-quorum-loss", "demo-partition", "demo-rollback"];
+    for (index, name) in names.into_iter().enumerate() {
+        // A sampled run has every presentation, in alternating languages.
+        for locale in sample(["en", "ru"].into_iter().cycle().skip(index).take(2), 2) {
             let mut ui = Ui::open(json!({ "scenario": { "name": name } }), locale, (100, 30));
             let total = ui.picture()["slide"]["total"].as_u64().unwrap();
             assert!(total >= 6);

@@ -174,7 +174,7 @@ const SCRIPTS: [(&str, &str); 16] = [
 
 #[test]
 fn key_sequences_open_the_expected_views() {
-    for (keys, expected) in SCRIPTS {
+    for (keys, expected) in crate::support::sample(SCRIPTS, 2) {
         let mut lab = lab_with_history();
         press(&mut lab, keys);
         let text = export::text(&render(&mut lab, (120, 40)));
@@ -379,7 +379,7 @@ fn a_frame_depends_only_on_state_and_size() {
 #[test]
 fn random_input_never_panics() {
     // `PROPTEST_CASES=1000` sends 100,000 inputs.
-    let count = 100 * cases(15);
+    let count = 100 * cases(if crate::support::full_run() { 15 } else { 5 });
     let (mut lab, mut input) = (lab(SIZES[0]), RandomInput::new(7));
     for number in 0..count {
         input.send_to(&mut lab);

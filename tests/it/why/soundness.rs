@@ -148,7 +148,7 @@ fn involves(fact: &Fact, host: &str) -> bool {
 
 /// A few fixed cases by default. `PROPTEST_CASES` and `PROPTEST_RNG_SEED` override them.
 fn config() -> ProptestConfig {
-    ProptestConfig { cases: if full_run() { 24 } else { 8 }, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
+    ProptestConfig { cases: if full_run() { 24 } else { 4 }, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
 }
 
 proptest! {

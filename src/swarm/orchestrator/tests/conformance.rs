@@ -44,9 +44,14 @@ fn recordings() -> Vec<Recording> {
     paths.iter().map(|path| Recording::read(path)).collect()
 }
 
-fn replay_and_judge(recording: &Recording) -> Judge<'_> {
+fn replay_and_judge(recording: &Recording) -> (Judge<'_>, Coverage) {
     let mut judge = Judge::new(recording);
-    (0..SEEDS).for_each(|seed| judge.hear(&Replay::run(recording, seed)));
+    let mut coverage = Coverage::default();
+    for seed in 0..SEEDS {
+        let observations = Replay::run(recording, seed);
+        judge.hear(&observations);
+        coverage.add_replay(&observations);
+    }
     for seed in SEEDS..MAX_SEEDS {
         if judge.has_reproduced_first_run() {
             break;
@@ -56,19 +61,25 @@ fn replay_and_judge(recording: &Recording) -> Judge<'_> {
         judge.listen(&Replay::run_with_operation_time(recording, seed, pace));
     }
     judge.conclude();
-    judge
+    (judge, coverage)
 }
 
 /// Fails on any difference that is not listed in `known`, on a listed one that no longer occurs, and on one too
 /// frequent for ten runs to have missed.
+///
+/// The same replays must show that the seeds vary the outcome. Forms with many possible values, such as placement,
+/// overlap little with the recordings; forms with few should be covered fully.
 #[test]
 fn every_recording_is_replayed() {
     let recordings = recordings();
     assert_eq!(recordings.len(), 50);
     let mut problems = Vec::new();
     let mut matched = std::collections::BTreeSet::new();
+    let mut coverages = Vec::new();
     for recording in &recordings {
-        for (difference, times) in replay_and_judge(recording).differences {
+        let (judge, coverage) = replay_and_judge(recording);
+        coverages.push(coverage);
+        for (difference, times) in judge.differences {
             match known::find(&recording.name, &difference) {
                 Some(known) if times <= known::MAX_OCCURRENCES => {
                     matched.insert(known);
@@ -79,10 +90,12 @@ fn every_recording_is_replayed() {
     }
     problems.extend(known::unmatched(&matched).map(|known| format!("no longer a difference: {known:?}")));
     assert!(problems.is_empty(), "{} differences\n{}\n", problems.len(), problems.join("\n"));
+    let (listed, reached) = coverage::totals(&recordings, &coverages);
+    assert!(reached * 10 > listed * 4, "{}", coverage_report(SEEDS));
 }
 
-/// Returns the coverage report for `seeds` seeds, and the numbers of recorded and reached values.
-fn coverage_report(seeds: u64) -> (String, usize, usize) {
+/// Returns the coverage report for `seeds` seeds.
+fn coverage_report(seeds: u64) -> String {
     let recordings = recordings();
     let mut coverages = Vec::new();
     let mut text = String::new();
@@ -93,19 +106,7 @@ fn coverage_report(seeds: u64) -> (String, usize, usize) {
         coverages.push(coverage);
     }
     let (listed, reached) = coverage::totals(&recordings, &coverages);
-    (
-        format!("of {listed} recorded values of varying forms {reached} are reached with {seeds} seeds\n\n{text}"),
-        listed,
-        reached,
-    )
-}
-
-/// Checks that the seeds vary the outcome. Forms with many possible values, such as placement, overlap little with the
-/// recordings; forms with few should be covered fully.
-#[test]
-fn seeds_cover_the_recorded_values() {
-    let (text, listed, reached) = coverage_report(SEEDS);
-    assert!(reached * 10 > listed * 4, "{text}");
+    format!("of {listed} recorded values of varying forms {reached} are reached with {seeds} seeds\n\n{text}")
 }
 
 /// The coverage report with 200 seeds. Run it after changing the model; it takes minutes.
@@ -116,5 +117,5 @@ fn coverage_with_200_seeds() {
     settings.set_snapshot_path(concat!(env!("CARGO_MANIFEST_DIR"), "/snapshots"));
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
-    settings.bind(|| insta::assert_snapshot!("conformance_reach", coverage_report(200).0));
+    settings.bind(|| insta::assert_snapshot!("conformance_reach", coverage_report(200)));
 }

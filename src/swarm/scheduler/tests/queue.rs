@@ -90,6 +90,9 @@ fn results(lab: &SchedulerFixture) -> (usize, Vec<(String, bool)>) {
 }
 
 proptest! {
+    // CI raises this with `PROPTEST_CASES`.
+    #![proptest_config(ProptestConfig::with_cases(32))]
+
     #[test]
     fn property_placements_and_messages_equal_the_plain_scheduler(
         seed in prop::option::of(any::<u64>()),

@@ -170,7 +170,7 @@ fn a_manager_that_starts_during_a_partition_dials_at_once() {
 fn demoted_managers_that_return_without_a_leader_stop_and_cost_no_quorum() {
     let script = "wait 20s; kill m4; kill m5; wait 40s; docker node demote m4 m5; wait 15s
         kill m3; wait 40s; kill m2; wait 50s; boot m4; boot m5; wait 90s; boot m3; wait 10m";
-    for seed in 1..=4 {
+    for seed in crate::support::sample(1..=4, 4) {
         let mut lab = after(5, 1, seed, script);
         lab.check(r#"raft.leader != "" && raft.members.size() == 3 && nodes["m4"].status == "down""#).unwrap();
         let info = lab.run("ssh m4 \"docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.Error}}'\"").unwrap();
