@@ -1,5 +1,6 @@
 //! Files and flags of released versions keep working, also after the model or a lesson changes.
 
+mod earlier_rules;
 mod release_993ca13;
 mod release_dde44de;
 mod release_f45fd38;

@@ -1,0 +1,48 @@
+//! Finished attempts about recovery, updates and networks keep their grades, with the rules of their own model. See
+//! tests/attempts/README.md.
+
+use crate::support::sandbox::Sandbox;
+use crate::support::{root, sample};
+use swarmlab::session::MODEL;
+
+fn attempts(release: &str, name: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("attempts-{release}-{name}"));
+    sandbox.copy_in(&root().join("tests/attempts").join(release), ".");
+    sandbox
+}
+
+/// The state, points and maximum points of an attempt.
+fn grade(sandbox: &Sandbox, name: &str) -> String {
+    let grade = sandbox.grades(&format!("{name}.rec")).remove(0);
+    format!("{},{},{}", grade["state"].as_str().unwrap(), grade["points"], grade["of"])
+}
+
+fn assert_grades_are_kept(release: &str) {
+    let sandbox = attempts(release, "grades");
+    let expected = sandbox.read("grades.csv");
+    let recordings = std::fs::read_dir(&sandbox.0).unwrap().count() - 1;
+    assert_eq!(expected.lines().count(), recordings);
+    for line in sample(expected.lines(), 6) {
+        let (name, expected) = line.split_once(',').unwrap();
+        assert_eq!(grade(&sandbox, name), expected, "{name}");
+    }
+}
+
+#[test]
+fn attempts_of_dde44de_keep_their_grades() {
+    assert_grades_are_kept("dde44de");
+}
+
+#[test]
+fn attempts_of_f45fd38_keep_their_grades() {
+    assert_grades_are_kept("f45fd38");
+}
+
+#[test]
+fn an_attempt_at_recovery_passes_only_with_the_rules_of_its_model() {
+    let sandbox = attempts("dde44de", "rules");
+    assert!(grade(&sandbox, "incident-forced-cluster").starts_with("passed"));
+    // An unknown model is replayed by time too, but with the current rules.
+    sandbox.edit("incident-forced-cluster.rec", "model = \"1.4\"", &format!("model = \"{MODEL}.1\""));
+    assert!(grade(&sandbox, "incident-forced-cluster").starts_with("open"));
+}
