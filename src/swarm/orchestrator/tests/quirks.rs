@@ -9,7 +9,7 @@
 //! | 4, 5 | `scheduler/tests/debounce.rs` |
 //! | 12 | `jobs`: node events, slots from 0, a slot that stops the job |
 //! | 14 | `dispatcher/tests.rs` |
-//! | 18 | here (the node dies), and `tests/it/replay/containers.rs` (the registry cannot be reached) |
+//! | 18 | here (the node dies), and `tests/recordings/required.txt` (the registry cannot be reached) |
 //! | 22 | `updates` |
 //! | 24 | `reaper` |
 
