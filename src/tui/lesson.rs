@@ -400,6 +400,10 @@ impl Lab {
 
     /// Updates the lesson pane for the current state.
     pub(super) fn update_lesson(&mut self) {
+        // Measuring the pane assesses the cluster, which is too slow to do for nothing.
+        if self.lesson.is_none() {
+            return;
+        }
         let (_, width) = self.lesson_size();
         let idle = self.speed() == 0 && !self.is_command_running();
         let Some(pane) = &mut self.lesson else { return };
