@@ -48,9 +48,9 @@ fn both_versions_of_a_lesson_are_kept_and_the_best_is_handed_in() {
 fn a_begun_lesson_and_incident_resume_without_flags() {
     let sandbox = saved_work("resume");
     assert!(sandbox.ok("learn 11", "echo resumed\n").contains("Step 3 of"));
-    assert!(sandbox.read("home/s1-11.rec").contains("echo resumed"));
-    let grade = sandbox.grades("home/s1-11.rec").remove(0);
-    assert_eq!((&grade["student"], &grade["points"]), (&"s1".into(), &22.into()));
+    let recording = sandbox.read("home/s1-11.rec");
+    assert!(recording.contains("echo resumed") && recording.contains("student s1"), "{recording}");
+    assert_eq!(points(&sandbox, "home/s1-11.rec"), 22);
 
     sandbox.ok("incident", "echo resumed\n");
     assert!(sandbox.read("data/swarmlab/lessons/incident-2.rec").contains("echo resumed"));
@@ -107,8 +107,10 @@ fn scenarios_keep_their_verdicts_warnings_and_json_keys() {
     let result = sandbox.run("run scenarios/accept.toml --set accept=[] --json run-not-accepted.json", "");
     assert_eq!(result.status, Some(1), "{}", result.stderr);
     assert_report(&sandbox, "run-not-accepted.json", &is_stable);
-    let screen = sandbox.ok("shot scenarios/traffic.toml --at 1m", "");
+    let screen = sandbox.ok("shot scenarios/traffic.toml --at 1m --keys pageup", "");
     assert!(screen.contains("One caption for every language."), "{screen}");
+    let screen = sandbox.ok("shot scenarios/traffic.toml --at 6m --lang ru", "");
+    assert!(screen.contains("Новый образ слушает другой порт."), "{screen}");
 }
 
 /// Checks that a CSV file starts with the expected columns, has as many rows, and has the same sums in `summed`.
@@ -158,7 +160,7 @@ fn drills_keep_their_verdicts_ignores_and_data_findings() {
     // Other findings depend on timing.
     let read = |file: &str| {
         let mut report: Value = sandbox.read(file).parse().unwrap();
-        for stack in report["stacks"].as_array_mut().unwrap() {
+        for stack in report["stacks"].as_array_mut().unwrap().iter_mut().filter(|stack| stack["skipped"].is_null()) {
             stack["findings"].as_array_mut().unwrap().retain(|finding| finding["impact"] == "data");
             stack["assumptions"] = Value::Array(Vec::new());
         }
