@@ -21,8 +21,8 @@ use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::query::Query;
 use crate::swarm::api::{
     Answer, AttachChunk, ContainerInspect, ContainerSummary, Events, EventsRequest, ExecRequest, ExecResult, Failure,
-    File, FileKind, Filters, ImageInspect, ImageSummary, Info, LogLine, LogPart, Network, NoAnswer, Node, Pruned,
-    Request, Response, Service, Swarm, Task, Top, Version, Volume, VolumeCreate,
+    File, FileKind, Filters, ImageInspect, ImageSummary, Info, LogLine, LogPart, Network, Node, Pruned, Request,
+    Response, Service, Swarm, Task, Top, Version, Volume, VolumeCreate,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -153,7 +153,7 @@ fn shards_merge_into_the_same_values() {
 #[test]
 fn drills_keep_their_verdicts_ignores_and_data_findings() {
     let sandbox = fixtures("drill");
-    let files = "drill/facts.yml drill/ignored.yml drill/no-facts.yml drill/other.yml";
+    let files = "drill/facts.yml drill/no-facts.yml drill/ignored.yml drill/other.yml";
     let options = "--each --skip-incomplete --fail-on data,outage --only drain,cluster-reboot --seeds 1";
     let result = sandbox.run(&format!("drill {files} {options} --json drill.json"), "");
     assert_eq!(result.status, Some(1), "{}", result.stderr);
