@@ -472,6 +472,9 @@ fn parse_jobs(text: &str) -> Result<NonZeroU16, String> {
 pub struct ShellArgs {
     #[command(flatten)]
     pub cluster: ClusterArgs,
+    /// Order of equally good nodes, and of the tasks in an update: fixed, or random as in Swarm.
+    #[arg(long, value_name = "ORDER", default_value = "natural", value_parser = ["natural", "shuffled"])]
+    pub ties: String,
     /// Record the session to a file for replay.
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,

@@ -27,7 +27,8 @@ pub use lesson::learn;
 
 /// Runs the commands, or a prompt; the exit status is that of the last command.
 pub fn shell(args: &ShellArgs) -> u8 {
-    let Ok(config) = args.cluster.world_config().map_err(|problem| errln!("{problem}")) else { return 2 };
+    let Ok(mut config) = args.cluster.world_config().map_err(|problem| errln!("{problem}")) else { return 2 };
+    config.settings.shuffle_ties = args.ties == "shuffled";
     let script = match (&args.commands, &args.script) {
         (Some(commands), _) => Some(commands.clone()),
         (None, Some(path)) => match read_text(path, MAX_SHELL_BYTES as u64) {
