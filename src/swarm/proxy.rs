@@ -211,7 +211,8 @@ impl Proxy {
 
     fn pick_backend(&mut self, mut forward: Box<Forward>, cx: &mut Context<'_>) -> Decision {
         let (proxy, is_nginx, now) = (self.name(), self.is_nginx(), cx.network.now());
-        let pool = self.pools.entry(forward.pool.clone()).or_default();
+        let mut missing = Pool::default();
+        let pool = self.pools.get_mut(&forward.pool).unwrap_or(&mut missing);
         if let Some(name) = pool.external_server() {
             cx.report.assumptions.push(t!(proxy_external_backend, proxy, name));
             return Decision::Placeholder;
@@ -244,7 +245,9 @@ impl Proxy {
             _ => ((if timed_out { "timeout" } else { "error" }).to_owned(), false),
         };
         let retryable = forward.retry.on(&condition);
-        let pool = self.pools.entry(forward.pool.clone()).or_default();
+        // A reload may have discarded the pool. An empty one must not take its place, because it would never be filled.
+        let mut discarded = Pool::default();
+        let pool = self.pools.get_mut(&forward.pool).unwrap_or(&mut discarded);
         let failed = !responded || (retryable && !matches!(condition.as_str(), "http_403" | "http_404"));
         pool.record(backend, failed, cx.network.now());
         if is_nginx && !responded {
