@@ -7,10 +7,13 @@
 
 use super::{EPHEMERAL, HostId, HostState, Net};
 use crate::engine::{Duration, Time};
+use std::ops::Range;
 
-/// The shortest time until a neighbour entry fails. Recorded entries lasted from 17 to 62 s.
-const MIN_NEIGHBOUR_LIFETIME: Duration = Duration::from_secs(15);
-const NEIGHBOUR_LIFETIME_SPREAD: Duration = Duration::from_secs(47);
+/// The range of times until a dial finds that a neighbour entry has failed. Recorded entries lasted from 17 to 62 s.
+const NEIGHBOUR_LIFETIME: Range<Duration> = Duration::from_secs(15)..Duration::from_secs(62);
+/// The same for an established connection. Of 55 real ones, 16 had no route at their retransmission after 54 s, which
+/// gives the start of this range. The last of nine watched entries failed after 92 s.
+const CONFIRMED_NEIGHBOUR_LIFETIME: Range<Duration> = Duration::from_secs(38)..Duration::from_secs(92);
 /// How long a connection attempt waits for ARP before it fails with "no route to host".
 pub(crate) const ARP_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -42,10 +45,19 @@ impl Net {
 
     /// The path from `client` to `port` on `server`.
     pub(crate) fn path(&self, client: HostId, server: HostId, port: u16) -> Path {
+        self.path_with(client, server, port, NEIGHBOUR_LIFETIME)
+    }
+
+    /// The path of a connection that was established before the fault.
+    pub(crate) fn established_path(&self, client: HostId, server: HostId, port: u16) -> Path {
+        self.path_with(client, server, port, CONFIRMED_NEIGHBOUR_LIFETIME)
+    }
+
+    fn path_with(&self, client: HostId, server: HostId, port: u16, lifetime: Range<Duration>) -> Path {
         if let Some(since) = self.vanished.get(&server) {
             let key = self.seed.key("neighbour", &(client, server, since.nanos()));
-            let spread = Duration::from_nanos(key.below(0, NEIGHBOUR_LIFETIME_SPREAD.as_nanos() as u64) as i64);
-            return Path::NoRoute(*since + MIN_NEIGHBOUR_LIFETIME + spread);
+            let spread = Duration::from_nanos(key.below(0, (lifetime.end - lifetime.start).as_nanos() as u64) as i64);
+            return Path::NoRoute(*since + lifetime.start + spread);
         }
         let returns =
             self.passable(server, client, EPHEMERAL) && self.link(client, server).loss_per_million < 1_000_000;

@@ -11,6 +11,7 @@ mod remotes;
 mod task;
 
 pub use remotes::Remotes;
+pub(crate) use task::gossip_pause;
 pub use task::{Action, AgentTask, Outcome};
 
 #[doc(hidden)]
@@ -18,6 +19,7 @@ pub use self::AgentTimer as AgentAlarm;
 use super::dispatcher::protocol::SubscriptionChange;
 use super::dispatcher::{AttachmentRequest, DispatcherError, Report, ToAgent, ToDispatcher};
 use super::object::{Id, NodeDescription, NodeKey, Role, Task, TaskKey};
+use super::rules::Rules;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,6 +77,8 @@ pub struct Agent {
     pub remotes: Remotes,
     local_manager: Option<HostId>,
     rng: Stream,
+    /// The rules of the run. The host sets them before each call.
+    pub(crate) rules: Rules,
     session: Session,
     /// Whether it has opened a session since the daemon started.
     registered: bool,
@@ -132,6 +136,7 @@ impl Agent {
             remotes,
             local_manager,
             rng: stream,
+            rules: Rules::CURRENT,
             session: Session::Waiting,
             registered: false,
             backoff: Duration::ZERO,
@@ -496,10 +501,13 @@ impl Agent {
     }
 
     fn step_task(&mut self, key: TaskKey, now: Time, out: &mut AgentOutbox) {
-        if let Some(task) = self.tasks.get_mut(&key)
-            && task.step(now, out)
-        {
-            self.queue_report(key);
+        if let Some(task) = self.tasks.get_mut(&key) {
+            if self.rules.unstarted_tasks_pause {
+                task.pause_if_unstarted(now, out);
+            }
+            if task.step(now, out) {
+                self.queue_report(key);
+            }
         }
         self.send_reports(out);
     }

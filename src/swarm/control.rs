@@ -25,7 +25,7 @@ pub struct View<'a> {
 
 /// Serves a read; `None` for a request that writes.
 pub fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> {
-    view.manager.read(request, &view.env.settings, &|host| view.env.swarm_addr(host))
+    view.manager.read(request, &view.env.settings, &view.env.rules, &|host| view.env.swarm_addr(host))
 }
 
 /// Applies a write to a transaction. The response is returned to the client once that commits.

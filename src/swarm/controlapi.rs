@@ -65,6 +65,8 @@ pub(crate) struct ReadContext<'a> {
     /// A manager's advertised `ADDRESS:PORT`.
     pub(crate) address: &'a dyn Fn(HostId) -> String,
     pub(crate) settings: &'a Settings,
+    /// Whether an unallocated network makes `network inspect` fail.
+    pub(crate) needs_allocation: bool,
 }
 
 /// Serves a read request. Returns `None` for a write.
@@ -108,6 +110,11 @@ pub(crate) fn read(request: &ControlRequest, view: &ReadContext<'_>) -> Option<A
             Err(error) => Err(error.into()),
         },
         Request::NetworkList(_) => Ok(Response::Networks(Arc::new(networks::list(state)))),
+        Request::NetworkInspect { id, scope, .. }
+            if view.needs_allocation && networks::lacks_status(id, scope, state) =>
+        {
+            Err(ApiError::new(404, format!("network {id} not found")).into())
+        }
         Request::NetworkInspect { id, .. } => match networks::inspect(id, state) {
             Ok(network) => Ok(Response::Network(Arc::new(network))),
             Err(error) => Err(error.into()),

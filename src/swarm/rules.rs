@@ -26,6 +26,36 @@ pub(crate) struct Rules {
     pub removed_managers_are_refused: bool,
     /// `docker-compose` and `docker-machine stop` run. Earlier releases only printed a notice.
     pub tutorial_commands_run: bool,
+    /// A task whose program exits at once stays Running until the daemon has torn its container down.
+    pub exits_take_time: bool,
+    /// A task that never started also pauses for gossip when it is shut down.
+    pub unstarted_tasks_pause: bool,
+    /// An automatic rollback may be written before the restart of the task that failed.
+    pub rollback_races_restart: bool,
+    /// Retransmissions between managers start at 204 ms, and stop doubling when Linux's neighbour entry fails.
+    pub measured_retransmissions: bool,
+    /// After a partition, a peer's gossip records may be missing until a periodic synchronisation.
+    pub records_return_by_sync: bool,
+    /// A node does not suspect a peer that it can probe over TCP, even if the peer cannot reach its gossip port.
+    pub probes_are_one_way: bool,
+    /// An isolated node suspects its peers at the pace of its probes, not one every 30 s.
+    pub suspicions_overlap: bool,
+    /// A server on the host's network holds its ports, and exits if one is in use.
+    pub host_servers_hold_ports: bool,
+    /// BusyBox's `httpd` listens on port 80 or that of `-p`, and has no handler for SIGTERM.
+    pub busybox_httpd_is_known: bool,
+    /// A standalone container's overlay attachment needs an Active node, and is requested again for each automatic restart.
+    pub attachments_are_tasks: bool,
+    /// A container keeps its health status when the daemon dies.
+    pub health_outlives_daemon: bool,
+    /// A network that cannot be allocated is not found by `network inspect`, and neither are others by name.
+    pub unallocated_networks_fail_inspect: bool,
+}
+
+impl Default for Rules {
+    fn default() -> Self {
+        Self::CURRENT
+    }
 }
 
 impl Rules {
@@ -39,9 +69,35 @@ impl Rules {
         role_changes_use_connections: true,
         removed_managers_are_refused: true,
         tutorial_commands_run: true,
+        exits_take_time: true,
+        unstarted_tasks_pause: true,
+        rollback_races_restart: true,
+        measured_retransmissions: true,
+        records_return_by_sync: true,
+        probes_are_one_way: true,
+        suspicions_overlap: true,
+        host_servers_hold_ports: true,
+        busybox_httpd_is_known: true,
+        attachments_are_tasks: true,
+        health_outlives_daemon: true,
+        unallocated_networks_fail_inspect: true,
     };
 
-    const MODEL_1_5: Self = Self::CURRENT;
+    const MODEL_1_5: Self = Self {
+        exits_take_time: false,
+        unstarted_tasks_pause: false,
+        rollback_races_restart: false,
+        measured_retransmissions: false,
+        records_return_by_sync: false,
+        probes_are_one_way: false,
+        suspicions_overlap: false,
+        host_servers_hold_ports: false,
+        busybox_httpd_is_known: false,
+        attachments_are_tasks: false,
+        health_outlives_daemon: false,
+        unallocated_networks_fail_inspect: false,
+        ..Self::CURRENT
+    };
 
     const MODEL_1_4: Self = Self {
         connections_wait_for_tcp: false,
@@ -53,6 +109,7 @@ impl Rules {
         role_changes_use_connections: false,
         removed_managers_are_refused: false,
         tutorial_commands_run: false,
+        ..Self::MODEL_1_5
     };
 
     /// The rules of a model version. An unknown version gets the current rules.

@@ -15,6 +15,15 @@ use std::sync::Arc;
 
 /// Delay after a cancelled operation or a temporary error.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// Moby's `defaultGossipConvergeDelay`.
+const GOSSIP_PAUSE: Duration = Duration::from_secs(2);
+
+/// The delay before a task is stopped, during which its removal from service discovery propagates.
+pub(crate) fn gossip_pause(task: &Task) -> Duration {
+    // A task that is only on the default bridge has no gossip entries.
+    let is_gossiped = task.networks.iter().any(|attachment| &**attachment.network.name() != "bridge");
+    if is_gossiped || task.ports.iter().any(|port| port.ingress) { GOSSIP_PAUSE } else { Duration::ZERO }
+}
 
 /// A request to the engine. The `operation` ID is returned with the [`Outcome`].
 #[derive(Clone, Debug)]
@@ -115,8 +124,10 @@ pub struct AgentTask {
     busy: bool,
     /// The ID of the current operation or retry timer.
     operation: u32,
-    /// Waiting for the retry timer.
+    /// Waiting for its timer.
     sleeping: bool,
+    /// It never started, and its shutdown has begun the [`gossip_pause`].
+    has_paused: bool,
     status_changed: bool,
 }
 
@@ -135,6 +146,7 @@ impl AgentTask {
             busy: false,
             operation: 0,
             sleeping: false,
+            has_paused: false,
             status_changed: false,
             task,
         }
@@ -144,6 +156,7 @@ impl AgentTask {
     pub fn resumed(mut self) -> Self {
         self.busy = false;
         self.sleeping = false;
+        self.has_paused = false;
         self.operation += 1;
         self
     }
@@ -222,8 +235,26 @@ impl AgentTask {
             return true;
         }
         // Another update ends the retry delay early.
-        self.sleeping = false;
+        if !self.has_paused {
+            self.sleeping = false;
+        }
         true
+    }
+
+    /// Begins the [`gossip_pause`] if the task is about to be shut down without having started. Moby's controller pauses
+    /// even then. For a task that has started, the engine pauses after it has disabled the backend.
+    pub(super) fn pause_if_unstarted(&mut self, now: Time, out: &mut AgentOutbox) {
+        let is_abandoned = self.desired >= TaskState::Shutdown && self.state < TaskState::Starting;
+        if !is_abandoned || self.busy || self.sleeping || self.has_paused {
+            return;
+        }
+        let pause = gossip_pause(&self.task);
+        if pause > Duration::ZERO {
+            self.has_paused = true;
+            self.sleeping = true;
+            self.operation += 1;
+            out.alarms.push((now + pause, AgentTimer::Task(self.task.key, self.operation)));
+        }
     }
 
     /// Handles a retry timer. Returns false if it is stale.

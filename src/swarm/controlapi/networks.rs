@@ -263,6 +263,17 @@ pub fn inspect(name: &str, state: &State) -> Result<api::Network, ApiError> {
     Ok(api::Network { status: status(&network, state), ..present(&network) })
 }
 
+/// Whether inspecting a network needs the address status of one that is unallocated (networking.md §1.2). Without the
+/// swarm scope, a name is resolved by listing all networks with their status.
+pub(super) fn lacks_status(name: &str, scope: &str, state: &State) -> bool {
+    let is_unallocated = |network: &Arc<Network>| network.allocated.is_none() && !network.is_node_local();
+    let Ok(network) = find(state, name) else { return false };
+    if scope == "swarm" || network.id.has_prefix(name) {
+        return is_unallocated(&network);
+    }
+    state.networks.values().any(is_unallocated)
+}
+
 /// Converts a task's attachment to the Engine API type.
 pub fn attachment(attached: &Attachment) -> api::NetworkAttachment {
     let network = &attached.network;

@@ -3,6 +3,7 @@
 //! Source: networking.md §1.7, §1.8; moby `daemon/container_operations.go` (`findAndAttachNetwork`).
 
 use super::{Daemon, Engine, Output};
+use crate::engine::Duration;
 use crate::swarm::api::{ApiError, EndpointRequest, Request};
 use crate::swarm::client::RequestId;
 use crate::swarm::object::ContainerId;
@@ -20,6 +21,19 @@ pub(in crate::swarm) struct AttachCall {
 }
 
 impl AttachCall {
+    /// The timeout of an attachment request.
+    pub const TIMEOUT: Duration = Duration::from_secs(20);
+
+    /// The error of an attachment request that no manager has answered.
+    pub fn unanswered(network: &str) -> String {
+        format!("Could not attach to network {network}: context deadline exceeded")
+    }
+
+    /// The error of an automatic restart that got no attachment.
+    pub fn restart_error(network: &str) -> String {
+        format!("{NETWORK_SETUP_ERROR}{}", Self::unanswered(network))
+    }
+
     pub fn error(&self, status: u16, text: &str) -> ApiError {
         let text = if self.starts { format!("{NETWORK_SETUP_ERROR}{text}") } else { text.to_owned() };
         ApiError::new(status, text)

@@ -17,6 +17,7 @@ pub mod filesystem;
 mod follow;
 mod health;
 mod interruption;
+mod listeners;
 mod memory;
 pub mod networking;
 pub(super) mod output;
@@ -42,13 +43,14 @@ use super::provision::{ATTACHMENT_TIMEOUT, NO_ATTACHMENT, Provision};
 use super::registry::Registry;
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
-use crate::swarm::agent::{Action, Outcome};
+use crate::swarm::agent::{Action, Outcome, gossip_pause};
 use crate::swarm::api::{ApiError, LogLine, Response};
 use crate::swarm::client::ClientId;
 use crate::swarm::component::Ids;
 use crate::swarm::network::SandboxEvent;
 use crate::swarm::network::view::NetworkView;
 use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskKey};
+use crate::swarm::rules::Rules;
 pub(crate) use command::Gap;
 pub use container::{Container, ContainerState, Owner, Standalone};
 pub use events::{EngineEvent, EventNetwork, EventSubject, container_subject, exec_line};
@@ -66,9 +68,6 @@ pub use {access_log as visits, networking as plug};
 const CREATE_TIME: Duration = Duration::from_millis(60);
 /// Time for SIGKILL to take effect.
 const KILL_TIME: Duration = Duration::from_millis(150);
-/// Delay between removing a task from service discovery and stopping it, which lets gossip propagate. Applies to tasks
-/// with an overlay network or an ingress port.
-const GOSSIP_PAUSE: Duration = Duration::from_secs(2);
 
 /// An engine timer. A number after a task or container is an operation or generation, used to ignore stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -137,6 +136,8 @@ pub struct Engine {
     pub(crate) plugins: Vec<super::plugins::InstalledPlugin>,
     /// Offset of the host's clock from virtual time. The host sets it before each call.
     pub ahead: Duration,
+    /// The rules of the run. The host sets them before each call.
+    pub(crate) rules: Rules,
     /// Files on the host's disk, available to mounts.
     pub paths: super::mounts::HostFileSystem,
     /// All containers, including exited ones.
@@ -171,6 +172,8 @@ pub struct Engine {
     pub volumes: super::volumes::Volumes,
     /// Containers to remove once they have stopped.
     pending_removal: BTreeSet<ContainerId>,
+    /// Restarting containers that wait for their overlay attachments.
+    reattaching: BTreeSet<ContainerId>,
     last_number: u32,
     memory: memory::HostMemory,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.
@@ -518,13 +521,6 @@ impl Engine {
         self.last_number += 1;
         self.last_number
     }
-}
-
-/// The delay before a task is stopped, during which its removal from service discovery propagates.
-fn gossip_pause(task: &Task) -> Duration {
-    // A task that is only on the default bridge has no gossip entries.
-    let is_gossiped = task.networks.iter().any(|attachment| &**attachment.network.name() != "bridge");
-    if is_gossiped || task.ports.iter().any(|port| port.ingress) { GOSSIP_PAUSE } else { Duration::ZERO }
 }
 
 #[cfg(test)]

@@ -274,6 +274,11 @@ impl Health {
         self.status = HealthStatus::Unhealthy;
     }
 
+    /// Stops probing because the daemon died. The status stays as it is.
+    pub(super) fn suspend(&mut self) {
+        self.next = None;
+    }
+
     /// The delay before the next probe.
     fn next_interval(&self, now: Time) -> Duration {
         let starting = self.status == HealthStatus::Starting && now - self.started < self.check.start_period;

@@ -125,8 +125,7 @@ impl Launcher<'_> {
         let launch = self.classify(program, wrapper, argv, limit);
         let ignores = program.course.ignored & prediction::bit(TERM) != 0;
         if self.spec.init == Some(true) && program.handles == HandledSignals::Nothing && !ignores {
-            // The init process is PID 1, so signals have their default effect.
-            (program.handles, program.stops) = (HandledSignals::Usual, (SHORT_DELAY, None));
+            program.handle_no_signals(true);
         }
         (skipped, launch)
     }
@@ -242,6 +241,12 @@ impl Program {
         self.ends = image.exit.map(|exit| NaturalExit { after: exit.after, code: exit.code });
         self.handles = if image.stop.is_some() { HandledSignals::Usual } else { HandledSignals::Nothing };
         self.stops = (image.stop.unwrap_or_default(), Some(image.stop_code));
+    }
+
+    /// Makes it a program without signal handlers. As PID 1 it then ignores SIGTERM, but under an init process it exits.
+    pub(super) fn handle_no_signals(&mut self, has_init: bool) {
+        self.handles = if has_init { HandledSignals::Usual } else { HandledSignals::Nothing };
+        self.stops = (SHORT_DELAY, None);
     }
 
     /// Whether `command` is a script whose end cannot be predicted. If so, it is no longer treated as the image's server.

@@ -8,7 +8,7 @@
 use super::{AttachmentRequest, Dispatcher, DispatcherError, Route, ToAgent};
 use crate::swarm::api::{ApiError, Code};
 use crate::swarm::component::{Outbox, Writer};
-use crate::swarm::object::{Attachment, ContainerAttachment, ContainerId, Id, Network, Node, NodeKey};
+use crate::swarm::object::{Attachment, Availability, ContainerAttachment, ContainerId, Id, Network, Node, NodeKey};
 use crate::swarm::store::{ChangeReason, State, Transaction};
 use std::sync::Arc;
 
@@ -52,6 +52,14 @@ impl Dispatcher {
         self.attachment_requests.push((node, request.clone()));
         // A client is waiting, so do not wait for the next batch.
         out.turn(Writer::Dispatcher);
+    }
+
+    /// Drops the queued attach requests of nodes that are paused or drained. The scheduler's `ReadyFilter` never admits
+    /// their attachment tasks, so the requesters time out.
+    pub(crate) fn drop_unschedulable_attachments(&mut self, state: &State) {
+        let is_active = |key| state.nodes.get(key).is_some_and(|node| node.spec.availability == Availability::Active);
+        self.attachment_requests
+            .retain(|(node, request)| matches!(request, AttachmentRequest::Detach { .. }) || is_active(*node));
     }
 
     /// Writes the queued attach and detach requests to `tx`.

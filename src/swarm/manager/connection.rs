@@ -8,13 +8,12 @@
 
 use crate::engine::{Duration, Key, Time};
 use crate::net::Path;
+use crate::swarm::rules::Rules;
 
 /// The kernel's clock tick, with `CONFIG_HZ=250`.
 const JIFFY: Duration = Duration::from_millis(4);
 /// Linux's `TCP_RTO_MIN`. The first timeout is this plus the smoothed round-trip time, in whole jiffies.
 const MIN_RTO: Duration = Duration::from_millis(200);
-/// The longest smoothed round-trip time, in jiffies. It is one jiffy on an idle host, and more on a busy one.
-const MAX_RTT_JIFFIES: u64 = 2;
 /// The slots in each level of the kernel's timer wheel. Those of the next level are eight times as long.
 const WHEEL_SLOTS: i64 = 63;
 /// Linux's `TCP_RTO_MAX`.
@@ -109,7 +108,7 @@ impl Connection {
     /// Accounts for a message. Returns false if only the wait for a retransmission keeps it from the peer.
     /// `key` determines the timers of the sender's host.
     #[inline]
-    pub(super) fn send(&mut self, now: Time, key: impl FnOnce() -> Key) -> bool {
+    pub(super) fn send(&mut self, now: Time, rules: &Rules, key: impl FnOnce() -> Key) -> bool {
         if self.state == State::Established {
             return true;
         }
@@ -118,7 +117,9 @@ impl Connection {
             State::Idle(since) if now - since >= KEEPALIVE_LIMIT => State::Closed,
             State::Idle(_) => {
                 let key = key();
-                let timeout = MIN_RTO + JIFFY * (1 + key.below(2, MAX_RTT_JIFFIES) as i64);
+                // The round trip was one jiffy on all 62 measured connections.
+                let jiffies = if rules.measured_retransmissions { 1 } else { 1 + key.below(2, 2) as i64 };
+                let timeout = MIN_RTO + JIFFY * jiffies;
                 let epoch = Time::ZERO - JIFFY * key.below(1, 512) as i64;
                 // A tail loss probe comes first, and the retransmission timer starts only then.
                 let next = expiry(expiry(now, timeout, epoch), timeout, epoch);
@@ -162,7 +163,10 @@ mod tests {
     /// The seconds from the recovery to the first delivery, if the path fails at time zero.
     fn wait(path: Path, first_message: i64, recovery: i64) -> i64 {
         let mut connection = Connection::dial(Path::Open).on_path(path, true, at(0));
-        assert!(connection.send(at(first_message), || Seed(1).key("test", &0)), "the network drops this one");
+        assert!(
+            connection.send(at(first_message), &Rules::CURRENT, || Seed(1).key("test", &0)),
+            "the network drops this one"
+        );
         let connection = connection.on_path(Path::Open, true, at(recovery));
         connection.resumes_at(at(recovery)).map_or(0, |next| (next - at(recovery)).as_secs())
     }
@@ -203,7 +207,7 @@ mod tests {
     #[test]
     fn a_manager_that_starts_during_a_partition_has_no_connection_to_wait_for() {
         let mut connection = Connection::dial(Path::Drops);
-        connection.send(at(1), || Seed(1).key("test", &0));
+        connection.send(at(1), &Rules::CURRENT, || Seed(1).key("test", &0));
         assert_eq!(connection.on_path(Path::Open, true, at(130)).resumes_at(at(130)), None);
     }
 }

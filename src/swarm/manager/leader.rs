@@ -425,7 +425,12 @@ impl Manager {
         let mut tx = Transaction::new(&self.state, cx.clock.monotonic(now)).shown(cx.clock.wall(now));
         match (holder, &mut leader.loops) {
             (TurnHolder::SwarmKit(Writer::Setup), _) => controlapi::setup(&mut tx, cx.setup, cx.recovery, cx.ids),
-            (TurnHolder::SwarmKit(Writer::Dispatcher), _) => leader.dispatcher.write(&mut tx),
+            (TurnHolder::SwarmKit(Writer::Dispatcher), _) => {
+                if cx.rules.attachments_are_tasks {
+                    leader.dispatcher.drop_unschedulable_attachments(&self.state);
+                }
+                leader.dispatcher.write(&mut tx);
+            }
             (TurnHolder::SwarmKit(Writer::Authority), _) => {
                 leader.ca.write(&mut tx, cx.ids);
                 for (host, certificate) in leader.ca.signed.drain(..) {
@@ -505,6 +510,9 @@ impl Manager {
     pub(super) fn leader_committed(&mut self, proposal: u64, events: &[StoreEvent], cx: &mut Context<'_>) {
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = &mut self.leader else { return };
+        if let Some(loops) = &mut leader.loops {
+            loops.orchestrators.set_race_seed(cx.rules.rollback_races_restart.then_some(cx.seed));
+        }
         let mut roles_due = false;
         for event in events.iter().chain([&StoreEvent::Commit]) {
             leader.dispatcher.watch(event, now, cx.loops);

@@ -44,7 +44,7 @@ impl Peer {
     #[inline]
     pub(super) fn transmit(&mut self, cx: &Context<'_>) -> bool {
         let key = || cx.seed.key("raft.retransmission", &cx.host);
-        self.connection.as_mut().is_none_or(|connection| connection.send(cx.now, key))
+        self.connection.as_mut().is_none_or(|connection| connection.send(cx.now, cx.rules, key))
             || !cx.rules.connections_wait_for_tcp
             || self.queued_until(cx.now).is_some()
     }

@@ -2,26 +2,27 @@
 //!
 //! Instead of exchanging packets, it computes which nodes can reach each other, directly or through a third node. A
 //! change arrives within 200 ms. An unresponsive node is declared failed after about six seconds (much later by an
-//! observer that gets no confirmations), and its records are restored within seconds of its recovery. An idle swarm
-//! causes no events.
+//! observer that gets no confirmations), and its records are deleted. They return within seconds of its recovery, or with
+//! a later synchronisation. An idle swarm causes no events.
 //!
 //! [`Spread`] is a state machine. It takes nodes' updates, timers and connectivity changes, and returns timers and the
 //! events that NetworkDB's watchers would get. In a large swarm, nodes with the same connectivity form groups that share
 //! one copy of the tables.
 //!
-//! A node with port 7946 blocked is cut off completely. A real node that blocks only inbound traffic can still dial out,
-//! and reappears briefly every 30 s; only the packet-level model in [`gossip`](super::gossip) shows that.
+//! A node whose inbound port 7946 is blocked gets no changes, but keeps its view, because its own probes succeed.
 //!
 //! Source: networking.md §2, §8.1.
 
 mod detection;
 mod group;
+mod probing;
 
 use super::record::{Record, RecordKey};
 use super::view::SharedTables;
 use crate::engine::{Duration, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Id, NetworkKey};
+use crate::swarm::rules::Rules;
 use group::{Class, Group};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -69,6 +70,7 @@ pub(crate) enum Timer {
 pub(crate) struct Step {
     now: Time,
     seed: Seed,
+    rules: Rules,
     pub(crate) timers: Vec<(Time, Timer)>,
     /// Changes for single nodes to apply.
     pub(crate) watches: Vec<(HostId, Vec<Watch>)>,
@@ -77,8 +79,8 @@ pub(crate) struct Step {
 }
 
 impl Step {
-    pub(crate) fn new(now: Time, seed: Seed) -> Self {
-        Self { now, seed, timers: Vec::new(), watches: Vec::new(), shared: Vec::new() }
+    pub(crate) fn new(now: Time, seed: Seed, rules: Rules) -> Self {
+        Self { now, seed, rules, timers: Vec::new(), watches: Vec::new(), shared: Vec::new() }
     }
 }
 
@@ -88,6 +90,8 @@ pub(crate) trait Connectivity {
     fn is_up(&self, host: HostId) -> bool;
     /// Whether two daemons are up, can reach each other and share a gossip key.
     fn connects(&self, a: HostId, b: HostId) -> bool;
+    /// Whether `from` can probe `to` over TCP, which needs only the gossip port of `to`.
+    fn can_probe(&self, from: HostId, to: HostId) -> bool;
     /// A class for each host. Two hosts of one class connect to the same hosts, unless one of them connects to none.
     fn classes(&self) -> Vec<Class>;
 }
@@ -129,6 +133,8 @@ struct Node {
     left: bool,
     /// The time since which no other node can reach it.
     isolated: Option<Time>,
+    /// It is isolated, but its own probes succeed, so it keeps its peers.
+    probes_out: bool,
 }
 
 /// How a node receives changes. In a small swarm all nodes are `Direct`.
@@ -168,6 +174,8 @@ struct Progress {
     /// Start and deadline of the current suspicion.
     suspected: Option<(Time, Time)>,
     failed: bool,
+    /// A failed peer that returns before this time must refute its failure, which races with its records.
+    refutes_until: Option<Time>,
 }
 
 impl Node {

@@ -54,6 +54,13 @@ impl Orchestrators {
         self.global.replacement.updaters.reshuffle(seed);
     }
 
+    /// Sets the seed that decides whether a rollback is written before the restart of the failed task. Without one, the
+    /// restart is always first.
+    pub(crate) fn set_race_seed(&mut self, seed: Option<Seed>) {
+        self.replicated.replacement.updaters.race_seed = seed;
+        self.global.replacement.updaters.race_seed = seed;
+    }
+
     /// Injects a bug for mutation testing.
     #[cfg(any(test, feature = "mutants"))]
     pub fn set_mutant(&mut self, mutant: Option<Mutant>) {

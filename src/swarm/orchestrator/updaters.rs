@@ -5,7 +5,7 @@ use super::Mutant;
 use super::dirty::DirtyTest;
 use super::restart::Supervisor;
 use super::slot::Slot;
-use super::update::{Context, UpdatePause, Updater};
+use super::update::{Context, UpdatePause, Updater, Write};
 use crate::engine::{Seed, Time};
 use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{Service, ServiceKey, Task, TaskKey};
@@ -13,15 +13,19 @@ use crate::swarm::store::{State, Transaction};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// How often a rollback was written before the restart, and in how many trials. See control-plane.md §6.3.
+const ROLLBACK_FIRST: (u64, u64) = (5, 30);
+
 /// The updates in progress.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Updaters {
     running: BTreeMap<ServiceKey, Updater>,
     /// The ID of the next updater.
     next_run: u32,
-    /// Write turns requested while handling store events, deferred until the commit event. When a task failure causes
-    /// both a restart and a rollback, SwarmKit was always observed to write the restart first.
+    /// Write turns requested while handling store events, deferred until the commit event, so that restarts come first.
     deferred_turns: Vec<Writer>,
+    /// Decides whether a rollback overtakes the restart of the task whose failure caused it.
+    pub(super) race_seed: Option<Seed>,
     /// If set, dirty slots are shuffled with this seed instead of being updated in order.
     shuffle: Option<Seed>,
     #[cfg(any(test, feature = "mutants"))]
@@ -97,14 +101,24 @@ impl Updaters {
         }
     }
 
-    /// Handles a task update. Resulting write requests are deferred until [`Self::committed`].
+    /// Handles a task update. Resulting write requests are usually deferred until [`Self::committed`].
     pub(super) fn task_written(&mut self, task: &Task, now: Time, out: &mut Outbox) {
         if self.contains(task.service) {
             let mut deferred = Outbox::default();
             self.drive(task.service, now, &mut deferred, |updater, cx| updater.task_updated(task, cx));
-            self.deferred_turns.append(&mut deferred.turns);
+            let turns = if self.rollback_overtakes(task) { &mut out.turns } else { &mut self.deferred_turns };
+            turns.append(&mut deferred.turns);
             out.alarms.append(&mut deferred.alarms);
         }
+    }
+
+    /// Whether the failure of `task` has caused a rollback that wins the race against its restart. The replacement then
+    /// has the old spec, and waits out the restart delay.
+    fn rollback_overtakes(&self, task: &Task) -> bool {
+        let next_write = self.running.get(&task.service).and_then(|updater| updater.pending_writes.front());
+        let (wins, trials) = ROLLBACK_FIRST;
+        next_write == Some(&Write::Rollback(task.id))
+            && self.race_seed.is_some_and(|seed| seed.key("update.rollback", &task.id.0).below(0, trials) < wins)
     }
 
     /// Releases the deferred write requests, after the restarts have requested theirs.

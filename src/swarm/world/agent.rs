@@ -51,6 +51,7 @@ impl Host {
     /// Runs `act` on the agent and carries out its outputs.
     pub fn agent_do(&mut self, env: &mut Env, act: impl FnOnce(&mut Agent, Time, &mut AgentOutbox)) {
         let Some(agent) = &mut self.agent else { return };
+        agent.rules = env.rules;
         let session = agent.session();
         let had_session = session.is_some();
         let mut out = env.agent_outbox.take().unwrap_or_default();

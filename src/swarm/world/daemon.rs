@@ -17,6 +17,7 @@ impl Host {
     /// Runs one step of the daemon and carries out its outputs.
     pub(super) fn with_daemon<T>(&mut self, env: &mut Env, step: impl FnOnce(&mut Daemon<'_>) -> T) -> T {
         let (id, now) = (self.id, env.kernel.now());
+        self.engine.rules = env.rules;
         let peers = |network| env.gossip.peers(id, network, now);
         let cx = Context {
             now,

@@ -46,6 +46,13 @@ struct Links<'a> {
     net: &'a Net,
 }
 
+impl Links<'_> {
+    /// Whether both daemons are up and share a gossip key.
+    fn are_peers(&self, a: HostId, b: HostId) -> bool {
+        self.is_up(a) && self.is_up(b) && self.hosts[a.index()].understands(&self.hosts[b.index()])
+    }
+}
+
 impl Connectivity for Links<'_> {
     fn is_up(&self, host: HostId) -> bool {
         let host = &self.hosts[host.index()];
@@ -54,7 +61,12 @@ impl Connectivity for Links<'_> {
 
     fn connects(&self, a: HostId, b: HostId) -> bool {
         let open = self.net.passable(a, b, GOSSIP_PORT) && self.net.passable(b, a, GOSSIP_PORT);
-        open && self.is_up(a) && self.is_up(b) && self.hosts[a.index()].understands(&self.hosts[b.index()])
+        open && self.are_peers(a, b)
+    }
+
+    fn can_probe(&self, from: HostId, to: HostId) -> bool {
+        let open = self.net.passable(from, to, GOSSIP_PORT) && self.net.passable(to, from, EPHEMERAL);
+        open && self.are_peers(from, to)
     }
 
     fn classes(&self) -> Vec<(usize, i64)> {
@@ -213,7 +225,7 @@ impl Host {
         {
             Arc::make_mut(&mut self.network).bulk_sync(network, shared, host, env.seed, now);
         }
-        let mut step = Step::new(now, env.seed);
+        let mut step = Step::new(now, env.seed, env.rules);
         env.gossip.spread.update(host, update, &mut step);
         env.set_gossip_timers(step.timers);
     }
@@ -254,7 +266,7 @@ impl World {
     }
 
     fn step_spread(&mut self, f: &dyn Fn(&mut Spread, &dyn Connectivity, &mut Step)) {
-        let mut step = Step::new(self.now(), self.env.seed);
+        let mut step = Step::new(self.now(), self.env.seed, self.env.rules);
         f(&mut self.env.gossip.spread, &Links { hosts: &self.hosts, net: &self.env.net }, &mut step);
         self.env.set_gossip_timers(step.timers);
         for (host, watches) in step.watches {

@@ -207,6 +207,10 @@ impl Host {
             }
             Event::Agent(_, boot, timer) => self.on_agent_timer(boot, timer, env),
             Event::Engine(_, EngineTimer::EventsOver) => self.events_over(env),
+            Event::Engine(_, timer @ EngineTimer::Again(container, _)) => {
+                self.engine_do(env, |engine, cx, out| engine.on_timer(timer, cx, out));
+                self.reattach(container, env);
+            }
             Event::Engine(_, timer) => {
                 if let (EngineTimer::Prepared(task, _), Some(node)) = (timer, &self.disk.node) {
                     self.engine.expand_templates(

@@ -229,7 +229,8 @@ impl Host {
     /// Handles a control API request on the leader.
     pub fn leader_call(&mut self, request: Arc<ControlRequest>, reply: ReplyTarget, env: &mut Env) {
         let leader = self.manager.as_ref().filter(|manager| manager.leads());
-        let read = leader.and_then(|leader| leader.read(&request, &env.settings, &|host| env.swarm_addr(host)));
+        let read =
+            leader.and_then(|leader| leader.read(&request, &env.settings, &env.rules, &|host| env.swarm_addr(host)));
         let cause = env.kernel.origin().landmark;
         self.with_manager(env, |manager, cx| match read {
             Some(response) => manager.leader_reply(reply, response, None, cx),
@@ -262,7 +263,12 @@ impl World {
         let ids: Vec<HostId> = self.manager_hosts().map(|host| host.id).collect();
         for id in ids {
             let updated = |(member, peer): (_, &Peer)| {
-                let path = self.env.net.path(id, peer.host, self.env.swarm_port(peer.host));
+                let port = self.env.swarm_port(peer.host);
+                let path = if self.env.rules.measured_retransmissions {
+                    self.env.net.established_path(id, peer.host, port)
+                } else {
+                    self.env.net.path(id, peer.host, port)
+                };
                 let connection = peer.connection?.on_path(path, self.host(peer.host).serves_raft(), now);
                 (Some(connection) != peer.connection).then_some((member, connection))
             };

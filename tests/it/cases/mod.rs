@@ -2,8 +2,12 @@
 
 mod addresses;
 mod assumptions;
+mod attachments;
 mod files;
+mod host_ports;
 mod hosts;
+mod mesh;
+mod releases;
 mod secrets;
 mod traffic;
 
@@ -16,6 +20,19 @@ fn field(name: &str) -> ProcessOutput {
     let script = std::fs::read_to_string(root().join(&path)).unwrap();
     let flags = script.lines().next().and_then(|line| line.strip_prefix("# flags: ")).unwrap();
     run_program(&["shell", &path].into_iter().chain(flags.split(' ')).collect::<Vec<_>>())
+}
+
+/// The text of a file in `tests/cases`.
+fn case_text(path: &str) -> String {
+    std::fs::read_to_string(root().join("tests/cases").join(path)).unwrap()
+}
+
+/// A lab with one manager that has run `script`, whatever the status of its last command.
+fn lab_after(script: &str, workers: usize, seed: u64) -> Lab {
+    let mut lab = Lab::with_seed(1, workers, seed);
+    lab.set_timeout("1h").unwrap();
+    lab.run(&format!("{script}\ntrue")).unwrap();
+    lab
 }
 
 #[track_caller]

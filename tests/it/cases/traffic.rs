@@ -68,3 +68,15 @@ fn a_port_published_on_loopback_is_closed_to_other_hosts() {
     lab.run("docker run -d -p 127.0.0.1:81:80 nginx; wait 2s; curl -sS localhost:81").unwrap();
     assert_fails(&mut lab, "ssh w1 curl -sS m1:81", "(7)");
 }
+
+#[test]
+fn an_unallocated_network_is_not_found_and_hides_the_names_of_others() {
+    let mut lab = Lab::new(3, 0);
+    let create = "docker network create -d overlay --subnet 10.7.0.0/24";
+    lab.run(&format!("{create} good && docker network inspect good && {create} bad && sleep 1")).unwrap();
+    assert_fails(&mut lab, "docker service create -d --network bad nginx", "network bad not found");
+    assert_fails(&mut lab, "docker network inspect good", "network good not found");
+    lab.run("docker network inspect ingress $(docker network ls -qf name=good)").unwrap();
+    lab.run("docker service create -d --replicas 0 --network good nginx").unwrap();
+    lab.run("docker network rm bad && docker network inspect good").unwrap();
+}

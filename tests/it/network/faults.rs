@@ -257,8 +257,9 @@ fn the_failure_matrix() {
     between(row_named("its daemon stopped").dropped_by_m1, 0, 10_700);
     between(row_named("its daemon stopped").down, 10_000, 16_500);
     between(row_named("7946 blocked").dropped_by_m1, 5_000, 7_100);
-    between(row_named("7946 blocked").restored_on_m1, 1_000, 12_000);
-    between(row_named("7946 blocked").drops_peer, 20_000, 30_000);
+    between(row_named("7946 blocked").restored_on_m1, 200, 41_000);
+    assert_eq!(row_named("7946 blocked").drops_peer, None);
+    between(row_named("w3 alone").drops_peer, 20_000, 30_000);
     between(row_named("2377 blocked").down, 10_000, 16_500);
     between(row_named("2377 blocked").ready, 0, 9_000);
     // A blocked VXLAN port affects only the data plane.

@@ -80,23 +80,23 @@ fn each_side_of_a_partition_keeps_a_stale_view_until_it_detects_the_failure() {
         assert_eq!(swarm.endpoint_counts(["w1", "w5", "m1", "w9"]), [all; 4]);
         swarm.run("wait 2s");
         assert_eq!(swarm.endpoint_counts(["w1", "w5", "m1", "w9"]), [5, 5, all - 5, all - 5]);
-        swarm.run("heal; wait 900ms");
+        swarm.run("heal; wait 150ms");
         assert_eq!(swarm.endpoint_counts(["w1", "m1"]), [5, all - 5]);
-        swarm.run("wait 4s");
+        swarm.run("wait 42s");
         swarm.assert_converged("healed");
         assert_eq!(swarm.copies(), copies);
     }
 }
 
 #[test]
-fn a_node_with_a_blocked_port_misses_changes_and_forgets_its_peers_slowly() {
+fn a_node_with_a_blocked_port_misses_changes_and_keeps_its_peers() {
     for size in [SMALL, LARGE] {
         let (mut swarm, all) = (Swarm::new(size, 1), size + 1);
         swarm.run("block w1 7946; docker node update --availability drain w9; wait 25s");
         assert_eq!(swarm.endpoint_counts(["w1", "w2"]), [all, all - 2]);
         swarm.run("wait 25s");
-        assert_eq!(swarm.endpoint_counts(["w1"]), [all - 1]);
-        swarm.run("unblock w1; wait 5s");
+        assert_eq!(swarm.endpoint_counts(["w1"]), [all]);
+        swarm.run("unblock w1; wait 42s");
         swarm.assert_converged("unblocked");
     }
 }

@@ -12,7 +12,7 @@ use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::program::{KILL, Launch, Launcher, Program};
 use crate::swarm::daemon::validate::executable::{self, ExecError};
 use crate::swarm::network::names::Answer;
-use crate::swarm::object::ContainerId;
+use crate::swarm::object::{ContainerId, Id};
 use crate::swarm::proxy::Proxy;
 use crate::swarm::requests::client::JournalEntry;
 use std::sync::Arc;
@@ -40,6 +40,10 @@ pub(crate) struct Runtime {
     pub output: Option<Arc<Output>>,
     /// When a script started the image's server.
     pub serving_since: Option<Time>,
+    /// PID 1 has exited, but the daemon has not torn the container down yet.
+    pub(super) has_exited: bool,
+    /// The first overlay network of a standalone container, which the error of a failed restart names.
+    pub(super) overlay: Option<Id>,
     /// The total length of its pauses, in which its memory does not grow.
     pub(super) paused_for: Duration,
     /// The server is a program that the catalogue does not describe.
@@ -171,7 +175,7 @@ impl Engine {
             self.containers.entry(id).and_modify(|container| container.runtime.main = Some(number));
         } else if let Some((words, skipped)) = self.containers.get(&id).map(|container| container.runtime.argv.clone())
         {
-            self.start_proxy(id, &words[skipped..], cx, out);
+            self.start_server(id, &words[skipped..], cx, out);
         }
         self.flush_output(id, cx.now, out);
         self.schedule_output(id, cx, out);
@@ -204,7 +208,7 @@ impl Engine {
                 (container.runtime.main, container.runtime.argv) = (None, (argv.as_slice().into(), 0));
             }
             self.reschedule_exit(id, None, cx, out);
-            self.start_proxy(id, &argv, cx, out);
+            self.start_server(id, &argv, cx, out);
         }
         if progress.server_stopped {
             self.plan_host_oom(id, cx, out);

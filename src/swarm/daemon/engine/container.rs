@@ -341,6 +341,9 @@ impl Container {
 
     /// Whether the container is listening on `port`.
     pub fn listens(&self, port: u32) -> bool {
+        if self.runtime.has_exited {
+            return false;
+        }
         let exposed =
             |port: u16| self.program.own && self.contents.server.expose.iter().flatten().any(|it| *it == port);
         let opened = |port: u16| {

@@ -25,6 +25,7 @@ impl Engine {
         self.creating.clear();
         self.client_pulls.clear();
         self.pending_removal.clear();
+        self.reattaching.clear();
         self.forget_agent();
         for container in self.containers.values_mut() {
             if let Some(standalone) = container.standalone_mut() {
@@ -32,8 +33,10 @@ impl Engine {
             }
             container.unhealthy = false;
             container.health_generation += 1;
-            if let Some(health) = &mut container.health {
-                health.unwatch();
+            match &mut container.health {
+                Some(health) if self.rules.health_outlives_daemon => health.suspend(),
+                Some(health) => health.unwatch(),
+                None => {}
             }
         }
     }
@@ -80,6 +83,9 @@ impl Engine {
                 container.generation += 1;
                 (container.paused, container.scheduled_exit, container.natural_exit) = (None, None, None);
                 container.close_runtime(now);
+                if let Some(health) = &mut container.health {
+                    health.unwatch();
+                }
             }
         }
         self.bridges.release_all();

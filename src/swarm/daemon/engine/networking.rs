@@ -157,19 +157,22 @@ impl Engine {
         let mut assigned_ports = Vec::new();
         if !ports.is_empty() {
             let mut taken = self.taken_ports(id);
+            // On the host's network, it is the server that fails to bind.
+            let binds_tcp = |port: &PortRequest| port.protocol == "tcp" && !container.uses_host_network();
             // dockerd holds every routing mesh port open on every node.
-            let held_by_mesh = |port: &PortRequest, number: u16| {
+            let has_listener = |port: &PortRequest, number: u16| {
                 let protocol = if port.protocol == "udp" { Protocol::Udp } else { Protocol::Tcp };
                 cx.mesh.is_some_and(|mesh| mesh.published(number, protocol).is_some())
+                    || binds_tcp(port) && self.has_host_listener(number)
             };
             for port in &mut ports {
                 if port.published == 0 {
                     let free = |number: &u16| {
-                        !taken.contains(&(port.protocol.clone(), *number)) && !held_by_mesh(port, *number)
+                        !taken.contains(&(port.protocol.clone(), *number)) && !has_listener(port, *number)
                     };
                     port.published = (FIRST_EPHEMERAL_PORT..=u16::MAX).find(free).unwrap_or(FIRST_EPHEMERAL_PORT);
                     assigned_ports.push(port.published);
-                } else if held_by_mesh(port, port.published) {
+                } else if has_listener(port, port.published) {
                     let address = if port.address.is_empty() { "0.0.0.0" } else { &port.address };
                     let (number, protocol) = (port.published, &port.protocol);
                     let reason =

@@ -14,6 +14,14 @@ use crate::swarm::network::SandboxEvent;
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
+/// The range of times from a task's Running status to its Failed status, if its program exits at once. The daemon needs
+/// that long to delete the process and release its networks. Measured, see control-plane.md §2.4.
+const TEARDOWN: [Duration; 2] = [Duration::from_millis(120), Duration::from_millis(200)];
+/// How often such an exit had been handled before the start returned, and in how many tasks without a swarm network.
+const EXIT_FIRST: (u64, u64) = (3, 72);
+/// The same for tasks on an overlay network, whose start takes longer.
+const EXIT_FIRST_ON_OVERLAY: (u64, u64) = (8, 68);
+
 /// A scheduled process exit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ProcessExit {
@@ -31,6 +39,7 @@ impl Engine {
     /// Begins starting a container and sets the timer for its completion.
     pub(super) fn begin_start(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let container = self.containers.get_mut(&id).expect("callers have looked it up");
+        self.reattaching.remove(&id);
         container.archive_log(cx.now);
         container.state = ContainerState::Starting;
         container.generation += 1;
@@ -223,10 +232,39 @@ impl Engine {
             return;
         };
         container.oom_killed |= scheduled_exit.oom;
+        if self.postpone_exit(id, scheduled_exit, cx) {
+            return self.arm_exit_timer(id, out);
+        }
         if scheduled_exit.by_daemon {
             self.emit_kill_event(id, Some(KILL_SIGNAL), cx, out);
         }
         self.end(id, scheduled_exit.code, cx, out);
+    }
+
+    /// Keeps a Running task's container for the [`TEARDOWN`] after its start, although its process has gone. Returns
+    /// whether that postpones `exit`. The managers can then see the task as Running, so an update moves on.
+    fn postpone_exit(&mut self, id: ContainerId, exit: ProcessExit, cx: &EngineContext<'_>) -> bool {
+        if !self.rules.exits_take_time || !self.waiting.contains_key(&id) {
+            return false;
+        }
+        let Some(container) = self.containers.get_mut(&id) else { return false };
+        let Some(started) = container.started_at else { return false };
+        let [shortest, longest] = TEARDOWN;
+        if cx.now - started >= longest {
+            return false;
+        }
+        let mut networks = container.task().into_iter().flat_map(|task| task.networks.iter());
+        let has_overlay = networks.any(|attachment| !attachment.network.is_node_local());
+        let (exits_first, tasks) = if has_overlay { EXIT_FIRST_ON_OVERLAY } else { EXIT_FIRST };
+        let mut rng = cx.seed.stream("container.teardown", &id.0);
+        let at = started + rng.between(shortest, longest);
+        if at <= cx.now || rng.chance(exits_first, tasks) {
+            return false;
+        }
+        container.runtime.has_exited = true;
+        container.natural_exit = Some(ProcessExit { at, ..exit });
+        container.scheduled_exit = container.natural_exit;
+        true
     }
 
     /// Records that a container's process exited with `code`, and notifies everything that waits for it.

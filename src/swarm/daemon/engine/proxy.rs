@@ -174,7 +174,7 @@ impl Container {
         self.proxy().and_then(Proxy::main_file).map_or_else(|| nginx::main_file(self.runtime.argv()), str::to_owned)
     }
 
-    fn listen_on(&mut self, ports: &[(u16, bool)]) {
+    pub(super) fn listen_on(&mut self, ports: &[(u16, bool)]) {
         self.ports = Some(ports.iter().map(|(port, _)| *port).collect());
         self.loopback_ports = ports.iter().filter(|(_, loopback)| *loopback).map(|(port, _)| *port).collect();
     }
@@ -235,7 +235,7 @@ impl Engine {
                     self.install_proxy(id, Some(proxy), out);
                 }
             }
-            Err(error) => self.proxy_load_failed(id, error, true, cx, out),
+            Err(error) => self.server_load_failed(id, error, true, cx, out),
         }
     }
 
@@ -281,12 +281,12 @@ impl Engine {
                 self.install_proxy(id, loaded.and_then(|loaded| loaded.proxy), out);
                 self.recheck(id, cx.now, out);
             }
-            Err(error) => self.proxy_load_failed(id, error, starting, cx, out),
+            Err(error) => self.server_load_failed(id, error, starting, cx, out),
         }
     }
 
     /// A fatal error ends a server that is starting. After a reload, the old configuration stays in effect.
-    fn proxy_load_failed(
+    pub(super) fn server_load_failed(
         &mut self,
         id: ContainerId,
         error: LoadError,

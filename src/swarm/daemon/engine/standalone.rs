@@ -8,6 +8,7 @@ use crate::engine::Duration;
 use crate::swarm::agent::Outcome;
 use crate::swarm::api::{ApiError, AttachChunk, Response};
 use crate::swarm::client::ClientId;
+use crate::swarm::daemon::AttachCall;
 use crate::swarm::daemon::program::KILL as KILL_SIGNAL;
 use crate::swarm::daemon::validate::start_exit_code;
 use crate::swarm::network::SandboxEvent;
@@ -148,6 +149,7 @@ impl Engine {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let uptime = container.started_at.map_or(Duration::ZERO, |started| cx.now - started);
         let generation = container.generation;
+        container.runtime.overlay = self.provision.guest(id).next().map(|attachment| attachment.network.id);
         let Some(standalone) = container.standalone_mut() else { return };
         // A manual stop overrides the restart policy.
         if !cx.daemon || standalone.stopped || !standalone.wants_restart(code) {
@@ -175,7 +177,37 @@ impl Engine {
             .containers
             .get(&id)
             .is_some_and(|container| container.generation == generation && container.is_restarting());
-        if still_due && cx.daemon {
+        if !still_due || !cx.daemon {
+            return;
+        }
+        if !self.rules.attachments_are_tasks || self.missing_attachments(id).is_empty() {
+            self.begin_start(id, cx, out);
+        } else if self.reattaching.insert(id) {
+            out.alarms.push((cx.now + AttachCall::TIMEOUT, EngineTimer::Again(id, generation)));
+        } else {
+            self.abandon_restart(id);
+        }
+    }
+
+    /// Leaves a container exited whose attachments did not arrive in time. The restart policy does not try again.
+    fn abandon_restart(&mut self, id: ContainerId) {
+        self.reattaching.remove(&id);
+        let Some(container) = self.containers.get_mut(&id) else { return };
+        container.error = container.runtime.overlay.map(|network| AttachCall::restart_error(&network.text()).into());
+        if let Some(standalone) = container.standalone_mut() {
+            standalone.again = None;
+        }
+    }
+
+    /// The containers whose restart waits for overlay attachments.
+    pub(in crate::swarm) fn reattaching(&self) -> Vec<ContainerId> {
+        self.reattaching.iter().copied().collect()
+    }
+
+    /// Ends a container's wait for its attachments. It starts, unless it has been stopped or removed meanwhile.
+    pub(in crate::swarm) fn on_reattached(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        self.reattaching.remove(&id);
+        if self.containers.get(&id).is_some_and(Container::is_restarting) {
             self.begin_start(id, cx, out);
         }
     }

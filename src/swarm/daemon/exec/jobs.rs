@@ -364,7 +364,8 @@ impl<'a> Step<'a, '_> {
         let (container, port) = (self.container(), (listener.port, listener.udp));
         let by_server = !listener.udp && container.listens(listener.port.into()) && !container.runtime.has_socket(port);
         let processes = self.machine.files.cx.engine.processes(container.id).chain([&*self.process]);
-        if by_server || processes.flat_map(Process::ports).any(|open| open == port) {
+        let on_host = !listener.udp && self.machine.files.cx.engine.shares_busy_port(container, listener.port);
+        if by_server || on_host || processes.flat_map(Process::ports).any(|open| open == port) {
             return Err(CommandOutput::failed(1, "nc: bind: Address in use\n"));
         }
         Ok((listener.timeout.map_or(Time::MAX, |timeout| self.now + timeout), Work::Listen(listener)))

@@ -3,6 +3,7 @@
 //!
 //! Source: control-plane.md §11; raft-and-security.md §1.4, §7.
 
+use super::{Leader, TurnHolder};
 use crate::engine::EventId;
 use crate::net::HostId;
 use crate::swarm::api::{Answer, ApiError, Code, Failure};
@@ -12,6 +13,7 @@ use crate::swarm::manager::Manager;
 use crate::swarm::manager::context::{Audit, Context, Output};
 use crate::swarm::manager::members::MembersView;
 use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest};
+use crate::swarm::rules::Rules;
 use crate::swarm::settings::Settings;
 use crate::swarm::store::Transaction;
 use std::sync::Arc;
@@ -60,18 +62,37 @@ pub enum ReplyTarget {
     },
 }
 
+impl Leader {
+    /// Whether the allocator has changes that are not committed yet.
+    fn is_allocating(&self) -> bool {
+        let allocator = TurnHolder::SwarmKit(Writer::Allocator);
+        self.queued.contains(&allocator) || self.turn.as_ref().is_some_and(|turn| turn.holder == allocator)
+    }
+}
+
 impl Manager {
     /// Serves a read from this manager's store; `None` for a request that writes.
     pub(crate) fn read(
         &self,
         request: &ControlRequest,
         settings: &Settings,
+        rules: &Rules,
         address: &dyn Fn(HostId) -> String,
     ) -> Option<Answer> {
         let is_reachable = &|member| self.peers.get(member).is_some_and(|peer| peer.active);
+        // A real client is slower than the allocation of a network that it has just created.
+        let is_allocating = self.leader.as_ref().is_some_and(|leader| leader.is_allocating());
+        let needs_allocation = rules.unallocated_networks_fail_inspect && !is_allocating;
         controlapi::read(
             request,
-            &controlapi::ReadContext { state: &self.state, leader: self.member, is_reachable, address, settings },
+            &controlapi::ReadContext {
+                state: &self.state,
+                leader: self.member,
+                is_reachable,
+                address,
+                settings,
+                needs_allocation,
+            },
         )
     }
 

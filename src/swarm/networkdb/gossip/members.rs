@@ -18,7 +18,7 @@ pub enum MemberState {
     Alive,
     /// It failed a probe and may still refute that. Its records stay visible.
     Suspect,
-    /// The suspicion timed out. Its records are hidden.
+    /// The suspicion timed out. Its records and network memberships are deleted.
     Failed,
     /// It left gracefully. Its records are deleted.
     Left,
@@ -97,7 +97,6 @@ impl<V: Clone> Gossip<V> {
         self.broadcast(now, MemberUpdate::Alive(peer, incarnation));
         if member.standing == MemberState::Failed {
             out.news.push(GossipEvent::Returned(peer));
-            self.restore(now, peer, out);
         }
     }
 
@@ -179,7 +178,8 @@ impl<V: Clone> Gossip<V> {
         }
         self.set_state(now, peer, MemberState::Failed);
         out.news.push(GossipEvent::Failed(peer));
-        self.hide(now, peer, out);
+        self.purge(peer, out);
+        self.forget_memberships(peer);
         self.timers.tick(TimerKind::Reconnect, now);
     }
 

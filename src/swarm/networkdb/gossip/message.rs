@@ -30,6 +30,14 @@ pub struct Send<V> {
     pub packet: Arc<Packet<V>>,
 }
 
+impl<V> Send<V> {
+    /// Whether it travels on a connection that its receiver opened. The response to a bulk sync opens a new one.
+    pub(super) fn is_stream_reply(&self) -> bool {
+        self.by == Transport::Stream
+            && matches!(self.packet.body, Body::Ack { .. } | Body::Exchange { answer: true, .. })
+    }
+}
+
 /// A gossip packet.
 #[derive(Clone, Debug)]
 pub struct Packet<V> {

@@ -7,7 +7,7 @@ use super::message::MemberUpdate;
 use super::node::Gossip;
 use super::queue::Queue;
 use super::records::{Entry, Record, Table};
-use super::{GossipOutput, Key, NetworkId, Peer};
+use super::{GossipOutput, Key, Member, NetworkId, Peer};
 use crate::engine::Time;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -128,7 +128,7 @@ impl<V: Clone> Gossip<V> {
         out: &mut GossipOutput<V>,
     ) {
         self.network_clock = self.network_clock.max(new.time);
-        if new.peer == self.me || self.member(new.peer).is_none() {
+        if new.peer == self.me || !self.member(new.peer).is_some_and(Member::is_alive_or_suspect) {
             return;
         }
         if self.networks.entry(id).or_default().apply(new) {
@@ -138,6 +138,13 @@ impl<V: Clone> Gossip<V> {
             } else {
                 self.purge_network(id, new.peer, out);
             }
+        }
+    }
+
+    /// Forgets which networks a failed node was on, as NetworkDB's `deleteNodeFromNetworks` does.
+    pub(super) fn forget_memberships(&mut self, peer: Peer) {
+        for network in self.networks.values_mut() {
+            Arc::make_mut(&mut network.memberships).retain(|membership| membership.peer != peer);
         }
     }
 

@@ -268,7 +268,9 @@ impl<V: Clone> Plane<V> {
 
     fn apply_output(&mut self, cx: &mut impl GossipContext<V>, host: u16, out: GossipOutput<V>) {
         for send in out.sends {
-            if let Some(at) = cx.carry(host, send.to, send.by, send.after) {
+            // A reply passes the firewalls that its request passed.
+            let (client, server) = if send.is_stream_reply() { (send.to, host) } else { (host, send.to) };
+            if let Some(at) = cx.carry(client, server, send.by, send.after) {
                 cx.schedule(at, Event::Packet { to: send.to, by: send.by, packet: send.packet });
             }
         }
@@ -287,7 +289,7 @@ impl<V: Clone> Plane<V> {
                 match self.machine(to).filter(|_| runs) {
                     Some(machine) => machine.gossip.receive(now, by, &packet, &mut out),
                     None if runs && by == Transport::Stream => {
-                        if let Some(at) = cx.carry(to, packet.from.host, by, Duration::ZERO) {
+                        if let Some(at) = cx.carry(packet.from.host, to, by, Duration::ZERO) {
                             cx.schedule(at, Event::Refused { to: packet.from.host, host: to });
                         }
                     }

@@ -1,7 +1,7 @@
 //! One node's tables of records, with Lamport times and tombstones.
 //!
-//! Only a record's owner changes it. A record is visible while it has a value and its owner has not failed. Hidden and
-//! deleted records are reaped after 30 minutes.
+//! Only a record's owner changes it. A record is accepted only while its owner is known to be on the network. Tombstones
+//! are reaped after 30 minutes.
 //!
 //! Follows networking.md §2.1, §2.2, §2.5.
 
@@ -79,15 +79,11 @@ impl<V> Table<V> {
         }
     }
 
-    fn owned(&mut self, owner: Peer) -> impl Iterator<Item = (Key, &mut Entry<V>)> {
-        let range = (owner, Key(0, 0))..=(owner, Key(u8::MAX, u128::MAX));
-        self.entries.range_mut(range).map(|(&(_, key), entry)| (key, entry))
-    }
-
     /// Removes and returns an owner's entries, tombstones included.
     pub(super) fn take_owned(&mut self, owner: Peer) -> Vec<(Key, Entry<V>)> {
         self.digest = self.digest.wrapping_sub(self.digest_of(owner, &[]));
-        let keys: Vec<Key> = self.owned(owner).map(|(key, _)| key).collect();
+        let owned = self.entries.range((owner, Key(0, 0))..=(owner, Key(u8::MAX, u128::MAX)));
+        let keys: Vec<Key> = owned.map(|(&(_, key), _)| key).collect();
         keys.into_iter().filter_map(|key| Some((key, self.entries.remove(&(owner, key))?))).collect()
     }
 
@@ -148,7 +144,7 @@ impl<V: Clone> Gossip<V> {
         visible.filter_map(|(&(owner, key), entry)| Some((owner, key, entry.value.as_ref()?)))
     }
 
-    /// The Lamport time of a record, even if it is hidden or deleted.
+    /// The Lamport time of a record, even if it is deleted.
     pub fn record_time(&self, network: NetworkId, owner: Peer, key: Key) -> Option<u64> {
         let joined = self.networks.get(&network)?.joined.as_ref()?;
         joined.table.get(owner, key).map(|entry| entry.time)
@@ -176,11 +172,7 @@ impl<V: Clone> Gossip<V> {
             return;
         }
         let (was_known, was_visible) = (old.is_some(), old.is_some_and(Entry::is_visible));
-        let mut entry = entry.clone();
-        if entry.value.is_some() {
-            let hidden = owner_state == Some(MemberState::Failed);
-            entry.until = if hidden { entry.until.min(now + ENTRY_REAP_TIME) } else { Time::MAX };
-        }
+        let entry = entry.clone();
         let event = match &entry.value {
             Some(value) if entry.is_visible() => {
                 let event = if was_visible { GossipEvent::Changed } else { GossipEvent::Appeared };
@@ -213,27 +205,7 @@ impl<V: Clone> Gossip<V> {
         }
     }
 
-    /// Hides the records of a failed owner.
-    pub(super) fn hide(&mut self, now: Time, owner: Peer, out: &mut GossipOutput<V>) {
-        self.change_owned(owner, |id, key, entry| {
-            if entry.is_visible() {
-                entry.until = now + ENTRY_REAP_TIME;
-                out.news.push(GossipEvent::Vanished(id, owner, key));
-            }
-        });
-    }
-
-    /// Makes the hidden records of a recovered owner visible again.
-    pub(super) fn restore(&mut self, now: Time, owner: Peer, out: &mut GossipOutput<V>) {
-        self.change_owned(owner, |id, key, entry| {
-            if let Some(value) = entry.value.as_ref().filter(|_| entry.until > now) {
-                entry.until = Time::MAX;
-                out.news.push(GossipEvent::Appeared(id, owner, key, value.clone()));
-            }
-        });
-    }
-
-    /// Deletes all records of an owner that has left.
+    /// Deletes all records of an owner that has failed or left.
     pub(super) fn purge(&mut self, owner: Peer, out: &mut GossipOutput<V>) {
         let networks: Vec<NetworkId> = self.networks.keys().copied().collect();
         for id in networks {
@@ -250,17 +222,7 @@ impl<V: Clone> Gossip<V> {
         out.news.extend(visible.map(|(key, _)| GossipEvent::Vanished(id, owner, key)));
     }
 
-    /// Applies `change` to an owner's entries. It may change only their reap times, which the digest ignores.
-    fn change_owned(&mut self, owner: Peer, mut change: impl FnMut(NetworkId, Key, &mut Entry<V>)) {
-        for (&id, network) in &mut self.networks {
-            let Some(joined) = network.joined.as_mut().filter(|_| !network.memberships.is_empty()) else { continue };
-            for (key, entry) in Arc::make_mut(&mut joined.table).owned(owner) {
-                change(id, key, entry);
-            }
-        }
-    }
-
-    /// Reaps expired tombstones and hidden records.
+    /// Reaps expired tombstones.
     pub(super) fn reap_entries(&mut self, now: Time) {
         for joined in self.networks.values_mut().filter_map(|network| network.joined.as_mut()) {
             if joined.table.entries.values().any(|entry| entry.until <= now) {

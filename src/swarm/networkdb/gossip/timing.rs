@@ -54,7 +54,7 @@ pub const RECONNECT_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval between checks that a bootstrap peer is still a member.
 pub const REJOIN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// How long tombstones and a failed node's hidden records are kept.
+/// How long tombstones are kept.
 pub const ENTRY_REAP_TIME: Duration = Duration::from_minutes(30);
 /// How long a failed or departed node is remembered.
 pub const NODE_REAP_TIME: Duration = Duration::from_hours(24);

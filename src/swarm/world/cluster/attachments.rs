@@ -1,24 +1,19 @@
 //! Attaches standalone containers to overlay networks: requests addresses from the managers, and holds the API request
 //! until they arrive.
 //!
-//! An attachment lasts until the container exits and its restart policy does not restart it. Docker requests a new one
-//! after each restart, whereas the model keeps the address.
+//! An attachment lasts until the container exits, so its restart policy needs a manager.
 //!
 //! Source: networking.md §1.7, §1.8; moby `daemon/cluster/networks.go`.
 
 use super::CallTimer;
 use super::call::{Call, CallKind};
-use crate::engine::Duration;
 use crate::swarm::agent::Agent;
 use crate::swarm::api::{ApiError, EndpointRequest};
 use crate::swarm::client::RequestId;
-use crate::swarm::daemon::{AttachCall, ContainerState};
+use crate::swarm::daemon::{AttachCall, Container, ContainerState};
 use crate::swarm::dispatcher::AttachmentRequest;
 use crate::swarm::object::{ContainerId, NetworkKey};
 use crate::swarm::world::{Env, Host};
-
-/// The timeout of an attachment request.
-const ATTACH_TIMEOUT: Duration = Duration::from_secs(20);
 
 impl Host {
     /// Requests a container's overlay addresses from the managers. Fails if the host is not in a swarm.
@@ -32,7 +27,7 @@ impl Host {
         }
         self.request_attachments(attach.container, &attach.endpoints, env);
         let call = self.open_call(request_id, CallKind::Attach(attach), env);
-        self.schedule_call_timer(call, ATTACH_TIMEOUT, CallTimer::Deadline, env);
+        self.schedule_call_timer(call, AttachCall::TIMEOUT, CallTimer::Deadline, env);
     }
 
     fn request_attachments(&mut self, container: ContainerId, endpoints: &[EndpointRequest], env: &mut Env) {
@@ -67,10 +62,20 @@ impl Host {
         })
     }
 
-    /// Releases the attachments of a standalone container that has exited or failed to start, unless it is restarting.
+    /// Releases the attachments of a standalone container that has exited or failed to start.
     pub(in crate::swarm) fn standalone_exited(&mut self, id: ContainerId, env: &mut Env) {
+        let is_restarting = self.engine.containers.get(&id).is_some_and(Container::is_restarting);
+        if !self.needs_attachments(id) || is_restarting && env.rules.attachments_are_tasks {
+            self.detach(id, None, env);
+        }
+    }
+
+    /// Requests the attachments of a container whose restart is due, or releases them if it has given up.
+    pub(in crate::swarm::world) fn reattach(&mut self, id: ContainerId, env: &mut Env) {
         if !self.needs_attachments(id) {
             self.detach(id, None, env);
+        } else if self.engine.reattaching().contains(&id) {
+            self.request_attachments(id, &self.engine.missing_attachments(id), env);
         }
     }
 
@@ -124,6 +129,14 @@ impl Host {
                 self.request_attachments(attach.container, &attach.endpoints, env);
             }
         }
+        for id in self.engine.reattaching() {
+            if self.engine.missing_attachments(id).is_empty() {
+                self.engine_do(env, |engine, cx, out| engine.on_reattached(id, cx, out));
+                self.standalone_exited(id, env);
+            } else if new_session {
+                self.reattach(id, env);
+            }
+        }
     }
 
     /// Fails the request whose attachment the managers rejected.
@@ -144,7 +157,7 @@ impl Host {
         let container = attach.container;
         // Without a session, the request has not even reached a manager.
         let text = match attach.endpoints.first().filter(|_| self.agent.as_ref().and_then(Agent::session).is_none()) {
-            Some(endpoint) => format!("Could not attach to network {}: context deadline exceeded", endpoint.network),
+            Some(endpoint) => AttachCall::unanswered(&endpoint.network),
             None => "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded".to_owned(),
         };
         self.end_attach_call(|attach| attach.container == container, 500, &text, env);

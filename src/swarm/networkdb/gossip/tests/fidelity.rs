@@ -3,7 +3,7 @@
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
 use super::super::{GossipEvent, Key};
-use super::measure::{Delays, NET, event_times, propagation_delays, secs, with_records};
+use super::measure::{Delays, NET, event_times, propagation_delays, run_until_all_see, secs, with_records};
 use crate::engine::Duration;
 
 /// Asserts that the quantiles of both fidelities differ by at most `tolerance_percent` percent plus `slack` milliseconds, which
@@ -68,14 +68,17 @@ fn detection_and_recovery_times_match() {
                 cluster.take_events();
                 let healed = cluster.now();
                 cluster.wires(|network| network.island[0] = 0);
-                cluster.run(secs(15));
+                run_until_all_see(&mut cluster, hosts);
                 recovery.add(event_times(&mut cluster, healed, |host, event| {
                     host != 0 && matches!(event, GossipEvent::Appeared(_, owner, ..) if owner.host == 0)
                 }));
             }
             assert_eq!([detection.len(), recovery.len()], [120 * (usize::from(hosts) - 1); 2]);
-            (detection, recovery)
+            // A quantile between the reconnections and the periodic syncs would be unstable, so they are compared apart.
+            let late_percent = recovery.split_off(5_000);
+            (detection, recovery, late_percent)
         });
+        assert!(packets.2.abs_diff(quick.2) <= 10, "late returns to {hosts}: {} and {} %", packets.2, quick.2);
         compare(&format!("detection by {hosts}"), 10, 250, &packets.0, &quick.0);
         compare(&format!("return to {hosts}"), 10, 500, &packets.1, &quick.1);
     }

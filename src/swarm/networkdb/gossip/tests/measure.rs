@@ -27,6 +27,13 @@ impl Delays {
         self.0[(self.0.len() - 1) * percent / 100]
     }
 
+    /// Removes the delays from `limit` on, and returns their share in percent.
+    pub(super) fn split_off(&mut self, limit: i64) -> usize {
+        let count = self.0.len();
+        self.0.retain(|delay| *delay < limit);
+        100 * (count - self.0.len()) / count
+    }
+
     pub(super) fn min_max(&self) -> (i64, i64) {
         (self.percentile(0), self.percentile(100))
     }
@@ -80,4 +87,13 @@ pub(super) fn propagation_delays(cluster: &mut Cluster, hosts: u16, seed: u64) -
         delays.extend(event_times(cluster, since, |_, event| matches!(event, GossipEvent::Appeared(..))));
     }
     delays
+}
+
+/// Runs until all hosts see each other's records, which may take three periodic synchronisations.
+pub(super) fn run_until_all_see(cluster: &mut Cluster, hosts: u16) {
+    let deadline = cluster.now() + secs(95);
+    while !all_see(cluster, 0..hosts, hosts.into()) {
+        assert!(cluster.now() < deadline, "the records did not return");
+        cluster.run(secs(1));
+    }
 }

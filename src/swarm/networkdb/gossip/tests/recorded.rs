@@ -3,7 +3,7 @@
 use super::super::cluster::Cluster;
 use super::super::plane::Fidelity;
 use super::super::{GossipEvent, Key};
-use super::measure::{Delays, NET, all_see, event_times, secs, visible_records, with_records};
+use super::measure::{Delays, NET, all_see, event_times, run_until_all_see, secs, visible_records, with_records};
 use crate::engine::{Duration, Time};
 
 const SEEDS: u64 = 200;
@@ -84,8 +84,7 @@ fn recovery_delays(cut: impl Fn(u64) -> i64) -> Delays {
         cluster.take_events();
         let since = cluster.now();
         cluster.wires(|network| network.island[3] = 0);
-        cluster.run(secs(12));
-        assert!(all_see(&cluster, 0..4, 4), "seed {seed}");
+        run_until_all_see(&mut cluster, 4);
         let recovered = event_times(&mut cluster, since, |host, event| match event {
             GossipEvent::Appeared(_, owner, ..) => host != 3 && owner.host == 3,
             _ => false,
@@ -104,12 +103,13 @@ fn a_node_is_back_with_the_next_syn() {
     assert!((2_000..3_600).contains(&delays.percentile(50)) && delays.percentile(100) < 4_000, "{delays:?}");
 }
 
-/// Measured after a link was down for 30 s: 1.5 s. For any duration, recovery takes about four seconds at most and is
-/// often immediate.
+/// Measured after a link was down for 30 s: 1.5 s. On Docker 29.7.2, most observers recovered as quickly, and the
+/// others after 12 to 41 s (networking.md §2.5).
 #[test]
-fn a_node_is_back_within_seconds() {
+fn a_node_is_back_within_seconds_or_with_a_later_sync() {
     let delays = recovery_delays(|seed| 20_000 + (seed * 977 % 30_000) as i64);
-    assert!(delays.percentile(60) <= 1_500 && delays.percentile(100) < 4_500, "{delays:?}");
+    assert!(delays.percentile(50) <= 2_000, "{delays:?}");
+    assert!(delays.percentile(95) >= 12_000 && delays.percentile(99) <= 60_000, "{delays:?}");
 }
 
 /// networking.md §8: with only UDP blocked, the node stays alive through the TCP probe, and updates arrive with the

@@ -83,32 +83,28 @@ fn graceful_leave_takes_effect_at_once() {
     assert!(gone.len() == 3 && gone.iter().all(|after| *after < 600), "{gone:?}");
 }
 
-/// networking.md §11, case 26: a failed node's records are hidden, restored when it returns, and reaped after 30
-/// minutes.
+/// networking.md §11, case 26: a failed node's records are deleted, and are refused until its networks are known again.
 #[test]
-fn failed_nodes_records_are_kept_for_30_minutes() {
-    for (minutes, remembered) in [(10, true), (31, false)] {
-        let mut cluster = with_records(2, 4, Fidelity::Quick);
-        cluster.wires(|network| network.island[3] = 1);
-        cluster.run(secs(60 * minutes));
-        assert_eq!(visible_records(&cluster, 0), 3);
-        // Deliver only an alive message, without any records.
-        let mut gossip = cluster.gossip(0).expect("it runs").clone();
-        let incarnation = gossip.member(peer(3)).expect("it is remembered").incarnation;
-        let alive = vec![MemberUpdate::Alive(peer(3), incarnation + 1)];
-        let out = deliver(&mut gossip, cluster.now(), 3, alive, Body::Rumours);
-        let restored = out.news.iter().filter(|event| matches!(event, GossipEvent::Appeared(..))).count();
-        assert_eq!((restored, gossip.records(NET).count()), if remembered { (1, 4) } else { (0, 3) });
-        // A later sync restores the records in either case.
-        cluster.wires(|network| network.island[3] = 0);
-        cluster.run(secs(60));
-        assert!(all_see(&cluster, 0..4, 4));
+fn a_returning_node_needs_its_membership_before_its_records() {
+    let mut gossip = machine();
+    let entry = Entry { time: 5, value: Some(7.into()), until: Time::MAX };
+    let joins = MemberUpdate::Attends(NET, NetworkMembership { peer: peer(3), time: 1, here: true });
+    for (updates, visible) in [
+        (vec![], 1),
+        (vec![MemberUpdate::Dead(peer(3), 1, peer(1))], 0),
+        (vec![joins], 0),
+        (vec![MemberUpdate::Alive(peer(3), 2)], 0),
+        (vec![joins], 1),
+    ] {
+        let record = Record { owner: peer(3), key: Key(1, 1), entry: entry.clone() };
+        deliver(&mut gossip, Time::ZERO, 1, updates.clone(), Body::Records(NET, vec![record]));
+        assert_eq!(gossip.records(NET).count(), visible, "{updates:?}");
     }
 }
 
-/// networking.md §11, case 27: a failed node's hidden records are dropped when its leave message arrives.
+/// networking.md §11, case 27: a failed node whose leave message arrives cannot return.
 #[test]
-fn late_leave_drops_hidden_records() {
+fn a_late_leave_is_final() {
     let mut cluster = with_records(3, 4, Fidelity::Packets);
     cluster.kill(3);
     cluster.run(secs(20));
