@@ -297,7 +297,7 @@ evidence_request = Request { $number } to { $to } failed. `why request { $number
 evidence_request_recovered = The cluster has changed since, so the same request may succeed now.
 evidence_ping = Path of a ping to { $address } now:
 next_host_mode = To see real addresses, publish the port with mode=host.
-next_start_first = Run more replicas, or start the new task first:
+next_start_first = Run more replicas, or start the new task first. Only a health check also protects against a broken release:
 next_use_ipv4 = Connect to 127.0.0.1 instead.
 next_keepalive = Send TCP keepalives more often than that, or use --endpoint-mode dnsrr.
 next_resolve_again = Connect to the service's VIP, or resolve the name for each connection.

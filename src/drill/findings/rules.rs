@@ -85,7 +85,7 @@ pub(in crate::drill) const RULES: &[Rule] = &[
     warning("single-point-of-failure", Hardening, "Losing or draining one node causes an outage.",
         "Run two replicas on different nodes, if the application allows it."),
     warning("update-downtime", Hardening, "An update causes an outage.",
-        "Update with `order: start-first`, if two copies of the application can run at once."),
+        "Update with `order: start-first` and a health check, if two copies of the application can run at once."),
     warning("failed-requests", Hardening, "Requests fail during an update, although a task is always running.",
         "Add a health check that passes only when the server listens."),
     warning("rollback-downtime", Hardening, "A broken image causes an outage before it is rolled back.",
