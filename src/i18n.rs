@@ -47,8 +47,11 @@ impl Locale {
     /// The output of release dde44de. Its catalogue has the messages that were reworded since.
     pub(crate) const DDE44DE: Self = Self("en-dde44de");
 
+    /// The output of release f45fd38.
+    pub(crate) const F45FD38: Self = Self("en-f45fd38");
+
     /// The wordings that checks match besides the current one, newest first.
-    pub(crate) const EARLIER: [Self; 3] = [Self::DDE44DE, Self::PREVIOUS, Self::LEGACY];
+    pub(crate) const EARLIER: [Self; 4] = [Self::F45FD38, Self::DDE44DE, Self::PREVIOUS, Self::LEGACY];
 
     /// Every locale that a user can choose.
     pub fn all() -> impl Iterator<Item = Self> {

@@ -7,7 +7,7 @@
 //! - [`view`]: a view is a pure function `draw(&Scene, &mut Canvas, Rect)`. To add one, write `view/NAME.rs`, list it
 //!   in [`VIEWS`](view::VIEWS) and give it a key in [`keymap`].
 //! - [`snapshot`]: the reported and actual state at one moment. [`history`]: an index of the trace. [`events`]: event
-//!   descriptions. `banner`: the assessment and the quorum. [`branch`]: the branch being compared. [`filter`]: the `&` filter.
+//!   descriptions. `banner`: the two verdicts. [`branch`]: the branch being compared. [`filter`]: the `&` filter.
 //!   `leaders` and `outcomes`: the timeline's lanes of leaders and of requests.
 //! - [`canvas`]: clipped drawing, which also records where selectable items are. `table`: column layout.
 //! - [`theme`]: colours and symbols. No view names a colour, and colour is never the only sign of a state.

@@ -4,8 +4,6 @@ picture_assessment = Assessment
 picture_swarms = { $count } separate swarms
 picture_no_swarm = Not in a swarm
 picture_no_managers = No managers
-picture_quorum_margin = Quorum { $reachable }/{ $total }, { $needed } needed
-picture_quorum_lost_margin = Quorum lost: { $reachable }/{ $total }, { $needed } needed
 picture_leader_cut_off = { $leader } remains the leader (term { $term }), but cannot exchange messages with { $peers }.
 picture_finding = Finding: { $text }
 

@@ -6,12 +6,10 @@ ui_quorum = Quorum: { $reachable } of { $total } { $total ->
         [one] manager
        *[other] managers
     } reachable, { $needed } needed
-ui_quorum_medium = Quorum: { $reachable }/{ $total } reachable, { $needed } needed
 ui_quorum_lost = Quorum lost: { $reachable } of { $total } { $total ->
         [one] manager
        *[other] managers
     } reachable, { $needed } needed
-ui_quorum_lost_medium = Quorum lost: { $reachable }/{ $total } reachable, { $needed } needed
 ui_no_swarm = No swarm
 
 ## Cluster view. A short role has 3 characters.

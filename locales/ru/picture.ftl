@@ -4,8 +4,6 @@ picture_assessment = Оценка состояния
 picture_swarms = Разных кластеров: { $count }
 picture_no_swarm = Вне кластера
 picture_no_managers = Нет менеджеров
-picture_quorum_margin = Кворум { $reachable }/{ $total }, нужно { $needed }
-picture_quorum_lost_margin = Нет кворума: { $reachable }/{ $total }, нужно { $needed }
 picture_leader_cut_off = { $leader } остаётся лидером (term { $term }), но не может обмениваться сообщениями с { $peers }.
 picture_finding = Найденная проблема: { $text }
 

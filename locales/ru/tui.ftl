@@ -1,9 +1,7 @@
 ## Quorum. The longest variant that fits is shown.
 
 ui_quorum = Кворум есть: доступно менеджеров { $reachable } из { $total }, нужно { $needed }
-ui_quorum_medium = Кворум: { $reachable } из { $total }, нужно { $needed }
 ui_quorum_lost = Кворум потерян: доступно менеджеров { $reachable } из { $total }, нужно { $needed }
-ui_quorum_lost_medium = Кворум потерян: { $reachable } из { $total }, нужно { $needed }
 ui_no_swarm = Нет кластера
 
 ## Cluster view. A short role has 3 characters.

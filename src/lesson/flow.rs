@@ -127,6 +127,13 @@ impl Flow {
         self.phase
     }
 
+    /// Whether the student has yet to solve a challenge, and has not asked for its solution.
+    pub(crate) fn is_in_challenge(&self) -> bool {
+        matches!(self.phase, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken)
+            && self.step().is_some_and(|step| step.challenge)
+            && self.record().is_some_and(|record| !record.assisted)
+    }
+
     /// Whether a fault was requested but not yet typed.
     pub(super) fn has_pending_fault(&self) -> bool {
         self.pending_fault.is_some()

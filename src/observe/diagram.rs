@@ -111,6 +111,11 @@ impl Diagram {
         self.services.iter().map(|service| &*service.name)
     }
 
+    /// Leaves only the verdicts in each banner.
+    pub(crate) fn hide_causes(&mut self) {
+        self.swarms.iter_mut().for_each(|swarm| swarm.cause = None);
+    }
+
     pub fn of(world: &World, options: Options<'_>) -> Self {
         let world = &*world.awake();
         let inventory = Inventory::of(world, options);

@@ -7,7 +7,7 @@ use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::assessment::Assessment;
-use crate::observe::why::diagnosis::{self, Command, Question};
+use crate::observe::why::diagnosis::{self, Command, Edition, Question};
 use crate::observe::why::{Error, Explanation};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -55,31 +55,35 @@ impl Session {
     pub fn diagnose(&self, arguments: &str) -> Result<Explanation, Error> {
         let here = self.terminals.first().map_or(HostId(0), |terminal| terminal.host);
         match arguments.trim() {
-            "" => Ok(self.ask(here, diagnosis::overview)),
-            _ => self.answers(here, arguments).0,
+            "" => Ok(self.ask(here, Edition::Current, diagnosis::overview)),
+            _ => self.answer_why(here, Edition::Current, arguments, &self.explain(&parse_query(arguments).0)),
         }
     }
 
-    /// The answer, and the chain of events, which is what earlier releases printed.
-    fn answers(&self, here: HostId, arguments: &str) -> (Result<Explanation, Error>, Result<Explanation, Error>) {
+    /// `events` is the subject's chain of events.
+    fn answer_why(
+        &self,
+        here: HostId,
+        edition: Edition,
+        arguments: &str,
+        events: &Result<Explanation, Error>,
+    ) -> Result<Explanation, Error> {
         let (subject, wants_events) = parse_query(arguments);
-        let events = self.explain(&subject);
-        let answer = match &events {
+        match events {
             Ok(events) if wants_events => Ok(events.clone()),
             Err(_) if wants_events && subject == "quorum" => self.explain("leader"),
-            _ => self.ask(here, |question| diagnosis::diagnose(question, &subject, &events)),
-        };
-        (answer, events)
+            _ => self.ask(here, edition, |question| diagnosis::diagnose(question, &subject, events)),
+        }
     }
 
     /// The assessment of each swarm, oldest first. An incident must not show it.
     pub(crate) fn assess(&self) -> Vec<Assessment> {
-        self.ask(HostId(0), Assessment::of_each)
+        self.ask(HostId(0), Edition::Current, Assessment::of_each)
     }
 
-    fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
+    fn ask<T>(&self, here: HostId, edition: Edition, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
-        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw() })
+        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw(), edition })
     }
 
     fn summary<'a>(&self, command: &'a CompletedCommand) -> Option<Command<'a>> {
@@ -97,18 +101,22 @@ impl Session {
         })
     }
 
-    /// The answer for a terminal, as unrendered text. Checks that match on the chain of events still see it.
+    /// The answer for a terminal, as unrendered text. Checks that match on what earlier releases printed still see that.
     pub(crate) fn why_text(&self, id: TerminalId, arguments: &str) -> Result<Text, Text> {
         let terminal = &self.terminals[id.0];
-        let (answer, events) = self.answers(terminal.host, arguments);
+        let events = self.explain(&parse_query(arguments).0);
         let text = |result: Result<Explanation, Error>, width: Option<u16>| match result {
-            Ok(explanation) => Ok(Text::deferred(move |locale: Locale| explanation.render_for(locale, width))),
-            Err(error) => Err(error.0),
+            Ok(explanation) => Text::deferred(move |locale: Locale| explanation.render_for(locale, width)),
+            Err(error) => error.0,
         };
-        let (Ok(earlier) | Err(earlier)) = text(events, None);
-        match text(answer, terminal.stdout_width()) {
-            Ok(answer) => Ok(answer.formerly(earlier)),
-            Err(error) => Err(error.formerly(earlier)),
-        }
+        let answer = self.answer_why(terminal.host, Edition::Current, arguments, &events);
+        let has_answer = answer.is_ok();
+        let current = text(answer, terminal.stdout_width());
+        let released = self.answer_why(terminal.host, Edition::Released, arguments, &events);
+        let earlier = text(released, terminal.stdout_width()).formerly(text(events, None));
+        let answer = Text::deferred(move |locale| {
+            if Locale::EARLIER.contains(&locale) { earlier.render(locale) } else { current.render(locale) }
+        });
+        if has_answer { Ok(answer) } else { Err(answer) }
     }
 }

@@ -47,6 +47,7 @@ pub use fault::Flaps;
 pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
+pub(crate) use requests::probe::{Probe, ProbeResult, Prober};
 pub(crate) use requests::step_process;
 pub use setup::{HostSpec, WorldConfig};
 

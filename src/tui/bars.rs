@@ -17,8 +17,8 @@ const NARROW_WIDTH: u16 = 60;
 /// Below this width, the hint about Ctrl-C takes the place of the leader.
 const STANDARD_WIDTH: u16 = 80;
 
-/// Columns reserved for the shortest quorum label.
-const QUORUM_WIDTH: u16 = 13;
+/// Columns reserved for the number of swarms and the seed.
+const SUMMARY_WIDTH: u16 = 13;
 
 /// Maximum height of a status message, in rows.
 const MAX_MESSAGE_ROWS: u16 = 4;
@@ -31,7 +31,7 @@ pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
     for (number, view) in (1..).zip(VIEWS).filter(|_| !lab.is_restricted()) {
         let label = match (view.title)(lab.labels) {
             title if number == lab.view + 1 => format!("[{number} {title}]"),
-            _ if area.width < full_width + QUORUM_WIDTH + 3 => format!(" {number} "),
+            _ if area.width < full_width + SUMMARY_WIDTH + 3 => format!(" {number} "),
             title => format!(" {number} {title} "),
         };
         let rect = Rect { x, width: columns(&label), height: 1, ..area };
@@ -41,7 +41,7 @@ pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
     tabs
 }
 
-/// Draws the tabs, the filter, the quorum, the seed and the banner.
+/// Draws the tabs, the filter, the seed and the banner.
 pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let (mut x, end) = (area.x, area.right() - 1);
     for (number, (label, rect)) in tab_labels(lab, area).iter().enumerate() {
@@ -60,9 +60,9 @@ pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
         return;
     }
     let filter = lab.filter.as_ref().map_or_else(String::new, |filter| format!(" & {}", filter.text));
-    let start = (x + 1).saturating_add(columns(&filter)).min(end.saturating_sub(QUORUM_WIDTH)).max(x + 1).min(end);
+    let start = (x + 1).saturating_add(columns(&filter)).min(end.saturating_sub(SUMMARY_WIDTH)).max(x + 1).min(end);
     let line = Rect { x: start, width: end - start, height: 1, ..area };
-    let used = banner::draw_summary(lab, canvas, line, seed, area.height > 1);
+    let used = banner::draw_summary(lab, canvas, line, seed);
     canvas.text(x, area.y, used - 1, &filter, StyleRole::Differs);
     banner::draw(lab, &lab.view_context().assessments(), canvas, below(area, 1));
 }

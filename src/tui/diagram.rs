@@ -128,7 +128,10 @@ impl Lab {
         };
         let cx = self.view_context();
         let (about, step) = self.captions().unwrap_or_default();
-        let cluster = Diagram::of(cx.world, cx.diagram_options(&cx.assessments()));
+        let mut cluster = Diagram::of(cx.world, cx.diagram_options(&cx.assessments()));
+        if self.hides_cause() {
+            cluster.hide_causes();
+        }
         let switch = |service: &str| {
             let TrafficSwitch { is_on, command } = self.timeline.session().traffic_switch(service)?;
             Some(SwitchView { service: service.to_owned(), is_on, command })
@@ -156,7 +159,7 @@ impl Lab {
     }
 
     pub(crate) fn menu_of(&self, subject: &DiagramSubject) -> Option<Menu> {
-        (!self.is_restricted()).then(|| menu::of(&self.view_context(), subject))
+        (!self.is_restricted()).then(|| menu::of(&self.view_context(), subject, self.hides_cause()))
     }
 
     /// Applies an input.

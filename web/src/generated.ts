@@ -616,7 +616,7 @@ export type SwarmSummary = { title: string, level: "healthy" | "changing" | "at-
 /**
  * The level in words.
  */
-headline: string, sentence: string, quorum: QuorumStatus | null, };
+headline: string, sentence: string, quorum: QuorumStatus | null, services: VerdictView, controlPlane: VerdictView, cause: string | null, };
 
 /**
  * The traffic switch of a service.
@@ -701,6 +701,13 @@ unsavedText: boolean, running: boolean, speed: number, title: string | null, les
  * The name and text of each file.
  */
 downloads: Array<[string, string]>, quit: boolean, next: boolean, };
+
+/**
+ * The colour of a verdict, best first.
+ */
+export type VerdictTone = "neutral" | "good" | "busy" | "warning" | "bad";
+
+export type VerdictView = { tone: VerdictTone, text: string, };
 
 /**
  * A task's part in an update.

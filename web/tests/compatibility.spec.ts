@@ -57,7 +57,7 @@ test("the three labs of dde44de are listed, and open with their state", async ({
   await paused(page);
   await expect(page.locator(".lesson-head")).toContainText("Lesson 9 · Step 3");
   await expect(page.locator(".student")).toHaveText("s1");
-  await expect(page.locator(".stage")).toContainText("Quorum lost");
+  await expect(page.locator(".stage")).toContainText("no quorum");
 
   await page.goBack();
   await page.locator("#incidents a").first().click();

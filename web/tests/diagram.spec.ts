@@ -108,7 +108,7 @@ test("the timeline scrubs by mouse and keyboard, and returns to the present", as
 });
 
 const EVIDENCE = {
-  "quorum loss": [/^Quorum lost/, /^m2, Powered off/, /^web\.\d on w1, Running/],
+  "quorum loss": [/^Control plane: no quorum/, /^m2, Powered off/, /^web\.\d on w1, Running/],
   partition: [/^m1, Leader/, /m1 to m2: messages are lost/, /^Requests fail here/],
   "rolling update": [/Running, new version 1\.26/, /Running, old version 1\.25/, /Updating to 1\.26/],
 };
@@ -183,7 +183,7 @@ test("each swarm has its own outline, mesh, banner and leader lane", async ({ pa
   await run(page, `on h2; docker swarm init; ${create("api", 1, "-p 81:80")}; wait 20s`);
   await expect(page.locator(".outline")).toHaveText(["Swarm of h1", "Swarm of h2", "Not in a swarm"]);
   await expect(page.locator(".mesh")).toHaveText([/:80$/, /:81$/]);
-  await expect(page.locator(".assessment")).toHaveCount(2);
+  await expect(page.locator(".diagram-status")).toHaveCount(2);
   await expect(page.locator(".lane:has(.span-leader)")).toHaveText(["h1", "h2"]);
   await expect(part(page, /^web\.\d on h1, Running/)).toHaveCount(2);
   await expectAccessible(page);
@@ -216,7 +216,7 @@ test("failures, an overload and a volume that was left behind are visible", asyn
   await expect(page.locator(".marker-fault")).toHaveCount(0);
   await expectTidy(page);
   await expectAccessible(page);
-  await page.locator(".assessment:is(.level-degraded, .level-down)").click();
+  await part(page, /^Services: /).click();
   await expect(menu(page)).toContainText("loop");
 });
 

@@ -17,12 +17,12 @@ test("a scenario is presented with captions in large type", async ({ page }) => 
   await page.keyboard.press("PageDown");
   await expect(caption).not.toContainText("lose power");
 
-  await part(page, /^Quorum lost/).click();
+  await part(page, /^Control plane: no quorum/).click();
   await page.getByRole("button", { name: /why quorum/ }).click();
   await expect(screen(page)).toBeVisible();
   await page.keyboard.press("Escape");
   await expect(page.locator(".present")).toHaveCount(0);
-  await expect(part(page, /^Quorum lost/)).toBeVisible();
+  await expect(part(page, /^Control plane: no quorum/)).toBeVisible();
 });
 
 test("the audience's votes answer a prediction", async ({ page }) => {
@@ -66,7 +66,7 @@ const unreadable = (page: Page) =>
       if (right > innerWidth || bottom > innerHeight) report("off the screen", text);
     }
     for (const box of document.querySelectorAll(
-      "html, .slide, .diagram, .diagram-canvas, .assessment > span, .timeline",
+      "html, .slide, .diagram, .diagram-canvas, .diagram-status, .timeline",
     )) {
       if (box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1) report("clipped", box);
     }

@@ -6,7 +6,7 @@ use super::rollout::Rollout;
 use super::{Inventory, Role};
 use crate::engine::Time;
 use crate::net::HostId;
-use crate::observe::assessment::Assessment;
+use crate::observe::assessment::{Assessment, Tone, Verdict};
 use crate::swarm::object::{Node, ServiceKey, TaskKey};
 use crate::swarm::store::State;
 use crate::swarm::world::quorum::RaftMember;
@@ -32,6 +32,7 @@ pub(crate) struct SwarmView<'a> {
 /// A swarm's banner.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 pub(super) struct SwarmSummary {
     title: String,
     #[cfg_attr(test, ts(type = r#""healthy" | "changing" | "at-risk" | "degraded" | "down""#))]
@@ -40,6 +41,16 @@ pub(super) struct SwarmSummary {
     headline: String,
     sentence: String,
     quorum: Option<QuorumStatus>,
+    services: VerdictView,
+    control_plane: VerdictView,
+    pub(super) cause: Option<String>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct VerdictView {
+    tone: Tone,
+    text: String,
 }
 
 /// The hosts of one swarm, or of none, on one side of a partition.
@@ -106,12 +117,16 @@ impl<'a> Inventory<'a> {
     }
 
     pub(super) fn swarm_summaries(&self) -> Vec<SwarmSummary> {
+        let view = |verdict: &Verdict| VerdictView { tone: verdict.tone, text: self.render(&verdict.text()) };
         let summary = |&SwarmView { assessment, .. }: &SwarmView<'_>| SwarmSummary {
             title: self.render(&assessment.name),
             level: assessment.level.as_str(),
             headline: self.render(&assessment.headline),
             sentence: self.render(&assessment.sentence()),
             quorum: self.quorum(assessment),
+            services: view(&assessment.services),
+            control_plane: view(&assessment.control_plane),
+            cause: assessment.cause().map(|cause| self.render(&cause)),
         };
         self.swarms.iter().map(summary).collect()
     }

@@ -17,6 +17,11 @@ pub struct Explanation {
 pub(crate) enum Line {
     /// A paragraph at the left margin.
     Note(Text),
+    /// The verdicts on the services and the control plane. The level is stated only as a fact.
+    Verdicts {
+        verdicts: [Text; 2],
+        level: Text,
+    },
     /// An indented paragraph.
     Detail(Text),
     /// The line above a table.
@@ -75,6 +80,9 @@ impl Line {
         match self {
             Self::Note(text) | Self::Detail(text) | Self::Heading(text) => {
                 vec![fact("note", std::slice::from_ref(text))]
+            }
+            Self::Verdicts { verdicts: [services, control_plane], level } => {
+                vec![fact("note", &[services, control_plane, level].map(Text::clone))]
             }
             Self::Link { text, .. } => vec![fact("link", std::slice::from_ref(text))],
             Self::Aside { text, .. } => vec![fact("aside", std::slice::from_ref(text))],

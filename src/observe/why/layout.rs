@@ -25,6 +25,7 @@ pub(super) fn render(lines: &[Line], locale: Locale, width: usize) -> String {
     let rendered = lines.iter().map(|line| match line {
         Line::Heading(text) if legacy => text.render(locale) + "\n",
         Line::Note(text) | Line::Heading(text) => paragraph("", text, locale, width),
+        Line::Verdicts { verdicts, .. } => verdicts.iter().map(|text| paragraph("", text, locale, width)).collect(),
         Line::Detail(text) => paragraph("  ", text, locale, width),
         Line::Quote(text) => paragraph("    | ", text, locale, width),
         Line::Command(line) => format!("    {line}\n"),

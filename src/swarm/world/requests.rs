@@ -10,6 +10,7 @@ mod cpu;
 mod datagram;
 mod exec;
 mod keep_alive;
+pub(super) mod probe;
 mod proxy;
 mod serve;
 

@@ -49,7 +49,7 @@ struct Builder<'a> {
 }
 
 /// The menu of a subject. It is empty if the subject no longer exists.
-pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject) -> Menu {
+pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject, hides_cause: bool) -> Menu {
     let world = cx.world;
     let mut builder = Builder { cx, world, menu: Menu::default() };
     let host = |name: &str| world.host_named(name).map(|id| world.host(id));
@@ -61,7 +61,7 @@ pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject) -> Menu {
         DiagramSubject::Quorum => builder.quorum(),
         DiagramSubject::Network => builder.network(),
         DiagramSubject::Requests => builder.requests(),
-        DiagramSubject::Assessment => builder.assessment(),
+        DiagramSubject::Assessment => builder.assessment(hides_cause),
     }
     builder.menu.entries.sort_by_key(|entry| entry.kind);
     builder.menu
@@ -239,11 +239,13 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn assessment(&mut self) {
+    fn assessment(&mut self, hides_cause: bool) {
         self.menu.title = self.cx.words.render(&t!(picture_assessment));
         for assessment in self.cx.assessments().iter() {
-            self.detail(&assessment.headline);
-            assessment.findings().take(MAX_FINDINGS).for_each(|finding| self.detail(&finding));
+            assessment.verdicts().into_iter().for_each(|verdict| self.detail(&verdict.text()));
+            if !hides_cause {
+                assessment.findings().take(MAX_FINDINGS).for_each(|finding| self.detail(&finding));
+            }
         }
         self.add(Explain, &t!(diagram_why), "why".into());
     }

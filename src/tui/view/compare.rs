@@ -2,7 +2,7 @@
 
 use super::{VIEWS, ViewContext};
 use crate::i18n::t;
-use crate::tui::banner::quorum_label;
+use crate::tui::banner::{draw_verdicts, swarm_count};
 use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::Canvas;
 use crate::tui::snapshot::ClusterSnapshot;
@@ -44,9 +44,14 @@ pub fn draw(cx: &ViewContext<'_>, other: &ComparedBranch, view: usize, canvas: &
             0,
             &[(" B ", StyleRole::Past), (" ", StyleRole::Plain), (&other.name, StyleRole::Strong)],
         ) + 1;
-        let end = right.right() - 1;
-        let (quorum, style) = quorum_label(labels, &other_cx.assessments(), end.saturating_sub(x));
-        canvas.text_right(end, right.y, x, &quorum, style);
+        let line = Rect { x: x + 1, width: right.right().saturating_sub(x + 1), height: 1, ..right };
+        match &other_cx.assessments()[..] {
+            [only] => draw_verdicts(labels, only, canvas, line),
+            others => {
+                let (count, style) = swarm_count(labels, others);
+                canvas.row(line, 0, &[(&count, style)]);
+            }
+        }
         (VIEWS[view].draw)(cx, canvas, below(left, 1));
         canvas.only_shows(|canvas| (VIEWS[view].draw)(&other_cx, canvas, below(right, 1)));
     }

@@ -48,12 +48,20 @@ fn two_swarms() -> Lab {
 }
 
 #[test]
-fn a_short_terminal_keeps_the_level_and_the_margin_in_its_top_line() {
-    let mut lab = sandbox(Sandbox::Swarm, "docker service create -d --name web nginx", 1);
-    for (level, seconds) in [("Changing", 0), ("Healthy", 20)] {
-        lab.pass(Duration::from_secs(seconds));
+fn a_short_terminal_shows_the_same_verdicts_as_the_page() {
+    let mut lab = sandbox(Sandbox::Swarm, "docker service create -d --name web --mode global -p 80:80 nginx", 1);
+    for (line, tones) in [
+        ("true", ["good", "good"]),
+        ("docker service update -d --update-parallelism 0 --image redis:7 web", ["bad", "good"]),
+        ("docker service rollback -q web; kill m2; kill m3", ["good", "bad"]),
+    ] {
+        run(&mut lab, line, 120);
         let text = screen(&mut lab, 80, 24);
-        assert!([level, "3/3, 2 needed"].iter().all(|part| text.lines().next().unwrap().contains(part)), "{text}");
+        let banner = &json!(lab.diagram())["cluster"]["swarms"][0];
+        for (verdict, tone) in [&banner["services"], &banner["controlPlane"]].into_iter().zip(tones) {
+            assert_eq!(verdict["tone"], tone, "{text}");
+            assert!(text.lines().nth(1).unwrap().contains(verdict["text"].as_str().unwrap()), "{text}");
+        }
     }
 }
 

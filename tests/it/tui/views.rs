@@ -71,12 +71,13 @@ fn every_view_shows_the_quorum_of_one_to_seven_managers_in_plain_ascii() {
                 press(&mut lab, &format!("esc {view}"));
                 let buffer = render(&mut lab, size);
                 let text = export::text(&buffer);
-                let line = text.lines().nth(usize::from(lost)).unwrap().replace(" of ", "/");
-                assert!(text.is_ascii() && line.contains(&format!("{reachable}/{total}")), "{text}");
-                assert_eq!(line.contains("Quorum lost"), lost, "{text}");
-                assert_eq!(buffer[(0, 1)].modifier.contains(Modifier::REVERSED), lost);
+                let line = text.lines().nth(1).unwrap().replace(" of ", "/");
+                let has_count = line.contains(&format!("{reachable}/{total}"));
+                assert!(text.is_ascii() && (has_count || total == 1 || line.contains("off)")), "{text}");
+                assert_eq!(line.contains("no quorum"), lost, "{text}");
+                assert_eq!((0..size.0).any(|x| buffer[(x, 1)].modifier.contains(Modifier::REVERSED)), lost);
                 assert!(buffer.content.iter().all(|cell| cell.fg == Color::Reset));
-                assert!(size == SMALL || text.lines().next().unwrap().contains(&format!("{needed} needed")), "{text}");
+                assert!(size == SMALL || reachable == total || text.contains(&format!("{needed} needed")), "{text}");
                 let has_cards = |line: &str| (1..=total).all(|number| line.contains(&format!("m{number}")));
                 assert!(view != 2 || text.lines().filter(|line| line.contains(['+', '#'])).any(has_cards), "{text}");
             }
@@ -101,7 +102,7 @@ fn quorum_loss_is_explained_and_disappears_on_rewind() {
         &[banner, "No leader: cluster state unavailable", "web: 4 running", "m2 manager", "R log.w1 "],
     );
     lab.enter("seek 10s");
-    shows(&mut lab, NORMAL, &["Quorum 3/3", "REPLICAS  ACTUAL"]);
+    shows(&mut lab, NORMAL, &["available (3 of 3", "REPLICAS  ACTUAL"]);
 }
 
 #[test]
@@ -111,7 +112,7 @@ fn the_diagram_follows_a_partition_through_the_election() {
     press(&mut lab, "esc 2");
     assert_eq!(shows(&mut lab, NORMAL, &["Links down: m2→m3"]).matches("♥ heartbeat").count(), 2);
     run(&mut lab, "heal; partition m1 | m2 m3", 4);
-    shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "Quorum 2/3"]);
+    shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "available (2 of 3"]);
     let elected = (0..60).any(|_| {
         lab.pass(Duration::from_secs(1));
         matches!(&*ClusterSnapshot::of(lab.timeline().session()).raft.leader, "m2" | "m3")
@@ -159,7 +160,7 @@ fn a_standalone_container_is_marked_as_unmanaged() {
 fn a_filter_may_match_no_node() {
     let mut lab = swarm();
     press(&mut lab, "esc & n o d e . n a m e = = \" x \" enter");
-    assert!(!shows(&mut lab, NORMAL, &["Quorum"]).contains("w1 worker"));
+    assert!(!shows(&mut lab, NORMAL, &["Control plane"]).contains("w1 worker"));
 }
 
 #[test]
@@ -249,7 +250,7 @@ fn labels_and_messages_follow_the_locale() {
     assert_eq!(fill(ENGLISH.tasks_of, &[&"w1", &3]), "w1: 3 tasks running");
     let mut lab = open(WorldConfig::swarm(6, 3, 3), Config { words: &RUSSIAN, ..Config::default() });
     press(&mut lab, "esc 2");
-    shows(&mut lab, NORMAL, &["Кворум", "m1 остаётся лидером (term 2): heartbeat-сообщения приходят вовремя"]);
+    shows(&mut lab, NORMAL, &["Управление", "m1 остаётся лидером (term 2): heartbeat-сообщения приходят вовремя"]);
     assert_eq!(lab.timeline().locale().code(), "ru");
 }
 

@@ -28,7 +28,7 @@ fn a_slow_restart_loop_is_never_healthy_after_its_first_failure() {
 fn a_pipe_after_why_is_explained() {
     let mut lab = WhyHarness::swarm(0, 1, 0);
     assert!(lab.run("why | head -3").contains("(why) | head -3"));
-    assert_eq!(lab.run("(why) | head -1"), "Healthy. Nothing is failing.\n");
+    assert_eq!(lab.run("(why) | head -1"), "Services: none running\n");
 }
 
 #[test]
@@ -50,8 +50,9 @@ fn a_report_assesses_the_swarm_at_the_failure_and_at_the_end() {
     let report = sandbox.read("r.html");
     let levels = crate::support::compiled(r#"data-level="([a-z-]+)""#);
     let levels: Vec<&str> = levels.captures_iter(&report).map(|level| level.get(1).unwrap().as_str()).collect();
+    assert!(report.contains(r#""bad">Services"#) && report.contains(r#""good">Control plane"#), "{report}");
     assert_eq!(levels, ["down", "at-risk"]);
-    assert!(report.contains("log line is: &lt;b&gt;") && report.contains("2 of 3 managers reachable"), "{report}");
+    assert!(report.contains("log line is: &lt;b&gt;") && report.contains("2 of 3 managers"), "{report}");
 }
 
 #[test]
@@ -80,16 +81,38 @@ fn a_scenario_can_match_what_dde44de_printed() {
 }
 
 #[test]
+fn a_scenario_can_match_what_f45fd38_printed() {
+    let scenario = parse_scenario(
+        r#"
+        format = 1
+        name = "released"
+        duration = "3m"
+        cluster = { managers = 3, workers = 0 }
+        step = [
+            { at = "0s", run = "docker service create -q --name web -p 80:80 nginx" },
+            { name = "image", at = "30s", run = "docker service update -q --image redis:7 web; curl m1; why" },
+            { name = "quorum", at = "2m", run = "kill m2; kill m3; wait 40s; (why) | head -1 | grep ^Down" },
+        ]
+        output = [
+            { step = "image", contains = ["Degraded. web forwards", "It survives 1 failure.", "target=6379 web"] },
+            { step = "quorum", contains = ["2 needed. m2 is powered off."], status = 0 },
+        ]
+        "#,
+    );
+    assert_eq!(run_failures(&scenario, &run(&scenario, &Options::default())), [""; 0]);
+}
+
+#[test]
 fn workers_without_a_manager_are_down_and_a_removed_host_is_no_risk() {
     for (lines, level) in [
-        ("docker swarm leave --force; wait 5s; on w1", "Down"),
+        ("docker swarm leave --force; wait 5s; on w1", "Control plane: no managers"),
         ("kill w1; wait 1m; docker node rm w1", "Healthy"),
         ("docker node promote w1; wait 20s; on w1; docker node demote m1; wait 30s", "Healthy"),
     ] {
         let mut lab = WhyHarness::swarm(0, 1, 2);
         lab.run(lines);
         let answer = lab.run("why");
-        assert!(answer.starts_with(level), "{lines}\n{answer}");
+        assert!(answer.lines().any(|line| line.starts_with(level)), "{lines}\n{answer}");
     }
 }
 

@@ -21,3 +21,4 @@ mod subjects;
 mod sufficiency;
 mod tasks;
 mod updates;
+mod verdicts;

@@ -15,7 +15,7 @@ use swarmlab::swarm::world::World;
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
 const LEVELS: [&str; 5] = ["healthy", "changing", "at_risk", "degraded", "down"];
 
-const SETUP: &str = "image shop/web calls=http://api/
+pub const SETUP: &str = "image shop/web calls=http://api/
     docker network create -d overlay back
     docker service create -d --name api --replicas 2 --network back --health-cmd true --health-interval 5s nginx
     docker service create -d --name web --replicas 2 --network back -p 80:80 shop/web
@@ -23,7 +23,7 @@ const SETUP: &str = "image shop/web calls=http://api/
     wait 20s";
 
 /// Each fault with its repair. `$A` and `$B` are different hosts. The commands for Docker may fail.
-const FAULTS: [(&str, &str); 30] = [
+pub const FAULTS: [(&str, &str); 30] = [
     ("kill $A", "boot $A"),
     ("kill $A; kill $B", "boot $A; boot $B"),
     ("kill $A daemon", "boot $A"),
@@ -72,7 +72,7 @@ fn number(fact: &Fact, name: &str) -> usize {
     argument(fact, name).parse().unwrap()
 }
 
-fn argument<'f>(fact: &'f Fact, name: &str) -> &'f str {
+pub fn argument<'f>(fact: &'f Fact, name: &str) -> &'f str {
     &fact.arguments.iter().find(|(other, _)| *other == name).expect(name).1
 }
 
@@ -106,13 +106,16 @@ fn group(world: &World, centres: impl Fn(&str) -> bool) -> usize {
 
 fn check_counts(world: &World, facts: &[Fact]) -> Result<(), String> {
     let first = |kind: &str| facts.iter().take(2).find_map(|fact| find(fact, kind));
-    for fact in ["assessment_with_count", "cause_converging", "cause_short_of_tasks"].into_iter().filter_map(first) {
+    for fact in ["cause_converging", "cause_short_of_tasks"].into_iter().filter_map(first) {
         let actual = replicas(world, argument(fact, "service"));
         if (number(fact, "running"), number(fact, "desired")) != actual {
             return Err(format!("the replicas are {actual:?}"));
         }
     }
-    let fact = first("assessment_quorum").or(first("cause_quorum_lost")).ok_or("the quorum is not shown")?;
+    let fact = ["verdict_managers", "verdict_managers_needed", "cause_quorum_lost"]
+        .into_iter()
+        .find_map(first)
+        .ok_or("the quorum is not shown")?;
     let (raft, reachable) = (WorldView(world).raft(), number(fact, "reachable"));
     let (total, needed) = (raft.members.len(), raft.members.len() / 2 + 1);
     let with_leader = group(world, |name| *name == *raft.leader);
@@ -123,10 +126,10 @@ fn check_counts(world: &World, facts: &[Fact]) -> Result<(), String> {
             .iter()
             .any(|kind| find(fact, kind).is_some())
     });
-    let is_right = (number(fact, "total"), number(fact, "needed")) == (total, needed)
+    let is_right = number(fact, "total") == total
+        && (fact.kind == "verdict_managers" || number(fact, "needed") == needed)
         && (reachable == most || (waits && reachable < most))
-        && raft.quorum == (reachable >= needed)
-        && (!raft.quorum || number(fact, "spare") == reachable - needed);
+        && raft.quorum == (reachable >= needed);
     if is_right { Ok(()) } else { Err(format!("{most} of {total} managers are connected")) }
 }
 
@@ -185,13 +188,13 @@ impl Run {
 }
 
 /// One or two faults and their repairs.
-fn draw(random: &mut Stream) -> Vec<(String, String)> {
+pub fn draw(random: &mut Stream, faults: &[(&str, &str)]) -> Vec<(String, String)> {
     let fault = |random: &mut Stream| {
         let mut hosts = HOSTS;
         random.shuffle(&mut hosts);
         let fill =
             |line: &str| line.replace("$A", hosts[0]).replace("$B", hosts[1]).replace("$REST", &hosts[1..].join(" "));
-        let (fault, repair) = FAULTS[random.below(FAULTS.len() as u64) as usize];
+        let (fault, repair) = faults[random.below(faults.len() as u64) as usize];
         (fill(fault), fill(repair))
     };
     (0..=random.below(2)).map(|_| fault(random)).collect()
@@ -201,7 +204,7 @@ fn run(seed: u64) -> Result<BTreeMap<&'static str, usize>, String> {
     let mut run = Run { lab: WhyHarness::swarm(seed, 3, 2), script: String::new(), counts: BTreeMap::new() };
     let mut random = Seed(seed).stream("faults", &0u8);
     run.type_line(SETUP);
-    let faults = draw(&mut random);
+    let faults = draw(&mut random, &FAULTS);
     for (fault, _) in &faults {
         run.type_line(fault);
         run.watch(&DURING[..=random.below(DURING.len() as u64) as usize])?;
@@ -213,11 +216,15 @@ fn run(seed: u64) -> Result<BTreeMap<&'static str, usize>, String> {
     Ok(run.counts)
 }
 
-/// Runs every `parts`th seed, so that the parts can run side by side.
 #[allow(clippy::disallowed_methods, reason = "a longer search sets the number of runs")]
-fn check_seeds(part: u64, parts: usize) {
+pub fn seeds() -> u64 {
     let chosen = std::env::var("SWARMLAB_WHY_SEEDS").ok().map(|count| count.parse().expect("a number"));
-    let seeds = (1 + part..=chosen.unwrap_or(if full_run() { 500 } else { 12 })).step_by(parts);
+    chosen.unwrap_or(if full_run() { 500 } else { 12 })
+}
+
+/// Runs every `parts`th seed, so that the parts can run side by side.
+fn check_seeds(part: u64, parts: usize) {
+    let seeds = (1 + part..=seeds()).step_by(parts);
     let (mut counts, mut failures) = (BTreeMap::new(), Vec::new());
     for seed in seeds {
         match run(seed) {

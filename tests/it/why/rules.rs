@@ -5,11 +5,12 @@
 //!
 //! | Line | Checks |
 //! | --- | --- |
-//! | `? SUBJECT: RULE.. [~ TEXT]` | The first three lines state these causes and contain the text. The suggested command succeeds on the first host and on the last. |
+//! | `? SUBJECT: RULE.. [~ TEXT]` | The first three lines after the verdicts state these causes and contain the text. The suggested command succeeds on the first host and on the last. |
 //! | `! SUBJECT: RULE` | The rule is quiet. |
 //! | `?> TEXT`, `?> !TEXT` | The command suggested for the last `?` contains the text, or does not. |
 //! | `?! WARNING` | The answer to the last `?` has this warning, named without `caution_`. |
 //! | `= LEVEL` | The assessment has this level. |
+//! | `: STATE..` | The verdicts state these, named without `verdict_`. |
 //! | `& LINE` | Nothing. The line runs in the background. |
 //! | `fix` | The command suggested for the last `?` repairs the cause: a minute later, its last rule is quiet. |
 //!
@@ -86,7 +87,9 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), S
         println!("$ why {subject}\n{text}");
     }
     let cause = first_paragraph(&text);
-    let is_stated = rules.split(' ').all(|rule| states(&answer.facts()[..1], rule));
+    let facts = answer.facts();
+    let opening = &facts[..=usize::from(states(&facts[..1], "verdict"))];
+    let is_stated = rules.split(' ').all(|rule| states(opening, rule));
     if !is_stated || cause.len() > 3 || !cause.join(" ").contains(phrase) {
         return Err(format!("the first three lines do not state it:\n{text}"));
     }
@@ -106,7 +109,9 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), S
 }
 
 fn first_paragraph(text: &str) -> Vec<&str> {
-    let lines = text.lines().enumerate().take_while(|(index, line)| *index == 0 || line.starts_with(' '));
+    let verdicts = text.lines().position(|line| line.starts_with("Control plane:")).map_or(0, |last| last + 1);
+    let lines =
+        text.lines().skip(verdicts).enumerate().take_while(|(index, line)| *index == 0 || line.starts_with(' '));
     lines.map(|(_, line)| line.trim()).collect()
 }
 
@@ -158,6 +163,9 @@ fn run_case(case: &str) -> Result<(), String> {
             ("= ", _) => {
                 check_that(&lab, "", |answer| states(&answer.facts()[..1], &format!("assessment_{}", &line[2..])))
             }
+            (": ", _) => check_that(&lab, "", |answer| {
+                line[2..].split(' ').all(|state| states(&answer.facts()[..1], &format!("verdict_{state}")))
+            }),
             ("& ", _) => {
                 lab.spawn(&line[2..]);
                 Ok(())
@@ -188,7 +196,7 @@ fn run_with_data(case: &str, mount: &str) -> Result<(), String> {
                     check_safe(&lab, last).map_err(|problem| format!("{line}\n{problem}"))?;
                 }
             }
-            ("!" | "?>" | "?!" | "=", _) => {}
+            ("!" | "?>" | "?!" | "=" | ":", _) => {}
             ("&", line) => lab.spawn(line),
             ("fix", _) => {
                 let command = ask(&lab, last).map(|answer| suggestion(&answer)).unwrap_or_default();
@@ -220,7 +228,9 @@ macro_rules! topics {
         })*
     };
 }
-topics!(assessment, advice, placement, images, containers, updates, storage, stacks, networks, nodes, commands);
+topics!(
+    verdicts, assessment, advice, placement, images, containers, updates, storage, stacks, networks, nodes, commands
+);
 
 #[test]
 fn no_command_loses_the_data_of_a_service_without_a_warning() {

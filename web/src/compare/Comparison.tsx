@@ -3,7 +3,7 @@
 import { useId } from "preact/hooks";
 import { Canvas } from "../diagram/Canvas";
 import { useMenu } from "../diagram/FaultMenu";
-import { Assessment, Legend } from "../diagram/Summary";
+import { Banner, Legend } from "../diagram/Summary";
 import type { ComparisonView, Picture, SideView } from "../generated";
 import type { Lab } from "../lab/lab";
 import { t } from "../messages";
@@ -47,9 +47,9 @@ function Side({ lab, picture, comparison, onOutput, side, index }: Props & { sid
         />
       </div>
       {error && <p class="warning">{error}</p>}
-      <div class="diagram-status">
+      <div>
         {cluster.swarms.map((swarm, index) => (
-          <Assessment key={index} swarm={swarm} isNamed={cluster.swarms.length > 1} />
+          <Banner key={index} swarm={swarm} isNamed={cluster.swarms.length > 1} />
         ))}
       </div>
       <Canvas

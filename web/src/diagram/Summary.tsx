@@ -1,15 +1,15 @@
-// The lines above and below the diagram: each swarm's assessment and quorum, the services, the requests and the legend.
+// The lines above and below the diagram: each swarm's verdicts, the services, the requests and the legend.
 
 import type { ComponentChildren } from "preact";
 import type {
   Diagram,
   DiagramSubject,
   Picture,
-  QuorumStatus,
   Rollout,
   ServiceSummary,
   SwarmSummary,
   Traffic,
+  VerdictView,
 } from "../generated";
 import { language, t } from "../messages";
 import { clock } from "../timeline/clock";
@@ -21,13 +21,7 @@ import { STATUS_GLYPHS } from "./TaskView";
 /** A longer row of services would take the room of the diagram. */
 const MAX_SERVICES = 12;
 
-const LEVEL_SIGNS = {
-  healthy: "check",
-  changing: "wait",
-  "at-risk": "alert",
-  degraded: "alert",
-  down: "cross",
-} as const;
+const TONE_SIGNS = { neutral: null, good: "check", busy: "wait", warning: "alert", bad: "cross" } as const;
 const PROBLEM_SIGNS = { failed: "cross", pending: "question", volume: "volume" } as const;
 
 const opens = (subject: DiagramSubject) =>
@@ -39,52 +33,45 @@ export function Status({ picture: { cluster, election } }: { picture: Picture })
   return (
     <div>
       {swarms.map((swarm, index) => (
-        <div key={index} class="diagram-status">
-          <Assessment swarm={swarm} isNamed={swarms.length > 1} />
+        <Banner key={index} swarm={swarm} isNamed={swarms.length > 1} election={swarms.length > 1 ? null : election}>
           {cluster.sides.length > 0 && index === 0 && (
-            <button class="quorum partitioned" {...opens("network")}>
+            <button class="status-tag partitioned" {...opens("network")}>
               <Sign name="bolt" />
               {t("diagram_partitioned")}
             </button>
           )}
-          {swarm.quorum && <QuorumTag quorum={swarm.quorum} title={swarms.length > 1 ? null : election} />}
-        </div>
+        </Banner>
       ))}
     </div>
   );
 }
 
-export const Assessment = ({
-  swarm: { title, level, headline, sentence },
-  isNamed,
-}: {
+interface BannerProps {
   swarm: SwarmSummary;
   isNamed: boolean;
-}) => (
-  <button class={`assessment level-${level}`} title={sentence} {...opens("assessment")}>
-    <Sign name={LEVEL_SIGNS[level]} />
-    <span>
-      <b>{isNamed ? `${title} · ${headline}` : headline}.</b> <Prose text={sentence} />
-    </span>
-  </button>
+  election?: string | null;
+  /** Further tags. */
+  children?: ComponentChildren;
+}
+
+export const Banner = ({ swarm, isNamed, election, children }: BannerProps) => (
+  <div class="diagram-status">
+    {isNamed && <b>{swarm.title}</b>}
+    <Verdict verdict={swarm.services} subject="assessment" />
+    <Verdict verdict={swarm.controlPlane} subject="quorum" title={election ?? undefined} />
+    {children}
+    <p class="status-cause">
+      <Prose text={swarm.cause ?? ""} />
+    </p>
+  </div>
 );
 
-function QuorumTag({
-  quorum: { reachable, total, needed, text },
-  title,
-}: {
-  quorum: QuorumStatus;
-  title: string | null;
-}) {
-  const tone = reachable < needed ? "lost" : reachable < total ? "degraded" : "full";
+function Verdict({ verdict, subject, title }: { verdict: VerdictView; subject: DiagramSubject; title?: string }) {
+  const sign = TONE_SIGNS[verdict.tone];
   return (
-    <button class={`quorum quorum-${tone}`} title={title ?? undefined} {...opens("quorum")}>
-      <span class="pips" aria-hidden="true">
-        {Array.from({ length: Math.min(total, 9) }, (_, index) => (
-          <i key={index} class={index < reachable ? "pip" : "pip pip-missing"} />
-        ))}
-      </span>
-      <span aria-live="polite">{text}</span>
+    <button class={`status-tag status-${verdict.tone}`} title={title} {...opens(subject)}>
+      {sign && <Sign name={sign} />}
+      <span aria-live="polite">{verdict.text}</span>
     </button>
   );
 }

@@ -1,9 +1,9 @@
 //! Arranges findings into an answer: the most serious in three parts, and the others as a list.
 
-use super::assessment::{Assessment, Entry};
-use super::caution;
+use super::assessment::{Assessment, Entry, Level, Tone, Verdict};
 use super::context::Context;
 use super::finding::{Finding, Severity, argument, message_id, shortened};
+use super::{Edition, caution};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::why::Explanation;
@@ -64,17 +64,30 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
     let nothing = Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject));
     let finding = first.map_or(&nothing, |entry| &entry.finding);
     let mut out = three_parts(cx, finding.clone());
-    if has_swarm {
+    let is_healthy = assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
+    if has_swarm && (is_healthy || cx.edition == Edition::Released) {
         let opening = assessment.opening(first);
         out.lines[0] = Line::Note(Text::join([Some(opening), first.map(|_| finding.summary())].iter().flatten(), " "));
-        // The first finding says so if the quorum is lost.
-        out.lines.splice(1..1, assessment.margin().map(|_| Line::Note(assessment.quorum_text())));
     }
     list(&mut out, entries.iter().skip(1).copied().map(reference).collect(), MAX_OTHERS.1);
+    if cx.edition == Edition::Current {
+        if has_swarm {
+            let verdicts = assessment.verdicts().map(Verdict::text);
+            out.lines.insert(0, Line::Verdicts { verdicts, level: assessment.level.label() });
+        }
+        for other in others {
+            let [services, control_plane] = other.verdicts().map(Verdict::text);
+            let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
+            out.note(Text::join([verdicts].into_iter().chain(other.cause()), " "));
+        }
+        return out;
+    }
+
+    // The first finding says so if the quorum is lost.
+    out.lines.splice(1..1, assessment.margin().map(|_| Line::Note(assessment.quorum_text())));
     for other in others {
         out.note(t!(assessment_other, swarm = other.name, headline = other.headline, sentence = other.sentence()));
     }
-
     let mut entries: Vec<&Entry> = assessment.entries.iter().collect();
     entries.sort_by_key(|entry| entry.finding.severity);
     let entries = distinct(entries, |entry| &entry.finding);
@@ -95,7 +108,7 @@ fn reference(entry: &Entry) -> Text {
 /// Starts an answer with a sentence.
 pub(super) fn prefixed(sentence: &Text, mut out: Explanation) -> Explanation {
     let prefix = |lines: &mut [Line]| {
-        if let Some(Line::Note(cause)) = lines.first_mut() {
+        if let Some(Line::Note(cause)) = lines.iter_mut().find(|line| !matches!(line, Line::Verdicts { .. })) {
             *cause = Text::join([sentence, &*cause], " ");
         }
     };

@@ -1,20 +1,23 @@
-//! The assessment of a swarm: the findings of all rules, ranked by harm. Bare `why`, the banners and the HTML report
-//! show it.
+//! The assessment of a swarm: its two verdicts, and the findings of all rules, ranked by harm. Bare `why`, the banners
+//! and the HTML report show it.
 
 use super::context::Context;
-use super::finding::{Finding, Severity};
+use super::finding::{Finding, Severity, argument, message_id};
 use super::replicas::Replicas;
+use super::serving::{self, ServiceStatus, Serving};
+pub(crate) use super::verdict::{Tone, Verdict};
 use super::{
-    Question, command, failure, link, membership, network, node, placement, quorum, replicas, request, service,
+    Edition, Question, command, failure, link, membership, network, node, placement, quorum, replicas, request, service,
 };
 use crate::i18n::{Text, t};
 use crate::swarm::object::Service;
+use crate::swarm::world::Prober;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// How much harm a swarm suffers, least first.
+/// How much harm a swarm suffers, least first. It ranks the findings; people are shown the two verdicts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Level {
     /// Nothing is failing, and nothing shows a sign that it will.
@@ -112,6 +115,8 @@ pub(crate) struct Assessment {
     pub(crate) swarm: Swarm,
     /// Tells it apart from other swarms.
     pub(crate) name: Text,
+    pub(crate) services: Verdict,
+    pub(crate) control_plane: Verdict,
     pub(crate) level: Level,
     /// The level in words, with the task count of the service that is worst off.
     pub(crate) headline: Text,
@@ -133,7 +138,11 @@ impl Assessment {
     }
 
     pub(super) fn new(cx: &Context<'_>) -> Self {
-        let entries = entries(cx);
+        let mut entries = entries(cx);
+        let statuses = serving::statuses(cx);
+        if cx.edition == Edition::Current && entries.iter().all(|entry| entry.level == Level::Healthy) {
+            entries.extend(statuses.iter().filter_map(|status| unnoticed_failure(cx, status)));
+        }
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
         let worst = entries
             .iter()
@@ -148,7 +157,13 @@ impl Assessment {
         };
         let first = cx.members().min_by_key(|host| !host.manages());
         let name = t!(assessment_swarm, node = first.map_or("", |host| &host.name));
-        Self { swarm: cx.swarm.clone(), name, level, headline, quorum: cx.quorum, entries }
+        let services = Verdict::of_services(cx, &statuses);
+        let control_plane = Verdict::of_control_plane(cx);
+        Self { swarm: cx.swarm.clone(), name, services, control_plane, level, headline, quorum: cx.quorum, entries }
+    }
+
+    pub(crate) fn verdicts(&self) -> [&Verdict; 2] {
+        [&self.services, &self.control_plane]
     }
 
     /// The entries with distinct causes, the most harmful first.
@@ -160,10 +175,24 @@ impl Assessment {
         entries
     }
 
+    fn worst(&self) -> Option<&Finding> {
+        let worst = self.entries.iter().filter(|entry| entry.level == self.level && entry.level > Level::Healthy);
+        worst.min_by_key(|entry| entry.rank()).map(|entry| &entry.finding)
+    }
+
     /// What makes the swarm less than healthy, or that nothing does.
     pub(crate) fn sentence(&self) -> Text {
-        let worst = self.entries.iter().filter(|entry| entry.level == self.level && entry.level > Level::Healthy);
-        worst.min_by_key(|entry| entry.rank()).map_or_else(|| t!(assessment_no_fault), |entry| entry.finding.summary())
+        self.worst().map_or_else(|| t!(assessment_no_fault), Finding::summary)
+    }
+
+    /// The main cause, for a banner. It leaves the count of replicas to the table of services.
+    pub(crate) fn cause(&self) -> Option<Text> {
+        let finding = self.worst()?;
+        Some(match (message_id(&finding.cause), argument(&finding.cause, "service")) {
+            ("cause_converging", Some(service)) => t!(verdict_tasks_changing, service),
+            ("cause_short_of_tasks", Some(service)) => t!(verdict_tasks_missing, service),
+            _ => finding.summary(),
+        })
     }
 
     /// The words before the first finding in the answer of `why`.
@@ -197,6 +226,20 @@ impl Assessment {
     pub(crate) fn findings(&self) -> impl Iterator<Item = Text> {
         self.ranked().into_iter().map(|entry| entry.finding.summary())
     }
+}
+
+/// Explains why a service's requests would fail, although no client has sent one.
+fn unnoticed_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
+    if status.serving < Serving::Partly {
+        return None;
+    }
+    let world = Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?;
+    let question = Question { world: &world, here: cx.here, commands: cx.commands, ufw: cx.ufw, edition: cx.edition };
+    let probed = Context::new(&question, &world, cx.swarm);
+    let trace = request::newest_failure(&probed, &|trace| !trace.for_another)?;
+    let finding = request::diagnose(&probed, &trace);
+    let is_fault = finding.severity == Severity::Error && message_id(&finding.cause) != "cause_scaled_to_zero";
+    is_fault.then(|| Entry::new("", Topic::Request, finding))
 }
 
 fn entries(cx: &Context<'_>) -> Vec<Entry> {

@@ -42,6 +42,10 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
     flapping.take(MAX_LINKS).chain(cut.take(MAX_LINKS)).chain(poor.take(MAX_LINKS)).collect()
 }
 
+pub(super) fn delays_heartbeats(link: LinkSpec) -> bool {
+    link.loss_per_million >= HIGH_LOSS || link.latency >= HIGH_LATENCY
+}
+
 fn is_poor(link: &LinkSpec) -> bool {
     link.loss_per_million > 0 || link.latency >= HIGH_LATENCY
 }
@@ -49,7 +53,7 @@ fn is_poor(link: &LinkSpec) -> bool {
 fn poor_link(cx: &Context<'_>, one: &Host, other: &Host, link: LinkSpec) -> Finding {
     let (from, to, latency) = (&one.name, &other.name, link.latency);
     let percent = (f64::from(link.loss_per_million) / 10_000.0).to_string();
-    let cause = match other.manages() && (link.loss_per_million >= HIGH_LOSS || latency >= HIGH_LATENCY) {
+    let cause = match other.manages() && delays_heartbeats(link) {
         true => t!(cause_poor_link, from, to, percent, latency),
         false => t!(cause_poor_worker_link, from, to, percent, latency),
     };

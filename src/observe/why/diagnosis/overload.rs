@@ -44,7 +44,7 @@ pub(super) fn of_container(cx: &Context<'_>, container: &Container) -> Option<Fi
 }
 
 /// Names the resource that an overloaded container has run out of.
-fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding> {
+pub(super) fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding> {
     let (now, mut hosts) = (cx.world.now(), cx.world.env.requests().servers.hosts());
     let (host, cpu, server) =
         hosts.find_map(|(host, cpu)| Some((cx.world.host(host), cpu, cpu.server(container.id)?)))?;

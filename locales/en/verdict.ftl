@@ -1,0 +1,51 @@
+# The two verdicts of the banner, `why` and the HTML report. Without their details, any two must fit 80 columns.
+
+verdict = { $subject }: { $state }
+verdict_with_detail = { $state } ({ $detail })
+verdict_other_swarm = { $swarm }. { $services }. { $control_plane }.
+verdict_tasks_changing = Swarm is starting or stopping tasks of { $service }.
+verdict_tasks_missing = { $service } is short of tasks, and has made no progress for two minutes.
+
+## Services
+
+verdict_services = Services
+verdict_no_services = none running
+verdict_running = running
+verdict_partly_running = partly running
+verdict_not_running = not running
+verdict_serving = serving
+verdict_starting = starting
+verdict_slow = serving slowly
+verdict_partly_serving = partly serving
+verdict_not_serving = not serving
+verdict_unpublished = no published TCP port
+verdict_fails_on = { $service } fails on { $nodes }
+verdict_are_down = { $names } { $count ->
+    [one] is
+   *[other] are
+} down
+verdict_are_starting = { $names } { $count ->
+    [one] is
+   *[other] are
+} starting
+
+## Control plane
+
+verdict_control_plane = Control plane
+verdict_available = available
+verdict_unstable = unstable
+verdict_no_leader = no leader
+verdict_no_quorum = no quorum
+verdict_no_managers = no managers
+verdict_managers = { $reachable } of { $total } { $total ->
+    [one] manager
+   *[other] managers
+}
+verdict_managers_needed = { $reachable } of { $total } { $total ->
+    [one] manager
+   *[other] managers
+}, { $needed } needed
+verdict_are_off = { $names } { $count ->
+    [one] is
+   *[other] are
+} off

@@ -1,0 +1,129 @@
+//! The two verdicts on a swarm: whether its clients are served, and whether its managers would accept a write.
+
+use super::context::Context;
+use super::finding::some_of;
+use super::link;
+use super::serving::{ServiceStatus, Serving};
+use crate::i18n::{Text, t};
+use crate::swarm::world::quorum::Quorum;
+use crate::swarm::world::{DaemonState, Host};
+use serde::Serialize;
+
+/// The colour of a verdict, best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "VerdictTone"))]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Tone {
+    Neutral,
+    Good,
+    Busy,
+    Warning,
+    Bad,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Verdict {
+    pub(crate) tone: Tone,
+    subject: Text,
+    state: Text,
+    /// Alternative details, longest first.
+    details: Vec<Text>,
+}
+
+impl Verdict {
+    /// The subject, the state and the longest detail.
+    pub(crate) fn text(&self) -> Text {
+        self.wordings().swap_remove(0)
+    }
+
+    /// The ways to state it, longest first. The last has no detail.
+    pub(crate) fn wordings(&self) -> Vec<Text> {
+        self.states().into_iter().map(|state| t!(verdict, subject = self.subject, state)).collect()
+    }
+
+    /// The [wordings](Self::wordings) without the subject.
+    pub(crate) fn states(&self) -> Vec<Text> {
+        let detailed = self.details.iter().map(|detail| t!(verdict_with_detail, state = self.state, detail));
+        detailed.chain([self.state.clone()]).collect()
+    }
+
+    pub(super) fn of_services(cx: &Context<'_>, statuses: &[ServiceStatus]) -> Self {
+        let verdict = |tone, state, details| Self { tone, subject: t!(verdict_services), state, details };
+        let Some(worst) = statuses.iter().map(|status| status.serving).max() else {
+            return verdict(Tone::Neutral, t!(verdict_no_services), Vec::new());
+        };
+        let affected: Vec<&ServiceStatus> = statuses.iter().filter(|status| status.serving == worst).collect();
+        let names = some_of(affected.iter().map(|status| &status.name));
+        let count = affected.len();
+        let has_clients = statuses.iter().any(|status| status.has_clients);
+        let answers = |status: &ServiceStatus| {
+            status.has_clients && matches!(status.serving, Serving::All | Serving::Slowly | Serving::Partly)
+        };
+        match worst {
+            Serving::Running => verdict(Tone::Good, t!(verdict_running), vec![t!(verdict_unpublished)]),
+            Serving::All => verdict(Tone::Good, t!(verdict_serving), Vec::new()),
+            Serving::Starting if statuses.iter().any(answers) => {
+                verdict(Tone::Busy, t!(verdict_serving), vec![t!(verdict_are_starting, names, count)])
+            }
+            Serving::Starting => verdict(Tone::Busy, t!(verdict_starting), vec![names]),
+            Serving::Slowly => verdict(Tone::Warning, t!(verdict_slow), vec![names]),
+            Serving::Partly => {
+                let mut details = vec![names.clone()];
+                if count == 1 && !affected[0].failing_nodes.is_empty() {
+                    let nodes = some_of(affected[0].failing_nodes.iter().map(|host| cx.name(*host)));
+                    details.insert(0, t!(verdict_fails_on, service = names, nodes));
+                }
+                verdict(Tone::Warning, t!(verdict_partly_serving), details)
+            }
+            Serving::Nothing if statuses.iter().any(answers) => {
+                verdict(Tone::Warning, t!(verdict_partly_serving), vec![t!(verdict_are_down, names, count)])
+            }
+            Serving::Nothing if has_clients => verdict(Tone::Bad, t!(verdict_not_serving), vec![names]),
+            Serving::Nothing if count < statuses.len() => {
+                verdict(Tone::Warning, t!(verdict_partly_running), vec![t!(verdict_are_down, names, count)])
+            }
+            Serving::Nothing => verdict(Tone::Bad, t!(verdict_not_running), vec![names]),
+        }
+    }
+
+    pub(super) fn of_control_plane(cx: &Context<'_>) -> Self {
+        let verdict = |tone, state, details| Self { tone, subject: t!(verdict_control_plane), state, details };
+        let Quorum { reachable, total } = cx.quorum;
+        let needed = cx.quorum.needed();
+        if total == 0 {
+            return verdict(Tone::Bad, t!(verdict_no_managers), Vec::new());
+        }
+        let mut details = vec![t!(verdict_managers, reachable, total), format!("{reachable}/{total}").into()];
+        if reachable < total {
+            details.insert(0, t!(verdict_managers_needed, reachable, total, needed));
+        }
+        if cx.quorum.is_lost() {
+            let hosts = cx.raft_members.iter().filter(|member| !member.stale).map(|member| member.host);
+            let off: Vec<_> = hosts.filter(|host| host.daemon == DaemonState::Off).map(|host| &host.name).collect();
+            if reachable + off.len() == total {
+                details[0] = t!(verdict_are_off, names = some_of(&off), count = off.len());
+            }
+            return verdict(Tone::Bad, t!(verdict_no_quorum), details);
+        }
+        match cx.leader {
+            None => verdict(Tone::Warning, t!(verdict_no_leader), details),
+            Some(leader) if !commits_promptly(cx, cx.world.host(leader)) => {
+                verdict(Tone::Warning, t!(verdict_unstable), details)
+            }
+            Some(_) if total == 1 => verdict(Tone::Good, t!(verdict_available), Vec::new()),
+            Some(_) if reachable == total => verdict(Tone::Good, t!(verdict_available), details),
+            Some(_) => verdict(Tone::Warning, t!(verdict_available), details),
+        }
+    }
+}
+
+/// Whether the leader and a majority have sound disks and links, and are in the leader's term.
+fn commits_promptly(cx: &Context<'_>, leader: &Host) -> bool {
+    let term = |host: &Host| host.manager.as_ref().map(|manager| manager.raft.term());
+    let is_sound = |host: &Host| {
+        let has_sound_link =
+            host.id == leader.id || !link::delays_heartbeats(cx.world.env.net.link(leader.id, host.id));
+        has_sound_link && !host.disk.full && host.disk.latency < link::HIGH_LATENCY && term(host) <= term(leader)
+    };
+    is_sound(leader) && cx.followers.iter().filter(|member| is_sound(member.host)).count() >= cx.quorum.needed()
+}

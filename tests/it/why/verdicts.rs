@@ -1,0 +1,154 @@
+//! The two verdicts against what happens on a copy, in runs with random faults and broken releases.
+//!
+//! Requests go through every node that is in service, and a write is tried on every manager.
+
+use super::harness::WhyHarness;
+use super::outcomes::{FAULTS, SETUP, argument, draw, seeds};
+use super::pattern::find;
+use std::collections::BTreeMap;
+use swarmlab::engine::{Duration, Seed};
+use swarmlab::observe::why::Fact;
+use swarmlab::swarm::network::connection::Outcome;
+use swarmlab::swarm::network::path::RequestSource;
+use swarmlab::swarm::world::event::ClientId;
+use swarmlab::swarm::world::{ClientEvent, DaemonState, Host, RequestOrigin, World};
+
+const SERVICES: [&str; 5] = ["serving", "slow", "partly_serving", "not_serving", "starting"];
+const CONTROL_PLANE: [&str; 4] = ["available", "unstable", "no_leader", "no_quorum"];
+
+const OUTAGES: [(&str, &str); 10] = [
+    ("docker service update -d --image redis:7 web", "docker service rollback -d web"),
+    ("docker service update -d --no-healthcheck --image redis:7 api", "docker service rollback -d api"),
+    ("image bad exits=1 after=2s; docker service update -d --image bad web", "docker service rollback -d web"),
+    ("docker service update -d --network-rm back web", "docker service rollback -d web"),
+    ("docker service update -d --publish-rm 80 --publish-add 80:81 web", "docker service rollback -d web"),
+    ("docker service update -d --update-parallelism 0 --image nginx:latst web", "docker service rollback -d web"),
+    ("docker service scale -d api=0", "docker service scale -d api=2"),
+    ("kill m2; kill m3", "boot m2; boot m3"),
+    ("partition m1 | m2 | m3 w1 w2", "heal"),
+    ("block $A 80", "unblock $A 80"),
+];
+
+/// Enough to reach every pair of a task of `web` and a task of `api`.
+const REQUESTS_PER_NODE: usize = 12;
+/// Ends a request before TCP sends its first packet again, into a later state.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(990);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(3);
+
+fn verdicts(lab: &WhyHarness) -> Fact {
+    lab.session.diagnose("").unwrap().facts().swap_remove(0)
+}
+
+fn state(verdicts: &Fact, states: &[&'static str]) -> &'static str {
+    let is_stated = |state: &&str| find(verdicts, &format!("verdict_{state}")).is_some();
+    states.iter().copied().find(is_stated).unwrap_or_else(|| panic!("{verdicts:?}"))
+}
+
+/// Whether each request succeeded.
+fn send_requests(world: &World) -> Vec<bool> {
+    let mut copy = world.clone();
+    let is_in_service = |host: &Host| {
+        host.daemon == DaemonState::Running || (host.daemon != DaemonState::Off && host.network.ingress().is_some())
+    };
+    for host in world.hosts().iter().filter(|host| is_in_service(host)) {
+        for _ in 0..REQUESTS_PER_NODE {
+            let origin = RequestOrigin::Client(ClientId(u32::MAX));
+            copy.ask(RequestSource::Outside, (host.interface, 80), Some(REQUEST_TIMEOUT), origin);
+        }
+    }
+    let mut events = Vec::new();
+    while !copy.run_until(world.now() + Duration::from_secs(1)) {
+        assert!(copy.violation().is_none());
+        events.append(&mut copy.env.told);
+    }
+    let result = |event| match event {
+        ClientEvent::Heard { outcome, .. } => Some(matches!(outcome, Outcome::Answered(page) if page.status < 500)),
+        _ => None,
+    };
+    events.into_iter().filter_map(result).collect()
+}
+
+fn predicts_requests(lab: &WhyHarness, verdicts: &Fact) -> bool {
+    let world = lab.session.world();
+    let results = send_requests(world);
+    let some_succeed = results.contains(&true);
+    let some_fail = results.contains(&false);
+    match state(verdicts, &SERVICES) {
+        "serving" => some_succeed && !some_fail,
+        "slow" => some_succeed && world.env.net.own_links().any(|(.., link)| link.loss_per_million > 0),
+        "partly_serving" => match find(verdicts, "verdict_are_down") {
+            Some(down) => some_succeed && !argument(down, "names").contains("web"),
+            None => some_succeed && some_fail,
+        },
+        _ => !some_succeed,
+    }
+}
+
+fn predicts_write(lab: &WhyHarness, verdicts: &Fact) -> bool {
+    let mut copy = lab.clone();
+    let mut terminals = Vec::new();
+    for host in lab.session.world().hosts().iter().filter(|host| host.manager.is_some()) {
+        let terminal = copy.session.open(host.id, None);
+        copy.session.type_lines(terminal, &format!("echo x | docker config create {} -", host.name)).unwrap();
+        terminals.push(terminal);
+    }
+    let state = state(verdicts, &CONTROL_PLANE);
+    copy.pass(WRITE_TIMEOUT);
+    let is_written = terminals.iter().any(|id| copy.session.is_idle(*id) && copy.session.terminal(*id).status == 0);
+    state == "unstable" || is_written == (state == "available")
+}
+
+/// Whether a verdict changes by itself in this time, so that it says nothing about a result at the end of it.
+fn changes_within(lab: &WhyHarness, states: &[&'static str], time: Duration) -> bool {
+    let first = state(&verdicts(lab), states);
+    let mut copy = lab.clone();
+    (0..10).any(|_| {
+        copy.pass(time / 10);
+        state(&verdicts(&copy), states) != first
+    })
+}
+
+type Counts = BTreeMap<&'static str, usize>;
+
+fn check(lab: &WhyHarness, counts: &mut Counts) -> Result<(), &'static str> {
+    let verdicts = verdicts(lab);
+    let mut count = |name| *counts.entry(name).or_default() += 1;
+    match predicts_requests(lab, &verdicts) {
+        true => count(state(&verdicts, &SERVICES)),
+        false if changes_within(lab, &SERVICES, REQUEST_TIMEOUT) => count("changed during the requests"),
+        false => return Err("the requests contradict the verdict"),
+    }
+    match predicts_write(lab, &verdicts) {
+        true => count(state(&verdicts, &CONTROL_PLANE)),
+        false if changes_within(lab, &CONTROL_PLANE, WRITE_TIMEOUT) => count("changed during the write"),
+        false => return Err("the write contradicts the verdict"),
+    }
+    Ok(())
+}
+
+fn run(seed: u64, counts: &mut Counts) -> Result<(), String> {
+    let mut lab = WhyHarness::swarm(seed, 3, 2);
+    let mut random = Seed(seed).stream("verdicts", &0u8);
+    lab.run(SETUP);
+    let faults = draw(&mut random, &[&FAULTS[..], &OUTAGES, &OUTAGES].concat());
+    let mut script = String::new();
+    for line in faults.iter().map(|(fault, _)| fault).chain(faults.iter().rev().map(|(_, repair)| repair)) {
+        let soon = format!("{line}\nwait {}ms", 1 + random.below(5_000));
+        let later = format!("wait {}ms", 1 + random.below(40_000));
+        for lines in [soon, later] {
+            lab.run(&lines);
+            script += &format!("{lines}\n");
+            check(&lab, counts).map_err(|problem| format!("== seed {seed}: {problem}\n{script}{}", lab.run("why")))?;
+        }
+    }
+    Ok(())
+}
+
+#[test]
+fn each_verdict_predicts_what_happens() {
+    let mut counts = Counts::new();
+    let failures: Vec<String> = (1..=seeds()).filter_map(|seed| run(seed, &mut counts).err()).collect();
+    println!("verdicts: {counts:?}");
+    assert!(failures.is_empty(), "{} seeds fail:\n{}", failures.len(), failures.join("\n"));
+    assert!(["serving", "partly_serving", "available"].iter().all(|state| counts.contains_key(state)), "{counts:?}");
+}
