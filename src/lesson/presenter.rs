@@ -22,6 +22,7 @@ mod results;
 mod setbacks;
 mod submission;
 mod waiting;
+mod withheld;
 
 pub(crate) use goals::field_labels;
 pub(super) use incident::Dialogue;
@@ -386,6 +387,7 @@ impl LessonPresenter {
                 }
                 // A mutating command would change the cluster that the prediction is about.
                 None if awaiting_answer && !is_read_only_line(typed) => self.answer_first(timeline),
+                None if self.withholds(typed) => self.withheld_answer(timeline),
                 None => return InputResult::Lab,
             },
         };

@@ -6,10 +6,12 @@
 mod answer;
 pub(crate) mod assessment;
 mod caution;
+mod change;
 mod command;
 mod configuration;
 mod context;
 mod deadlock;
+mod eviction;
 mod exit;
 mod failure;
 mod finding;

@@ -1,7 +1,9 @@
 //! The menus of the diagram offer only commands that work in the current state.
 
 use super::{cluster, column, host, list, run, swarm, tasks};
+use crate::support::full_run;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use swarmlab::engine::Duration;
 use swarmlab::tui::{DiagramSubject, Lab};
 
@@ -84,4 +86,41 @@ fn a_subject_that_does_not_exist_has_no_commands() {
     for subject in [Host(name()), Task(name()), Service(name()), Link("m1".into(), name())] {
         assert_eq!(json!(lab.diagram_menu(&subject))["entries"], Value::Array(Vec::new()));
     }
+}
+
+/// The faults of the start swarm and of the diagram's menus, which include those of the terminal UI's menu.
+fn suggested_faults(lab: &Lab) -> BTreeSet<String> {
+    let start = ["kill w1", "kill m2; kill m3", "docker service update -d --image redis:7 web"];
+    let mut faults = BTreeSet::from(start.map(String::from));
+    faults.insert("crash web.1 exit 1".into());
+    let hosts = ["m1", "m2", "w1"].map(|name| DiagramSubject::Host(name.into()));
+    let links = [("m1", "m2"), ("m1", "w1"), ("w1", "w2")].map(|(a, b)| DiagramSubject::Link(a.into(), b.into()));
+    faults.extend(hosts.iter().chain(&links).flat_map(|subject| commands(lab, subject, "fault")));
+    faults
+}
+
+#[test]
+fn the_first_advice_of_why_restores_the_service_after_every_suggested_fault() {
+    let faults = suggested_faults(&swarm(3, 3));
+    println!("{} faults", faults.len());
+    let mut failures = Vec::new();
+    for (fault, delay) in
+        faults.iter().flat_map(|fault| [(fault, 15), (fault, 90)]).step_by(if full_run() { 1 } else { 5 })
+    {
+        let mut lab = swarmlab::Lab::new(3, 3);
+        lab.run("docker service create -q --name web --replicas 6 -p 80:80 nginx:1.25; on m3").unwrap();
+        lab.run(fault).unwrap();
+        let answer = lab.run(&format!("wait {delay}s; why")).unwrap();
+        let next = answer.split_once("\nNext:\n").unwrap().1.lines().take_while(|line| line.starts_with(' '));
+        lab.run(next.last().unwrap()).unwrap();
+        lab.run("wait 4m; load http://m1,m2,m3,w1,w2,w3/ rate=36/s for=1s").unwrap();
+        let restored = lab.check(
+            r#"requests.failed == 0 && services["web"].live == 6 && services["web"].image.startsWith("nginx:1.25")"#,
+        );
+        let after = lab.run("why").unwrap();
+        if restored.is_err() || !after.contains("Healthy") {
+            failures.push(format!("== {fault}; wait {delay}s\n{answer}{restored:?}\n{after}"));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -71,3 +71,31 @@ fn the_plain_solution_can_be_pasted_and_manual_changes_do_not_repair_a_file() {
     enter(&mut timeline, &mut presenter, "docker service update -d --network-add wiki_back wiki_app");
     assert_eq!(presenter.guide.flow.phase(), Phase::Broken);
 }
+
+#[test]
+fn neither_the_banner_nor_why_names_the_cause_until_the_solution_is_opened() {
+    let course = course();
+    let entry = course.find("15").unwrap().1;
+    let mut lesson = Lesson::clone(entry.lesson.as_ref().unwrap());
+    let (first, _) = lesson.step("missing-secret").unwrap();
+    lesson.steps.drain(..first);
+    let (mut timeline, guide) = Guide::open(&Arc::new(lesson), None, Some(80)).unwrap();
+    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, 15);
+    enter(&mut timeline, &mut presenter, "");
+    enter(&mut timeline, &mut presenter, "");
+    enter(&mut timeline, &mut presenter, "wait 30s");
+    for line in ["why", "why report --events", "wait 1s; why report"] {
+        let answer = enter(&mut timeline, &mut presenter, line);
+        assert!(answer.contains("Services: ") && !answer.contains("db_password"), "{answer}");
+    }
+    let mut lab = Lab::new(timeline, Config::default(), Vec::new());
+    lab.teach(presenter);
+    let reveals = |lab: &mut Lab| {
+        let cause = serde_json::json!(lab.diagram())["cluster"]["swarms"][0]["cause"].take();
+        let menu = serde_json::json!(lab.diagram_menu(&swarmlab::tui::DiagramSubject::Assessment));
+        [cause, menu].map(|shown| shown.to_string().contains("db_password"))
+    };
+    assert_eq!(reveals(&mut lab), [false; 2]);
+    lab.enter("solution");
+    assert_eq!(reveals(&mut lab), [true; 2]);
+}

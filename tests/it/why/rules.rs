@@ -5,8 +5,9 @@
 //!
 //! | Line | Checks |
 //! | --- | --- |
-//! | `? SUBJECT: RULE.. [~ TEXT]` | The first three lines after the verdicts state these causes and contain the text. The suggested command succeeds on the first host and on the last. |
+//! | `? SUBJECT: RULE.. [~ TEXT]` | The first three lines after the verdicts and the change state these causes and contain the text. The suggested command succeeds on the first host and on the last. |
 //! | `! SUBJECT: RULE` | The rule is quiet. |
+//! | `+ SUBJECT: MESSAGE` | The answer has this message anywhere. |
 //! | `?> TEXT`, `?> !TEXT` | The command suggested for the last `?` contains the text, or does not. |
 //! | `?! WARNING` | The answer to the last `?` has this warning, named without `caution_`. |
 //! | `= LEVEL` | The assessment has this level. |
@@ -86,9 +87,9 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), S
     if std::env::var_os("SWARMLAB_WHY_SHOW").is_some() {
         println!("$ why {subject}\n{text}");
     }
-    let cause = first_paragraph(&text);
+    let cause = first_paragraph(&answer);
     let facts = answer.facts();
-    let opening = &facts[..=usize::from(states(&facts[..1], "verdict"))];
+    let opening = &facts[..=preamble(&answer)];
     let is_stated = rules.split(' ').all(|rule| states(opening, rule));
     if !is_stated || cause.len() > 3 || !cause.join(" ").contains(phrase) {
         return Err(format!("the first three lines do not state it:\n{text}"));
@@ -96,7 +97,7 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), S
     for locale in Locale::all().filter(|locale| *locale != Locale::ENGLISH) {
         assert_ne!(answer.render(locale), text);
     }
-    let overview = ask(lab, "")?.to_string();
+    let overview = ask(lab, "")?;
     if first_paragraph(&overview).len() > 3 {
         return Err(format!("the assessment needs more than three lines:\n{overview}"));
     }
@@ -108,11 +109,20 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), S
     run_suggestion(&mut elsewhere, subject)
 }
 
-fn first_paragraph(text: &str) -> Vec<&str> {
-    let verdicts = text.lines().position(|line| line.starts_with("Control plane:")).map_or(0, |last| last + 1);
-    let lines =
-        text.lines().skip(verdicts).enumerate().take_while(|(index, line)| *index == 0 || line.starts_with(' '));
-    lines.map(|(_, line)| line.trim()).collect()
+/// The number of facts before the cause: the verdicts, and the change that it began with.
+fn preamble(answer: &Explanation) -> usize {
+    let precedes = |part: &Fact| part.kind == "verdict" || part.kind.starts_with("change_");
+    answer.facts().iter().take_while(|fact| fact.parts.iter().any(precedes)).count()
+}
+
+/// The lines of the cause.
+fn first_paragraph(answer: &Explanation) -> Vec<String> {
+    let text = answer.to_string();
+    let lines: Vec<&str> = text.lines().collect();
+    // The two verdicts are one fact.
+    let skipped = preamble(answer) + usize::from(states(&answer.facts()[..1], "verdict"));
+    let cause = lines.chunk_by(|_, next| next.starts_with(' ')).nth(skipped).unwrap();
+    cause.iter().map(|line| line.trim().to_owned()).collect()
 }
 
 fn check_that(lab: &WhyHarness, subject: &str, holds: impl Fn(&Explanation) -> bool) -> Result<(), String> {
@@ -153,6 +163,7 @@ fn run_case(case: &str) -> Result<(), String> {
                 check_answer(&lab, subject, expected)
             }
             ("! ", Some((subject, rule))) => check_quiet(&lab, subject, rule),
+            ("+ ", Some((subject, id))) => check_that(&lab, subject, |answer| states(&answer.facts(), id)),
             ("?>", _) => check_that(&lab, last.0, |answer| {
                 let (text, command) = (line[2..].trim(), suggestion(answer).replace('\'', ""));
                 command.contains(text.trim_start_matches('!')) != text.starts_with('!')
@@ -196,7 +207,7 @@ fn run_with_data(case: &str, mount: &str) -> Result<(), String> {
                     check_safe(&lab, last).map_err(|problem| format!("{line}\n{problem}"))?;
                 }
             }
-            ("!" | "?>" | "?!" | "=" | ":", _) => {}
+            ("!" | "+" | "?>" | "?!" | "=" | ":", _) => {}
             ("&", line) => lab.spawn(line),
             ("fix", _) => {
                 let command = ask(&lab, last).map(|answer| suggestion(&answer)).unwrap_or_default();
@@ -229,7 +240,8 @@ macro_rules! topics {
     };
 }
 topics!(
-    verdicts, assessment, advice, placement, images, containers, updates, storage, stacks, networks, nodes, commands
+    verdicts, changes, assessment, advice, placement, images, containers, updates, storage, stacks, networks, nodes,
+    commands
 );
 
 #[test]

@@ -2,13 +2,14 @@
 
 use super::assessment::{Assessment, Entry, Level, Tone, Verdict};
 use super::context::Context;
-use super::finding::{Finding, Severity, argument, message_id, shortened};
+use super::finding::{Finding, Severity, argument, message_id, shortened, some_of};
 use super::{Edition, caution};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::why::Explanation;
 use crate::observe::why::explanation::Line;
 use crate::shell::quote;
+use std::collections::BTreeMap;
 
 /// Maximum number of further findings that are listed for a subject, and for the cluster.
 const MAX_OTHERS: (usize, usize) = (3, 8);
@@ -25,17 +26,20 @@ pub(super) struct Answer<'a> {
 
 impl Answer<'_> {
     pub(super) fn of(&self, mut findings: Vec<Finding>) -> Explanation {
-        findings.sort_by_key(|finding| (finding.severity, finding.is_setting));
-        let mut findings = distinct(findings, |finding| finding).into_iter();
+        findings.sort_by_key(|finding| (finding.severity, finding.change.is_none(), finding.is_setting));
+        let findings = distinct(findings, |finding| finding);
+        let mut findings = with_notes_merged(self.cx, findings, |finding| finding).into_iter();
         let lines = self.events.map_or(&[][..], |events| &events.lines);
         let full = self.events.map(|_| format!("why {} --events", quote(self.subject)));
         let Some(mut first) = findings.next() else {
-            return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
+            return three_parts(self.cx, from_events(self.cx, lines).advise(t!(next_events)).run(full));
         };
         if let Some(Line::Note(status)) = lines.first() {
             first.evidence.insert(0, Line::Detail(status.clone()));
         }
-        first = first.fact(root(lines).map(|(event, time)| t!(evidence_root, event, time)));
+        if first.change.is_none() {
+            first = first.fact(root(self.cx, lines).map(|(event, time)| t!(evidence_root, event, time)));
+        }
         first.command = first.command.or(full);
         let others = findings.filter(|finding| finding.severity != Severity::Status);
         let others: Vec<Text> = others.map(|finding| finding.summary()).collect();
@@ -58,18 +62,20 @@ pub(super) fn with_path(cx: &Context<'_>, finding: Finding, path: &Explanation) 
 
 /// The answer without a subject: the assessment of one swarm, and a line for each of the others.
 pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Assessment]) -> Explanation {
-    let entries = assessment.ranked();
-    let (first, has_swarm) =
-        (entries.first().copied(), assessment.quorum.total > 0 || !assessment.swarm.hosts.is_empty());
+    let entries = with_notes_merged(cx, assessment.ranked().into_iter().cloned().collect(), |entry| &mut entry.finding);
+    let (first, has_swarm) = (entries.first(), assessment.quorum.total > 0 || !assessment.swarm.hosts.is_empty());
     let nothing = Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject));
     let finding = first.map_or(&nothing, |entry| &entry.finding);
     let mut out = three_parts(cx, finding.clone());
     let is_healthy = assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
     if has_swarm && (is_healthy || cx.edition == Edition::Released) {
         let opening = assessment.opening(first);
-        out.lines[0] = Line::Note(Text::join([Some(opening), first.map(|_| finding.summary())].iter().flatten(), " "));
+        match first {
+            Some(_) => out = prefixed(&opening, out),
+            None => out.lines[0] = Line::Note(opening),
+        }
     }
-    list(&mut out, entries.iter().skip(1).copied().map(reference).collect(), MAX_OTHERS.1);
+    list(&mut out, entries.iter().skip(1).map(reference).collect(), MAX_OTHERS.1);
     if cx.edition == Edition::Current {
         if has_swarm {
             let verdicts = assessment.verdicts().map(Verdict::text);
@@ -126,9 +132,47 @@ fn distinct<T>(mut items: Vec<T>, finding: impl Fn(&T) -> &Finding) -> Vec<T> {
     items
 }
 
-fn three_parts(cx: &Context<'_>, finding: Finding) -> Explanation {
-    let warnings = finding.command.as_deref().map(|command| caution::of(cx, command));
-    arranged(finding, warnings.unwrap_or_default())
+/// Keeps the first note of each kind, and adds the other services that have it.
+fn with_notes_merged<T>(cx: &Context<'_>, items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding) -> Vec<T> {
+    if cx.edition == Edition::Released {
+        return items;
+    }
+    let mut kept = Vec::new();
+    let mut first_of_kind = BTreeMap::new();
+    let mut others: BTreeMap<usize, Vec<Text>> = BTreeMap::new();
+    for mut item in items {
+        let note = &*finding(&mut item);
+        if note.severity == Severity::Note
+            && let Some(service) = argument(&note.cause, "service")
+        {
+            let (first, owner) = first_of_kind.entry(message_id(&note.cause)).or_insert((kept.len(), service.clone()));
+            if owner != service {
+                others.entry(*first).or_default().push(service.clone());
+                continue;
+            }
+        }
+        kept.push(item);
+    }
+    for (first, services) in others {
+        let cause = &mut finding(&mut kept[first]).cause;
+        *cause = Text::join([&*cause, &t!(answer_also_applies, services = some_of(services))], " ");
+    }
+    kept
+}
+
+fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
+    let warnings_for = |command: &Option<String>| command.as_deref().map_or(Vec::new(), |line| caution::of(cx, line));
+    let warnings = warnings_for(&finding.command);
+    let alternative = finding.alternative.take();
+    let mut out = arranged(finding, warnings.clone());
+    if let Some((advice, command)) = alternative {
+        out.note(t!(answer_alternative));
+        let further = warnings_for(&command).into_iter().filter(|warning| !warnings.contains(warning));
+        out.extend(further.map(|warning| Line::Detail(t!(answer_warning, warning))));
+        out.detail(advice);
+        out.extend(command.map(Line::Command));
+    }
+    out
 }
 
 /// The three parts with the advice that release dde44de gave.
@@ -140,7 +184,9 @@ fn former(mut finding: Finding) -> Explanation {
 }
 
 fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
-    let mut out = Explanation::from(finding.summary());
+    let mut out = Explanation::default();
+    out.extend(finding.change.clone().map(Line::Note));
+    out.note(finding.symptom());
     if !finding.evidence.is_empty() {
         out.note(t!(answer_evidence));
         out.extend(finding.evidence);
@@ -169,12 +215,28 @@ fn first_chain(lines: &[Line]) -> impl Iterator<Item = &Line> + Clone {
     lines.iter().skip_while(move |line| !is_event(line)).take_while(is_event)
 }
 
-/// The command or fault at which the first chain ends.
-fn root(lines: &[Line]) -> Option<(Text, Time)> {
+/// The command or fault at which the first chain ends. A repair does no harm, so the fault that it ended stands for it.
+fn root(cx: &Context<'_>, lines: &[Line]) -> Option<(Text, Time)> {
     let root = first_chain(lines).filter(|line| matches!(line, Line::Link { .. })).last();
     let Some(Line::Link { at, text }) = root else { return None };
     let event = argument(text, "event").filter(|_| message_id(text) == "why_because").unwrap_or(text);
+    if cx.edition == Edition::Current && mentions(event, "why_repair") {
+        let cleared = first_chain(lines).filter_map(|line| match line {
+            Line::Aside { at, text } if message_id(text) == "why_cleared_fault" => argument(text, "command").zip(*at),
+            _ => None,
+        });
+        return cleared.last().map(|(command, at)| (with_short_command(&t!(why_fault, command)), at));
+    }
     (*at >= Time::ZERO).then(|| (with_short_command(event), *at))
+}
+
+/// Whether a text has a message at any depth.
+fn mentions(text: &Text, id: &str) -> bool {
+    match text {
+        Text::Message(own, arguments) => *own == id || arguments.iter().any(|(_, value)| mentions(value, id)),
+        Text::Joined(parts, _) => parts.iter().any(|part| mentions(part, id)),
+        _ => false,
+    }
 }
 
 /// Shortens the command in a message, because a command is never wrapped.
@@ -188,9 +250,10 @@ fn with_short_command(text: &Text) -> Text {
 }
 
 /// The answer if no rule applies: the subject's state, the ends of its chain of events, and the scheduler's table.
-fn from_events(lines: &[Line]) -> Finding {
+fn from_events(cx: &Context<'_>, lines: &[Line]) -> Finding {
     let Some((Line::Note(status), rest)) = lines.split_first() else { return Finding::note(t!(cause_nothing_found)) };
-    let cause = root(lines).map_or_else(|| t!(cause_nothing_found), |(event, time)| t!(cause_last_change, event, time));
+    let cause =
+        root(cx, lines).map_or_else(|| t!(cause_nothing_found), |(event, time)| t!(cause_last_change, event, time));
     let notes = rest.iter().map_while(|line| match line {
         Line::Note(text) | Line::Detail(text) => Some(Line::Detail(text.clone())),
         _ => None,

@@ -11,9 +11,9 @@ use super::{
 };
 use crate::i18n::{Text, t};
 use crate::swarm::object::Service;
-use crate::swarm::world::Prober;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
+use crate::swarm::world::{DaemonState, Host, Prober};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -101,6 +101,7 @@ impl Entry {
         (
             Reverse(level),
             self.topic != Topic::Quorum,
+            finding.change.is_none(),
             !self.is_attempt(),
             finding.severity,
             finding.is_setting,
@@ -247,8 +248,11 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
     let mut add = |subject: &str, topic: Topic, findings: Vec<Finding>| {
         all.extend(findings.into_iter().map(|finding| Entry::new(subject, topic, finding)));
     };
-    add("quorum", Topic::Quorum, quorum::findings(cx));
-    for host in cx.hosts() {
+    let of_quorum = quorum::findings(cx);
+    let names_managers = of_quorum.iter().any(|finding| finding.is("cause_managers_off"));
+    let is_named = |host: &Host| names_managers && cx.votes(host) && host.daemon == DaemonState::Off;
+    add("quorum", Topic::Quorum, of_quorum);
+    for host in cx.hosts().filter(|host| !is_named(host)) {
         if cx.swarm.contains(host.id) || (host.disk.node.is_none() && cx.node_of(host).is_some()) {
             add(&host.name, Topic::Node, node::faults(cx, host));
         } else if host.disk.node.is_none() {

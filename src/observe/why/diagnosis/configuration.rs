@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::Finding;
-use super::{image, names, placement, ports, proxy, replicas, request, stack, storage, update};
+use super::{eviction, image, names, placement, ports, proxy, replicas, request, stack, storage, update};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::ContainerState;
 use crate::swarm::object::{Mode, Node, Service, TaskState};
@@ -23,6 +23,7 @@ pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     replicas::not_stopped,
     request::lost_during_update,
     |cx, service| replicas::drained_at_once(cx, service, None),
+    eviction::recent,
     stack::overridden,
     storage::anonymous_volume,
     storage::separate_binds,
@@ -49,11 +50,17 @@ pub(super) fn without_tasks(cx: &Context<'_>, service: &Service) -> Option<Findi
                     .setting(cx.inspect(service)),
             )
         }
-        Mode::Global => placement::unsatisfiable(cx, service, constraints).or_else(|| {
-            let satisfies = |node: &&Node| constraints.iter().all(|constraint| constraint.matches(node));
-            let nodes: Vec<&Node> = cx.nodes().filter(satisfies).collect();
-            placement::none_available(cx, service, &nodes).filter(|_| cx.running(service).is_empty())
-        }),
+        Mode::Global => {
+            let finding = placement::unsatisfiable(cx, service, constraints).or_else(|| {
+                let satisfies = |node: &&Node| constraints.iter().all(|constraint| constraint.matches(node));
+                let nodes: Vec<&Node> = cx.nodes().filter(satisfies).collect();
+                placement::none_available(cx, service, &nodes).filter(|_| cx.running(service).is_empty())
+            })?;
+            Some(match cx.tasks(service).max_by_key(|task| task.key) {
+                Some(last) => eviction::blame(cx, last, finding),
+                None => finding,
+            })
+        }
         _ => None,
     }
 }

@@ -27,6 +27,8 @@ pub(super) enum Severity {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Finding {
     pub(super) severity: Severity,
+    /// The sentence that names the change with which it began.
+    pub(super) change: Option<Text>,
     /// A short sentence that connects the cause to the subject.
     pub(super) lead: Option<Text>,
     pub(super) cause: Text,
@@ -34,6 +36,8 @@ pub(super) struct Finding {
     pub(super) advice: Option<Text>,
     /// A line that works as it is on the user's host.
     pub(super) command: Option<String>,
+    /// The advice and the command for someone who would rather keep the change than reverse it.
+    pub(super) alternative: Option<(Text, Option<String>)>,
     /// Its harm to the swarm, if its severity does not imply that.
     pub(super) level: Option<Level>,
     /// Someone chose this state, so the command does not undo it.
@@ -48,6 +52,8 @@ impl Finding {
     fn new(severity: Severity, cause: Text) -> Self {
         Self {
             severity,
+            change: None,
+            alternative: None,
             lead: None,
             cause,
             evidence: Vec::new(),
@@ -100,6 +106,17 @@ impl Finding {
         Self { advice: advice.into(), command: command.into(), ..self }
     }
 
+    /// Advises reversing a change, and keeps the present advice as the alternative.
+    pub(super) fn reversed_by(self, advice: Text, command: String) -> Self {
+        let alternative = self.advice.map(|own| (own, self.command));
+        Self { alternative, advice: Some(advice), command: Some(command), ..self }
+    }
+
+    /// Whether its cause is this message.
+    pub(super) fn is(&self, id: &str) -> bool {
+        message_id(&self.cause) == id
+    }
+
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.
     pub(super) fn setting(self, inspect: Option<String>) -> Self {
         Self { is_setting: true, ..self.instead(t!(next_setting), inspect) }
@@ -135,8 +152,13 @@ impl Finding {
         Self { command: command.into(), ..self }
     }
 
-    /// The lead and the cause.
+    /// The change, the lead and the cause.
     pub(super) fn summary(&self) -> Text {
+        Text::join(self.change.iter().chain(&self.lead).chain([&self.cause]), " ")
+    }
+
+    /// The lead and the cause.
+    pub(super) fn symptom(&self) -> Text {
         Text::join(self.lead.iter().chain([&self.cause]), " ")
     }
 }

@@ -128,7 +128,7 @@ fn no_shared_network(cx: &Context<'_>, client: &Client<'_>, owner: &Service, nam
     let finding = Finding::error(cause)
         .fact(t!(evidence_networks, name = client.name, networks = some_of(&client.networks)))
         .fact(t!(evidence_networks, name = peer, networks = some_of(networks.iter().map(|network| network.name()))));
-    finding.advise(t!(next_share_network)).run(command)
+    super::change::of_networks(cx, client.service, owner, finding.advise(t!(next_share_network)).run(command))
 }
 
 /// The line that attaches services to an overlay network that is named after the first, and creates it if needed.

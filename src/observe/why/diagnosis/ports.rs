@@ -1,10 +1,12 @@
 //! Rules about the ports on which containers listen, and those that services publish.
 
+use super::change::Update;
 use super::context::Context;
 use super::finding::{Finding, Severity, some_of};
-use super::service;
+use super::{Edition, service};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::object::{PortConfig, Protocol, Service};
 use crate::swarm::world::Host;
 use std::collections::BTreeSet;
@@ -16,6 +18,11 @@ pub(super) fn declared(container: &Container) -> Vec<u16> {
         Some(ports) => ports.to_vec(),
         None => container.exposed(),
     }
+}
+
+/// Whether a container's ports are assumed, so that they cannot prove a setting wrong.
+pub(super) fn is_guess(cx: &Context<'_>, container: &Container) -> bool {
+    cx.edition == Edition::Current && container.has_unknown_ports()
 }
 
 /// The ports on which a container listens now.
@@ -41,11 +48,41 @@ pub(super) fn wrong_target(cx: &Context<'_>, service: &Service) -> Option<Findin
         .clone()
         .any(|port| container.listens(u32::from(port.target)) && !container.is_loopback_only(port.target));
     let finding = closed(cx, container, targets.next().filter(|_| !is_served)?.target)?;
-    Some(finding.rated(Severity::Warning))
+    Some(if finding.change.is_some() { finding } else { finding.rated(Severity::Warning) })
 }
 
 /// Traffic reaches a running container on a port where nothing listens.
 pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Option<Finding> {
+    let finding = mismatch(cx, container, port)?;
+    if cx.edition == Edition::Released {
+        return Some(finding);
+    }
+    let owner = cx.owner(container);
+    let name = owner.map_or(&container.name, Service::name);
+    let image = familiar(without_digest(&container.image));
+    let ports = some_of(open(container));
+    let inspect = owner.and_then(|service| cx.inspect(service));
+    let listens_elsewhere = finding.is("cause_wrong_target") || finding.is("cause_wrong_port");
+    if listens_elsewhere && container.has_unknown_ports() {
+        let finding = Finding::error(t!(cause_guessed_port, name, port, image, ports));
+        return Some(finding.advise(t!(next_declare_port, image, port)).run(inspect));
+    }
+    let Some(service) = owner else { return Some(finding) };
+    let wrong_image = Finding::error(t!(cause_image_port_closed, name, port, image, ports));
+    if listens_elsewhere && container.spec().image != service.spec.task.api.container_spec.image {
+        return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
+    }
+    let would_expose = finding.is("cause_wrong_target") && container.contents.server.stateful;
+    let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
+    Some(match Update::of(cx, service).filter(|update| update.closed(port)) {
+        Some(update) if listens_elsewhere && update.changed_image() => update.blame(wrong_image),
+        Some(update) => update.blame(finding),
+        None => finding,
+    })
+}
+
+/// Compares a port with those on which a container listens.
+fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Finding> {
     if !container.runs() || container.listens(u32::from(port)) {
         return loopback_only(cx, container, port);
     }
@@ -136,6 +173,13 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
             Finding::error(t!(cause_published_as_udp, service = service.name(), port)).run(cx.inspect(service)),
         );
     }
+    for service in cx.services() {
+        // The port may have been closed on purpose, so the update is not reversed.
+        if let Some(update) = Update::of(cx, service).filter(|update| update.had_published(port)) {
+            let finding = Finding::error(t!(cause_port_unpublished, service = service.name(), port));
+            return Some(update.name_in(finding.advise(t!(next_may_be_private)).run(cx.inspect(service))));
+        }
+    }
     if let Some((service, config)) = with_port(&|config| config.target == port) {
         let cause = t!(cause_published_elsewhere, service = service.name(), port, published = config.published);
         return Some(
@@ -148,7 +192,27 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
         |service: &&Service| cx.running(service).iter().any(|(_, container)| container.listens(u32::from(port)));
     let service = cx.services().find(listens)?;
     let command = cx.update(service, &format!("--publish-add {port}:{port}")).filter(|_| !service.is_dnsrr());
-    Some(Finding::error(t!(cause_not_published, service = service.name(), port)).advise(t!(next_publish)).run(command))
+    let finding = Finding::error(t!(cause_not_published, service = service.name(), port));
+    if cx.edition == Edition::Released {
+        return Some(finding.advise(t!(next_publish)).run(command));
+    }
+    let is_guess = cx.running(service).iter().any(|(_, container)| container.has_unknown_ports());
+    let finding = match is_guess {
+        true => Finding::error(t!(cause_guess_not_published, service = service.name(), port)),
+        false => finding,
+    };
+    Some(match is_guess || may_be_private(cx, service) {
+        true => finding.advise(t!(next_may_be_private)).run(cx.inspect(service)),
+        false => finding.advise(t!(next_publish)).run(command),
+    })
+}
+
+/// Whether a service is a data store, has chosen other ports to publish, or has a network on which others can call it.
+fn may_be_private(cx: &Context<'_>, service: &Service) -> bool {
+    let is_store = |container: &Container| container.contents.server.stateful || !container.contents.speaks_http();
+    !cx.networks_of(service).is_empty()
+        || !published(service).is_empty()
+        || cx.running(service).iter().any(|(_, container)| is_store(container))
 }
 
 /// A host-mode port answers only where a task runs.

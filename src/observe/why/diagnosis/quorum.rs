@@ -3,12 +3,12 @@
 use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id, some_of};
-use super::{membership, network, node};
+use super::{Edition, membership, network, node};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::why::explanation::Line;
 use crate::swarm::world::quorum::{RaftMember, TcpBackoff};
-use crate::swarm::world::{Host, SWARM_PORT};
+use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
 
 pub(super) fn findings(cx: &Context<'_>) -> Vec<Finding> {
     match lost(cx).or_else(|| no_managers(cx)) {
@@ -56,10 +56,24 @@ fn absences(cx: &Context<'_>) -> Vec<Finding> {
     found
 }
 
+/// One finding for several managers that are off.
+fn powered_off_together(cx: &Context<'_>) -> Option<Finding> {
+    let off = cx.raft_members.iter().filter(|member| !member.stale && member.host.daemon == DaemonState::Off);
+    let names: Vec<_> = off.map(|member| &member.host.name).collect();
+    let boots: Vec<String> = names.iter().map(|name| format!("boot {name}")).collect();
+    let finding = Finding::error(t!(cause_managers_off, nodes = some_of(&names))).run(boots.join("; "));
+    (names.len() > 1 && cx.edition == Edition::Current).then_some(finding)
+}
+
 pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     let quorum = Some(cx.quorum).filter(|quorum| quorum.is_lost())?;
     let lead = t!(cause_quorum_lost, reachable = quorum.reachable, total = quorum.total, needed = quorum.needed());
-    let reasons = absences(cx);
+    let mut reasons = absences(cx);
+    if let Some(together) = powered_off_together(cx) {
+        let first = reasons.iter().take_while(|reason| !reason.is("cause_powered_off")).count();
+        reasons.retain(|reason| !reason.is("cause_powered_off"));
+        reasons.insert(first, together);
+    }
     let repair = reasons.iter().find(|reason| reason.command.is_some()).cloned();
     let mut reasons = reasons.into_iter();
     let mut finding = reasons.next().map_or_else(|| Finding::error(lead.clone()), |first| first.after(lead.clone()));
@@ -81,7 +95,12 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     let advice = finding.advice.clone().unwrap_or(restore);
     let unlocking = cx.hosts().find(|host| host.is_unlocking());
     let finding = finding.fact(unlocking.map(|host| t!(evidence_unlock_waits, node = host.name)));
-    let finding = finding.lines(reasons.map(|reason| Line::Detail(reason.cause))).fact(t!(evidence_without_quorum));
+    let mut containers = cx.members().flat_map(|host| host.engine.containers.values());
+    let effect = match cx.edition == Edition::Released || containers.any(|each| each.runs() && each.task().is_some()) {
+        true => t!(evidence_without_quorum),
+        false => t!(evidence_nothing_changes),
+    };
+    let finding = finding.lines(reasons.map(|reason| Line::Detail(reason.cause))).fact(effect);
     Some(finding.advise(advice).rated(Severity::Outage))
 }
 

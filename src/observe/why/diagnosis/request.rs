@@ -21,8 +21,9 @@ use std::sync::Arc;
 const RECENT: u64 = 100;
 
 /// The causes that the client removes by sending a different request.
-const CLIENT_MISTAKES: [&str; 12] = [
+const CLIENT_MISTAKES: [&str; 13] = [
     "cause_alias_elsewhere",
+    "cause_guessed_port",
     "cause_ipv6_localhost",
     "cause_last_hop",
     "cause_name_outside",
@@ -37,13 +38,15 @@ const CLIENT_MISTAKES: [&str; 12] = [
 ];
 
 /// The causes that keep a client out on purpose, or may.
-const BARRIERS: [&str; 7] = [
+const BARRIERS: [&str; 9] = [
+    "cause_guess_not_published",
     "cause_host_mode_port",
     "cause_internal_network",
     "cause_no_networks",
     "cause_no_shared_network",
     "cause_not_published",
     "cause_own_name_without_network",
+    "cause_port_unpublished",
     "cause_published_as_udp",
 ];
 

@@ -4,8 +4,8 @@ use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id};
 use super::{
-    command, configuration, deadlock, exit, failure, network, node, overload, placement, request, running, stack,
-    update,
+    change, command, configuration, deadlock, exit, failure, network, node, overload, placement, request, running,
+    stack, update,
 };
 use crate::i18n::t;
 use crate::observe::WorldView;
@@ -101,10 +101,13 @@ pub(super) fn task_findings(cx: &Context<'_>, service: &Service, selects: &dyn F
     }
     let (starting, troubled): (Vec<_>, Vec<_>) = suspects.iter().partition(|(kind, _)| *kind == Suspicion::Starting);
     let examined = troubled.into_iter().take(MAX_SLOTS).chain(starting.into_iter().take(MAX_STARTING));
-    let found = examined.filter_map(|(_, slot)| diagnose_slot(cx, service, slot));
+    let found = examined.filter_map(|(_, slot)| Some((slot, diagnose_slot(cx, service, slot)?)));
     let mut kinds = BTreeSet::new();
-    let distinct = found.filter(|finding| kinds.insert((finding.severity, finding.level, message_id(&finding.cause))));
-    distinct.map(|finding| update::blocked_by(cx, service, finding)).collect()
+    let distinct =
+        found.filter(|(_, finding)| kinds.insert((finding.severity, finding.level, message_id(&finding.cause))));
+    distinct
+        .map(|(slot, finding)| change::of_slot(cx, service, slot, update::blocked_by(cx, service, finding)))
+        .collect()
 }
 
 /// A quick test that spares most slots the rules, some of which search the whole trace.
