@@ -18,8 +18,6 @@ const NORMAL_HEIGHT: u16 = 24;
 /// Maximum number of swarms that get a row. The worst are chosen.
 const MAX_SWARMS: usize = 3;
 
-const MAX_CAUSE_ROWS: usize = 2;
-
 /// The columns between the two verdicts.
 const GAP: u16 = 3;
 
@@ -100,7 +98,10 @@ impl Lab {
         match &self.view_context().assessments()[..] {
             [] => 0,
             _ if !has_room => 1,
-            [only] => 1 + self.cause_rows(only, screen.width).len() as u16,
+            [only] => {
+                let limit = if screen.height >= TALL_HEIGHT { 2 } else { 1 };
+                1 + self.cause_rows(only, screen.width, limit).len() as u16
+            }
             several => several.len().min(MAX_SWARMS) as u16,
         }
     }
@@ -110,15 +111,15 @@ impl Lab {
         self.lesson().is_some_and(|presenter| presenter.guide.flow.is_in_challenge())
     }
 
-    /// As many whole sentences of the main cause as fit.
-    fn cause_rows(&self, assessment: &Assessment, width: u16) -> Vec<String> {
+    /// As many whole sentences of the main cause as fit in `limit` rows.
+    fn cause_rows(&self, assessment: &Assessment, width: u16, limit: u16) -> Vec<String> {
         if assessment.level < Level::AtRisk || self.hides_cause() {
             return Vec::new();
         }
         let cause = self.labels.render(&assessment.cause().unwrap_or_default());
         let ends = std::iter::once(cause.len()).chain(cause.rmatch_indices(". ").map(|(at, _)| at + 1));
         let mut wrapped = ends.map(|end| wrap_line(&cause[..end], usize::from(width.saturating_sub(2)).max(1)));
-        wrapped.find(|rows| rows.len() <= MAX_CAUSE_ROWS).unwrap_or_default()
+        wrapped.find(|rows| rows.len() <= usize::from(limit)).unwrap_or_default()
     }
 }
 
@@ -135,7 +136,7 @@ pub(super) fn draw(lab: &Lab, assessments: &[Assessment], canvas: &mut Canvas<'_
         draw_verdicts(lab.labels, assessment, canvas, line);
     }
     if let [only] = assessments {
-        for (number, text) in (1..area.height).zip(lab.cause_rows(only, area.width)) {
+        for (number, text) in (1..area.height).zip(lab.cause_rows(only, area.width, area.height.saturating_sub(1))) {
             canvas.row(indented(area), number, &[(&text, StyleRole::Plain)]);
         }
     }

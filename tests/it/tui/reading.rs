@@ -29,7 +29,7 @@ fn long_output_opens_at_its_first_line_and_can_be_searched() {
         assert!(!shows(&mut lab, size, &["$ seq", "│1001 ", "of 601"]).contains("│1600"));
     }
     press(&mut lab, "pagedown down up");
-    assert!(!shows(&mut lab, NORMAL, &["│1019 "]).contains("│1018 "));
+    assert!(!shows(&mut lab, NORMAL, &["│1018 "]).contains("│1017 "));
     press(&mut lab, "/ 7 7 enter");
     shows(&mut lab, NORMAL, &["│1077 "]);
     press(&mut lab, "/ enter");

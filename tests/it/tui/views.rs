@@ -112,7 +112,7 @@ fn the_diagram_follows_a_partition_through_the_election() {
     press(&mut lab, "esc 2");
     assert_eq!(shows(&mut lab, NORMAL, &["Links down: m2→m3"]).matches("♥ heartbeat").count(), 2);
     run(&mut lab, "heal; partition m1 | m2 m3", 4);
-    shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "available (2 of 3"]);
+    shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "no leader (2 of 3"]);
     let elected = (0..60).any(|_| {
         lab.pass(Duration::from_secs(1));
         matches!(&*ClusterSnapshot::of(lab.timeline().session()).raft.leader, "m2" | "m3")
@@ -285,7 +285,7 @@ fn a_lesson_gives_its_unused_rows_to_a_long_table() {
     run(&mut lab, "docker service scale -d web=8", 15);
     run(&mut lab, "docker service ps web", 1);
     assert_eq!(shows(&mut lab, NORMAL, &["CURRENT STATE"]).matches("seconds ago").count(), 8);
-    assert_eq!(prompt_row(&mut lab), before - 3, "the command, the header and eight tasks");
+    assert_eq!(prompt_row(&mut lab), before - 4, "the command, the header and eight tasks");
     // On a narrow screen, the view, the lesson and the prompt are stacked.
     lab.enter("clear");
     let buffer = render(&mut lab, (59, 30));

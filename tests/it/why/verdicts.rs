@@ -152,3 +152,29 @@ fn each_verdict_predicts_what_happens() {
     assert!(failures.is_empty(), "{} seeds fail:\n{}", failures.len(), failures.join("\n"));
     assert!(["serving", "partly_serving", "available"].iter().all(|state| counts.contains_key(state)), "{counts:?}");
 }
+
+#[test]
+fn both_verdicts_fit_eighty_columns_in_every_language() {
+    use swarmlab::tui::{Lab, config::Config, export, messages::Messages};
+    let name = "a-service-whose-name-leaves-no-room-for-any-detail";
+    let mut harness = WhyHarness::swarm(0, 5, 2);
+    harness.run(&format!("docker service create -q --name {name} --mode global -p 80:80 nginx"));
+    for line in ["link m1 w1 loss=2%", "kill m1", "kill m2; kill m3", "block w1 80; wait 30s"] {
+        harness.run(line);
+        for language in swarmlab::lesson::Language::ALL {
+            let config = Config { words: Messages::of(language), ..Config::default() };
+            let (timeline, _) = swarmlab::session::Timeline::replay(&harness.session.recording()).unwrap();
+            let mut lab = Lab::new(timeline, config, Vec::new());
+            let mut buffer = ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 24));
+            lab.resize(80, 24);
+            lab.show(&mut buffer);
+            let screen = export::text(&buffer);
+            let row = screen.lines().nth(1).unwrap();
+            let banner = &serde_json::json!(lab.diagram())["cluster"]["swarms"][0];
+            for verdict in ["services", "controlPlane"] {
+                let without_detail = banner[verdict]["text"].as_str().unwrap().split(" (").next().unwrap();
+                assert!(row.contains(without_detail) && !row.contains('…'), "{screen}");
+            }
+        }
+    }
+}

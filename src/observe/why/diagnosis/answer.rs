@@ -26,7 +26,8 @@ pub(super) struct Answer<'a> {
 
 impl Answer<'_> {
     pub(super) fn of(&self, mut findings: Vec<Finding>) -> Explanation {
-        findings.sort_by_key(|finding| (finding.severity, finding.change.is_none(), finding.is_setting));
+        findings
+            .sort_by_key(|finding| (finding.severity, finding.change.is_none(), finding.is_past, finding.is_setting));
         let findings = distinct(findings, |finding| finding);
         let mut findings = with_notes_merged(self.cx, findings, |finding| finding).into_iter();
         let lines = self.events.map_or(&[][..], |events| &events.lines);

@@ -104,6 +104,7 @@ impl Entry {
             finding.change.is_none(),
             !self.is_attempt(),
             finding.severity,
+            finding.is_past,
             finding.is_setting,
             !explains_more,
         )

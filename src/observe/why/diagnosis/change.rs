@@ -7,6 +7,7 @@ use super::finding::{Finding, Severity, shortened};
 use super::{Edition, update};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
+use crate::observe::why::cause::service_record_for_task;
 use crate::shell::quote;
 use crate::swarm::api;
 use crate::swarm::daemon::engine::Container;
@@ -62,7 +63,14 @@ impl<'a> Update<'a> {
         }
     }
 
-    fn trouble_at(&self, index: usize) -> Option<Trouble<'a>> {
+    /// Whether the task of a record was created from this spec.
+    fn has_spec(&self, index: usize, spec: &api::TaskSpec) -> bool {
+        let TraceEvent::Task { id, .. } = self.cx.history.event_at(index) else { return false };
+        matches!(service_record_for_task(&self.cx.history, index, *id), Some(TraceEvent::Service { task, .. })
+            if update::is_same_spec(task, spec))
+    }
+
+    fn trouble_at(&self, index: usize, spec: &api::TaskSpec) -> Option<Trouble<'a>> {
         let TraceEvent::Task { id, service, state, desired, err, .. } = self.cx.history.event_at(index) else {
             return None;
         };
@@ -72,7 +80,7 @@ impl<'a> Update<'a> {
             TaskState::Pending => err.is_some(),
             _ => false,
         };
-        (is_trouble && service == self.service.name() && *desired <= TaskState::Complete)
+        (is_trouble && service == self.service.name() && *desired <= TaskState::Complete && self.has_spec(index, spec))
             .then_some(Trouble { task: *id, error: err.as_deref() })
     }
 
@@ -83,16 +91,14 @@ impl<'a> Update<'a> {
         let is_start = |index: &usize| {
             matches!(history.event_at(*index), TraceEvent::Task { service, state, desired, .. }
                 if service == name && *state == TaskState::Running && *desired == TaskState::Running)
+                && self.has_spec(*index, self.old_task)
         };
-        let first = history.last_template_change(self.index, name).unwrap_or(0);
-        // A rollback keeps the tasks that its update had not reached.
-        let oldest = if history.is_rollback(first) { 0 } else { first };
-        let Some(started) = (oldest..self.index).rfind(is_start) else { return false };
+        let Some(started) = (0..self.index).rfind(is_start) else { return false };
         let is_recent = |index: &usize| history.records[self.index].at - history.records[*index].at < QUIET;
         let is_crash = |link: usize| matches!(history.fault(link), Some(Fault::Crash { .. } | Fault::Unhealthy { .. }));
         let is_injected = |index: usize| history.chain(index).into_iter().take(INJECTION_LINKS).any(is_crash);
-        let mut suspects = (first..self.index).filter(|index| *index > started || is_recent(index));
-        !suspects.any(|index| self.trouble_at(index).is_some() && !is_injected(index))
+        let mut suspects = (0..self.index).filter(|index| *index > started || is_recent(index));
+        !suspects.any(|index| self.trouble_at(index, self.old_task).is_some() && !is_injected(index))
     }
 
     /// Whether a record is a fault or a change of a node, which is another possible cause.
@@ -109,7 +115,9 @@ impl<'a> Update<'a> {
     pub(super) fn broke(&self, slot: &[&Task]) -> bool {
         let history = &self.cx.history;
         let mut later = self.index..history.records.len();
-        let Some((first, trouble)) = later.find_map(|index| Some((index, self.trouble_at(index)?))) else {
+        let Some((first, trouble)) =
+            later.find_map(|index| Some((index, self.trouble_at(index, &self.service.spec.task.api)?)))
+        else {
             return false;
         };
         let ended = self.service.update_status.as_ref().and_then(|status| status.completed_at);

@@ -106,7 +106,7 @@ pub(super) fn recent(cx: &Context<'_>, service: &Service) -> Option<Finding> {
         Reason::Relabelled => Finding::note(t!(cause_evicted_by_labels, node, time)),
         Reason::Down => marked_down(cx, node, index),
     };
-    Some(finding.run(cx.list_tasks(service)))
+    Some(Finding { is_past: true, ..finding }.run(cx.list_tasks(service)))
 }
 
 fn marked_down(cx: &Context<'_>, node: &str, index: usize) -> Finding {

@@ -42,6 +42,8 @@ pub(super) struct Finding {
     pub(super) level: Option<Level>,
     /// Someone chose this state, so the command does not undo it.
     pub(super) is_setting: bool,
+    /// It describes a past event, so findings about the present precede it.
+    pub(super) is_past: bool,
     /// When the failed command that it explains was typed.
     pub(super) typed_at: Option<Time>,
     /// The advice and the command that [`Self::instead`] replaced. Release dde44de printed them.
@@ -61,6 +63,7 @@ impl Finding {
             command: None,
             level: None,
             is_setting: false,
+            is_past: false,
             typed_at: None,
             former: None,
         }

@@ -11,6 +11,9 @@ use crate::swarm::object::{PortConfig, Protocol, Service};
 use crate::swarm::world::Host;
 use std::collections::BTreeSet;
 
+/// Whoever publishes one of these expects a web server behind it.
+const WEB_PORTS: [u16; 6] = [80, 443, 3000, 5000, 8000, 8080];
+
 /// The ports on which the server of a container's image listens while it runs.
 pub(super) fn declared(container: &Container) -> Vec<u16> {
     match container.ports.as_deref() {
@@ -72,7 +75,8 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
     if listens_elsewhere && container.spec().image != service.spec.task.api.container_spec.image {
         return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
     }
-    let would_expose = finding.is("cause_wrong_target") && container.contents.server.stateful;
+    let would_expose =
+        finding.is("cause_wrong_target") && container.contents.server.stateful && WEB_PORTS.contains(&port);
     let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
     Some(match Update::of(cx, service).filter(|update| update.closed(port)) {
         Some(update) if listens_elsewhere && update.changed_image() => update.blame(wrong_image),
