@@ -34,6 +34,7 @@ verdict_are_starting = { $names } { $count ->
 verdict_control_plane = Control plane
 verdict_available = available
 verdict_unstable = unstable
+verdict_leader_unreachable = leader unreachable
 verdict_no_leader = no leader
 verdict_no_quorum = no quorum
 verdict_no_managers = no managers

@@ -32,6 +32,7 @@ verdict_are_starting = { $names } { $count ->
 verdict_control_plane = Управление
 verdict_available = доступно
 verdict_unstable = нестабильно
+verdict_leader_unreachable = лидер недоступен
 verdict_no_leader = нет лидера
 verdict_no_quorum = нет кворума
 verdict_no_managers = нет менеджеров

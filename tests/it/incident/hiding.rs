@@ -133,5 +133,5 @@ fn no_key_reveals_a_view_until_the_submission() {
     }
     lab.enter("submit");
     lab.enter("submit");
-    assert!(screen(&mut lab).contains("Quorum lost") && !serde_json::json!(lab.diagram()).is_null());
+    assert!(screen(&mut lab).contains("no quorum") && !serde_json::json!(lab.diagram()).is_null());
 }

@@ -112,7 +112,11 @@ fn the_diagram_follows_a_partition_through_the_election() {
     press(&mut lab, "esc 2");
     assert_eq!(shows(&mut lab, NORMAL, &["Links down: m2→m3"]).matches("♥ heartbeat").count(), 2);
     run(&mut lab, "heal; partition m1 | m2 m3", 4);
-    shows(&mut lab, NORMAL, &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "no leader (2 of 3"]);
+    shows(
+        &mut lab,
+        NORMAL,
+        &["╳", "no majority: 1 of 3", "majority: 2 of 3", "no heartbeat", "leader unreachable (2 of 3"],
+    );
     let elected = (0..60).any(|_| {
         lab.pass(Duration::from_secs(1));
         matches!(&*ClusterSnapshot::of(lab.timeline().session()).raft.leader, "m2" | "m3")

@@ -14,7 +14,7 @@ use swarmlab::swarm::world::event::ClientId;
 use swarmlab::swarm::world::{ClientEvent, DaemonState, Host, RequestOrigin, World};
 
 const SERVICES: [&str; 5] = ["serving", "slow", "partly_serving", "not_serving", "starting"];
-const CONTROL_PLANE: [&str; 4] = ["available", "unstable", "no_leader", "no_quorum"];
+const CONTROL_PLANE: [&str; 5] = ["available", "unstable", "leader_unreachable", "no_leader", "no_quorum"];
 
 const OUTAGES: [(&str, &str); 10] = [
     ("docker service update -d --image redis:7 web", "docker service rollback -d web"),

@@ -106,6 +106,7 @@ impl Verdict {
             return verdict(Tone::Bad, t!(verdict_no_quorum), details);
         }
         match cx.leader {
+            None if cx.state.is_some() => verdict(Tone::Warning, t!(verdict_leader_unreachable), details),
             None => verdict(Tone::Warning, t!(verdict_no_leader), details),
             Some(leader) if !commits_promptly(cx, cx.world.host(leader)) => {
                 verdict(Tone::Warning, t!(verdict_unstable), details)
