@@ -124,9 +124,7 @@ fn no_key_reveals_a_view_until_the_submission() {
         keymap::key(&name).inspect(|key| _ = lab.key(key));
         let text = screen(&mut lab).to_lowercase();
         assert!(
-            !["quorum", "leader", "kill", "raft", "down.", "degraded", "at risk"]
-                .iter()
-                .any(|word| text.contains(word)),
+            !["quorum", "leader", "kill", "raft", "services:", "control plane:"].iter().any(|word| text.contains(word)),
             "{name}:\n{text}"
         );
         assert!(!lab.timeline().is_past() && serde_json::json!(lab.diagram()).is_null());
