@@ -12,7 +12,7 @@ use crate::observe::assessment::{Assessment, Level, Tone, Verdict};
 use ratatui::layout::Rect;
 use std::cmp::Reverse;
 
-/// From this height of the terminal, the banner may have several rows unless a lesson needs them.
+/// From this height of the terminal, the banner may have several rows unless a lesson or a rerun needs them.
 const NORMAL_HEIGHT: u16 = 24;
 
 /// Maximum number of swarms that get a row. The worst are chosen.
@@ -94,7 +94,8 @@ impl Lab {
         if self.is_restricted() {
             return 0;
         }
-        let has_room = screen.height >= TALL_HEIGHT || (screen.height >= NORMAL_HEIGHT && self.lesson.is_none());
+        let is_crowded = self.lesson.is_some() || self.scheduling.comparison.is_some();
+        let has_room = screen.height >= TALL_HEIGHT || (screen.height >= NORMAL_HEIGHT && !is_crowded);
         match &self.view_context().assessments()[..] {
             [] => 0,
             _ if !has_room => 1,
