@@ -40,6 +40,7 @@ mod terminal;
 mod timeline;
 mod verbs;
 mod waiting;
+mod writes;
 
 #[allow(deprecated)]
 pub use crate::compat::shell::is_reading;
@@ -120,6 +121,7 @@ pub struct Session {
     restriction: Option<restriction::Restriction>,
     /// The loads in the background, oldest first.
     jobs: Vec<background::Job>,
+    writes: writes::Writes,
 }
 
 /// Why a run of a session stopped.
@@ -179,6 +181,7 @@ impl Session {
             editing: Default::default(),
             restriction: None,
             jobs: Vec::new(),
+            writes: writes::Writes::default(),
         }
     }
 
@@ -330,7 +333,7 @@ impl Session {
                 lines.push((end, self.world.input(TraceEvent::Typed { host, line: line.into() })));
             }
         }
-        self.terminals[id.0].start(text, lines.into());
+        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into());
         if let Err(index) = self.busy.binary_search(&id) {
             self.busy.insert(index, id);
         }
@@ -493,6 +496,9 @@ impl Session {
             | ClientEvent::Timer { client, .. }
             | ClientEvent::Heard { client, .. } => *client,
         };
+        if let ClientEvent::Answer { number, answer, .. } = &event {
+            self.writes.answered(client, *number, answer, reply.as_deref());
+        }
         match self.clients.get(&client).copied() {
             Some(terminal) => self.deliver(terminal, client, event, reply),
             None => {

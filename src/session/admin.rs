@@ -99,7 +99,7 @@ impl Session {
             "-" => self.terminals[id.0].print(content),
             file => {
                 let path = self.path_at(id, file);
-                if let Err(error) = self.write_file(self.terminals[id.0].host, &path, false, content) {
+                if let Err(error) = self.write_file(id, self.terminals[id.0].host, &path, false, content) {
                     self.terminals[id.0].fail(&error.replacen("bash", words[0], 1));
                 }
             }
@@ -130,6 +130,7 @@ impl Session {
             let host = self.terminals[id.0].host;
             let at = self.world.host(host).wall(self.world.now());
             self.world.paths_of(host).put_folder("/etc/apt/sources.list.d", at);
+            self.note_write(id);
         }
         // The guides first remove older packages, which a lab host does not have.
         let is_possible = |package: &str| match removes {

@@ -1,14 +1,14 @@
 //! The `autoscale` command, which starts, stops and describes autoscalers.
 
-use super::Session;
 use super::shell::verb::AutoscaleCommand;
+use super::{Session, TerminalId};
 use crate::i18n::{Text, t};
 use crate::observe::{WorldView, nearest};
 use crate::swarm::autoscaler::{Autoscaler, CORE, Rule, Target, cpu_request};
 use crate::swarm::object::Mode;
 
 impl Session {
-    pub(super) fn run_autoscale(&mut self, command: AutoscaleCommand) -> Result<Text, Text> {
+    pub(super) fn run_autoscale(&mut self, id: TerminalId, command: AutoscaleCommand) -> Result<Text, Text> {
         match command {
             AutoscaleCommand::List if self.world.autoscalers().next().is_none() => Ok(t!(autoscale_none)),
             AutoscaleCommand::List => Ok(Text::join(self.world.autoscalers().map(Autoscaler::report), "\n")),
@@ -16,9 +16,14 @@ impl Session {
             AutoscaleCommand::Stop(service) => {
                 self.autoscaler(&service)?;
                 self.world.stop_autoscaler(&service);
+                self.note_write(id);
                 Ok(t!(autoscale_stopped, service))
             }
-            AutoscaleCommand::Start(service, rule) => self.start_autoscaler(&service, rule),
+            AutoscaleCommand::Start(service, rule) => {
+                let description = self.start_autoscaler(&service, rule)?;
+                self.note_write(id);
+                Ok(description)
+            }
         }
     }
 

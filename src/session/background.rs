@@ -77,6 +77,7 @@ impl Session {
         let mut command = self.terminals[id.0].running.as_deref().cloned().unwrap_or_default();
         command.words = command.words.join(" ").trim_end_matches('&').split_whitespace().map(str::to_owned).collect();
         command.changed = true;
+        self.note_write(id);
         let number = self.jobs.last().map_or(1, |job| job.number + 1);
         self.jobs.push(Job { number, load, command: command.into(), is_stopping: false });
         self.terminals[id.0].print_message(t!(background_started, number = number.to_string()).line());
@@ -145,6 +146,7 @@ impl Session {
         let terminal = &mut self.terminals[id.0];
         terminal.running.iter_mut().for_each(|running| running.changed = true);
         terminal.process = Some(Process::StopLoads { loads });
+        self.note_write(id);
         self.route_client_events();
         Ok(())
     }

@@ -66,7 +66,14 @@ impl Session {
     /// # Errors
     ///
     /// Returns bash's error message.
-    pub(super) fn write_file(&mut self, host: HostId, path: &str, append: bool, text: &str) -> Result<(), String> {
+    pub(super) fn write_file(
+        &mut self,
+        id: TerminalId,
+        host: HostId,
+        path: &str,
+        append: bool,
+        text: &str,
+    ) -> Result<(), String> {
         if path == "/dev/null" {
             return Ok(());
         }
@@ -74,13 +81,20 @@ impl Session {
         let stored = match (paths.has_folder(tree::parent_dir(path)), paths.has_folder(path)) {
             (false, _) => Err(crate::shell::NOT_FOUND.to_owned()),
             (_, true) => Err("Is a directory".to_owned()),
-            _ => self.store_file(host, path, append, text.as_bytes()),
+            _ => self.store_file(id, host, path, append, text.as_bytes()),
         };
         stored.map_err(|reason| format!("bash: {path}: {reason}\n"))
     }
 
     /// Writes to a path that has been checked. Fails if the disks are full.
-    pub(super) fn store_file(&mut self, host: HostId, path: &str, append: bool, content: &[u8]) -> Result<(), String> {
+    pub(super) fn store_file(
+        &mut self,
+        id: TerminalId,
+        host: HostId,
+        path: &str,
+        append: bool,
+        content: &[u8],
+    ) -> Result<(), String> {
         let disks = self.world.hosts().iter().map(|host| host.engine.paths.written().bytes());
         if !content.is_empty() && disks.sum::<usize>() + content.len() > MAX_TOTAL_BYTES {
             return Err(format!("No space left on device (the limit for all hosts is {MAX_TOTAL_BYTES} bytes)"));
@@ -92,6 +106,7 @@ impl Session {
             paths.put(path.to_owned(), users_file(Arc::default(), at));
         }
         paths.apply(&change, at);
+        self.note_write(id);
         Ok(())
     }
 

@@ -258,6 +258,7 @@ impl Session {
         if args[0] != "status" {
             self.apply_firewall(id, host, &mut firewall);
             self.firewalls.insert(host, firewall);
+            self.note_write(id);
         }
         true
     }

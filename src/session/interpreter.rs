@@ -182,7 +182,10 @@ impl Session {
                 }
                 let env = terminal.shell.environment();
                 (terminal.status, terminal.host, terminal.dir) = (status, HostId(env.machine), env.dir.clone());
-                (terminal.variables, terminal.exported) = (env.variables(), env.exported_names());
+                if terminal.update_variables() {
+                    self.note_write(id);
+                }
+                let terminal = &mut self.terminals[id.0];
                 terminal.inputs.pop_front();
                 if terminal.shell.has_exited() {
                     terminal.exited = true;

@@ -78,6 +78,7 @@ impl Session {
                 interface.advertised = interface.addresses.first().map(|(address, _)| *address);
             }
             self.world.inject(PrivateFault::Interface(host, interface), &text).map_err(|error| (1, notice(error)))?;
+            self.note_write(id);
         }
         Ok(String::new())
     }

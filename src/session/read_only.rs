@@ -1,4 +1,4 @@
-//! Classifies lines as read-only or mutating, which decides what may run in the past and what `undo` reverts.
+//! Classifies lines as read-only or mutating, which decides what may run in the past and what a lesson counts as a query.
 //!
 //! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
 

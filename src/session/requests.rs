@@ -258,7 +258,7 @@ impl Session {
                 let mut status = output.status;
                 for (path, text) in &output.saved {
                     let absolute_path = self.path_at(id, path);
-                    if let Err(error) = self.write_file(host, &absolute_path, false, text) {
+                    if let Err(error) = self.write_file(id, host, &absolute_path, false, text) {
                         self.terminals[id.0].print_err(&error);
                         status = 23;
                     }

@@ -144,6 +144,7 @@ impl Session {
         };
         let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
         self.world.env.remark_command(event, host, line.into());
+        self.note_write(id);
         description
     }
 }

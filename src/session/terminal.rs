@@ -108,6 +108,8 @@ pub(super) struct FailedCommand {
 /// Lines that were entered together.
 #[derive(Clone, Debug)]
 pub(super) struct QueuedInput {
+    /// Its index among the session's inputs.
+    pub index: usize,
     /// The parsed commands, taken when they start running.
     pub list: Option<Arc<List>>,
     /// Where each line ends in the text, and its event in the trace.
@@ -250,7 +252,7 @@ impl Terminal {
     }
 
     /// Parses and queues input. `lines` holds the end offset and the trace event of each line.
-    pub(super) fn start(&mut self, source: &str, lines: Arc<[(usize, EventId)]>) {
+    pub(super) fn start(&mut self, index: usize, source: &str, lines: Arc<[(usize, EventId)]>) {
         self.failed = None;
         self.untrusted = std::mem::take(&mut self.next_untrusted) || (self.untrusted && !self.is_idle());
         thread_local! {
@@ -262,7 +264,18 @@ impl Terminal {
             self.announce(error.render(source).trim_end().into());
             Arc::default()
         });
-        self.inputs.push_back(QueuedInput { list: Some(list), lines });
+        self.inputs.push_back(QueuedInput { index, list: Some(list), lines });
+    }
+
+    /// Copies the shell's variables. Returns whether one that the user has exported has changed.
+    pub(super) fn update_variables(&mut self) -> bool {
+        let env = self.shell.environment();
+        let variables = std::mem::replace(&mut self.variables, env.variables());
+        let exported = std::mem::replace(&mut self.exported, env.exported_names());
+        let defaults = login(self.host);
+        let is_users = |name: &&String| *name != "OLDPWD" && *name != "PWD" && defaults.get(name).is_none();
+        let has_changed = |name: &String| !exported.contains(name) || variables.get(name) != self.variables.get(name);
+        exported.union(&self.exported).filter(is_users).any(has_changed)
     }
 
     /// Prints to stdout.

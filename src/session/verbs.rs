@@ -31,7 +31,7 @@ impl Session {
     /// Like [`Self::run_verb`], for a command whose start is already in the log.
     pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
         let result = match parse_command(text) {
-            Ok(LabCommand::Autoscale(command)) => self.run_autoscale(command).map(|text| Some(text.line())),
+            Ok(LabCommand::Autoscale(command)) => self.run_autoscale(id, command).map(|text| Some(text.line())),
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
             Ok(LabCommand::Image(verb, keys)) => {
@@ -42,6 +42,7 @@ impl Session {
             Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
             Ok(LabCommand::Heartbeats(skip)) => {
                 self.skip_idle_rounds(skip);
+                self.note_write(id);
                 Ok(Some(if skip { t!(heartbeats_skipped) } else { t!(heartbeats_simulated) }.line()))
             }
             Err(error) => Err(format!("{error}: {text}").into()),
@@ -146,6 +147,7 @@ impl Session {
             return Ok(None);
         }
         self.world.inject(fault, text)?;
+        self.note_write(id);
         // Record the host on which the command was typed.
         let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
         self.world.env.remark_command(event, host, text.into());
@@ -389,6 +391,7 @@ impl Session {
                 let host = terminal.host;
                 let path = files::resolve_path(&terminal.dir, &path);
                 self.keep_file(host, &path, content);
+                self.note_write(id);
             }
             Err(error) => {
                 terminal.print_err(&format!("swarmlab: {local}: {error}\n"));

@@ -27,14 +27,14 @@ impl Session {
             Some(Process::Docker { machine, .. }) => machine.address.clone(),
             _ => None,
         };
-        let Some(address) = address else { return self.world.call(client, number, local, call) };
+        let Some(address) = address else { return self.call_daemon(id, client, number, local, call) };
         match self.dial(local, &address) {
             Ok(host) => {
                 if matches!(address, DaemonAddress::Tcp { .. }) {
                     self.world.env.assume(t!(hosts_tcp_assumed));
                 }
                 self.world.env.registry.client_connected(client, local, host);
-                self.world.call(client, number, host, call);
+                self.call_daemon(id, client, number, host, call);
             }
             Err(error) => {
                 if let Some(Process::Docker { machine, .. }) = &mut self.terminals[id.0].process {

@@ -9,9 +9,8 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::Marker;
 use crate::session::files::resolve_path;
-use crate::session::shell::parse_script;
 use crate::session::terminal::Process;
-use crate::session::{Input, Session, TerminalId, is_read_only_program};
+use crate::session::{Input, Session, TerminalId};
 use crate::shell::{Exec, System};
 use crate::swarm::daemon::tree::parent_dir;
 use std::collections::BTreeMap;
@@ -97,18 +96,6 @@ impl EditRequest {
             },
         }
     }
-}
-
-/// Whether a line changes nothing except through the saves of an editor.
-pub(in crate::session) fn only_edits(text: &str) -> bool {
-    parse_script(text).is_ok_and(|list| {
-        list.commands().into_iter().all(|command| {
-            let words = command.literal_words();
-            let program = words.iter().find(|word| **word != Some("sudo")).copied().flatten();
-            let is_plain = command.redirects.is_empty() && command.substitutions().is_empty();
-            is_plain && program.is_some_and(|name| EDITORS.contains(&name) || is_read_only_program(&words))
-        })
-    })
 }
 
 /// Parses `[+LINE] FILE`. Options without a value only change how a real editor looks, and are ignored.

@@ -103,6 +103,7 @@ impl HostSystem<'_> {
     fn change_permissions(&mut self, path: &str, change: impl Fn(Permissions) -> Permissions) -> Result<(), String> {
         let Metadata { is_dir, mode, owner, .. } = self.metadata(path).ok_or(NOT_FOUND)?;
         let Permissions { mode, owner } = change(Permissions { mode, owner });
+        self.session.note_write(self.terminal);
         let paths = self.session.world.paths_of(self.host);
         match paths.written().file(path).cloned() {
             Some(file) => paths.put(path.to_owned(), File { mode, owner, ..file }),
@@ -158,13 +159,14 @@ impl System for HostSystem<'_> {
         if is_system_file(path) {
             return Err(NO_CONTENTS.into());
         }
-        self.session.store_file(self.host, path, append, content)
+        self.session.store_file(self.terminal, self.host, path, append, content)
     }
 
     fn create_dir(&mut self, path: &str) -> Result<(), String> {
         let world = &mut self.session.world;
         let at = world.host(self.host).wall(world.now());
         world.paths_of(self.host).put_folder(path, at);
+        self.session.note_write(self.terminal);
         Ok(())
     }
 
@@ -172,6 +174,7 @@ impl System for HostSystem<'_> {
         if self.is_swarm_state(path) {
             Err(self.swarm_state_error())
         } else if self.session.remove_path(self.host, path) {
+            self.session.note_write(self.terminal);
             Ok(())
         } else {
             Err("removing system files is not modelled".into())

@@ -49,6 +49,7 @@ impl Session {
     pub(in crate::session) fn end_process(&mut self, id: TerminalId, client: ClientId, status: i32) {
         self.clients.remove(&client);
         self.world.env.registry.client_ended(client);
+        self.writes.client_ended(client, &self.world);
         let terminal = &mut self.terminals[id.0];
         terminal.process = None;
         terminal.client_events.clear();

@@ -5,13 +5,13 @@ use super::{
 };
 use crate::engine::{Duration, EventId, Time};
 use crate::i18n::{Text, t};
+use crate::net::HostId;
 use crate::observe::decision::NodeScores;
 use crate::observe::nearest;
-use crate::session::interpreter::editor::only_edits;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
 use crate::session::shell::{Verb, parse_script};
-use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId, is_read_only_line};
+use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId};
 use std::sync::Arc;
 
 /// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
@@ -19,7 +19,27 @@ use std::sync::Arc;
 const MAX_INTERRUPTS: usize = 1_000;
 
 impl Timeline {
+    /// Runs `undo`, `fork` or `seek`. Terminal `id` exists afterwards, even in a history that had not opened it.
     pub(super) fn travel(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
+        let terminals = self.terminal_settings();
+        let message = self.run_travel_command(id, verb);
+        self.reopen(&terminals[..=id.0]);
+        message
+    }
+
+    /// The host and width of each terminal of the present.
+    fn terminal_settings(&self) -> Vec<(HostId, Option<u16>)> {
+        self.head.terminals.iter().map(|terminal| (terminal.host, terminal.width)).collect()
+    }
+
+    /// Opens those of `terminals` that the present lacks.
+    fn reopen(&mut self, terminals: &[(HostId, Option<u16>)]) {
+        for (host, width) in terminals.iter().skip(self.head.terminals.len()) {
+            self.head.open(*host, *width);
+        }
+    }
+
+    fn run_travel_command(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
         match verb {
             Verb::Undo => {
                 let (undone, branch) = self.undo()?;
@@ -319,7 +339,7 @@ impl Timeline {
         Err(TravelError::NoMark { name: name.into(), hint: format!("; {}", hint.render(self.locale)) })
     }
 
-    /// Undoes the last input that changed something, and everything after it. Read-only and rejected commands are
+    /// Undoes the last input that wrote something, and everything after it. Queries and rejected commands are
     /// skipped. Returns the input's text and the name of the branch that holds the dropped future.
     ///
     /// # Errors
@@ -329,10 +349,9 @@ impl Timeline {
         if let Some(view) = &self.view {
             return Err(TravelError::Past(view.world().now()));
         }
+        let last_write = self.head.last_write();
         let changes = |(number, entry): (usize, &Entry)| match &entry.input {
-            Input::Typed { text, .. } => {
-                !self.head.had_no_effect(number) && !is_read_only_line(text) && !only_edits(text)
-            }
+            Input::Typed { .. } => last_write == Some(number),
             Input::Put { .. } => true,
             Input::HandIn { .. } => self.head.editing.saved_by(number).is_some(),
             Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } => false,
@@ -397,14 +416,9 @@ impl Timeline {
     /// so that the next line does not have to wait for it.
     pub fn fork_at(&mut self, id: TerminalId) -> ForkOutcome {
         let past_shell = self.past_shell(id).cloned();
+        let terminals = self.terminal_settings();
         let kept = self.fork();
-        let old_head = self.branches.last().map(|branch| &branch.head);
-        // Reopen the terminals that were opened after the fork point.
-        let later: Vec<_> =
-            old_head.into_iter().flat_map(|old_head| &old_head.terminals).skip(self.head.terminals.len()).collect();
-        for (host, width) in later.into_iter().map(|terminal| (terminal.host, terminal.width)).collect::<Vec<_>>() {
-            self.head.open(host, width);
-        }
+        self.reopen(&terminals);
         let running = (!self.head.is_idle(id)).then(|| {
             let typed = self.head.inputs.iter().rev().find_map(|entry| match &entry.input {
                 Input::Typed { terminal, text } if *terminal == id => text.trim().lines().next(),
