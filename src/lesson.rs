@@ -58,7 +58,6 @@ pub use guide::Guide;
 pub use input::other_layout;
 pub use line::Line;
 pub use notice::Notice;
-pub(crate) use options::Tab;
 pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, is_error_output, letter, outcomes, wrap};
 pub(crate) use presenter::{PANEL_WIDTH, Panel, field_labels, is_hidden_output};
 pub use replay::{Claim, Follower};

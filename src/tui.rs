@@ -12,17 +12,16 @@
 //! - [`canvas`]: clipped drawing, which also records where selectable items are. `table`: column layout.
 //! - [`theme`]: colours and symbols. No view names a colour, and colour is never the only sign of a state.
 //! - [`keymap`]: the table behind both key handling and key help. [`config`]: user settings. [`messages`]: the locale.
-//! - [`layout`] divides the screen among `bars` (tabs and status line), the view, `lesson`, `prompt` and `strip` (the
-//!   timeline). `popup` draws the dialogs, including `faults` and `detail`.
-//! - `lab` dispatches keys to `travel` (time), `selection` (selection) and `typing` (commands). `console` is the line
-//!   editor and output buffer, and `scrollback` lays that output out. `pager` shows long output from its start.
+//! - `pane`: the console, the lesson, the slide, the timeline and the footer. [`layout`] divides the screen among them,
+//!   the view and `bars` (the tabs). `popup` draws the dialogs, including `faults` and `detail`.
+//! - `lab` connects the panes to the timeline: it routes keys, runs commands and lessons, and asks each pane for its size.
+//!   `evidence` plays a lesson in it for `swarmlab check`.
 //! - `editor`: the pane behind `nano`. `captions`: a scenario's description and steps. `search`: text matching.
-//!   `saving`: the autosave's warning and notices.
 //! - `scheduling`: the scores that the Scheduler view shows. `comparison`: two policies side by side. `policy_picker`: the
-//!   dialog that chooses them. `slides`: a scenario's presentation. `series`: the charts' data. `traffic`: a service's switch.
+//!   dialog that chooses them. `series`: the charts' data. `traffic`: a service's switch.
 //! - `diagram`: the same state as data, for the web page's diagram, timeline and menus.
 //!   `panes`: the console, the lesson and the editor as data, for the rest of that page.
-//! - [`input`]: key and mouse events. `line`: the text being edited. `controls`: pacing and settings for front ends.
+//! - [`input`]: key and mouse events. `line`: the text being edited.
 //! - [`export`]: text, ANSI, SVG and asciinema output. [`terminal`]: the only user of the real terminal and clock.
 
 mod banner;
@@ -32,12 +31,12 @@ pub mod canvas;
 mod captions;
 mod comparison;
 pub mod config;
-mod console;
-mod controls;
 mod detail;
 mod diagram;
 mod editor;
 pub mod events;
+#[cfg(feature = "native")]
+pub(crate) mod evidence;
 pub mod export;
 mod faults;
 pub mod filter;
@@ -47,33 +46,23 @@ pub mod keymap;
 mod lab;
 pub mod layout;
 mod leaders;
-mod lesson;
 mod line;
 pub mod messages;
 mod outcomes;
-mod pager;
+mod pane;
 mod panes;
 mod policy_picker;
 mod popup;
-mod prompt;
-mod restriction;
 mod sandbox;
-mod saving;
 mod scheduling;
-mod scrollback;
 mod search;
-mod selection;
 mod series;
-mod slides;
 pub mod snapshot;
-mod strip;
 mod table;
 #[cfg(feature = "native")]
 pub mod terminal;
 pub mod theme;
 mod traffic;
-mod travel;
-mod typing;
 pub mod view;
 mod welcome;
 

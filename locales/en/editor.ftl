@@ -72,7 +72,6 @@ cluster_blocked = Blocked ports: { $ports }
 cluster_degraded = Degraded links: { $links }
 cluster_removed = removed
 cluster_removed_status = not in the node list
-cluster_no_services = No services
 cluster_surplus = { $service } { $counts }: { $count } old { $count ->
         [one] task is
        *[other] tasks are

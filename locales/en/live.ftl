@@ -26,15 +26,11 @@ first_minute_greeting =
     { $commands }
 first_minute_repair = Repair that
 live_no_port = Traffic needs a service that publishes a TCP port, such as with `-p 8080:80`.
-live_interrupt = Ctrl-C interrupts
 live_keys_help = inject a fault / traffic
 live_key_traffic = start or stop traffic
 live_lane_failed = fail { $percent }%
 slide_title = { $number } of { $total }
-slide_keys = PgDn next  PgUp back  i prompt
-slide_keys_playing = PgDn skip ahead  Space pause
-slide_keys_end = The end  PgUp back  i prompt  q quit
-slide_keys_clipped = Lines not shown: { $count }; `i` shows the whole output
+slide_start = Presentation
 comparison_as_typed = (the session as you typed it)
 comparison_as_typed_about = Follows your own `policy` and `rebalance` commands.
 comparison_tasks_title = Tasks under { $policy }

@@ -20,7 +20,7 @@ ui_too_small = Terminal too small: { $width }x{ $height }, 40x12 needed. Enlarge
 
 ## Cluster view
 
-ui_power_off = power off
+ui_power_off = powered off
 ui_daemon_down = daemon down
 ui_daemon_paused = paused
 ui_reported = reported

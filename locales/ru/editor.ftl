@@ -62,7 +62,6 @@ cluster_blocked = Закрытые порты: { $ports }
 cluster_degraded = Ухудшенные каналы: { $links }
 cluster_removed = удалён
 cluster_removed_status = нет в списке узлов
-cluster_no_services = Сервисов нет
 cluster_surplus = { $service } { $counts }: старых задач, которые ещё числятся Running: { $count }
 cluster_surplus_short = { $counts }: из них старых задач { $count }
 

@@ -26,15 +26,11 @@ first_minute_greeting =
     { $commands }
 first_minute_repair = Исправить это
 live_no_port = Для трафика нужен сервис с опубликованным TCP-портом, например `-p 8080:80`.
-live_interrupt = Ctrl-C прервать
 live_keys_help = вызвать сбой / трафик
 live_key_traffic = вкл./выкл. трафик
 live_lane_failed = сбои { $percent }%
 slide_title = { $number } из { $total }
-slide_keys = PgDn дальше  PgUp назад  i консоль
-slide_keys_playing = PgDn пропустить  Space пауза
-slide_keys_end = Конец  PgUp назад  i консоль  q выход
-slide_keys_clipped = Не показано строк: { $count }; весь вывод покажет `i`
+slide_start = Презентация
 comparison_as_typed = (сеанс в том виде, как он введён)
 comparison_as_typed_about = Следует вашим командам `policy` и `rebalance`.
 comparison_tasks_title = Задачи при { $policy }

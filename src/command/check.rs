@@ -31,7 +31,7 @@ pub fn check(paths: &[PathBuf]) -> u8 {
     }
     for file in &files {
         let plan = load(file);
-        for (line, mistake) in plan.iter().flat_map(Plan::mistakes) {
+        for (line, mistake) in plan.iter().flat_map(|plan: &Plan| [plan.mistakes(), plan.rehearse()].concat()) {
             errln!("{}{}: warning: {mistake}", file.display(), line.map(|line| format!(":{line}")).unwrap_or_default());
         }
         match plan {

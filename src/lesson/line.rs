@@ -70,10 +70,12 @@ impl Line {
         self.parts.iter().any(|part| matches!(part, Part::Value(_)))
     }
 
-    /// Whether `text` is this template with any values.
+    /// Whether `text` is this template with any values, on one line or continued on several.
     pub(super) fn matches(&self, text: &str) -> bool {
-        let pattern = self.filled_with("\0");
-        let Some((first, rest)) = pattern.trim().split_once('\0') else { return pattern.trim() == text };
+        let joined = |text: &str| text.replace("\\\n", "").split_whitespace().collect::<Vec<_>>().join(" ");
+        let text = &*joined(text);
+        let pattern = joined(&self.filled_with("\0"));
+        let Some((first, rest)) = pattern.split_once('\0') else { return pattern == text };
         let (middle, last) = rest.rsplit_once('\0').unwrap_or(("", rest));
         let inner = text.strip_prefix(first).and_then(|text| text.strip_suffix(last));
         middle.split('\0').fold(inner, |text, part| Some(text?.split_once(part)?.1)).is_some()

@@ -14,6 +14,7 @@ use unicode_width::UnicodeWidthStr;
 mod course_files;
 mod goals;
 mod incident;
+mod listing;
 mod miss;
 mod missing;
 mod panel;
@@ -174,20 +175,6 @@ impl LessonPresenter {
         let indent = mark.width();
         let lines = wrap(text, self.width.saturating_sub(indent).max(10)).join(&format!("\n{}", " ".repeat(indent)));
         format!("{mark}{lines}\n")
-    }
-
-    /// Formats suggested commands. Plain mode leaves them unwrapped so that they can be copied.
-    fn listing(&self, commands: Vec<String>) -> String {
-        let format_line = |text: String| match (self.live, super::saved_file::parse(&text)) {
-            // A file is typed into the editor, with its line breaks and indentation.
-            (true, Some((path, content))) => {
-                content.lines().fold(format!("  nano {path}\n"), |text, line| format!("{text}     {line}\n"))
-            }
-            // Indent continuation lines, so that they do not look like separate commands.
-            (true, None) => format!("  {}\n", wrap(&text, self.width.saturating_sub(5).max(10)).join("\n     ")),
-            (false, _) => format!("  {text}\n"),
-        };
-        commands.into_iter().map(format_line).collect()
     }
 
     /// Formats a solution, preceded by `on HOST` if the student is on the wrong host.
@@ -401,6 +388,12 @@ impl LessonPresenter {
             return String::new();
         }
         self.guide.settle(timeline);
+        // A script's empty lines advance the time themselves.
+        if self.interactive
+            && let Some(done) = self.completion_by_waiting(timeline)
+        {
+            self.guide.work(timeline, done);
+        }
         let printed = self.take_lesson_output(timeline);
         let update = self.take_feedback(timeline).map_or_else(String::new, |update| format!("\n{update}"));
         if printed.is_empty() { update } else { format!("\n{printed}{update}") }

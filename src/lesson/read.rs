@@ -1,7 +1,7 @@
 //! Parses and statically validates `lesson.toml`, collecting all problems.
 
 use super::keep::{Item, Keep};
-use super::options::{Options, StepOptions, Tab};
+use super::options::{Options, StepOptions};
 use super::{Choice, FORMAT, FileErrors, Lesson, Line, MAX_STEPS, Prediction, Problem, Rule, Step};
 use crate::docker;
 use crate::engine::Duration;
@@ -9,6 +9,7 @@ use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::predicate::{Condition, ConditionError};
 use crate::scenario::Cluster;
 use crate::scenario::check;
+use crate::scenario::presentation::Tab;
 use crate::scenario::read::{File, Table};
 use crate::scenario::text::SpannedText;
 use std::sync::Arc;
@@ -212,16 +213,29 @@ impl Reader<'_, '_> {
 
     /// Reads `view` and `failures`, of the lesson or of a step.
     fn step_options(&self, table: &Table, inherited: &StepOptions) -> StepOptions {
-        let view = table.text("view").and_then(|name| {
-            let view = Tab::NAMES.iter().find(|(known, _)| *known == name.text);
-            if view.is_none() {
-                let help = format!("use one of: {}", Tab::NAMES.map(|(name, _)| name).join(", "));
-                self.file.problem(Problem::new(name.span, format!("unknown view {:?}", name.text)).help(help));
-            }
-            view.map(|(_, view)| *view)
-        });
+        let view = Tab::read(self.file, table);
         let failures = table.list_of_texts("failures").into_iter().map(|service| service.text);
-        StepOptions { view: view.or(inherited.view), failures: failures.chain(inherited.failures.clone()).collect() }
+        StepOptions {
+            view: view.or(inherited.view),
+            failures: failures.chain(inherited.failures.clone()).collect(),
+            evidence: Vec::new(),
+        }
+    }
+
+    fn evidence(&self, step: &Table) -> Vec<Line> {
+        let mut evidence = Vec::new();
+        for text in step.list_of_texts("evidence") {
+            match Line::parse(&text.text) {
+                Ok(_) if text.text.trim().is_empty() => {
+                    self.file.problem(
+                        Problem::new(text.span, "empty evidence").help("quote a part of one line of the output"),
+                    );
+                }
+                Ok(line) => evidence.push(line),
+                Err(error) => self.file.problem(condition_problem(&text, error)),
+            }
+        }
+        evidence
     }
 
     fn steps(&mut self, top: &Table) -> Vec<Arc<Step>> {
@@ -242,7 +256,7 @@ impl Reader<'_, '_> {
                 let problem = Problem::new(id.span, format!("duplicate step id {:?}", id.text));
                 self.file.problem(problem.label("already used"));
             }
-            let options = self.step_options(&table, &inherited);
+            let options = StepOptions { evidence: self.evidence(&table), ..self.step_options(&table, &inherited) };
             if let Some(step) = self.step(table, id, &mut prediction_ids) {
                 self.options.insert(step.id.clone(), options);
                 steps.push(Arc::new(step));

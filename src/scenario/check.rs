@@ -8,13 +8,13 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::presentation::StepOptions;
 use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
 use super::text::SpannedText;
 use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario, Step, Ties};
 use super::{
-    Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, presentation, threshold, vars,
-    warning, workload,
+    Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, vars, warning, workload,
 };
 use crate::compat::shell::released_list;
 use crate::docker;
@@ -55,7 +55,6 @@ pub(super) fn plan(
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
     let mut plan = read_plan(path, &file, &top, read);
     plan.variables = variables;
-    plan.captions = presentation::captions(&file, &top);
     plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();
     let plan_only = file.plan_only.take();
@@ -151,7 +150,7 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     let mut image_contents = Vec::new();
     let images = image::read(file, top, cluster.as_ref(), Some(&mut image_contents));
     let files = files(file, top);
-    let steps = steps(file, top, cluster.as_ref(), duration);
+    let (steps, step_options) = steps(file, top, cluster.as_ref(), duration);
     let (expectations, sometimes) = expect::expectations(file, top, duration);
     let about = top.text("about").map(|about| about.text).unwrap_or_default();
     let outputs = expect::outputs(file, top, &steps);
@@ -188,6 +187,7 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         thresholds,
         strict,
         accepted,
+        step_options,
         ..scenario.into()
     }
 }
@@ -240,13 +240,14 @@ fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
     files
 }
 
-fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration) -> Vec<Step> {
+fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration) -> (Vec<Step>, Vec<StepOptions>) {
     let tables = top.tables("step");
     if tables.len() > STEPS {
         let message = format!("the scenario has {} steps; at most {STEPS} are allowed", tables.len());
         file.problem(Problem::new(tables[STEPS].span, message).label("exceeds the limit"));
     }
     let mut steps: Vec<Step> = Vec::new();
+    let mut options = Vec::new();
     for table in tables.into_iter().take(STEPS) {
         let name = table.text("name");
         if let Some(name) = &name
@@ -256,7 +257,13 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             file.problem(problem.label("defined again here"));
         }
         let at = expect::time_within_run(file, &table, "at", duration);
-        if at.is_none() && !table.has("at") {
+        // A repeating step has no single end, and `jitter` and `every` count from `at`.
+        let previous = steps.last();
+        let may_follow =
+            previous.is_some_and(|step| step.repeat.is_none()) && !table.has("jitter") && !table.has("every");
+        let is_first_slide = previous.is_none() && table.has("caption");
+        let earliest = previous.map_or(Duration::ZERO, |step| step.at);
+        if !(table.has("at") || may_follow || is_first_slide) {
             table.missing("at", "at = \"10s\"");
         }
         let on = table.text("on");
@@ -272,13 +279,12 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
         let list = run.as_ref().and_then(|run| Some(released_list(&run.text, &*checker.lines(run)?)));
         let jitter = jitter(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         let repeat = repeat(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
-        // Only a plan holds captions. This makes the key a known one.
-        let _ = table.value("caption");
+        options.push(StepOptions::read(file, &table, may_follow && !table.has("at")));
         table.done();
         // An invalid step keeps its position, so that `step = 3` still means the third.
         steps.push(Step {
             name: name.map(|name| name.text),
-            at: at.map_or(Duration::ZERO, |(at, _)| at),
+            at: at.map_or(earliest, |(at, _)| at),
             jitter,
             on: on.map(|on| on.text).or_else(first).unwrap_or_default(),
             run: run.map_or_else(|| "".into(), |run| run.text.into()),
@@ -286,7 +292,7 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             repeat,
         });
     }
-    steps
+    (steps, options)
 }
 
 /// Reads the maximum random delay of a step.

@@ -1,6 +1,7 @@
 //! A complete scenario file: the [`Scenario`] and the sections that it has no fields for.
 
 use super::chaos::{self, Injection};
+use super::presentation::StepOptions;
 use super::read::{File, Table};
 use super::run::{self, Options, Outcome};
 use super::warning::WarningKind;
@@ -10,7 +11,6 @@ use super::{
     EndCondition, Expectation, Measure, Override, Scenario, ScenarioErrors, Step, Threshold, ValueMeasure, check,
 };
 use crate::engine::Duration;
-use crate::i18n::Text;
 use crate::predicate::Condition;
 use crate::session::Session;
 use crate::swarm::daemon::image::{Catalogue, Contents};
@@ -46,8 +46,8 @@ pub struct Plan {
     pub(super) accepted: Vec<WarningKind>,
     /// The values of `[vars]`.
     pub(super) variables: Vec<String>,
-    /// The caption of each step that has one, by its index.
-    pub(super) captions: BTreeMap<usize, Text>,
+    /// One for each step of the file.
+    pub(super) step_options: Vec<StepOptions>,
 }
 
 /// The part of a scenario that a step of a run comes from.
@@ -196,7 +196,17 @@ impl Plan {
         doubts
             .filter(|(_, doubt)| !self.accepted.contains(&doubt.kind))
             .map(|(line, doubt)| (line, doubt.reason))
+            .chain(self.lesson_expressions())
             .collect()
+    }
+
+    /// Warns about each `@{...}`, which only a lesson expands.
+    fn lesson_expressions(&self) -> impl Iterator<Item = (Option<usize>, String)> {
+        self.steps.iter().enumerate().filter_map(|(index, step)| {
+            let offset = step.run.find(" @{")?;
+            let warning = "`@{...}` is expanded only in lessons; write the name, or compute it with `$(...)`";
+            Some((self.lines.of_command(index, &step.run, offset), warning.to_owned()))
+        })
     }
 
     /// What was left out of the CSV files.
@@ -267,7 +277,7 @@ impl From<Scenario> for Plan {
             strict: false,
             accepted: Vec::new(),
             variables: Vec::new(),
-            captions: BTreeMap::new(),
+            step_options: Vec::new(),
         }
     }
 }

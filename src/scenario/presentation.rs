@@ -1,26 +1,75 @@
 //! The captions of a scenario's steps, and the stops that they give its playback. See docs/teaching.md.
 
+mod transcript;
+
 use super::problem::Problem;
 use super::read::{File, Table};
+use super::run::Options;
 use super::{Plan, Step};
 use crate::engine::Time;
 use crate::i18n::{Locale, Text};
 use crate::session::{Entry, Input, Recording, Session, TerminalId};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use toml::de::DeValue;
+use transcript::{Command, Transcript};
 
 /// The longest caption, which is three lines of a terminal with 100 columns.
 const MAX_CAPTION_CHARS: usize = 280;
 
-/// Reads the `caption` of each step that has one, by the step's index.
-pub(super) fn captions(file: &File, top: &Table) -> BTreeMap<usize, Text> {
-    let steps =
-        top.value("step").and_then(|steps| steps.get_ref().as_array()).into_iter().flat_map(|steps| steps.iter());
-    let tables = steps.filter_map(|step| {
-        Some(Table::new(file, step.get_ref().as_table()?, (step.span().start, step.span().end), "[[step]]"))
-    });
-    tables.enumerate().filter_map(|(index, step)| Some((index, caption(file, &step)?))).collect()
+/// A view of the terminal UI. The order is that of its tabs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Tab {
+    Cluster,
+    Raft,
+    Network,
+    Time,
+    Scheduler,
+}
+
+impl Tab {
+    /// The values of `view`.
+    const NAMES: [(&str, Self); 5] = [
+        ("cluster", Self::Cluster),
+        ("raft", Self::Raft),
+        ("network", Self::Network),
+        ("time", Self::Time),
+        ("scheduler", Self::Scheduler),
+    ];
+
+    /// Reads the `view` of a table.
+    pub(crate) fn read(file: &File, table: &Table) -> Option<Self> {
+        let name = table.text("view")?;
+        let view = Self::NAMES.iter().find(|(known, _)| *known == name.text);
+        if view.is_none() {
+            let help = format!("use one of: {}", Self::NAMES.map(|(name, _)| name).join(", "));
+            file.problem(Problem::new(name.span, format!("unknown view {:?}", name.text)).help(help));
+        }
+        view.map(|(_, view)| *view)
+    }
+}
+
+/// The keys of a step that the released [`Step`] has no fields for.
+#[derive(Clone, Debug)]
+pub(super) struct StepOptions {
+    caption: Option<Text>,
+    view: Option<Tab>,
+    /// It has no `at`, and starts when the previous step ends. [`Step::at`] is then a lower bound.
+    follows: bool,
+}
+
+impl StepOptions {
+    pub(super) fn read(file: &File, step: &Table, follows: bool) -> Self {
+        let view = Tab::read(file, step);
+        if view.is_some() && !step.has("caption") {
+            let problem = Problem::new(step.span_of("view"), "a step without a caption cannot name a view");
+            file.problem(problem.help("add a `caption`, so that playback stops at this step"));
+        }
+        if follows {
+            let problem = Problem::new(step.span, "a `Scenario` cannot hold a step without `at`");
+            file.plan_only.borrow_mut().push(problem.help("add at = \"10s\", or read the file with `Plan::parse`"));
+        }
+        Self { caption: caption(file, step), view, follows }
+    }
 }
 
 /// Reads a string, or a table of strings by language code.
@@ -65,14 +114,11 @@ pub(crate) struct Slide {
     pub(crate) at: Time,
     /// See [`Session::position`].
     pub(crate) position: u64,
-    /// The position at which the step started.
-    pub(crate) started: u64,
     pub(crate) caption: Text,
-    /// The host on which the commands ran.
-    pub(crate) host: Arc<str>,
-    pub(crate) commands: Arc<str>,
-    /// What they printed, in pieces, each with whether it went to stderr.
-    pub(crate) output: Vec<(Text, bool)>,
+    pub(crate) view: Option<Tab>,
+    pub(crate) commands: Vec<Command>,
+    /// The index of its step.
+    step: usize,
 }
 
 /// The index of the step that each terminal of a run belongs to, in the order in which the steps start.
@@ -87,49 +133,95 @@ pub(crate) fn step_terminals(steps: &[Step], inputs: &[Entry]) -> Vec<(TerminalI
             && found.last().is_none_or(|(last, _)| terminal > last)
             && let Some(same) = waiting.get_mut(text.as_str()).filter(|same| !same.is_empty())
         {
-            found.push((*terminal, same.remove(0)));
+            // The time of a step that follows another is only a lower bound, so a step that is due comes first.
+            let due = same.iter().position(|index| Time::ZERO + steps[*index].at == entry.at.at);
+            found.push((*terminal, same.remove(due.unwrap_or(0))));
         }
     }
     found
 }
 
 impl Plan {
+    /// Whether the step with this index starts when the previous one ends.
+    pub(super) fn follows(&self, step: usize) -> bool {
+        step < self.steps.len() && self.step_options.get(step).is_some_and(|options| options.follows)
+    }
+
+    fn is_presentation(&self) -> bool {
+        self.step_options.iter().any(|options| options.caption.is_some())
+    }
+
+    /// Like [`Self::schedule`], with the time at which each step without `at` starts in a run.
+    pub(super) fn timed_schedule(&self, seed: u64) -> Vec<Step> {
+        let mut steps = self.schedule(seed);
+        let followers: Vec<usize> = (0..self.steps.len()).filter(|step| self.follows(*step)).collect();
+        if followers.is_empty() {
+            return steps;
+        }
+        let session = self.run(&Options { seed: Some(seed), ..Options::default() }).run.session;
+        let terminals = step_terminals(&steps, session.inputs());
+        for index in followers {
+            let terminal = terminals.iter().find(|(_, step)| *step == index);
+            let start = terminal.and_then(|(terminal, _)| session.terminal(*terminal).pipelines.first());
+            steps[index].at = start.map_or(self.duration, |start| start.at - Time::ZERO);
+        }
+        steps
+    }
+
     /// The stops in a run of this plan, in order. A step that never ends stops at the end of the run.
     pub(crate) fn slides(&self, run: &Recording) -> Vec<Slide> {
-        if self.captions.is_empty() {
+        if !self.is_presentation() {
             return Vec::new();
         }
         // The schedule has the jitter applied, which decides between steps with the same commands.
         let steps = self.schedule(run.start.seed.0);
-        let slide = |(terminal, index): (TerminalId, usize)| {
-            let (caption, step) = (self.captions.get(&index)?.clone(), &steps[index]);
-            let (host, commands) = (step.on.as_str().into(), step.run.trim().into());
-            Some((
-                terminal,
-                Slide { at: Time::ZERO, position: 0, started: u64::MAX, caption, host, commands, output: Vec::new() },
-            ))
+        let slide = |(terminal, step): (TerminalId, usize)| {
+            let options = self.step_options.get(step)?;
+            let caption = options.caption.clone()?;
+            let slide = Slide { at: Time::ZERO, position: 0, caption, view: options.view, commands: Vec::new(), step };
+            Some((terminal, slide, Transcript::new(&steps[step].run)))
         };
         let mut open: Vec<_> = step_terminals(&steps, &run.inputs).into_iter().filter_map(slide).collect();
-        let mut slides = Vec::new();
+        let mut ended = Vec::new();
         let _ = Session::replay_and(run, |session| {
-            let ended = open.extract_if(.., |(terminal, slide)| {
+            ended.extend(open.extract_if(.., |(terminal, slide, transcript)| {
                 // A terminal is also idle between the inputs that open it and type at it.
                 let is_new = matches!(session.inputs().last(), Some(Entry { input: Input::Open { .. }, .. }));
                 if terminal.0 + usize::from(is_new) >= session.terminals().len() {
                     return false;
                 }
-                for output in session.take_messages(*terminal) {
-                    let text = output.message.map_or(Text::Verbatim(output.chunk.text), Arc::unwrap_or_clone);
-                    slide.output.push((text, output.chunk.stderr));
-                }
-                slide.started = slide.started.min(session.position());
-                (slide.at, slide.position) = (session.world().now(), session.position());
+                transcript.follow(session, *terminal);
+                slide.at = session.world().now();
+                slide.position = session.position();
                 session.is_idle(*terminal)
-            });
-            slides.extend(ended.map(|(_, slide)| slide));
+            }));
             session.discard_output();
         });
-        slides.extend(open.into_iter().map(|(_, slide)| slide));
-        slides
+        let slides = ended.into_iter().chain(open);
+        slides.map(|(_, slide, transcript)| Slide { commands: transcript.commands, ..slide }).collect()
+    }
+
+    /// Plays a presentation, and returns the line and text of each warning about its stops.
+    #[cfg(feature = "native")]
+    pub(crate) fn rehearse(&self) -> Vec<(Option<usize>, String)> {
+        if !self.is_presentation() {
+            return Vec::new();
+        }
+        let slides = self.slides(&self.run(&Options::default()).session.recording());
+        let mut warnings = Vec::new();
+        for (index, options) in self.step_options.iter().enumerate() {
+            let line = self.lines.steps.get(index).copied();
+            let Some(stop) = slides.iter().position(|slide| slide.step == index) else {
+                if options.caption.is_some() {
+                    warnings.push((line, "the run ends before this step starts; increase `duration`".to_owned()));
+                }
+                continue;
+            };
+            if let Some(earlier) = slides[stop..].iter().find(|slide| slide.step < index) {
+                let order = format!("this caption is shown before that of step {}", earlier.step + 1);
+                warnings.push((line, format!("{order}; remove `at` to start the step when the previous one ends")));
+            }
+        }
+        warnings
     }
 }

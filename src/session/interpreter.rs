@@ -13,7 +13,7 @@ use super::hint::not_simulated_hint;
 use super::machine::selected_machine;
 use super::shell::verb::expand_variables;
 use super::shell::{NETWORK_CLIENTS, join_lines};
-use super::terminal::Process;
+use super::terminal::{PipelineStart, Process};
 use super::{Session, TerminalId};
 use crate::engine::Duration;
 use crate::i18n::t;
@@ -113,6 +113,7 @@ impl Session {
         let terminal = &mut self.terminals[id.0];
         let Some(input) = terminal.inputs.front_mut() else { return Progress::Blocked };
         if let Some(list) = input.list.take() {
+            terminal.pipelines.clear();
             terminal.shell.start(list, terminal.width.is_some());
             let now = self.world.host(terminal.host).wall(self.world.now());
             terminal.shell.environment_of(Pid::default()).started.get_or_insert(now.nanos());
@@ -144,11 +145,15 @@ impl Session {
         let effect = shell.run(&mut HostSystem { session: self, terminal: id, host });
         let terminal = &mut self.terminals[id.0];
         terminal.shell = shell;
-        // The trace attributes what follows to the line that is running.
-        if let Some(position) = terminal.shell.take_position()
-            && let Some((_, line)) = terminal.inputs[0].lines.iter().find(|(end, _)| position < *end)
-        {
-            self.world.env.kernel.attribute_to(*line);
+        if let Some(offset) = terminal.shell.take_position() {
+            if terminal.pipelines.last().is_none_or(|last| last.offset < offset) {
+                let host = HostId(terminal.shell.environment().machine);
+                terminal.pipelines.push(PipelineStart { offset, host, at: now, printed: terminal.printed });
+            }
+            // The trace attributes what follows to the line that is running.
+            if let Some((_, line)) = terminal.inputs[0].lines.iter().find(|(end, _)| offset < *end) {
+                self.world.env.kernel.attribute_to(*line);
+            }
         }
         match effect {
             Effect::Output { stream, text, message } => terminal.display(stream, text, message),

@@ -30,7 +30,12 @@ impl Timeline {
 impl Prompt {
     /// The prompt for a host at the world's current time.
     pub(super) fn of(world: &World, host: HostId) -> Self {
-        Self { host: world.env.name(host).to_string(), at: seconds(world.now()), past: false }
+        Self::at(world, host, world.now())
+    }
+
+    /// The prompt that a host showed at a time.
+    pub(crate) fn at(world: &World, host: HostId, time: Time) -> Self {
+        Self { host: world.env.name(host).to_string(), at: seconds(time), past: false }
     }
 
     /// The part of the prompt after the host name.

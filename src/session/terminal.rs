@@ -66,6 +66,10 @@ pub struct Terminal {
     /// The record of the running command, so far.
     pub(super) running: Option<Box<CompletedCommand>>,
     pub(super) output: Vec<Output>,
+    /// The number of pieces of output so far, including those that were taken.
+    pub(super) printed: usize,
+    /// The top-level pipelines of the latest input that have started. One without any effect may be missing.
+    pub(crate) pipelines: Vec<PipelineStart>,
     /// The summaries of background loads that wait for a docker command to end.
     pub(super) summaries: Vec<Text>,
     pub(super) shell: Shell,
@@ -95,6 +99,17 @@ pub struct Terminal {
     untrusted: bool,
     /// The next line comes from a recording or a lesson.
     pub(super) next_untrusted: bool,
+}
+
+/// The start of a top-level pipeline.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PipelineStart {
+    /// Its offset in the input.
+    pub offset: usize,
+    pub host: HostId,
+    pub at: Time,
+    /// The number of pieces of output that the terminal had printed.
+    pub printed: usize,
 }
 
 /// A failed docker command.
@@ -181,6 +196,8 @@ impl Terminal {
             failed: None,
             running: None,
             output: Vec::new(),
+            printed: 0,
+            pipelines: Vec::new(),
             summaries: Vec::new(),
             shell,
             inputs: VecDeque::new(),
@@ -343,6 +360,7 @@ impl Terminal {
                 self.announce(lost);
             }
         } else if !text.is_empty() || message.is_some() {
+            self.printed += 1;
             self.output.push(Output { chunk: Chunk { stderr: stream == Stream::Err, text }, message });
         }
     }

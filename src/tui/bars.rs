@@ -1,21 +1,16 @@
-//! The tab bar and the status line.
+//! The tab bar, and messages that replace the footer.
 
-use super::canvas::{Canvas, columns, fitting};
-use super::keymap::Action;
-use super::lab::{Focus, Lab};
+use super::canvas::{Canvas, columns};
+use super::lab::Lab;
 use super::table::below;
 use super::theme::StyleRole;
-use super::view::{SCHEDULER, VIEWS};
-use super::{banner, popup, traffic};
+use super::view::VIEWS;
+use super::{banner, popup};
 use crate::i18n::t;
-use crate::session::Pace;
 use ratatui::layout::Rect;
 
-/// Below this width, the seed and the event number are omitted.
+/// Below this width, the seed is omitted.
 const NARROW_WIDTH: u16 = 60;
-
-/// Below this width, the hint about Ctrl-C takes the place of the leader.
-const STANDARD_WIDTH: u16 = 80;
 
 /// Columns reserved for the number of swarms and the seed.
 const SUMMARY_WIDTH: u16 = 13;
@@ -30,7 +25,7 @@ pub fn tab_labels(lab: &Lab, area: Rect) -> Vec<(String, Rect)> {
     let mut tabs = Vec::new();
     for (number, view) in (1..).zip(VIEWS).filter(|_| !lab.is_restricted()) {
         let label = match (view.title)(lab.labels) {
-            title if number == lab.view + 1 => format!("[{number} {title}]"),
+            title if number == lab.views.current + 1 => format!("[{number} {title}]"),
             _ if area.width < full_width + SUMMARY_WIDTH + 3 => format!(" {number} "),
             title => format!(" {number} {title} "),
         };
@@ -50,11 +45,13 @@ pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
             area.y,
             end,
             label,
-            if number == lab.view { StyleRole::Focus } else { StyleRole::Plain },
+            if number == lab.views.current { StyleRole::Focus } else { StyleRole::Plain },
         );
     }
     let seed = format!("  {} {}", lab.labels.seed, lab.timeline.recording().start.seed);
-    let seed = if area.width >= NARROW_WIDTH { &*seed } else { "" };
+    // An incident is repeated by its seed.
+    let in_lesson = lab.lesson().is_some_and(|presenter| !presenter.is_incident());
+    let seed = if area.width >= NARROW_WIDTH && !in_lesson { &*seed } else { "" };
     if lab.is_restricted() {
         canvas.text_right(end, area.y, x, seed, StyleRole::Quiet);
         return;
@@ -65,88 +62,6 @@ pub fn tabs(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
     let used = banner::draw_summary(lab, canvas, line, seed);
     canvas.text(x, area.y, used - 1, &filter, StyleRole::Differs);
     banner::draw(lab, &lab.view_context().assessments(), canvas, below(area, 1));
-}
-
-/// Draws the status line: time, leader and key hints.
-pub fn status(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
-    let (labels, snapshot) = (lab.labels, &lab.snapshot);
-    let speed = Pace::Steady(lab.shown_speed()).to_string();
-    let speed = if speed.contains('.') { speed.replace("00x", "x") } else { speed };
-    let speed = if lab.speed() == 0 && !lab.is_speed_chosen { String::new() } else { format!(" {speed}") };
-    let (state, style) = match (lab.timeline.is_past(), lab.running, lab.speed() > 0) {
-        (true, ..) => (labels.past, StyleRole::Past),
-        (_, true, _) => (labels.runs, StyleRole::Good),
-        (_, _, true) => (labels.command_runs, StyleRole::Busy),
-        _ => (labels.paused, StyleRole::Waiting),
-    };
-    let event = if area.width < NARROW_WIDTH || lab.is_restricted() {
-        String::new()
-    } else {
-        format!("{} {}  ", labels.event, snapshot.event)
-    };
-    let time = format!("  t={}  {event}", snapshot.at);
-    let spans = [(" ", StyleRole::Plain), (state, style), (&*speed, style), (&*time, StyleRole::Plain)];
-    let x = canvas.row(area, 0, &spans);
-    if let Some(text) = &lab.status_message {
-        if text.chars().count() <= usize::from(area.right().saturating_sub(x)) {
-            canvas.text(x, area.y, area.right(), text, StyleRole::Strong);
-            return;
-        }
-        // A message that does not fit beside the time replaces the status line.
-        return message(canvas, area, text, StyleRole::Strong);
-    }
-    let interrupt = lab.is_command_running().then(|| labels.render(&t!(live_interrupt)));
-    let is_crowded = interrupt.is_some() && area.width < STANDARD_WIDTH;
-    // With several swarms, the view marks each leader.
-    let leader = if lab.is_restricted() || is_crowded || lab.view_context().assessments().len() != 1 {
-        String::new()
-    } else if snapshot.raft.leader.is_empty() {
-        labels.no_leader.to_owned()
-    } else {
-        format!("{} {}", labels.leader, snapshot.raft.leader)
-    };
-    let leader_style = if snapshot.raft.leader.is_empty() { StyleRole::Bad } else { StyleRole::Leader };
-    let x = canvas.text(x, area.y, area.right(), &leader, leader_style);
-    let mut hints = match lab.focus {
-        Focus::Prompt => {
-            let help = if lab.console.line.is_empty() { "?" } else { "F1" };
-            vec![labels.to_keys.to_owned(), format!("{help} {}", labels.key_help)]
-        }
-        Focus::View => {
-            let hint = |(action, about): &(Action, &str)| format!("{} {about}", lab.keymap.key_of(*action));
-            let policy = labels.render(&t!(scheduler_hint));
-            let view_hints = match lab.view {
-                0 => [(Action::Faults, labels.key_fault), (Action::Open, labels.hint_open)],
-                SCHEDULER => [(Action::Faults, labels.key_fault), (Action::Compare, &*policy)],
-                3 => [(Action::Go, labels.key_go), (Action::Fork, labels.key_fork)],
-                _ => [(Action::StepOn, labels.hint_step), (Action::Open, labels.hint_open)],
-            };
-            let pause = if lab.speed() > 0 { labels.hint_pause } else { labels.hint_run };
-            let prompt = labels.prompt.to_lowercase();
-            let common_hints = [(Action::Pause, pause), (Action::Prompt, &*prompt), (Action::Help, labels.key_help)];
-            let mut hints: Vec<String> =
-                view_hints.iter().filter(|_| !lab.is_restricted()).chain(&common_hints).map(hint).collect();
-            if lab.view == SCHEDULER {
-                // When space is short, keep the view's main key longer than the pause key.
-                hints.swap(1, 2);
-            }
-            if let Some(switch) = (lab.view == 0 && lab.lesson.is_none() && !lab.timeline.is_past())
-                .then(|| lab.traffic_switch())
-                .flatten()
-            {
-                hints.insert(0, format!("{} {}", traffic::KEY, labels.render(&switch.label()).to_lowercase()));
-            }
-            hints
-        }
-    };
-    hints.extend(interrupt.map(|hint| fitting([hint, "Ctrl-C".to_owned()], area.right().saturating_sub(x + 2))));
-    // Drop hints from the front: the last one is the most needed.
-    let available = usize::from(area.right().saturating_sub(x + 3));
-    let mut hints: &[String] = &hints;
-    while hints.len() > 1 && hints.iter().map(|hint| hint.chars().count() + 2).sum::<usize>() > available + 2 {
-        hints = &hints[1..];
-    }
-    canvas.text_right(area.right() - 1, area.y, x + 1, &hints.join("  "), StyleRole::Quiet);
 }
 
 /// Draws a message on the last row, growing upwards if it wraps.

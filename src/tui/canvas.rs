@@ -3,8 +3,10 @@
 
 #[doc(hidden)]
 pub use self::{Direction as Way, DrawResult as Drawn, nearest_item as towards};
+use super::table::row;
 use super::theme::{StyleRole, Theme};
 use crate::engine::{Duration, EventId, Time};
+use crate::i18n::{Locale, Text, t};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
@@ -97,6 +99,10 @@ pub struct Canvas<'a> {
     cursor: Option<Position>,
     ruler: Option<Ruler>,
     default_subject: Option<Subject>,
+    /// The language of the notes about hidden items.
+    pub(super) locale: Locale,
+    /// The keys that show what a view hides.
+    pub(super) reveal_keys: Text,
 }
 
 /// Layout information collected while drawing.
@@ -115,7 +121,17 @@ pub struct DrawResult {
 impl<'a> Canvas<'a> {
     /// A canvas on a buffer.
     pub fn new(buffer: &'a mut Buffer, theme: Theme, selected: Option<&'a Subject>) -> Self {
-        Self { buffer, theme, selected, hits: Vec::new(), cursor: None, ruler: None, default_subject: None }
+        Self {
+            buffer,
+            theme,
+            selected,
+            hits: Vec::new(),
+            cursor: None,
+            ruler: None,
+            default_subject: None,
+            locale: Locale::ENGLISH,
+            reveal_keys: t!(ui_arrow_keys),
+        }
     }
 
     /// Finishes drawing and returns the layout information.
@@ -267,7 +283,32 @@ impl<'a> Canvas<'a> {
     /// Draws a list with one row per item, scrolled to show the selection. `draw` renders one row.
     pub fn list(&mut self, area: Rect, subjects: &[Subject], draw: impl FnMut(&mut Self, Rect, usize)) {
         let selected = self.selected.and_then(|selected| subjects.iter().position(|subject| subject == selected));
+        let area = self.fit_list(area, subjects.len());
         self.long_list(area, (subjects.len(), selected, None), |number| subjects[number].clone(), draw);
+    }
+
+    /// The rows for a list of `count` items. If they do not all fit, the last row says how many are hidden.
+    pub(super) fn fit_list(&mut self, area: Rect, count: usize) -> Rect {
+        if count <= usize::from(area.height) || area.height == 0 {
+            return area;
+        }
+        let height = area.height - 1;
+        let note = self.hidden_note(&(count - usize::from(height)).to_string(), area.width);
+        self.row(row(area, height), 0, &[(&note, StyleRole::Quiet)]);
+        Rect { height, ..area }
+    }
+
+    /// Says what a view hides and how to see it, in at most `width` columns.
+    pub(super) fn hidden_note(&self, names: &str, width: u16) -> String {
+        let note = |names: &str| t!(screen_hidden, names, keys = self.reveal_keys.clone()).render(self.locale);
+        fitting([note(names), note(self.theme.glyphs.more), format!("+ {names}")], width)
+    }
+
+    /// Writes a note on the right of a pane's bottom border.
+    pub(super) fn footnote(&mut self, pane: Rect, note: &str) {
+        if pane.height >= 2 && pane.width > 4 {
+            self.text_right(pane.right() - 1, pane.bottom() - 1, pane.x + 1, &format!(" {note} "), StyleRole::Quiet);
+        }
     }
 
     /// Like [`Self::list`], but visits only the rows near the viewport. The tuple holds the row count, the selected row

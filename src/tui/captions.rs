@@ -22,6 +22,9 @@ const TALL: u16 = 20;
 /// The rows that captions leave to the view.
 const MIN_VIEW_ROWS: u16 = 6;
 
+/// The rows that the view asks for on behalf of the captions.
+pub(super) const USUAL_ROWS: u16 = 2;
+
 #[derive(Debug)]
 pub(super) struct Captions {
     pub(super) about: String,

@@ -10,6 +10,7 @@ use crate::session::rerun::{Pinned, Rerun};
 use crate::session::shell::ShellError;
 use crate::session::{AssessmentCache, Session};
 use crate::swarm::scheduler::Strategy;
+use crate::swarm::world::World;
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -143,12 +144,25 @@ struct SideView {
 /// The reserved shares of a node, in percent.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct Reservation {
+pub(super) struct Reservation {
     node: Arc<str>,
     cpu: usize,
     memory: usize,
     /// By kind of generic resource.
     generic: Vec<(Arc<str>, usize)>,
+}
+
+impl Reservation {
+    /// Those of every node, as the leader reports them.
+    pub(super) fn all(world: &World) -> Vec<Self> {
+        let Some((_, leader)) = WorldView(world).leader() else { return Vec::new() };
+        let reservations = leader.state.nodes.values().map(|node| {
+            let ([cpu, memory], _) = scheduler::usage(&leader.state, node);
+            let generic = scheduler::generic_usage(&leader.state, node);
+            Self { node: world.env.name(node.host).clone(), cpu, memory, generic }
+        });
+        reservations.collect()
+    }
 }
 
 impl Lab {
@@ -189,19 +203,11 @@ impl Lab {
             let (world, assessments) = (session.world(), comparison.assessments[side].get(session));
             let colours = &self.history.service_numbers;
             let options = Options { locale: labels.locale(), colours, election: None, assessments: &assessments };
-            let mut reservations = Vec::new();
-            if let Some((_, leader)) = WorldView(world).leader() {
-                reservations.extend(leader.state.nodes.values().map(|node| {
-                    let ([cpu, memory], _) = scheduler::usage(&leader.state, node);
-                    let generic = scheduler::generic_usage(&leader.state, node);
-                    Reservation { node: world.env.name(node.host).clone(), cpu, memory, generic }
-                }));
-            }
             SideView {
                 label: labels.render(&session.policy_label()),
                 line: comparison.line(side).unwrap_or_default().to_owned(),
                 cluster: Diagram::of(world, options),
-                reservations,
+                reservations: Reservation::all(world),
                 error: session.broken(),
             }
         };

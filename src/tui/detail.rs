@@ -163,7 +163,9 @@ impl Lab {
             Subject::Entry(index) => {
                 return self.labels.render(&entries::details(self.timeline.session().world(), *index));
             }
-            Subject::Other(_) if self.view == SCHEDULER => return self.labels.render(&t!(scheduler_metric_details)),
+            Subject::Other(_) if self.views.current == SCHEDULER => {
+                return self.labels.render(&t!(scheduler_metric_details));
+            }
             Subject::Link(a, b) => return link_details(self, self.timeline.session().world(), a, b),
             _ => {}
         }

@@ -5,14 +5,15 @@
 mod menu;
 mod timeline;
 
-use super::comparison::ComparisonView;
+use super::comparison::{ComparisonView, Reservation};
 use super::lab::Lab;
-use super::lesson::Poll;
-use super::slides::SlideView;
-use super::view::election_summary;
+use super::lab::teaching::Poll;
+use super::pane::slide::SlideView;
+use super::view::{RaftLogs, election_summary};
 use crate::engine::{Duration, Time};
 use crate::observe::diagram::Diagram;
 use crate::scenario::first_minute::Suggestion;
+use crate::scenario::presentation::Tab;
 use crate::session::TrafficSwitch;
 use serde::{Deserialize, Serialize};
 
@@ -84,6 +85,10 @@ pub(crate) struct Picture {
     event: Option<String>,
     poll: Option<Poll>,
     slide: Option<SlideView>,
+    /// Set while a step names the Raft view.
+    logs: Option<RaftLogs>,
+    /// Empty unless a step names the Scheduler view.
+    reservations: Vec<Reservation>,
     comparison: Option<ComparisonView>,
     /// What to break, in the lab that opens under traffic.
     suggestions: Vec<SuggestionView>,
@@ -137,6 +142,7 @@ impl Lab {
             Some(SwitchView { service: service.to_owned(), is_on, command })
         };
         let switches = cluster.service_names().take(MAX_SWITCHES).filter_map(switch).collect();
+        let (_, view) = self.step_view();
         Some(Picture {
             cluster,
             election: election_summary(&cx),
@@ -147,6 +153,8 @@ impl Lab {
             event: timeline::latest_event(&cx),
             poll: self.poll(),
             slide: self.slide(),
+            logs: (view == Some(Tab::Raft)).then(|| RaftLogs::of(&cx)),
+            reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world) } else { Vec::new() },
             comparison,
             suggestions: self.suggestions().map(suggestion).collect(),
             switches,

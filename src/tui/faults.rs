@@ -28,7 +28,7 @@ pub const FAULTS: [&str; 16] = [
 /// host and there is none.
 pub fn lines(lab: &Lab) -> Vec<Option<String>> {
     let (snapshot, hosts) = (&lab.snapshot, &lab.snapshot.hosts);
-    let selected = lab.selected[lab.view].as_ref();
+    let selected = lab.views.selected();
     let tasks = snapshot.tasks.as_deref();
     let task_named = |id: &str| tasks.and_then(|tasks| tasks.iter().find(|task| &*task.id == id));
     let host = match selected {

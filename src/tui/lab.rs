@@ -3,40 +3,42 @@
 //! It uses no real terminal or clock: it takes keys and durations and draws to a buffer, so its output is
 //! deterministic.
 
+mod controls;
+mod hints;
+mod presenting;
+mod restriction;
+mod saving;
+mod screen;
+mod selection;
+pub(super) mod teaching;
+mod travel;
+mod typing;
+
 use super::branch::ComparedBranch;
-use super::canvas::{Canvas, DrawResult, Subject};
-use super::captions::{self, Captions};
+use super::captions::Captions;
 use super::config::Config;
-use super::console::{Console, EditResult};
-use super::controls::NORMAL_SPEED;
-use super::editor::{self, Editor};
+use super::editor::Editor;
 use super::filter::Filter;
 use super::history::EventHistory;
-use super::input::KeyEvent;
+use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::keymap::{self, Action, Keymap};
-use super::layout::{self, Areas};
-use super::lesson::ROWS;
 use super::messages::Messages;
+use super::pane::console::pager::Scrolled;
+use super::pane::console::{Console, EditResult};
+use super::pane::views::ViewPane;
 use super::policy_picker::Picker;
 use super::popup::Popup;
 use super::scheduling::Scheduling;
 use super::snapshot::ClusterSnapshot;
-use super::table::{below, indented};
 use super::theme::Theme;
-use super::view::{SCHEDULER, VIEWS, ViewContext, compare, scheduler};
-use super::{bars, pager, popup, prompt, slides, strip, traffic};
-use crate::engine::{Duration, EventId};
+use super::view::{SCHEDULER, TIME, ViewContext};
+use super::{layout, traffic};
+use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::{Stop, TerminalId, Timeline, localized_greeting};
-use ratatui::buffer::Buffer;
+use controls::Clock;
 use ratatui::layout::Rect;
-
-/// Index of the Time view, where the arrow keys seek.
-const TIME_VIEW: usize = 3;
-
-/// Minimum height of a view beside a lesson: enough for the Raft diagram, or for six hosts and a service.
-const MIN_VIEW_ROWS: u16 = 8;
 
 /// A request to the front end that owns the real terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,33 +77,19 @@ pub struct Lab {
     pub(super) labels: &'static Messages,
     pub(super) theme: Theme,
     pub(super) keymap: Keymap,
-    pub(super) view: usize,
-    pub(super) selected: Vec<Option<Subject>>,
+    pub(super) views: ViewPane,
     pub(super) focus: Focus,
     /// The focused pane fills the screen.
     zoomed: bool,
     pub(super) popup: Option<Popup>,
     pub(super) console: Console,
-    /// Time is running.
-    pub(super) running: bool,
-    /// Time runs until the typed command finishes, even while paused.
-    pub(super) run_for_command: bool,
-    /// Index into [`SPEEDS`](super::controls::SPEEDS).
-    pub(super) speed: usize,
-    /// The user has set the speed, so commands run at it too.
-    pub(super) is_speed_chosen: bool,
+    pub(super) clock: Clock,
     /// The lab began with a service under traffic, and suggests what to break.
     pub(super) suggests_faults: bool,
     /// A status message, shown until the next key press.
     pub(super) status_message: Option<String>,
-    /// The last search query.
-    pub(super) search_query: String,
-    /// The last event visited while following a chain of causes.
-    pub(super) followed: Option<EventId>,
-    /// Number of journal entries printed.
-    pub(super) journal_printed: usize,
-    /// Output from other terminals, deferred until the current command finishes.
-    pub(super) deferred_output: String,
+    /// A graphical front end draws the lab.
+    pub(super) is_graphical: bool,
     /// Files for the front end to write, as (name, content).
     pub(super) files: Vec<(String, String)>,
     /// Mouse capture is enabled.
@@ -110,7 +98,7 @@ pub struct Lab {
     pub(super) copied: Option<String>,
     pub(super) size: Rect,
     /// The current lesson, if any.
-    pub(super) lesson: Option<super::lesson::Pane>,
+    pub(super) lesson: Option<teaching::Teaching>,
     /// The open editor, which receives all keys.
     pub(super) editor: Option<Box<Editor>>,
     /// The captions of the scenario being played.
@@ -142,23 +130,17 @@ impl Lab {
             labels: config.words,
             theme: config.theme,
             keymap: config.keymap,
-            view: 0,
-            selected: vec![None; VIEWS.len()],
+            views: ViewPane::default(),
             // A replay starts with the focus on the view.
             focus: if running { Focus::Prompt } else { Focus::View },
             zoomed: false,
             popup: None,
             console: Console::new(80, command_history),
-            running,
-            run_for_command: false,
-            speed: NORMAL_SPEED,
-            is_speed_chosen: false,
+            clock: Clock::new(running),
             suggests_faults: false,
             status_message: None,
-            search_query: String::new(),
-            followed: None,
-            journal_printed: 0,
-            deferred_output: String::new(),
+
+            is_graphical: false,
             files: Vec::new(),
             mouse: config.mouse,
             copied: None,
@@ -245,49 +227,8 @@ impl Lab {
         self.changed
     }
 
-    /// Computes the screen layout.
-    pub(super) fn areas(&self, area: Rect) -> Option<Areas> {
-        let area = self.above_warning(area);
-        let has_charts = strip::has_charts(self.timeline.present().world()) && self.lesson.is_none();
-        // The Time view draws its own lanes. A comparison needs more lanes.
-        let lanes = match (self.view, &self.compared) {
-            (TIME_VIEW, _) => 0,
-            _ if self.shows_rerun() || self.is_restricted() => 0,
-            (_, Some(_)) => 5,
-            _ => 3 + 2 * u16::from(has_charts) + strip::extra_lanes(&self.history),
-        };
-        let banner = self.banner_rows(area);
-        // On a small terminal, two runs and their metrics need the rows of the idle prompt.
-        let zoomed =
-            self.zoomed || (self.shows_rerun() && self.focus == Focus::View && area.height < layout::TALL_HEIGHT);
-        let divide = |lesson| layout::divide(area, self.focus, zoomed, lanes, lesson, banner);
-        let with_chrome = |rows: usize| u16::try_from(rows + pager::CHROME_ROWS).unwrap_or(u16::MAX);
-        let output = self.last_output().map_or(0, |output| output.rows.len());
-        let Some(lesson) = &self.lesson else {
-            // Without room for the strip, the charts take rows of the Cluster view, but only for background traffic.
-            let is_live = self.timeline.present().world().env.requests().loads().any(|load| load.is_background);
-            let charts = if is_live && self.view == 0 && !self.is_restricted() && !zoomed && self.compared.is_none() {
-                strip::CHARTS.len() as u16
-            } else {
-                0
-            };
-            if self.shows_slide() && !zoomed {
-                return divide(None).map(|areas| layout::with_slide(areas, self.slide_rows(area.width), charts));
-            }
-            let areas = layout::with_charts(divide(None)?, charts);
-            return Some(if output > 0 { layout::grow_prompt(areas, with_chrome(output)) } else { areas });
-        };
-        if self.is_restricted() {
-            return divide(Some(ROWS)).map(|areas| layout::with_report(areas, lesson.text_rows()));
-        }
-        // A lesson stays visible, but gives up its blank rows when the last output needs them.
-        let needed = with_chrome(output.max(self.console.scrollback().last_table));
-        let missing = needed.saturating_sub(divide(Some(ROWS))?.prompt.height);
-        divide(Some(ROWS.saturating_sub(missing).max(lesson.rows()).max(MIN_VIEW_ROWS)))
-    }
-
     fn shows_rerun(&self) -> bool {
-        self.view == SCHEDULER && self.scheduling.comparison.is_some() && self.compared.is_none()
+        self.views.current == SCHEDULER && self.scheduling.comparison.is_some() && self.compared.is_none()
     }
 
     /// Sets the terminal size.
@@ -295,9 +236,8 @@ impl Lab {
         let size = Rect { x: 0, y: 0, width, height };
         if self.size != size {
             (self.size, self.changed) = (size, true);
-            // The prompt's width does not depend on the focus.
-            if let Some(areas) = layout::areas(size, Focus::Prompt, false, 0, None) {
-                let width = areas.prompt.width.saturating_sub(2);
+            if width >= layout::SMALLEST.0 && height >= layout::SMALLEST.1 {
+                let width = layout::column_width(size) - 2;
                 self.console.resize(width);
                 self.timeline.resize(self.terminal, Some(width));
             }
@@ -313,7 +253,7 @@ impl Lab {
         }
         let past = self.timeline.is_past();
         if let Stop::Broken(text) = self.run_until(self.timeline.now() + time) {
-            (self.running, self.status_message) = (false, Some(text));
+            (self.clock.running, self.status_message) = (false, Some(text));
         }
         if past && !self.timeline.is_past() {
             // Playback has caught up with the present.
@@ -364,6 +304,10 @@ impl Lab {
         if let Some(other) = &mut self.compared {
             other.go(self.timeline.now());
         }
+        // A graphical front end adds the step's subject to its diagram instead.
+        if !self.is_graphical {
+            self.views.follow_step(self.step_view());
+        }
         self.update_scheduling();
     }
 
@@ -392,6 +336,10 @@ impl Lab {
         }
         // `?` on an empty line opens the help, since no command starts with it.
         let wants_help = self.console.line.is_empty() && keymap::name(key).as_deref() == Some("?");
+        if self.focus == Focus::View && self.starts_command(key) {
+            self.focus = Focus::Prompt;
+            self.zoomed = false;
+        }
         if self.handle_scroll_key(key) {
             return TerminalAction::Nothing;
         }
@@ -427,28 +375,73 @@ impl Lab {
         }
     }
 
+    /// Whether a key that the view receives is the first letter of a command: a letter without an action, or in a
+    /// lesson one whose action is about a selection that does not exist.
+    fn starts_command(&self, key: &KeyEvent) -> bool {
+        let is_letter =
+            matches!(key.code, KeyCode::Char(letter) if letter.is_lowercase()) && key.modifiers == KeyModifiers::NONE;
+        // Presentation remotes send letters too.
+        if !is_letter || self.shows_slide() {
+            return false;
+        }
+        match self.keymap.action(key) {
+            None => true,
+            Some(Action::Move(_) | Action::Go | Action::Cause) => {
+                self.lesson.is_some()
+                    && self.views.current != TIME
+                    && self.views.selected().is_none()
+                    && self.views.followed.is_none()
+            }
+            Some(_) => false,
+        }
+    }
+
+    /// Offers a key to the console's output. Returns whether it was consumed.
+    fn handle_scroll_key(&mut self, key: &KeyEvent) -> bool {
+        if self.focus != Focus::Prompt || !self.console.may_scroll(key) {
+            return false;
+        }
+        let height = self.layout(self.size).unwrap_or_default().console.height;
+        match self.console.scroll(self.console_context(), key, height) {
+            Scrolled::No => return false,
+            Scrolled::Yes => {}
+            Scrolled::NoMatch(query) => self.say(self.labels.render(&t!(search_no_match, query))),
+        }
+        true
+    }
+
     /// Performs an action.
     pub fn act(&mut self, action: Action) -> TerminalAction {
         if self.refuse(action) {
             return TerminalAction::Nothing;
         }
         if action != Action::Cause {
-            self.followed = None;
+            self.views.followed = None;
         }
         match action {
-            Action::View(number) => (self.view, self.focus) = (number, Focus::View),
+            Action::View(number) => (self.views.current, self.focus) = (number, Focus::View),
             Action::NextPane => {
                 self.focus = if self.focus == Focus::View { Focus::Prompt } else { Focus::View };
             }
             Action::Zoom(larger) => self.zoomed = larger,
-            Action::Move(super::canvas::Direction::Left) if self.view == TIME_VIEW => self.shift(-1),
-            Action::Move(super::canvas::Direction::Right) if self.view == TIME_VIEW => self.shift(1),
+            Action::Move(super::canvas::Direction::Left) if self.views.current == TIME => self.shift(-1),
+            Action::Move(super::canvas::Direction::Right) if self.views.current == TIME => self.shift(1),
             Action::Move(direction) => self.move_selection(direction),
             Action::Open => self.open(),
             Action::Back => self.back(),
-            Action::Prompt => self.focus = Focus::Prompt,
+            Action::Prompt => {
+                self.focus = Focus::Prompt;
+                // The instruction returns with the prompt.
+                self.zoomed &= self.lesson.is_none();
+            }
             Action::Help => self.popup = Some(Popup::Help(0)),
-            Action::Pause => (self.running, self.run_for_command) = (self.speed() == 0, false),
+            Action::Pause => {
+                self.clock.running = self.speed() == 0;
+                self.clock.run_for_command = false;
+                if let Some(lesson) = &mut self.lesson {
+                    lesson.wait_until = None;
+                }
+            }
             Action::Slower => self.change_speed(-1),
             Action::Faster => self.change_speed(1),
             Action::StepBack => self.step(true),
@@ -461,7 +454,7 @@ impl Lab {
             Action::Go => self.go_to_selected(),
             Action::Undo => self.undo(),
             Action::Fork => self.fork(),
-            Action::Compare if self.view == SCHEDULER => self.popup = Some(Popup::Policy(Picker::new(self))),
+            Action::Compare if self.views.current == SCHEDULER => self.popup = Some(Popup::Policy(Picker::new(self))),
             Action::Compare => self.compare(),
             Action::Mark => self.mark(),
             Action::Cause => self.seek_cause(),
@@ -498,7 +491,7 @@ impl Lab {
             self.scheduling.comparison = None;
         } else if self.compared.is_some() {
             self.compared = None;
-        } else if self.selected[self.view].take().is_none() && self.filter.is_some() {
+        } else if self.views.deselect().is_none() && self.filter.is_some() {
             self.set_filter(None);
             self.status_message = Some(self.labels.filter_off.to_owned());
         }
@@ -521,9 +514,6 @@ impl Lab {
 
     /// The read-only context for drawing views.
     pub(super) fn view_context(&self) -> ViewContext<'_> {
-        fn task(selected: &Option<Subject>) -> Option<&str> {
-            if let Some(Subject::Task(_, name)) = selected { Some(name) } else { None }
-        }
         ViewContext {
             words: self.labels,
             picture: self.filtered.as_ref().unwrap_or(&self.snapshot),
@@ -532,56 +522,9 @@ impl Lab {
             chronicle: &self.history,
             other: self.compared.as_ref(),
             filter: self.filter.as_ref(),
-            task: task(&self.selected[self.view]).or_else(|| self.selected.iter().find_map(task)),
-            selected: self.selected[self.view].as_ref(),
+            task: self.views.task(),
+            selected: self.views.selected(),
             focused: self.focus == Focus::View,
         }
-    }
-
-    /// Draws the whole screen.
-    pub fn draw(&self, buffer: &mut Buffer) -> DrawResult {
-        let area = buffer.area;
-        let selected = if self.focus == Focus::View { self.selected[self.view].as_ref() } else { None };
-        let mut canvas = Canvas::new(buffer, self.theme, selected);
-        let Some(areas) = self.areas(area) else {
-            bars::too_small(self, &mut canvas, area);
-            return canvas.drawn();
-        };
-        let cx = self.view_context();
-        bars::tabs(self, &mut canvas, areas.tabs);
-        if let Some(open) = &self.editor {
-            editor::draw(self, open, &mut canvas, below(self.above_warning(area), areas.tabs.height));
-            self.draw_warning(&mut canvas, area);
-            popup::draw(self, &mut canvas, area);
-            return canvas.drawn();
-        }
-        let view = if areas.view.height > 0 { super::lesson::draw(self, &mut canvas, areas.view) } else { areas.view };
-        if view.height > 0 && !self.is_restricted() {
-            let view = captions::draw(self, &mut canvas, view);
-            match &self.compared {
-                Some(other) if self.view != TIME_VIEW => compare::draw(&cx, other, self.view, &mut canvas, view),
-                _ if self.view == SCHEDULER => scheduler::draw_with(&cx, &self.scheduling, &mut canvas, view),
-                _ => (VIEWS[self.view].draw)(&cx, &mut canvas, view),
-            }
-        }
-        if self.shows_slide() && areas.prompt.height > 0 {
-            slides::draw(self, &mut canvas, areas.prompt);
-        } else if areas.prompt.height > 0 {
-            prompt::draw(self, &mut canvas, areas.prompt);
-        }
-        if areas.strip.height > 0 {
-            strip::draw_below_view(&cx, &mut canvas, indented(areas.strip));
-        }
-        bars::status(self, &mut canvas, areas.status);
-        self.draw_warning(&mut canvas, area);
-        popup::draw(self, &mut canvas, area);
-        canvas.drawn()
-    }
-
-    /// Catches up with the timeline, draws the screen and clears the redraw flag.
-    pub fn show(&mut self, buffer: &mut Buffer) -> DrawResult {
-        self.catch_up();
-        self.changed = false;
-        self.draw(buffer)
     }
 }

@@ -1,7 +1,12 @@
-//! Screen layout, based on the terminal size and the focus.
+//! Divides the screen among the panes.
+//!
+//! Every pane first gets its least size. The remaining rows go to the instruction, the last output, the view and the
+//! timeline, in that order.
 
 use super::lab::Focus;
-use super::strip::RULER;
+use super::pane::timeline::RULER;
+use super::table::below;
+use crate::lesson::PAGE;
 use ratatui::layout::Rect;
 
 /// The minimum terminal size.
@@ -13,8 +18,20 @@ pub(super) const NARROW_WIDTH: u16 = 60;
 /// Below this height, the pane without the focus is kept as small as possible.
 const SHORT_HEIGHT: u16 = 18;
 
-/// The prompt takes the whole screen rather than leave the view fewer rows than this.
-const MIN_VIEW_HEIGHT: u16 = 6;
+/// From this width, Docker's tables fit in half of a tall screen, so the console stands beside the view.
+const DOUBLE_WIDTH: u16 = 200;
+
+/// From this width, a tall screen keeps room for a box for each host of a small cluster.
+const BOXES_WIDTH: u16 = 100;
+
+/// The rows that an instruction gets before the last output, even if that is more than its share.
+const INSTRUCTION_ROWS: u16 = PAGE.1 as u16 + 2;
+
+/// The rows that a lesson's console gets before the view, for a progress display or the step's earlier commands.
+const STEP_OUTPUT_ROWS: u16 = 10;
+
+/// [`INSTRUCTION_ROWS`] for an incident's report, which has the whole width.
+const REPORT_ROWS: u16 = 9;
 
 /// From this height, the prompt's size does not depend on the focus.
 pub(super) const TALL_HEIGHT: u16 = 30;
@@ -37,124 +54,250 @@ pub struct Areas {
 /// Divides the screen, or returns `None` if it is too small. `zoomed` maximises the focused pane, `lanes` is the number
 /// of timeline lanes to show if they fit, and `lesson` is the view height that a lesson needs.
 pub fn areas(area: Rect, focus: Focus, zoomed: bool, lanes: u16, lesson: Option<u16>) -> Option<Areas> {
-    divide(area, focus, zoomed, lanes, lesson, 0)
+    let needs = Needs {
+        header: 1,
+        content: Content::View,
+        console: Rows::exactly(least_console_rows(area, focus)),
+        view: Rows::exactly(lesson.unwrap_or(area.height / 3)),
+        timeline: Rows { least: 0, preferred: if lanes > 0 && is_tall(area) { RULER + lanes } else { 0 } },
+        focus,
+        zoomed,
+    };
+    let Layout { header, view, console, timeline, footer, .. } = divide(area, &needs)?;
+    Some(Areas { tabs: header, view, prompt: console, strip: timeline, status: footer })
 }
 
-/// Like [`areas`]. The tabs area gets `banner` extra rows.
-pub(super) fn divide(
-    area: Rect,
-    focus: Focus,
-    zoomed: bool,
-    lanes: u16,
-    lesson: Option<u16>,
-    banner: u16,
-) -> Option<Areas> {
-    if area.width < SMALLEST.0 || area.height < SMALLEST.1 {
+/// The height that a pane asks for, including its border.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Rows {
+    pub least: u16,
+    pub preferred: u16,
+}
+
+impl Rows {
+    pub fn new(least: usize, preferred: usize) -> Self {
+        let rows = |count: usize| u16::try_from(count).unwrap_or(u16::MAX);
+        Self { least: rows(least), preferred: rows(preferred.max(least)) }
+    }
+
+    pub fn exactly(rows: u16) -> Self {
+        Self { least: rows, preferred: rows }
+    }
+}
+
+/// What shares the screen with the console.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Content {
+    View,
+    /// The view, above a slide in the console's place.
+    Slide,
+    /// The view and an instruction.
+    Lesson(Rows),
+    /// An incident's report, without the view.
+    Report(Rows),
+}
+
+/// What the panes ask for.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Needs {
+    pub header: u16,
+    pub content: Content,
+    pub console: Rows,
+    pub view: Rows,
+    /// It gets one of the two sizes, and nothing in between.
+    pub timeline: Rows,
+    pub focus: Focus,
+    /// The focused pane fills the screen.
+    pub zoomed: bool,
+}
+
+/// The area of each pane. They cover the screen, and a hidden one is empty.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Layout {
+    pub header: Rect,
+    pub view: Rect,
+    pub instruction: Rect,
+    pub console: Rect,
+    pub timeline: Rect,
+    pub footer: Rect,
+}
+
+pub(super) fn is_tall(screen: Rect) -> bool {
+    screen.height >= TALL_HEIGHT && screen.width >= NARROW_WIDTH
+}
+
+pub(super) fn has_room_for_boxes(screen: Rect) -> bool {
+    is_tall(screen) && screen.width >= BOXES_WIDTH
+}
+
+fn has_two_columns(screen: Rect) -> bool {
+    is_tall(screen) && screen.width >= DOUBLE_WIDTH
+}
+
+/// The width of the console, and of the other panes together.
+pub(super) fn column_width(screen: Rect) -> u16 {
+    if has_two_columns(screen) { screen.width / 2 } else { screen.width }
+}
+
+/// The width of a lesson's instruction. It leaves nothing of a narrow screen, where the view stands above it.
+pub(super) fn instruction_width(screen: Rect) -> u16 {
+    match column_width(screen) {
+        width @ ..NARROW_WIDTH => width,
+        width @ ..80 => (width * 2 / 5).max(30),
+        width => (width / 5 * 2).clamp(PAGE.0 as u16 + 2, 60),
+    }
+}
+
+/// The rows of a console without any output to show.
+pub(super) fn least_console_rows(screen: Rect, focus: Focus) -> u16 {
+    match (focus, screen.height) {
+        (Focus::View, ..SHORT_HEIGHT) => 1,
+        (Focus::Prompt, ..SHORT_HEIGHT) => 4,
+        (Focus::View, ..TALL_HEIGHT) => 5,
+        _ => 7,
+    }
+}
+
+/// The rows that no pane has yet.
+struct Budget(u16);
+
+impl Budget {
+    /// Grows a pane towards a height.
+    fn grow(&mut self, pane: &mut u16, height: u16) {
+        let granted = height.saturating_sub(*pane).min(self.0);
+        *pane += granted;
+        self.0 -= granted;
+    }
+
+    /// Grows a pane to a height, or not at all.
+    fn grow_fully(&mut self, pane: &mut u16, height: u16) {
+        if height.saturating_sub(*pane) <= self.0 {
+            self.grow(pane, height);
+        }
+    }
+}
+
+/// The heights of the view with the instruction, of the console and of the timeline.
+fn heights(screen: Rect, total: u16, needs: &Needs) -> [u16; 3] {
+    let is_short = screen.height < TALL_HEIGHT;
+    let hides_view = needs.console.preferred > needs.console.least.max(total.saturating_sub(needs.view.least));
+    let (instruction, share) = match needs.content {
+        Content::View if is_short && hides_view => return [0, total, 0],
+        Content::View | Content::Slide => (Rows::default(), 0),
+        Content::Lesson(rows) => (rows, INSTRUCTION_ROWS.max(total / 2)),
+        Content::Report(rows) => (rows, REPORT_ROWS.max(total / 5 * 2)),
+    };
+    let stacked = if screen.width < NARROW_WIDTH { instruction.preferred } else { 0 };
+    let mut budget = Budget(total);
+    let [mut upper, mut console, mut timeline] = [0; 3];
+
+    budget.grow(&mut console, needs.console.least.min(least_console_rows(screen, needs.focus)));
+    budget.grow(&mut upper, instruction.least.max(needs.view.least));
+    budget.grow(&mut console, needs.console.least);
+
+    budget.grow(&mut upper, instruction.preferred.min(share));
+    budget.grow(&mut console, needs.console.preferred);
+    if !matches!(needs.content, Content::Report(_)) {
+        budget.grow(&mut upper, instruction.preferred);
+    }
+    budget.grow_fully(&mut timeline, needs.timeline.least);
+    if matches!(needs.content, Content::Lesson(_)) && needs.focus == Focus::Prompt {
+        budget.grow(&mut console, STEP_OUTPUT_ROWS.max(total / 5 * 2));
+    }
+    budget.grow(&mut upper, needs.view.preferred.saturating_add(stacked));
+    budget.grow_fully(&mut timeline, needs.timeline.preferred);
+
+    match needs.content {
+        Content::View if needs.focus == Focus::Prompt || !is_short => budget.grow(&mut console, total / 3),
+        Content::View | Content::Slide => {}
+        Content::Lesson(_) | Content::Report(_) => budget.grow(&mut console, total),
+    }
+    [upper + budget.0, console, timeline]
+}
+
+/// Splits an area into the view and the instruction. If only one fits, the focus decides.
+fn split_upper(screen: Rect, area: Rect, needs: &Needs) -> (Rect, Rect) {
+    let none = Rect { height: 0, ..area };
+    match needs.content {
+        Content::Report(_) => (none, area),
+        Content::View | Content::Slide => (area, none),
+        Content::Lesson(_) if needs.zoomed => (area, none),
+        Content::Lesson(rows) if screen.width < NARROW_WIDTH => match area.height.saturating_sub(rows.preferred) {
+            height if height >= needs.view.least => (Rect { height, ..area }, below(area, height)),
+            _ if needs.focus == Focus::View => (area, none),
+            _ => (none, area),
+        },
+        Content::Lesson(_) => {
+            let width = instruction_width(screen);
+            (Rect { width: area.width - width, ..area }, Rect { x: area.right() - width, width, ..area })
+        }
+    }
+}
+
+/// Divides the screen, or returns `None` if it is too small.
+pub(super) fn divide(screen: Rect, needs: &Needs) -> Option<Layout> {
+    if screen.width < SMALLEST.0 || screen.height < SMALLEST.1 {
         return None;
     }
-    let (tabs, status) = (Rect { height: 1 + banner, ..area }, Rect { y: area.bottom() - 1, height: 1, ..area });
-    let middle = Rect { y: tabs.bottom(), height: status.y - tabs.bottom(), ..area };
-    let none = Rect { height: 0, ..middle };
-    if zoomed {
-        let (view, prompt) = if focus == Focus::View { (middle, none) } else { (none, middle) };
-        return Some(Areas { tabs, view, prompt, strip: none, status });
-    }
-    let lanes = if area.height >= TALL_HEIGHT && area.width >= NARROW_WIDTH && lanes > 0 { RULER + lanes } else { 0 };
-    let strip = Rect { y: middle.bottom() - lanes, height: lanes, ..middle };
-    let middle = Rect { height: middle.height - lanes, ..middle };
-    // Place the panes side by side if Docker's tables fit in half the width.
-    let (view, prompt) = if area.width >= 200 && area.height >= TALL_HEIGHT {
-        let width = area.width / 2;
-        (Rect { width, ..middle }, Rect { x: area.x + width, width: area.width - width, ..middle })
-    } else {
-        let height = match focus {
-            Focus::View if area.height < SHORT_HEIGHT => 1,
-            Focus::Prompt if area.height < SHORT_HEIGHT => (middle.height * 3 / 8).max(4),
-            Focus::View if area.height < TALL_HEIGHT => 5,
-            _ => match lesson.filter(|_| area.height < TALL_HEIGHT) {
-                // In a lesson, give all spare rows to the command output.
-                Some(view) => middle.height.saturating_sub(view).max(6),
-                None => (middle.height * 3 / 8).max(6),
-            },
-        };
-        let view = middle.height - height;
-        (Rect { height: view, ..middle }, Rect { y: middle.y + view, height, ..middle })
+    let header = Rect { height: needs.header, ..screen };
+    let footer = below(screen, screen.height - 1);
+    let body = Rect { y: header.bottom(), height: footer.y - header.bottom(), ..screen };
+    let is_beside = has_two_columns(screen) && !needs.zoomed && !matches!(needs.content, Content::Slide);
+    let [upper_rows, console_rows, timeline_rows] = match needs.focus {
+        Focus::View if needs.zoomed => [body.height, 0, 0],
+        Focus::Prompt if needs.zoomed => [0, body.height, 0],
+        _ if is_beside => [body.height - needs.timeline.preferred, 0, needs.timeline.preferred],
+        _ => heights(screen, body.height, needs),
     };
-    Some(Areas { tabs, view, prompt, strip, status })
-}
-
-/// The rows that the charts leave to the view.
-const MIN_CHARTED_VIEW_HEIGHT: u16 = 9;
-
-/// Gives `rows` of the view to the charts, if there is no timeline strip and the view can spare them.
-pub(super) fn with_charts(areas: Areas, rows: u16) -> Areas {
-    let Areas { view, prompt, strip, .. } = areas;
-    if strip.height > 0
-        || view.height < MIN_CHARTED_VIEW_HEIGHT + rows
-        || view.width < NARROW_WIDTH
-        || view.x != prompt.x
-    {
-        return areas;
+    let mut upper = Rect { height: upper_rows, ..body };
+    let mut console = Rect { y: upper.bottom(), height: console_rows, ..body };
+    let timeline = Rect { y: console.bottom(), height: timeline_rows, ..body };
+    if is_beside {
+        upper.width -= column_width(screen);
+        console = Rect { x: upper.right(), width: column_width(screen), ..upper };
     }
-    let (view, prompt) = (Rect { height: view.height - rows, ..view }, Rect { y: prompt.y - rows, ..prompt });
-    Areas { view, prompt, strip: Rect { y: prompt.bottom(), height: rows, ..prompt }, ..areas }
-}
-
-/// Gives the prompt's place the `height` that a slide needs, across the screen, and replaces the strip with `charts` rows.
-pub(super) fn with_slide(areas: Areas, height: u16, charts: u16) -> Areas {
-    let middle = Rect { y: areas.tabs.bottom(), height: areas.status.y - areas.tabs.bottom(), ..areas.tabs };
-    let left = middle.height.saturating_sub(height);
-    let view = Rect { height: if left < MIN_VIEW_HEIGHT { 0 } else { left }, ..middle };
-    let prompt = Rect { y: view.bottom(), height: middle.height - view.height, ..middle };
-    with_charts(Areas { view, prompt, strip: Rect { height: 0, ..middle }, ..areas }, charts)
-}
-
-/// The rows that an incident's report may take even if that is more than its share, and the fewest that it takes.
-const REPORT_ROWS: (u16, u16) = (9, 4);
-
-/// Gives the view the `height` that an incident's report needs, but leaves most rows to the prompt below it.
-pub(super) fn with_report(areas: Areas, height: u16) -> Areas {
-    let Areas { view, prompt, .. } = areas;
-    if view.x != prompt.x || view.height == 0 || prompt.height == 0 {
-        return areas;
-    }
-    let (total, (usual, fewest)) = (view.height + prompt.height, REPORT_ROWS);
-    let height = height.min((total * 2 / 5).max(usual)).min((total - 1) / 2).max(fewest);
-    Areas {
-        view: Rect { height, ..view },
-        prompt: Rect { y: view.y + height, height: total - height, ..prompt },
-        ..areas
-    }
-}
-
-/// Gives the prompt up to `height` rows, taken from the view above it.
-pub(super) fn grow_prompt(areas: Areas, height: u16) -> Areas {
-    let Areas { view, prompt, .. } = areas;
-    if height <= prompt.height || view.x != prompt.x || prompt.height == 0 {
-        return areas;
-    }
-    let left = view.height.saturating_sub(height - prompt.height);
-    let left = if left < MIN_VIEW_HEIGHT { 0 } else { left };
-    let prompt = Rect { y: view.y + left, height: prompt.height + view.height - left, ..prompt };
-    Areas { view: Rect { height: left, ..view }, prompt, ..areas }
+    let (view, instruction) = split_upper(screen, upper, needs);
+    Some(Layout { header, view, instruction, console, timeline, footer })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn needs(content: Content, output: usize) -> Needs {
+        Needs {
+            header: 3,
+            content,
+            console: Rows::new(7, output),
+            view: Rows::new(6, 16),
+            timeline: Rows::new(0, 5),
+            focus: Focus::Prompt,
+            zoomed: false,
+        }
+    }
+
     #[test]
-    fn the_parts_fill_the_screen() {
-        for (width, height) in [(40, 12), (60, 18), (80, 24), (80, 60), (120, 40), (200, 60), (1_000, 1_000)] {
-            for (focus, zoomed) in
-                [(Focus::View, false), (Focus::Prompt, false), (Focus::View, true), (Focus::Prompt, true)]
-            {
-                let area = Rect { x: 0, y: 0, width, height };
-                let areas = areas(area, focus, zoomed, 3, None).expect("it is large enough");
-                let parts = [areas.tabs, areas.view, areas.prompt, areas.strip, areas.status];
-                let cells: u32 = parts.iter().map(|part| u32::from(part.width) * u32::from(part.height)).sum();
-                assert_eq!(cells, u32::from(width) * u32::from(height), "{width}x{height} {focus:?} {zoomed}");
+    fn the_panes_cover_the_screen_without_overlap() {
+        let text = Rows::new(5, 30);
+        let contents = [Content::View, Content::Slide, Content::Lesson(text), Content::Report(text)];
+        let modes = [(Focus::View, false), (Focus::Prompt, false), (Focus::View, true), (Focus::Prompt, true)];
+        for (width, height) in [(40, 12), (59, 50), (60, 18), (80, 24), (120, 40), (201, 30), (1_000, 1_000)] {
+            for (content, output) in contents.into_iter().flat_map(|content| [(content, 0), (content, 100_000)]) {
+                for (focus, zoomed) in modes {
+                    let screen = Rect { x: 0, y: 0, width, height };
+                    let it = divide(screen, &Needs { focus, zoomed, ..needs(content, output) }).unwrap();
+                    let panes = [it.header, it.view, it.instruction, it.console, it.timeline, it.footer];
+                    let overlaps = panes.iter().flat_map(|a| panes.map(|b| a.intersection(b).area()));
+                    assert_eq!(panes.iter().map(|pane| pane.intersection(screen).area()).sum::<u32>(), screen.area());
+                    assert_eq!(overlaps.sum::<u32>(), screen.area(), "{it:?}");
+                }
             }
         }
+    }
+
+    #[test]
+    fn output_takes_rows_from_the_timeline_and_then_the_view_but_not_the_instruction() {
+        let rows = |output| heights(Rect::new(0, 0, 120, 38), 34, &needs(Content::Lesson(Rows::new(5, 10)), output));
+        assert_eq!([10, 15, 21, 100].map(rows), [[16, 13, 5], [16, 18, 0], [13, 21, 0], [10, 24, 0]]);
     }
 }

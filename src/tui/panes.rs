@@ -117,18 +117,20 @@ struct MenuView<'a> {
 impl Lab {
     /// Whether the current view exists only in the terminal UI.
     pub fn needs_terminal(&self) -> bool {
-        self.view >= DIAGRAM_VIEWS
+        // The diagram shows the subject of a view that a step has opened.
+        self.views.current >= DIAGRAM_VIEWS && self.step_view().1.is_none_or(|tab| tab as usize != self.views.current)
     }
 
     /// Switches between a graphical front end, which calls [`Lab::panes`], and the terminal UI.
     pub fn use_panes(&mut self, on: bool) {
         if on {
             (self.focus, self.popup) = (Focus::Prompt, None);
-            if self.needs_terminal() {
+            if self.views.current >= DIAGRAM_VIEWS {
                 // That view's message would name keys of the terminal UI.
-                (self.view, self.status_message) = (0, None);
+                (self.views.current, self.status_message) = (0, None);
             }
         }
+        self.is_graphical = on;
         self.use_lesson_panel(on);
         self.changed = true;
     }

@@ -42,7 +42,7 @@ pub enum Popup {
 }
 
 /// Maximum scroll offset of the help.
-const MAX_HELP_SCROLL: usize = 50;
+const MAX_HELP_SCROLL: usize = 60;
 
 impl Lab {
     /// Handles a key while a popup is open.
@@ -114,7 +114,7 @@ impl Lab {
             }
             Popup::Find(mut query) => match key.code {
                 KeyCode::Enter => {
-                    self.search_query = query;
+                    self.views.search_query = query;
                     self.find(false);
                 }
                 KeyCode::Backspace => {
@@ -205,10 +205,10 @@ pub(super) fn centred_pane(canvas: &mut Canvas<'_>, area: Rect, title: &str, wid
     canvas.pane(rect, &[(title, StyleRole::Plain)], true)
 }
 
-/// Draws the keys, commands and symbol legend. Uses two columns if one is too tall, and scrolls if that is still too
+/// Draws the commands and keys. Uses two columns if one is too tall, and scrolls if that is still too
 /// tall.
 fn draw_help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
-    let (labels, glyphs) = (lab.labels, lab.theme.glyphs);
+    let labels = lab.labels;
     let mut lines: Vec<(String, String)> = Vec::new();
     let arrows = labels.render(&t!(ui_arrow_keys));
     let text_width =
@@ -222,6 +222,22 @@ fn draw_help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
             }
         }
     };
+    if lab.lesson().is_some_and(|presenter| !presenter.is_incident()) {
+        let commands = [
+            ("Tab", t!(screen_help_tab)),
+            ("Enter", t!(screen_help_enter)),
+            ("hint", t!(screen_help_hint)),
+            ("goal", t!(screen_help_goal)),
+            ("task", t!(screen_help_task)),
+            ("solution", t!(screen_help_solution)),
+            ("undo", t!(ui_key_undo)),
+            ("again", t!(screen_help_again)),
+            ("back", t!(screen_help_back)),
+            ("Ctrl-D", t!(screen_help_quit)),
+        ];
+        let mut rows = commands.into_iter().map(|(name, about)| (name.to_owned(), about.interned(labels.locale())));
+        group(t!(screen_help_lesson).interned(labels.locale()), &mut rows);
+    }
     for (entries, title) in [Group::Everywhere, Group::Move, Group::Time].into_iter().zip(labels.groups) {
         let is_usable = |binding: &&Binding| !binding.actions.iter().all(|(_, action, _)| lab.refuses(*action));
         let mut bindings = KEYS.iter().filter(|binding| binding.group == entries).filter(is_usable).peekable();
@@ -241,17 +257,8 @@ fn draw_help(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect, first: usize) {
     // An incident has no views, and cannot be saved as a scenario.
     let typed = labels.to_type.iter().filter(|(line, _)| !(lab.is_restricted() && line.starts_with("save")));
     group(labels.groups[3], &mut typed.map(|(line, description)| ((*line).to_owned(), *description)));
-    let marks = format!("{} {} {}", glyphs.leader, glyphs.down, glyphs.differs);
-    let symbols = [&*marks, "R", "N P A p r", "F X O", "C S"];
-    if !lab.is_restricted() {
-        group(labels.groups[4], &mut symbols.iter().map(|symbol| (*symbol).to_owned()).zip(labels.signs));
-    }
     let available_rows = usize::from(area.height.saturating_sub(2));
     let columns = if lines.len() > available_rows && area.width >= TWO_COLUMNS { 2 } else { 1 };
-    if columns == 2 && lines.len() > 2 * available_rows {
-        // Drop the first heading to save a row.
-        lines.remove(0);
-    }
     let rows = lines.len().div_ceil(columns);
     let width = if columns == 2 { 98 } else { 56 };
     if rows > available_rows {

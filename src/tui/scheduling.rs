@@ -52,12 +52,11 @@ impl Lab {
     /// Updates the rerun and the scores to the viewed time. This is expensive, so it runs only while the Scheduler view
     /// is open.
     pub(super) fn update_scheduling(&mut self) {
-        if self.view != SCHEDULER {
+        if self.views.current != SCHEDULER {
             return;
         }
         let tasks = scheduler::live_tasks(self.view_context().picture);
-        let selected =
-            self.selected[SCHEDULER].as_ref().filter(|subject| matches!(subject, Subject::Task(..))).map(Subject::name);
+        let selected = self.views.selected().filter(|subject| matches!(subject, Subject::Task(..))).map(Subject::name);
         let candidates = [selected.as_deref(), self.scheduling.task.as_deref(), self.view_context().task];
         let task = candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
         let task = task.or(tasks.first()).map(|task| task.name.clone());

@@ -1,8 +1,8 @@
 //! The traffic switch of a service, and the swarm that is already under traffic when it opens.
 
 use super::canvas::Subject;
-use super::console::Menu;
 use super::lab::{Lab, TerminalAction};
+use super::pane::console::Menu;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::scenario::first_minute::{self, Suggestion};
@@ -15,7 +15,7 @@ impl Lab {
     /// The switch of the selected service or task, or else of the first service that has one.
     pub(super) fn traffic_switch(&self) -> Option<TrafficSwitch> {
         let session = Some(self.timeline.session()).filter(|_| !self.is_restricted())?;
-        match &self.selected[self.view] {
+        match self.views.selected() {
             Some(Subject::Service(name)) => session.traffic_switch(name),
             Some(Subject::Task(_, name)) => session.traffic_switch(name.rsplit_once('.')?.0),
             _ => {

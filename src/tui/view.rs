@@ -14,6 +14,7 @@ use super::branch::ComparedBranch;
 use super::canvas::{Canvas, Subject};
 use super::filter::Filter;
 use super::history::EventHistory;
+use super::layout::{self, Rows};
 use super::messages::Messages;
 use super::snapshot::ClusterSnapshot;
 use crate::engine::Time;
@@ -25,7 +26,7 @@ use crate::swarm::world::World;
 use ratatui::layout::Rect;
 use std::sync::Arc;
 
-pub(super) use raft::election_summary;
+pub(super) use raft::{RaftLogs, election_summary};
 
 /// The read-only context from which a view is drawn.
 #[derive(Clone, Copy)]
@@ -58,6 +59,11 @@ impl<'a> ViewContext<'a> {
         self.picture.assessments.get(self.timeline.session())
     }
 
+    /// A time for display. A lesson leaves out the milliseconds.
+    pub(super) fn time(&self, at: Time) -> String {
+        if self.timeline.is_in_lesson() { format!("{}s", (at - Time::ZERO).as_secs()) } else { at.to_string() }
+    }
+
     pub(super) fn diagram_options(&self, assessments: &'a [Assessment]) -> Options<'a> {
         let so_far = Time::ZERO..=self.timeline.now();
         let election = self.chronicle.elections.iter().rfind(|election| so_far.contains(&election.at));
@@ -87,8 +93,25 @@ pub const VIEWS: &[View] = &[
     View { title: |m| t!(scheduler_tab).interned(m.locale()), draw: scheduler::draw },
 ];
 
-/// The index of the Scheduler view in [`VIEWS`].
+// The indices of the views in [`VIEWS`].
+pub(super) const CLUSTER: usize = 0;
+const RAFT: usize = 1;
+pub(super) const TIME: usize = 3;
 pub(super) const SCHEDULER: usize = 4;
+
+/// The least height of a view that scrolls.
+const LEAST_ROWS: usize = 7;
+
+/// The rows that a view of this width asks for. The estimate reads only the snapshot, because keys need it too.
+pub(super) fn rows(cx: &ViewContext<'_>, view: usize, width: u16, screen: Rect) -> Rows {
+    let half = Rows::new(LEAST_ROWS, (screen.height / 2).into());
+    match view {
+        _ if cx.other.is_some() => half,
+        CLUSTER => cluster::rows(cx, width, layout::has_room_for_boxes(screen)).unwrap_or(half),
+        RAFT => raft::rows(cx),
+        _ => half,
+    }
+}
 
 /// An image without its digest.
 pub(super) fn without_digest(image: &str) -> &str {

@@ -253,6 +253,12 @@ export type ListedLesson = { id: string, number: number, title: string, minutes:
 
 export type ListedScenario = { name: string, about: string, hasCaptions: boolean, };
 
+export type ManagerLog = { name: string,
+/**
+ * For each index, the entry's term and whether it is known to be committed. The term is 0 after compaction.
+ */
+entries: Array<[number, boolean] | null>, };
+
 export type Marker = { at: number, kind: MarkerKind, text: string, };
 
 export type MarkerKind = "fault" | "repair" | "bookmark";
@@ -351,7 +357,15 @@ finding: string | null,
 /**
  * The latest event.
  */
-event: string | null, poll: Poll | null, slide: SlideView | null, comparison: ComparisonView | null,
+event: string | null, poll: Poll | null, slide: SlideView | null,
+/**
+ * Set while a step names the Raft view.
+ */
+logs: RaftLogs | null,
+/**
+ * Empty unless a step names the Scheduler view.
+ */
+reservations: Array<Reservation>, comparison: ComparisonView | null,
 /**
  * What to break, in the lab that opens under traffic.
  */
@@ -394,6 +408,11 @@ export type RaftLink = {
  * The leader or candidate, unless the link is idle.
  */
 from: string, to: string, message: Message, };
+
+/**
+ * The same entries of each manager's log: the last ones, or those around an uncommitted one.
+ */
+export type RaftLogs = { indexes: Array<number>, managers: Array<ManagerLog>, };
 
 export type RaftRole = "leader" | "candidate" | "follower";
 
@@ -529,6 +548,12 @@ reservations: Array<Reservation>,
  */
 error: string | null, };
 
+export type SlideCommand = { prompt: string, command: string,
+/**
+ * The lines that it has printed, each with whether it went to stderr.
+ */
+output: Array<[string, boolean]>, };
+
 /**
  * What the audience reads at the viewed time.
  */
@@ -547,17 +572,9 @@ isStop: boolean,
  */
 caption: string,
 /**
- * Such as `m1$ `.
+ * The commands that have started.
  */
-prompt: string,
-/**
- * The step's commands, once they have started. One may span several lines.
- */
-commands: Array<string>,
-/**
- * The lines that they printed, each with whether it went to stderr.
- */
-output: Array<[string, boolean]>, };
+transcript: Array<SlideCommand>, };
 
 /**
  * Everything that is needed to share or download a lab.

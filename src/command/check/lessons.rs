@@ -3,7 +3,11 @@
 use crate::command::workers::{INTERRUPTED, Next, Workers};
 use crate::i18n::Locale;
 use crate::lesson::trial::{DetourReport, Finding, try_detours, validate_and_watch};
-use crate::lesson::{Entry, FileErrors, LessonText, Problem, Sources, TranslatedCourse};
+use crate::lesson::{
+    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Problem, Sources, TranslatedCourse,
+};
+use crate::tui::evidence;
+use std::sync::Arc;
 
 /// The detours and the unintended task failures of a lesson, or why its solutions do not work.
 type Played = Result<(DetourReport, Vec<Problem>), Vec<Problem>>;
@@ -56,8 +60,27 @@ impl Loaded<'_> {
         if !problems.is_empty() {
             return Err(problems);
         }
+        self.check_evidence(entry, lesson)?;
         let texts = Locale::all().filter_map(|locale| self.course.words(entry, locale));
         Ok((try_detours(lesson, &texts.map(|text| &**text).collect::<Vec<&LessonText>>()), failures))
+    }
+
+    /// Plays a lesson that declares evidence in each language and terminal size. A step is reported once.
+    fn check_evidence(&self, entry: &Entry, lesson: &Arc<Lesson>) -> Result<(), Vec<Problem>> {
+        let (timeline, guide) = Guide::open(lesson, None, None).map_err(|error| vec![Problem::new((0, 0), error)])?;
+        let mut problems = Vec::new();
+        for locale in Locale::all() {
+            let Some(words) = self.course.words(entry, locale) else { continue };
+            let mut presenter = LessonPresenter::localized(guide.clone(), words.clone(), locale, 1);
+            presenter.read_course_files(entry, self.sources);
+            if presenter.has_evidence() {
+                let check = |size| evidence::check(timeline.clone(), presenter.clone(), size);
+                problems.extend(evidence::SIZES.into_iter().flat_map(check));
+            }
+        }
+        problems.sort_by_key(|problem| problem.span);
+        problems.dedup_by_key(|problem| problem.span);
+        if problems.is_empty() { Ok(()) } else { Err(problems) }
     }
 
     /// Prints the result of a lesson, and returns whether it passed.

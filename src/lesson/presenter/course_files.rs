@@ -5,7 +5,9 @@ use crate::i18n::Locale;
 use crate::lesson::attempt::archived_texts;
 use crate::lesson::options::Options;
 use crate::lesson::translated::{Translations, closest};
-use crate::lesson::{Entry, LessonText, Phase, Sources, Tab, read};
+use crate::lesson::{Entry, LessonText, Phase, Sources, StepEvaluator, read};
+use crate::scenario::presentation::Tab;
+use crate::session::Timeline;
 use std::sync::Arc;
 
 #[derive(Debug, Default)]
@@ -33,6 +35,38 @@ impl LessonPresenter {
     /// The view that the current step names.
     pub(crate) fn tab(&self) -> Option<Tab> {
         let step = self.guide.flow.step().filter(|_| self.guide.flow.phase() != Phase::Intro)?;
-        self.extras.options.get(&step.id)?.view
+        match self.extras.options.get(&step.id)?.view? {
+            // Its DNS answers would give a prediction away.
+            Tab::Network if matches!(self.guide.flow.phase(), Phase::Asks(_)) => None,
+            view => Some(view),
+        }
+    }
+
+    /// Whether any step declares evidence.
+    #[cfg(feature = "native")]
+    pub(crate) fn has_evidence(&self) -> bool {
+        self.extras.options.values().any(|options| !options.evidence.is_empty())
+    }
+
+    /// The texts that a completed step points at. A value that cannot be evaluated leaves its expression in place.
+    pub(crate) fn evidence(&self) -> Vec<String> {
+        let flow = &self.guide.flow;
+        let options = flow.step().and_then(|step| self.extras.options.get(&step.id));
+        let view = flow.evaluator().and_then(StepEvaluator::final_view);
+        let (Phase::Done, Some(options), Some(view)) = (flow.phase(), options, view) else { return Vec::new() };
+        options
+            .evidence
+            .iter()
+            .map(|line| line.try_filled(&view).unwrap_or_else(|_| line.source().to_owned()))
+            .collect()
+    }
+
+    /// The [evidence](Self::evidence) that the student's commands have printed in this step.
+    pub(crate) fn printed_evidence(&self, timeline: &Timeline) -> Vec<String> {
+        let Some(evaluator) = self.guide.flow.evaluator() else { return Vec::new() };
+        let commands = timeline.present().done_since(evaluator.start().done());
+        let mut evidence = self.evidence();
+        evidence.retain(|text| commands.iter().any(|it| it.terminal == self.guide.learner && it.text.contains(text)));
+        evidence
     }
 }

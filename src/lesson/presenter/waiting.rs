@@ -1,10 +1,13 @@
-//! Explains why a step is not complete yet when the cluster is still converging.
+//! Explains why a step is not complete while the cluster converges, and finds out whether waiting is enough.
 
 use super::LessonPresenter;
+use crate::engine::Time;
 use crate::i18n::{Text, t};
+use crate::lesson::Phase;
+use crate::lesson::rehearsal::Player;
 use crate::observe::{View, WorldView};
 use crate::predicate::Subject;
-use crate::session::Timeline;
+use crate::session::{Timeline, is_read_only_line};
 use crate::swarm::object::NodeState;
 use crate::swarm::world::{DaemonState, World};
 
@@ -12,6 +15,23 @@ use crate::swarm::world::{DaemonState, World};
 const STARTING: [&str; 5] = ["assigned", "accepted", "preparing", "ready", "starting"];
 
 impl LessonPresenter {
+    /// When the step will be done if the student only waits. `None` if it will not, or has suggestions left.
+    pub(crate) fn completion_by_waiting(&self, timeline: &Timeline) -> Option<Time> {
+        let flow = &self.guide.flow;
+        if self.is_incident() || flow.phase() != Phase::Works || !self.is_past_instructions(timeline) {
+            return None;
+        }
+        // The rehearsal is costly, so it is not repeated for each query with which a student explores a challenge.
+        let step = flow.step()?;
+        let last = timeline.present().done_since(0).iter().rfind(|command| command.terminal == self.guide.learner)?;
+        if step.challenge && is_read_only_line(&last.words.join(" ")) {
+            return None;
+        }
+        let mut player = Player::branch(&self.guide, timeline);
+        player.guide.work(&mut player.timeline, timeline.now() + step.within);
+        (player.phase() == Phase::Done).then(|| player.timeline.now())
+    }
+
     /// The changes under way in the objects that the unmet conditions are about, one sentence each.
     pub(super) fn waiting_for(&self, timeline: &Timeline) -> Vec<String> {
         let Some(evaluator) = self.guide.flow.evaluator() else { return Vec::new() };

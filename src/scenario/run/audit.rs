@@ -158,6 +158,22 @@ impl<'a> Audit<'a> {
         }
     }
 
+    /// See [`Plan::follows`].
+    pub(super) fn follows(&self, step: usize) -> bool {
+        self.plan.follows(step)
+    }
+
+    /// Warns about each step without `at` that never got a terminal.
+    pub(super) fn check_followers(&mut self, terminals: &[Option<TerminalId>], session: &Session) {
+        for (index, step) in self.plan.steps.iter().enumerate() {
+            if self.follows(index) && terminals[index].is_none() {
+                let error = format!("never started: {}", first_line(&step.run, ""));
+                let line = self.plan.lines.steps.get(index).copied();
+                self.warnings.add(WarningKind::UnfinishedStep, line, session.world().now(), 1, error);
+            }
+        }
+    }
+
     /// Warns if a load of the step had no result yet when the scenario ended.
     pub(super) fn check_idle_load(&mut self, index: usize, terminal: TerminalId, step: &Step, session: &Session) {
         if !step.repeat.is_some_and(|_| self.finished[index]) && session.runs_idle_load(terminal) {

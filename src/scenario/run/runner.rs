@@ -32,6 +32,8 @@ pub(super) struct Runner<'a> {
     arrivals: Arrivals<'a>,
     /// Scheduled step starts, ordered by time and then by step index.
     schedule: BTreeSet<(Time, usize)>,
+    /// The steps that wait for the previous step to end.
+    followers: BTreeSet<usize>,
     /// Times at which checks must be evaluated even if no event occurs.
     check_times: BTreeSet<Time>,
     /// Whether a step was scheduled while the session was advancing.
@@ -118,13 +120,16 @@ impl<'a> Runner<'a> {
         let evidence = |(judge, expectation): (&Judge, &crate::scenario::Expectation)| {
             Evidence::new(&expectation.condition, matches!(expectation.when, When::Always(..)).then(|| judge.span()))
         };
+        let followers: BTreeSet<usize> = (0..plan.steps.len()).filter(|step| plan.follows(*step)).collect();
+        let timed = steps.iter().enumerate().filter(|(number, _)| !followers.contains(number));
         Self {
             audit: Audit::new(plan, origins),
             arrivals: Arrivals::new(plan, seed, steps.len()),
             evidence: judges.iter().zip(expectations.clone()).map(evidence).collect(),
             required: plan.expectations.len(),
             ledger: Ledger::default(),
-            schedule: steps.iter().enumerate().map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
+            schedule: timed.map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
+            followers,
             check_times: judges
                 .iter()
                 .flat_map(|judge| <[Time; 2]>::from(judge.span()))
@@ -404,6 +409,10 @@ impl<'a> Runner<'a> {
             if step >= self.arrivals.first_step && !session.terminal(terminal).exited {
                 self.arrivals.free_steps.insert(step);
             }
+            if self.followers.remove(&(step + 1)) {
+                self.schedule.insert((now, step + 1));
+                self.schedule_changed = true;
+            }
             let Some(repeat) = self.steps[step].repeat else { continue };
             let next = (started + repeat.every).max(now);
             if next <= Time::ZERO + repeat.until && !session.terminal(terminal).exited {
@@ -454,6 +463,9 @@ impl<'a> Runner<'a> {
         for active in self.active.iter().filter(|_| run.complete) {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);
         }
+        if run.complete {
+            self.audit.check_followers(&self.terminals, run.session);
+        }
         for (terminal, (step, _)) in self.senders.iter().filter(|_| run.complete) {
             self.audit.check_idle_load(*step, *terminal, &self.steps[*step], run.session);
         }
@@ -498,6 +510,9 @@ impl<'a> Runner<'a> {
     /// Returns the mismatches of an output check.
     pub(super) fn check_output(&self, session: &Session, check: &OutputCheck) -> Vec<String> {
         let step = check.step.index;
+        if self.terminals[step].is_none() && self.audit.follows(step) {
+            return vec!["the step never started".to_owned()];
+        }
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);
         check.mismatches(&self.checked_output[&step], status)
     }

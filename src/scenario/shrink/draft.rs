@@ -93,7 +93,7 @@ impl<'a> Original<'a> {
                 .map_or(Target::Invariant, |output| Target::Output { index, step: output.step.index }),
         };
         // The set-up commands come from [policy], which is copied.
-        let mut steps = plan.schedule(seed);
+        let mut steps = plan.timed_schedule(seed);
         steps.truncate(steps.len() - plan.setup.len());
         Self { plan, seed, target, actions: actions(plan, seed, &steps), steps }
     }

@@ -11,7 +11,7 @@ use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
 use crate::session::shell::{Verb, parse_script};
-use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId};
+use crate::session::{Directive, Entry, Input, Mark, Moment, Session, TerminalId};
 use std::sync::Arc;
 
 /// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
@@ -367,7 +367,10 @@ impl Timeline {
             _ => self.head.editing.saved_by(number).map(|path| format!("edit {path}")).unwrap_or_default(),
         };
         let position = at.event + number as u64;
-        if position < self.first_position() || !self.head.may_rewrite(position) {
+        // A resumed lesson has its setup in its history.
+        let is_setup =
+            inputs[number..].iter().any(|entry| matches!(Directive::of(&entry.input), Some(Directive::Begin { .. })));
+        if is_setup || position < self.first_position() || !self.head.may_rewrite(position) {
             return Err(TravelError::NothingToUndo);
         }
         self.seek_position(position)?;

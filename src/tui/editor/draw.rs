@@ -14,15 +14,11 @@ use ratatui::widgets::Widget;
 /// The screen rows that show no text, at least.
 pub(super) const CHROME_ROWS: u16 = 5;
 
-/// Minimum width for showing a lesson beside the editor. Below it, the help shows the lesson's text.
-const LESSON_WIDTH: u16 = 110;
-
 const MAX_ERROR_ROWS: usize = 3;
 
 /// Draws the editor over everything below the tab bar.
 pub(in crate::tui) fn draw(lab: &Lab, editor: &Editor, canvas: &mut Canvas<'_>, area: Rect) {
     let (labels, glyphs) = (lab.labels, canvas.theme.glyphs);
-    let area = if area.width >= LESSON_WIDTH { crate::tui::lesson::draw(lab, canvas, area) } else { area };
     let (verdict, role) = match &editor.check {
         FileCheck::Skipped => (String::new(), StyleRole::Plain),
         FileCheck::Passed => (format!("{} {}", glyphs.done, labels.render(&t!(editor_no_errors))), StyleRole::Good),

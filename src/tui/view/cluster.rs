@@ -15,6 +15,7 @@ use crate::observe;
 use crate::observe::diagram::{Inventory, ServiceSummary};
 use crate::swarm::world::Host;
 use crate::tui::canvas::Canvas;
+use crate::tui::layout::Rows;
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
 use overlay::draw_spans;
@@ -23,15 +24,17 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 
 /// Minimum width for showing the event list on the right.
-const WIDE: u16 = 110;
+const WIDE: u16 = 120;
 /// Minimum height of the event list.
 const MIN_EVENT_ROWS: u16 = 6;
 /// The rows that notices leave to the hosts and services.
-const MIN_BODY_ROWS: u16 = 7;
+const MIN_BODY_ROWS: u16 = 6;
 /// The minimum size of a swarm's outline: that of a host box, with a table of one service below it.
-const MIN_OUTLINE: (u16, u16) = (boxes::MIN_WIDTH + 2, 8);
+const MIN_OUTLINE: (u16, u16) = (boxes::USUAL_WIDTH + 2, 8);
 /// The width that the hosts outside a swarm get beside its outline.
-const OUTSIDE_WIDTH: u16 = boxes::MIN_WIDTH;
+const OUTSIDE_WIDTH: u16 = boxes::USUAL_WIDTH;
+/// Up to this many hosts, the view asks for the rows of its content. Up to half as many always get boxes if there is room.
+const FEW_HOSTS: usize = 12;
 
 /// A host that passes the filter.
 #[derive(Clone, Copy)]
@@ -48,6 +51,7 @@ struct Shown<'a> {
 struct Panel<'a> {
     view: &'a ViewContext<'a>,
     inventory: &'a Inventory<'a>,
+    state_words: &'a cell::StateWords,
     hosts: &'a [Shown<'a>],
     /// `None` for the hosts outside any swarm, which have no table.
     services: Option<Vec<&'a ServiceSummary>>,
@@ -95,6 +99,36 @@ fn shown_hosts<'a>(cx: &ViewContext<'a>, inventory: &Inventory<'_>) -> Vec<Shown
     hosts
 }
 
+/// The columns for the event list.
+fn events_width(cx: &ViewContext<'_>, width: u16) -> u16 {
+    if width >= WIDE && super::time::has_recent_events(cx) { width / 3 } else { 0 }
+}
+
+/// The rows of a small cluster: at least its hosts and a service, and preferably a line for each task in a box.
+pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool) -> Option<Rows> {
+    let snapshot = cx.picture;
+    let hosts = snapshot.hosts.len();
+    if hosts > FEW_HOSTS {
+        return None;
+    }
+    let width = width - events_width(cx, width);
+    let services = snapshot.services.as_ref().map_or(1, |services| services.len());
+    let has_requests = cx.world.env.requests().traffic.activity.is_current(cx.world.now());
+    let is_converging = snapshot.services.iter().flat_map(|all| all.iter()).any(|it| it.running != it.desired);
+    let notices =
+        usize::from(has_requests) + usize::from(is_converging) + usize::from(!cx.world.env.net.cuts().is_empty());
+    let containers =
+        |host: &observe::Host| snapshot.containers.iter().filter(|it| it.running && it.node == host.name).count();
+    let tasks = snapshot.hosts.iter().map(containers).max().unwrap_or(0).clamp(2, 6);
+    let lines = boxes::lines(hosts, width);
+    let box_rows = usize::from(boxes::MIN_HEIGHT);
+    let least = match keeps_boxes && hosts <= FEW_HOSTS / 2 {
+        true => notices + lines * box_rows + 1 + services.min(2),
+        false => (hosts.div_ceil((width / compact::USUAL_LINE_WIDTH).max(1).into()) + 2).clamp(6, 8),
+    };
+    Some(Rows::new(least, notices + lines * (box_rows - 1 + tasks) + services + 3))
+}
+
 /// Draws the Cluster view.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let assessments = cx.assessments();
@@ -103,32 +137,48 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     if let Some(kept) = cx.picture.services.as_ref().filter(|_| cx.filter.is_some()) {
         services.retain(|service| kept.iter().any(|kept| kept.name == service.name));
     }
-    let all = Panel { view: cx, inventory: &inventory, hosts: &hosts, services: Some(services.iter().collect()) };
+    let state_words = &cell::StateWords::new(cx.words.locale());
+    let all = Panel {
+        view: cx,
+        state_words,
+        inventory: &inventory,
+        hosts: &hosts,
+        services: Some(services.iter().collect()),
+    };
     let groups: Vec<&[Shown<'_>]> = hosts.chunk_by(|a, b| a.swarm == b.swarm).collect();
     let needed =
         |group: &&[Shown<'_>]| usize::from(if group[0].swarm.is_some() { MIN_OUTLINE.0 } else { OUTSIDE_WIDTH });
     let needed: usize = groups.iter().map(needed).sum();
 
-    let has_events = area.width >= WIDE && needed <= usize::from(area.width * 2 / 3);
-    let events_width = if has_events { area.width / 3 } else { 0 };
+    let events_width = if needed <= usize::from(area.width * 2 / 3) { events_width(cx, area.width) } else { 0 };
+    let has_events = events_width > 0;
     let area = Rect { width: area.width - events_width, ..area };
     let mut events = Rect { x: area.right(), width: events_width, ..area };
     let mut notices = overlay::notices(&all, canvas.theme, area);
-    notices.truncate(area.height.saturating_sub(MIN_BODY_ROWS).into());
+    let room = usize::from(area.height.saturating_sub(MIN_BODY_ROWS));
+    if notices.len() > room {
+        notices.truncate(room);
+        if let [_, .., last] = &mut notices[..] {
+            *last = vec![(canvas.hidden_note(&cx.words.render(&t!(screen_notices)), area.width - 1), StyleRole::Quiet)];
+        }
+    }
     for (number, notice) in (0..).zip(&notices) {
         let line = row(indented(area), number);
         draw_spans(canvas, line.x, line, notice);
     }
     let area = below(area, notices.len() as u16);
-    if groups.len() > 1 && needed <= usize::from(area.width) && area.height >= MIN_OUTLINE.1 {
+    let has_outlines = groups.len() > 1 && needed <= usize::from(area.width) && area.height >= MIN_OUTLINE.1;
+    // The box of a host says that it is in no swarm, so a single swarm gives up its outline before its boxes.
+    let outlined_lines = || boxes::lines(groups[0].len(), area.width - OUTSIDE_WIDTH - 2);
+    let fit =
+        |lines: usize, other_rows: usize| lines * usize::from(boxes::MIN_HEIGHT) + other_rows <= area.height.into();
+    if has_outlines && (all.is_mixed() || fit(outlined_lines(), 4) || !fit(boxes::lines(hosts.len(), area.width), 2)) {
         draw_outlines(&all, &groups, canvas, area);
     } else {
-        let spare = draw_panel(&all, canvas, area, !has_events);
+        let spare = draw_panel(&all, canvas, area);
         events = if has_events { events } else { spare };
     }
-    if !events.is_empty() {
-        canvas.beside(|canvas| super::time::draw_events(cx, canvas, events));
-    }
+    super::time::draw_recent_events(cx, canvas, events);
 }
 
 /// Draws the swarms side by side, each in an outline with its services, and the other hosts on their right.
@@ -141,55 +191,37 @@ fn draw_outlines(all: &Panel<'_>, groups: &[&[Shown<'_>]], canvas: &mut Canvas<'
         let Some(index) = hosts[0].swarm else {
             let rect = Rect { x, width: area.right() - x, ..area };
             canvas.row(indented(rect), 0, &[(&all.words.render(&t!(picture_no_swarm)), StyleRole::Strong)]);
-            draw_panel(&Panel { hosts, services: None, ..*all }, canvas, below(rect, 1), false);
+            draw_panel(&Panel { hosts, services: None, ..*all }, canvas, below(rect, 1));
             continue;
         };
         let title = all.words.render(&all.inventory.swarms[index].assessment.name);
         let inside = canvas.pane(Rect { x, width, ..area }, &[(&title, StyleRole::Strong)], all.focused);
         let own = all.services.iter().flatten().copied().filter(|service| service.swarm == Some(index));
-        draw_panel(&Panel { hosts, services: Some(own.collect()), ..*all }, canvas, inside, false);
+        draw_panel(&Panel { hosts, services: Some(own.collect()), ..*all }, canvas, inside);
         x += width;
     }
 }
 
-/// Draws the hosts above their services. With `may_spare`, it returns the rows that the event list can have.
-fn draw_panel(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, may_spare: bool) -> Rect {
-    let (table_height, min_height) = match &cx.services {
-        Some(services) => (u16::try_from(services.len().max(1)).unwrap_or(u16::MAX).saturating_add(3), 4),
-        None => (0, 0),
-    };
-    let height = table_height.min(area.height / 3).max(min_height).min(area.height);
-    let available = area.height - height;
-    let count = u16::try_from(cx.hosts.len()).unwrap_or(u16::MAX).max(1);
-    let lines = count.div_ceil((area.width / boxes::MIN_WIDTH).max(1));
+/// Draws the hosts above their services. Returns the rows that the event list can have.
+fn draw_panel(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
+    let table = services::rows(cx);
+    // The table's border goes first, and then its rows beyond a third of the view.
+    let table_rows = table.least.min((area.height / 3).max(3)).min(area.height);
+    let available = area.height - table_rows;
     // Only lines have a bracket for each swarm.
-    let boxes_fit = available / lines >= boxes::MIN_HEIGHT && !cx.is_mixed();
-    // Boxes shrink to their content if the event list can use the rows. The compact layout leaves spare rows to the
-    // services.
-    let (hosts, height) = match boxes_fit {
-        true if may_spare => (boxes::height(cx).saturating_mul(lines).min(available), height),
-        true => (available, height),
-        false => {
-            // Use one row per host, or at least one entry, if that leaves room for the table header and one service.
-            let hosts = if count <= area.height.saturating_sub(min_height / 2) {
-                count
-            } else {
-                let per_row = (area.width / compact::MIN_LINE_WIDTH).max(1);
-                Some(count.div_ceil(per_row)).filter(|rows| rows + 2 <= area.height).unwrap_or(0).max(available)
-            };
-            (hosts, table_height.min(area.height - hosts))
-        }
-    };
-    let spare = area.height - hosts - height;
-    let (hosts, spare) = if spare < MIN_EVENT_ROWS || !may_spare { (hosts + spare, 0) } else { (hosts, spare) };
-    let rect = Rect { height: hosts, ..area };
-    if boxes_fit {
-        boxes::draw(cx, canvas, rect, lines);
-    } else {
-        compact::draw(cx, canvas, rect);
+    let grid = if cx.is_mixed() { None } else { boxes::Grid::fit(cx, Rect { height: available, ..area }) };
+    let count = u16::try_from(cx.hosts.len()).unwrap_or(u16::MAX);
+    // A line for each host matters more than the table's second service.
+    let lines = if count <= area.height.saturating_sub(2) { count } else { count.min(available) };
+    let hosts = Rect { height: grid.as_ref().map_or(lines, boxes::Grid::height), ..area };
+    match grid {
+        Some(grid) => grid.draw(cx, canvas, hosts),
+        None if hosts.is_empty() => {}
+        None => compact::draw(cx, canvas, hosts),
     }
-    if let Some(services) = &cx.services {
-        services::draw(cx, services, canvas, Rect { y: rect.bottom(), height, ..area });
-    }
-    Rect { y: area.bottom() - spare, height: spare, ..area }
+    let rest = below(area, hosts.height);
+    let table = Rect { height: table.preferred.min(rest.height), ..rest };
+    services::draw(cx, canvas, table);
+    let spare = below(rest, table.height);
+    if spare.height < MIN_EVENT_ROWS { Rect::default() } else { spare }
 }

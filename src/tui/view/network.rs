@@ -13,7 +13,7 @@ use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::detail::round;
 use crate::tui::popup::wrap_line;
 use crate::tui::table::{Columns, below, indented};
-use crate::tui::theme::StyleRole;
+use crate::tui::theme::{Glyphs, StyleRole};
 use ratatui::layout::Rect;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,11 +21,11 @@ use std::sync::Arc;
 /// Minimum width for the two-column layout.
 const WIDE: u16 = 100;
 
-/// Below this width there is a single column.
+/// Below this width, a request's path has only the names of its hops.
 const NARROW: u16 = 50;
 
-/// The maximum height that the view's panes need.
-const MAX_HEIGHT: u16 = 26;
+/// The most rows that a list gets while another pane lacks rows.
+const USUAL_ROWS: usize = 6;
 
 /// Minimum height of the event list.
 const MIN_EVENT_ROWS: u16 = 6;
@@ -44,51 +44,82 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         _ => None,
     };
     let trace = traces.get(chosen.unwrap_or(0)).copied();
-    let split = |rect: Rect, rows: u16| (Rect { height: rows.min(rect.height), ..rect }, below(rect, rows));
     let area = super::latency::draw(cx, canvas, area);
-    // Give surplus rows to the event list.
-    let (area, rest) = split(area, if area.height >= MAX_HEIGHT + MIN_EVENT_ROWS { MAX_HEIGHT } else { area.height });
-    if rest.height > 0 {
-        canvas.beside(|canvas| super::time::draw_events(cx, canvas, rest));
+    let left =
+        Rect { width: if area.width >= WIDE && trace.is_some() { area.width * 3 / 5 } else { area.width }, ..area };
+    let right = Rect { x: left.right(), width: area.width - left.width, ..area };
+    let labels = cx.words;
+    let path = trace.map(|trace| {
+        let rows = path_rows(cx, trace, left.width.saturating_sub(3));
+        Section::new(labels.hops, rows.len(), move |canvas, area| draw_path(cx, canvas, area, trace, &rows))
+    });
+    let requests = Section::new(labels.requests, traces.len(), |canvas, area| draw_requests(cx, canvas, area, &traces));
+    let mut sections = vec![path, Some(requests)];
+    let mut others = vec![Some(links(cx, canvas.theme.glyphs)), dns(cx), responses(cx, &traces)];
+    if right.is_empty() {
+        sections.append(&mut others);
     }
-    if area.width >= WIDE {
-        let width = area.width * 3 / 5;
-        let (left, right) = (Rect { width, ..area }, Rect { x: area.x + width, width: area.width - width, ..area });
-        let (upper, lower) = split(left, left.height * 2 / 5);
-        draw_requests(cx, canvas, upper, &traces);
-        draw_path(cx, canvas, lower, trace);
-        let (upper, rest) = split(right, right.height * 3 / 10);
-        let (middle, lower) = split(rest, rest.height * 3 / 5);
-        draw_responses(cx, canvas, upper, &traces);
-        draw_dns(cx, canvas, middle);
-        draw_links(cx, canvas, lower);
-    } else if area.width < NARROW {
-        let (upper, lower) = split(area, area.height / 2);
-        if traces.is_empty() {
-            draw_links(cx, canvas, upper)
-        } else {
-            draw_path(cx, canvas, upper, trace)
+    let mut rest = stack(canvas, left, sections);
+    stack(canvas, right, others);
+    // A lesson suggests its own commands.
+    if traces.is_empty() {
+        let hint = if cx.timeline.is_in_lesson() { labels.no_hops } else { labels.no_requests };
+        for line in wrap_line(hint, rest.width.saturating_sub(1).into()) {
+            canvas.row(indented(rest), 0, &[(&line, StyleRole::Quiet)]);
+            rest = below(rest, 1);
         }
-        draw_requests(cx, canvas, lower, &traces);
-    } else {
-        // Make room for the last hop, which shows how the request ended.
-        let needed = trace.map_or(0, |trace| path_rows(cx, trace, area.width.saturating_sub(3)).len() + 2);
-        let needed = u16::try_from(needed).unwrap_or(u16::MAX).max(area.height * 2 / 5);
-        let (upper, lower) = split(area, needed.min(area.height * 3 / 5));
-        let width = lower.width / 2;
-        let (left, right) = (Rect { width, ..lower }, Rect { x: lower.x + width, width: lower.width - width, ..lower });
-        if traces.is_empty() {
-            // Without requests, give the top pane to the links.
-            draw_links(cx, canvas, upper);
-            draw_requests(cx, canvas, left, &traces);
-            return draw_dns(cx, canvas, right);
-        }
-        draw_path(cx, canvas, upper, trace);
-        draw_requests(cx, canvas, left, &traces);
-        let (upper, rest) = split(right, right.height.div_ceil(2));
-        draw_dns(cx, canvas, upper);
-        draw_links(cx, canvas, rest);
     }
+    if rest.height >= MIN_EVENT_ROWS {
+        super::time::draw_recent_events(cx, canvas, rest);
+    }
+}
+
+type Draw<'a> = Box<dyn Fn(&mut Canvas<'_>, Rect) + 'a>;
+
+/// A bordered part of the view.
+struct Section<'a> {
+    name: &'static str,
+    /// The rows of its content.
+    rows: usize,
+    draw: Draw<'a>,
+}
+
+impl<'a> Section<'a> {
+    fn new(name: &'static str, rows: usize, draw: impl Fn(&mut Canvas<'_>, Rect) + 'a) -> Self {
+        Self { name, rows, draw: Box::new(draw) }
+    }
+}
+
+/// Draws the sections that have content from the top down, and names those that do not fit. Returns the free rows.
+fn stack(canvas: &mut Canvas<'_>, mut area: Rect, sections: Vec<Option<Section<'_>>>) -> Rect {
+    let sections: Vec<Section<'_>> = sections.into_iter().flatten().filter(|section| section.rows > 0).collect();
+    // The first section is shown whole. Of each other, a row and the note about the rest are enough.
+    let least =
+        |(index, section): (usize, &Section<'_>)| 2 + if index == 0 { section.rows } else { section.rows.min(2) };
+    let mut heights: Vec<usize> = sections.iter().enumerate().map(least).collect();
+    let mut total = usize::from(area.height);
+    while heights.len() > 1 && heights.iter().sum::<usize>() > total {
+        heights.pop();
+        total = usize::from(area.height).saturating_sub(1);
+    }
+    for limit in [USUAL_ROWS, usize::MAX] {
+        for index in 0..heights.len() {
+            let free = total.saturating_sub(heights.iter().sum());
+            heights[index] += (sections[index].rows.min(limit) + 2).saturating_sub(heights[index]).min(free);
+        }
+    }
+    for (section, height) in sections.iter().zip(&heights) {
+        let height = total.min(*height) as u16;
+        (section.draw)(canvas, Rect { height, ..area });
+        area = below(area, height);
+    }
+    let hidden: Vec<&str> = sections[heights.len()..].iter().map(|section| section.name).collect();
+    if hidden.is_empty() {
+        return area;
+    }
+    let note = canvas.hidden_note(&hidden.join(", "), area.width.saturating_sub(1));
+    canvas.row(indented(area), 0, &[(&note, StyleRole::Quiet)]);
+    below(area, 1)
 }
 
 fn succeeded(trace: &RequestTrace) -> bool {
@@ -106,15 +137,10 @@ fn target(cx: &ViewContext<'_>, trace: &RequestTrace) -> String {
 fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, traces: &[&Arc<RequestTrace>]) {
     let (labels, glyphs, world) = (cx.words, canvas.theme.glyphs, cx.world);
     let inside = indented(canvas.pane(area, &[(labels.requests, StyleRole::Plain)], cx.focused));
-    if traces.is_empty() {
-        for (row, line) in (0..).zip(wrap_line(labels.no_requests, usize::from(inside.width))) {
-            canvas.row(inside, row, &[(&line, StyleRole::Quiet)]);
-        }
-        return;
-    }
+    let selected = traces.iter().position(|trace| cx.selected == Some(&Subject::Request(trace.number)));
     let rows: Vec<Vec<String>> = traces
         .iter()
-        .take(usize::from(inside.height) * 3)
+        .take(selected.unwrap_or(0) + usize::from(inside.height))
         .map(|trace| {
             let responder = match &trace.outcome {
                 Some(Outcome::Answered(response)) => reach::answered_by(world, response.by).0,
@@ -128,12 +154,12 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
                 responder,
                 round(trace.took),
                 labels.render(&reach::place_text(world, trace.from)),
-                trace.begun.to_string(),
+                cx.time(trace.begun),
             ]
         })
         .collect();
     let columns = Columns::of(&[""; 6], rows.iter().map(Vec::as_slice)).fit_to(inside.width);
-    let subjects: Vec<Subject> = traces.iter().take(rows.len()).map(|trace| Subject::Request(trace.number)).collect();
+    let subjects: Vec<Subject> = traces.iter().map(|trace| Subject::Request(trace.number)).collect();
     canvas.list(inside, &subjects, |canvas, rect, number| {
         let style = if succeeded(traces[number]) { StyleRole::Good } else { StyleRole::Bad };
         let cells = rows[number].iter().enumerate();
@@ -146,35 +172,26 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
 }
 
 /// Draws the path of one request.
-fn draw_path(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trace: Option<&Arc<RequestTrace>>) {
+fn draw_path(
+    cx: &ViewContext<'_>,
+    canvas: &mut Canvas<'_>,
+    area: Rect,
+    trace: &RequestTrace,
+    rows: &[(String, String)],
+) {
     let (labels, world) = (cx.words, cx.world);
-    let Some(trace) = trace else {
-        let inside = indented(canvas.pane(area, &[(labels.hops, StyleRole::Plain)], false));
-        canvas.row(inside, 0, &[(labels.no_hops, StyleRole::Quiet)]);
-        return;
-    };
     let (from, to) = (labels.render(&reach::place_text(world, trace.from)), target(cx, trace));
     let title = format!("#{} {from} {} {to}  ", trace.number, canvas.theme.glyphs.arrows[0]);
     let outcome = trace.outcome.as_ref().map_or_else(|| t!(ui_request_pending), reach::outcome_text);
     let end = format!("{}, {}", labels.render(&outcome), round(trace.took));
     let style = if succeeded(trace) { StyleRole::Good } else { StyleRole::Bad };
     let inside = indented(canvas.pane(area, &[(&title, StyleRole::Strong), (&end, style)], false));
-    if area.width < NARROW {
-        // Show only the hop names, so that the last one still fits.
-        let locations: Vec<String> = last_path(cx, trace).into_iter().map(|(location, _)| location).collect();
-        let locations = locations.join(&format!(" {} ", canvas.theme.glyphs.arrows[0]));
-        for (row, line) in (0..inside.height).zip(wrap_line(&locations, usize::from(inside.width))) {
-            canvas.row(inside, row, &[(&line, StyleRole::Plain)]);
-        }
-        return;
+    let inside = canvas.fit_list(inside, rows.len());
+    for (row, (location, action)) in (0..inside.height).zip(rows) {
+        canvas.row(inside, row, &[(location, StyleRole::Strong), (action, StyleRole::Plain)]);
     }
-    for (row, (location, action)) in (0..inside.height).zip(path_rows(cx, trace, inside.width)) {
-        let end = canvas.row(Rect { width: inside.width, ..inside }, row, &[(&location, StyleRole::Strong)]);
-        canvas.text(end, inside.y + row, inside.right(), &action, StyleRole::Plain);
-    }
-    let rows = u16::try_from(path_rows(cx, trace, inside.width).len()).unwrap_or(u16::MAX);
-    if trace.tries.len() > 1 && rows < inside.height {
-        canvas.row(inside, rows, &[(&labels.render(&t!(ui_attempts, count = trace.tries.len())), StyleRole::Waiting)]);
+    if trace.tries.len() > 1 {
+        canvas.footnote(area, &labels.render(&t!(ui_attempts, count = trace.tries.len())));
     }
 }
 
@@ -187,6 +204,9 @@ fn last_path(cx: &ViewContext<'_>, trace: &RequestTrace) -> Vec<(String, String)
 /// Lays out the last attempt's hops in two wrapped columns: the location and the action.
 fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(String, String)> {
     let hops = last_path(cx, trace);
+    if width < NARROW {
+        return (1..).zip(hops).map(|(number, (location, _))| (format!("{number} "), location)).collect();
+    }
     let width = usize::from(width);
     let longest = hops.iter().map(|(location, _)| location.chars().count()).max().unwrap_or(0).min(width * 2 / 5);
     let mut lines = Vec::new();
@@ -206,10 +226,9 @@ fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(Str
     lines
 }
 
-/// Draws a bar chart of responses per backend.
-fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, traces: &[&Arc<RequestTrace>]) {
+/// A bar chart of responses per backend.
+fn responses<'a>(cx: &'a ViewContext<'_>, traces: &[&Arc<RequestTrace>]) -> Option<Section<'a>> {
     let (labels, world) = (cx.words, cx.world);
-    let inside = indented(canvas.pane(area, &[(labels.answered, StyleRole::Plain)], false));
     let mut by_backend: BTreeMap<_, u64> = BTreeMap::new();
     let last = traces.first().map_or(Time::ZERO, |trace| trace.begun);
     // Use the latest load test if it is more recent than the individual requests.
@@ -222,7 +241,7 @@ fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, tra
             }
         }
     }
-    let max = by_backend.values().copied().max().unwrap_or(1).max(1);
+    let max = by_backend.values().copied().max()?.max(1);
     let mut counts: Vec<(String, Arc<str>, u64)> = by_backend
         .into_iter()
         .map(|(endpoint, count)| {
@@ -231,9 +250,15 @@ fn draw_responses(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, tra
         })
         .collect();
     counts.sort();
-    if counts.is_empty() {
-        canvas.row(inside, 0, &[(labels.nobody_answered, StyleRole::Quiet)]);
-    }
+    Some(Section::new(labels.answered, counts.len(), move |canvas, area| {
+        let inside = indented(canvas.pane(area, &[(labels.answered, StyleRole::Plain)], false));
+        let inside = canvas.fit_list(inside, counts.len());
+        draw_bars(canvas, inside, &counts, max);
+    }))
+}
+
+/// Draws a bar for each task, given with its host and its count.
+fn draw_bars(canvas: &mut Canvas<'_>, inside: Rect, counts: &[(String, Arc<str>, u64)], max: u64) {
     // Use a partial block, so that adjacent bars do not merge.
     let full = canvas.theme.glyphs.heights[4];
     let rows: Vec<Vec<String>> = counts
@@ -256,8 +281,7 @@ const MAX_CLIENTS: usize = 4;
 
 /// The container in which names are resolved: the selected task, or else one that resolves any of them.
 fn dns_client<'a>(cx: &'a ViewContext<'_>, queries: &[String]) -> Option<&'a Container> {
-    let mut running =
-        cx.picture.containers.iter().filter(|container| container.running && !container.service.is_empty());
+    let running = cx.picture.containers.iter().filter(|container| container.running && !container.service.is_empty());
     let chosen = cx.task.and_then(|name| running.clone().find(|container| *container.task == *name));
     let resolves_any = |container: &&Container| {
         let found = reach::resolve_on(cx.world, &container.node, &container.task, queries).unwrap_or_default();
@@ -265,43 +289,42 @@ fn dns_client<'a>(cx: &'a ViewContext<'_>, queries: &[String]) -> Option<&'a Con
     };
     let mut services = BTreeSet::new();
     let mut first_of_each = running.clone().filter(|container| services.insert(&container.service)).take(MAX_CLIENTS);
-    chosen.or_else(|| first_of_each.find(resolves_any)).or_else(|| running.next())
+    chosen.or_else(|| first_of_each.find(resolves_any))
 }
 
 fn is_address(text: &str) -> bool {
     text.starts_with(|first: char| first.is_ascii_digit())
 }
 
-/// Draws the DNS answers seen from inside a container.
-fn draw_dns(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+/// The DNS answers seen from inside a container.
+fn dns<'a>(cx: &'a ViewContext<'_>) -> Option<Section<'a>> {
     let labels = cx.words;
     let reported = cx.picture.services.iter().flat_map(|services| services.iter()).map(|service| &service.name);
     // Names resolve while their containers run, even without a leader.
     let services: BTreeSet<&Text> = reported.chain(cx.picture.truly.keys()).filter(|name| !name.is_empty()).collect();
     let queries = services.into_iter().flat_map(|name| [name.to_string(), format!("tasks.{name}")]);
     let queries: Vec<String> = queries.take(MAX_NAMES).collect();
-    let Some(client) = dns_client(cx, &queries) else {
-        let inside = indented(canvas.pane(area, &[(labels.names, StyleRole::Plain)], false));
-        canvas.row(inside, 0, &[(labels.no_names, StyleRole::Quiet)]);
-        return;
-    };
+    let client = dns_client(cx, &queries)?;
     let title = labels.render(&t!(ui_dns_from, task = client.task, node = client.node));
-    let inside = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], false));
     let found = reach::resolve_on(cx.world, &client.node, &client.task, &queries).unwrap_or_default();
     let rows: Vec<Vec<String>> =
         queries.into_iter().zip(&found).map(|(name, found)| vec![name, found.to_string()]).collect();
     let columns = Columns::of(&[""; 2], rows.iter().map(Vec::as_slice));
-    for (row, cells) in (0..inside.height).zip(&rows) {
-        let rect = Rect { y: inside.y + row, height: 1, ..inside };
-        let style = if is_address(&cells[1]) { StyleRole::Plain } else { StyleRole::Bad };
-        columns.draw(canvas, rect, [(&*cells[0], StyleRole::Strong), (&*cells[1], style)]);
-    }
+    Some(Section::new(labels.names, rows.len(), move |canvas, area| {
+        let inside = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], false));
+        let inside = canvas.fit_list(inside, rows.len());
+        for (row, cells) in (0..inside.height).zip(&rows) {
+            let rect = Rect { y: inside.y + row, height: 1, ..inside };
+            let style = if is_address(&cells[1]) { StyleRole::Plain } else { StyleRole::Bad };
+            columns.draw(canvas, rect, [(&*cells[0], StyleRole::Strong), (&*cells[1], style)]);
+        }
+    }))
 }
 
-/// Draws cut links, links with custom quality, and blocked ports.
-fn draw_links(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+/// Cut links, links with custom quality, and blocked ports.
+fn links<'a>(cx: &'a ViewContext<'_>, glyphs: &Glyphs) -> Section<'a> {
     let (labels, world) = (cx.words, cx.world);
-    let (net, glyphs) = (&world.env.net, canvas.theme.glyphs);
+    let net = &world.env.net;
     let name = |host: HostId| world.env.name(host).clone();
     let mut rows: Vec<(Subject, String, StyleRole)> = Vec::new();
     let cuts = net.cuts();
@@ -322,23 +345,12 @@ fn draw_links(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         let text = labels.render(&t!(ui_port_blocked, host = name(host), port));
         rows.push((Subject::Node(name(host)), text, StyleRole::Bad));
     }
-    let count = rows.len().to_string();
-    let title: &[(&str, StyleRole)] = if rows.is_empty() {
-        &[(labels.wires, StyleRole::Plain)]
-    } else {
-        &[(labels.wires, StyleRole::Plain), ("  ", StyleRole::Plain), (&count, StyleRole::Bad)]
-    };
-    let inside = indented(canvas.pane(area, title, false));
-    if rows.is_empty() {
-        let all = labels.render(&t!(ui_all_links_up, quality = quality_text(&net.default_link())));
-        for (row, line) in (0..).zip(wrap_line(&all, usize::from(inside.width))) {
-            canvas.row(inside, row, &[(&line, StyleRole::Quiet)]);
-        }
-        return;
-    }
-    let subjects: Vec<Subject> = rows.iter().map(|(subject, ..)| subject.clone()).collect();
-    canvas.list(inside, &subjects, |canvas, rect, number| {
-        let (_, text, style) = &rows[number];
-        canvas.row(rect, 0, &[(text, *style)]);
-    });
+    Section::new(labels.wires, rows.len(), move |canvas, area| {
+        let inside = indented(canvas.pane(area, &[(labels.wires, StyleRole::Plain)], false));
+        let subjects: Vec<Subject> = rows.iter().map(|(subject, ..)| subject.clone()).collect();
+        canvas.list(inside, &subjects, |canvas, rect, number| {
+            let (_, text, style) = &rows[number];
+            canvas.row(rect, 0, &[(text, *style)]);
+        });
+    })
 }

@@ -12,6 +12,7 @@ use crate::swarm::manager::Manager;
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::RaftMember;
 use crate::tui::canvas::{Canvas, Subject};
+use crate::tui::layout::Rows;
 use crate::tui::messages::Messages;
 use crate::tui::popup::wrap_line;
 use crate::tui::table::{Columns, below, indented, row};
@@ -19,6 +20,8 @@ use crate::tui::theme::{Glyphs, StyleRole};
 use diagram::Diagram;
 use ratatui::layout::Rect;
 use std::sync::Arc;
+
+pub(in crate::tui) use log::RaftLogs;
 
 /// Minimum width for drawing the messages in flight beside the log.
 const WIDE: u16 = 100;
@@ -111,6 +114,13 @@ fn member_rows<'a>(cx: &ViewContext<'a>) -> Vec<MemberRow<'a>> {
     cx.world.raft_members().into_iter().map(to_row).collect()
 }
 
+/// At least the diagram, and preferably its summary and the log.
+pub(super) fn rows(cx: &ViewContext<'_>) -> Rows {
+    const DIAGRAM: usize = 8;
+    const SUMMARY: usize = 2;
+    Rows::new(DIAGRAM, DIAGRAM + SUMMARY + cx.picture.raft.members.len() + usize::from(SMALL_PANE))
+}
+
 /// Draws the Raft view.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let world = cx.world.awake();
@@ -123,7 +133,10 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         return;
     }
     let diagram = Diagram::new(cx, &members);
-    let top = if diagram.fits(area) {
+    // An uncommitted entry matters more than the diagram, if only one of them fits.
+    let beside_log = area.height.saturating_sub(log::rows(&members) + 2);
+    let prefers_log = (count + 1..diagram.height()).contains(&beside_log) && log::stranded_entry(&members).is_some();
+    let top = if diagram.fits(area) && !prefers_log {
         diagram.draw(canvas, area);
         diagram.height()
     } else {
@@ -151,7 +164,8 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
 /// Fills the space below the diagram with the log, the messages in flight and the events, as far as they fit.
 fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, members: &[MemberRow<'_>]) {
     let log_rows = log::rows(members);
-    let wide = area.width >= WIDE && area.height >= log_rows + 2;
+    let has_messages = !flight::in_flight(cx).is_empty();
+    let wide = has_messages && area.width >= WIDE && area.height >= log_rows + 2;
     if area.height >= log_rows {
         let height = if area.height < log_rows + 2 + SMALL_PANE { area.height } else { log_rows + 2 };
         let width = if wide { area.width * 3 / 5 } else { area.width };
@@ -160,13 +174,17 @@ fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, mem
             flight::draw(cx, canvas, Rect { x: area.x + width, width: area.width - width, height, ..area }, members);
         }
         area = below(area, height);
+    } else {
+        let note = canvas.hidden_note(cx.words.log, area.width - 1);
+        canvas.row(indented(area), 0, &[(&note, StyleRole::Quiet)]);
+        return;
     }
-    if !wide && area.height >= 2 * SMALL_PANE {
+    if has_messages && !wide && area.height >= 2 * SMALL_PANE {
         flight::draw(cx, canvas, Rect { height: SMALL_PANE, ..area }, members);
         area = below(area, SMALL_PANE);
     }
     if area.height >= SMALL_PANE {
-        canvas.beside(|canvas| super::time::draw_events(cx, canvas, area));
+        super::time::draw_recent_events(cx, canvas, area);
     }
 }
 
@@ -224,7 +242,8 @@ fn summary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
         None if !cut_off.is_empty() => t!(picture_leader_cut_off, leader, term, peers = Text::list(&cut_off)),
         None => t!(ui_leader_stable, leader, term),
         Some(election) => {
-            let (time, started) = (election.at.to_string(), election.asked.unwrap_or(election.at).to_string());
+            let time = cx.time(election.at);
+            let started = cx.time(election.asked.unwrap_or(election.at));
             let voters: Vec<_> =
                 members.iter().filter(|voter| voter.voted_for(member)).map(|voter| &voter.name).collect();
             // Voters may have stopped, and managers may have joined, since the election.

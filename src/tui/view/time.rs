@@ -1,13 +1,14 @@
 //! The Time view: the timeline strip, the event list, and the causes and effects of the selected event.
 
 use super::ViewContext;
-use crate::engine::EventId;
+use crate::engine::{EventId, Time};
 use crate::i18n::t;
 use crate::observe::why::event::causes;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::events::{Kind, sentence};
 use crate::tui::history::HistoryEntry;
-use crate::tui::strip::{self, RULER};
+use crate::tui::pane::timeline;
+use crate::tui::popup::wrap_line;
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
@@ -20,11 +21,9 @@ const MAX_CAUSES: usize = 6;
 
 /// Draws the Time view.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    let lanes = u16::try_from(strip::lanes(cx).len()).unwrap_or(0)
-        + if cx.other.is_some() { 2 } else { strip::extra_lanes(cx.chronicle) };
     // Leave at least half of the height to the events.
-    let height = (RULER + lanes).min(area.height / 2);
-    strip::draw(cx, canvas, Rect { height, ..indented(area) });
+    let height = timeline::height(cx).min(area.height / 2);
+    timeline::draw(cx, canvas, Rect { height, ..indented(area) });
     let rest = below(area, height);
     if area.width >= WIDE {
         let width = rest.width * 3 / 5;
@@ -66,7 +65,7 @@ fn selected(cx: &ViewContext<'_>) -> Option<usize> {
 }
 
 /// Draws the event list, scrolled to the selection or else to the viewed time.
-pub(super) fn draw_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+fn draw_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (labels, history, world) = (cx.words, cx.chronicle, cx.timeline.present().world());
     let count = history.count();
     let total = labels.render(&t!(ui_event_count, shown = count, total = history.events.len()));
@@ -113,6 +112,49 @@ pub(super) fn draw_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: R
     });
 }
 
+/// Whether another view has events to show. A lesson has its own account of what happens.
+pub(super) fn has_recent_events(cx: &ViewContext<'_>) -> bool {
+    !cx.timeline.is_in_lesson() && cx.chronicle.until(cx.timeline.now()) > 0
+}
+
+/// Draws the latest events in full, for another view.
+pub(super) fn draw_recent_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    if area.is_empty() || !has_recent_events(cx) {
+        return;
+    }
+    let labels = cx.words;
+    let mut inside = canvas.pane(area, &[(labels.events, StyleRole::Plain)], cx.focused);
+    let time = |at: Time| format!("{}s", (at - Time::ZERO).as_secs());
+    let indent = time(cx.timeline.now()).len().max(3) as u16 + 3;
+    let total = cx.chronicle.until(cx.timeline.now());
+    let mut free = usize::from(inside.height);
+    let mut shown = Vec::new();
+    for entry in (0..total).rev().filter_map(|index| cx.chronicle.shown(index)) {
+        let text = sentence(cx.timeline.present().world(), entry.event, labels).map(|(text, _)| text);
+        let lines = wrap_line(text.as_deref().unwrap_or(labels.forgotten), inside.width.saturating_sub(indent).into());
+        if lines.len() > free && !shown.is_empty() {
+            break;
+        }
+        free = free.saturating_sub(lines.len());
+        shown.push((entry, lines));
+    }
+    for (entry, lines) in shown.iter().rev() {
+        let timestamp = format!("{:>1$} ", time(entry.at), usize::from(indent) - 3);
+        canvas.row(inside, 0, &[(&timestamp, StyleRole::Quiet), mark(canvas, entry.kind)]);
+        let style = if matches!(entry.kind, Kind::Fault | Kind::Typed) { StyleRole::Strong } else { StyleRole::Plain };
+        let text = Rect { x: inside.x + indent, width: inside.width.saturating_sub(indent), ..inside };
+        let text = canvas.fit_list(text, lines.len());
+        for (number, line) in (0..text.height).zip(lines) {
+            canvas.row(text, number, &[(line, style)]);
+        }
+        canvas.subject(row(inside, 0), Subject::Event(entry.event));
+        inside = below(inside, lines.len() as u16);
+    }
+    if shown.len() < total {
+        canvas.footnote(area, &labels.render(&t!(screen_earlier_events, count = total - shown.len())));
+    }
+}
+
 /// Draws the reason, causes and effects of the selected event, or else of the latest one.
 fn draw_causes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let (labels, history, world) = (cx.words, cx.chronicle, cx.timeline.present().world());
@@ -153,13 +195,15 @@ fn draw_causes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
             lines.push((format!("+{} {text}", super::super::detail::round(delay)), StyleRole::Plain));
         }
     }
-    let mut number = 0;
-    for (line, style) in lines {
-        for piece in super::super::popup::wrap_line(&line, usize::from(inside.width)) {
-            if number < inside.height {
-                canvas.row(row(inside, number), 0, &[(&piece, style)]);
-                number += 1;
-            }
-        }
+    let wrap = |(line, style): (String, StyleRole)| {
+        wrap_line(&line, inside.width.into()).into_iter().map(move |piece| (piece, style))
+    };
+    let rows: Vec<_> = lines.into_iter().flat_map(wrap).collect();
+    for (number, (piece, style)) in (0..inside.height).zip(&rows) {
+        canvas.row(inside, number, &[(piece, *style)]);
+    }
+    if let count @ 1.. = rows.len().saturating_sub(inside.height.into()) {
+        let keys = t!(screen_press, key = "Enter");
+        canvas.footnote(area, &labels.render(&t!(screen_hidden, names = count.to_string(), keys)));
     }
 }

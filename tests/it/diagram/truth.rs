@@ -151,7 +151,7 @@ fn a_restart_loop_shows_its_failures_at_every_moment() {
         assert!(failed[0]["reasons"][0].as_str().unwrap().contains('+'), "older failures have been deleted");
         assert_ne!(cluster["swarms"][0]["level"], "healthy");
     }
-    shows(&mut lab, &["F web.1", "exit 1"]);
+    shows(&mut lab, &["web.1 failed", "exit 1"]);
 }
 
 #[test]

@@ -95,7 +95,7 @@ fn the_terminal_has_most_of_the_screen_and_the_first_page_says_what_to_do() {
         let text = screen_of(&mut lab, width, height);
         let (report, terminal) = text.split_once('└').or(text.split_once('╰')).expect("a frame");
         assert!(terminal.lines().count() - 2 > usize::from(height) / 2, "{text}");
-        assert!(["`diagnose`", "`submit`", "- "].iter().all(|word| report.contains(word)), "{text}");
+        assert!(["diagnose", "submit", "- "].iter().all(|word| report.contains(word)), "{text}");
     }
 }
 

@@ -86,7 +86,7 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
         assert!(rendered.contains(text), "{rendered}");
     }
     lab.enter("help");
-    assert!(screen(&mut lab).contains("`hint` gives a hint"));
+    assert!(screen(&mut lab).contains("hint gives a hint"));
     lab.enter("docker service ps web");
     lab.pass(Duration::from_secs(3));
     let rendered = screen(&mut lab);

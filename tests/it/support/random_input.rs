@@ -5,7 +5,7 @@ use swarmlab::engine::{Duration, Seed, Stream};
 use swarmlab::tui::{Lab, keymap};
 
 /// Keys that are not printable characters.
-const NAMED_KEYS: [&str; 21] = [
+pub const NAMED_KEYS: [&str; 21] = [
     "enter",
     "esc",
     "tab",
@@ -30,7 +30,7 @@ const NAMED_KEYS: [&str; 21] = [
 ];
 
 /// Complete commands, which random characters would rarely form.
-const COMMANDS: [&str; 14] = [
+pub const COMMANDS: [&str; 14] = [
     "docker ps",
     "kill w1",
     "boot w1",

@@ -164,11 +164,11 @@ fn undo_reverts_one_save_at_a_time() {
     press(&mut lab, "ctrl-x");
     for expected in [Some("ab"), Some("a"), None] {
         assert_eq!(file(&lab, "f"), expected.map(Vec::from));
-        assert!(shows(&mut lab, NORMAL, &["Prompt"]).contains("power off"));
+        assert!(shows(&mut lab, NORMAL, &["Prompt"]).contains("powered off"));
         replayed(&lab);
         lab.enter("undo");
     }
-    assert!(!shows(&mut lab, NORMAL, &[]).contains("power off"), "opening an editor is not a change");
+    assert!(!shows(&mut lab, NORMAL, &[]).contains("powered off"), "opening an editor is not a change");
 }
 
 #[test]

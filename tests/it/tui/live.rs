@@ -2,19 +2,31 @@
 
 use crate::support::{compiled, root, sample};
 use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
 use swarmlab::Browser;
 use swarmlab::session::{Recording, Session};
 
+fn files_in(path: &Path) -> Vec<PathBuf> {
+    match std::fs::read_dir(path) {
+        Ok(entries) => entries.flat_map(|entry| files_in(&entry.unwrap().path())).collect(),
+        Err(_) => vec![path.to_owned()],
+    }
+}
+
 /// The terminal UI and the page's panes, driven through the requests of the web lab.
-struct Ui(Browser);
+pub(super) struct Ui(Browser);
 
 impl Ui {
-    fn open(source: Value, locale: &str, size: (u16, u16)) -> Self {
-        let names =
-            ["node-failure", "quorum-loss", "partition", "rollback"].map(|name| format!("scenarios/demo-{name}.toml"));
-        let lesson = ["lesson.toml", "en.toml"].map(|name| format!("lessons/09-lost-quorum/{name}"));
-        let read = |path: String| (path.clone(), &*std::fs::read_to_string(root().join(path)).unwrap().leak());
-        let files = names.into_iter().chain(lesson).chain(["lessons/course.toml".to_owned()]).map(read).collect();
+    pub fn open(source: Value, locale: &str, size: (u16, u16)) -> Self {
+        let read = |path: &Path| {
+            let name = path.strip_prefix(root()).unwrap().to_string_lossy().replace('\\', "/");
+            (name, &*std::fs::read_to_string(path).unwrap().leak())
+        };
+        let files = ["lessons", "scenarios"]
+            .iter()
+            .flat_map(|folder| files_in(&root().join(folder)))
+            .map(|path| read(&path))
+            .collect();
         let mut ui = Self(Browser::new(files, || 0.0, |_, _, _| {}));
         ui.request(json!({ "locale": locale }));
         ui.request(json!({ "open": { "target": { "source": source }, "history": [] } }));
@@ -28,32 +40,32 @@ impl Ui {
         reply["Ok"].take()
     }
 
-    fn input(&mut self, input: Value) -> Value {
+    pub fn input(&mut self, input: Value) -> Value {
         self.request(json!({ "input": input }))
     }
 
-    fn press(&mut self, keys: &str) -> Value {
+    pub fn press(&mut self, keys: &str) -> Value {
         keys.split(' ').map(|key| self.input(json!({ "key": key }))).last().unwrap()
     }
 
-    fn enter(&mut self, line: &str) -> Value {
+    pub fn enter(&mut self, line: &str) -> Value {
         self.input(json!({ "text": line }));
         self.press("enter")
     }
 
     /// Lets real time pass.
-    fn watch(&mut self, seconds: u64) -> Value {
+    pub fn watch(&mut self, seconds: u64) -> Value {
         self.input(json!({ "tick": seconds * 1_000 }))
     }
 
-    fn screen(&mut self) -> String {
+    pub fn screen(&mut self) -> String {
         let reply = self.input(json!({ "graphical": false }));
         let rows: Vec<&str> = reply["screen"]["rows"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
         compiled("\x1b\\[[0-9;]*m").replace_all(&rows.join("\n"), "").into_owned()
     }
 
     /// This moves the focus to the prompt.
-    fn picture(&mut self) -> Value {
+    pub fn picture(&mut self) -> Value {
         let picture = self.input(json!({ "graphical": true }))["panes"]["picture"].take();
         self.input(json!({ "graphical": false }));
         picture
@@ -71,11 +83,11 @@ impl Ui {
             .unwrap()
     }
 
-    fn recording(&mut self) -> Recording {
+    pub fn recording(&mut self) -> Recording {
         Recording::parse(self.request(json!("snapshot"))["recording"].as_str().unwrap()).unwrap()
     }
 
-    fn replay(&mut self) -> Session {
+    pub fn replay(&mut self) -> Session {
         let recording = self.recording();
         let replayed = Session::replay(&recording).unwrap();
         assert_eq!((Some(replayed.session.fingerprint()), replayed.warning), (recording.fingerprint, None));
@@ -162,14 +174,18 @@ fn each_presentation_runs_on_one_key_and_every_stop_fits() {
                 assert_eq!((&slide["number"], &slide["isStop"]), (&json!(number), &json!(true)));
                 let caption = slide["caption"].as_str().unwrap();
                 assert_eq!(caption.contains(|c| ('а'..='я').contains(&c)), locale == "ru", "{caption}");
-                let output = slide["output"].as_array().unwrap().iter().map(|line| &line[0]);
-                for text in slide["commands"].as_array().unwrap().iter().chain(output).chain([&slide["caption"]]) {
-                    assert!(words(&screen).contains(&words(text.as_str().unwrap())), "{text}\n{screen}");
+                let mut expected = caption.to_owned();
+                for command in slide["transcript"].as_array().unwrap() {
+                    let output = command["output"].as_array().unwrap().iter().map(|line| &line[0]);
+                    expected.extend(
+                        [&command["prompt"], &command["command"]].into_iter().chain(output).filter_map(Value::as_str),
+                    );
                 }
-                assert!(
-                    !screen.contains('…') && ["m1", "w1", "w2"].iter().all(|host| screen.contains(host)),
-                    "{screen}"
-                );
+                assert!(words(&screen).contains(&words(&expected)), "{expected}\n{screen}");
+                let hosts = if screen.contains("[2 Raft]") { ["m1", "m2", "m3"] } else { ["m1", "w1", "w2"] };
+                let has_box =
+                    |host: &&str| screen.contains(&format!("─ {host} ")) || screen.contains(&format!("═ {host} "));
+                assert!(!screen.contains('…') && hosts.iter().all(has_box), "{screen}");
             }
             ui.press("esc pageup");
             assert_eq!(ui.picture()["slide"]["number"], total - 1);

@@ -1,10 +1,14 @@
 //! The terminal UI: snapshots at several sizes, key bindings, random input and restoring the terminal.
 
+mod classroom;
 mod editor;
 mod lesson_panel;
 mod live;
 mod panes;
+mod random;
 mod reading;
+mod slides;
+mod undo;
 mod views;
 mod walkthrough;
 
@@ -143,7 +147,7 @@ fn two_branches_are_compared_side_by_side() {
         snapshot(&format!("compared_{}x{}", size.0, size.1), &text_and_styles(&render(&mut lab, size)));
     }
     let text = export::text(&render(&mut lab, SIZES[0]));
-    assert!(text.contains("power off"), "the leader is dead in the first branch: {text}");
+    assert!(text.contains("powered off"), "the leader is dead in the first branch: {text}");
     press(&mut lab, "4");
     assert!(export::text(&render(&mut lab, SIZES[1])).contains("leader B"));
     // Switching back to the first branch restores its command history.
@@ -304,7 +308,7 @@ fn rewind_reaches_the_fault_and_undo_removes_it() {
     lab.pass(Duration::from_secs(60));
     let text = |lab: &mut Lab| export::text(&render(lab, SIZES[0]));
     let end = lab.timeline().now();
-    assert!(text(&mut lab).contains("power off"));
+    assert!(text(&mut lab).contains("powered off"));
     // Rewind through the key events to just before the fault.
     press(&mut lab, "esc <");
     while lab.timeline().now() > Time::ZERO + Duration::from_secs(21) {
@@ -312,13 +316,13 @@ fn rewind_reaches_the_fault_and_undo_removes_it() {
     }
     assert!(text(&mut lab).contains("PAST"), "{}", text(&mut lab));
     press(&mut lab, ", ,");
-    assert!(!text(&mut lab).contains("power off"), "{}", text(&mut lab));
+    assert!(!text(&mut lab).contains("powered off"), "{}", text(&mut lab));
     press(&mut lab, "end");
     assert_eq!(lab.timeline().now(), end);
     // Undo keeps the discarded history as a branch.
     press(&mut lab, "u");
     assert!(text(&mut lab).contains("Undid `kill m1`"), "{}", text(&mut lab));
-    assert!(!text(&mut lab).contains("power off"));
+    assert!(!text(&mut lab).contains("powered off"));
     assert_eq!(lab.timeline().branches().len(), 1);
 }
 

@@ -104,7 +104,7 @@ fn partitions_cut_links_and_blocked_ports_are_drawn() {
     run(&mut lab, "partition m1 w1 | m2 m3 w2 w3", 1);
     let text = shows(&mut lab, NORMAL, &["A: m1 w1 | B: m2 m3 w2 w3"]);
     assert_eq!((text.matches("╳A").count(), text.matches("╳B").count()), (2, 4));
-    shows(&mut lab, SMALL, &["m1 MGR ╳A"]);
+    shows(&mut lab, SMALL, &["m1 leader ╳A"]);
     run(&mut lab, "heal; cut w1 -> w2; block w3 4789", 1);
     assert!(!shows(&mut lab, NORMAL, &["w1→w2", "w3:4789", "╳→w2", "╳:4789"]).contains("╳A"));
     run(&mut lab, "heal; unblock w3 4789", 1);
@@ -128,7 +128,7 @@ fn a_removed_manager_is_not_labelled_as_one() {
     let mut lab = swarm();
     run(&mut lab, "kill m3; wait 40s; docker node demote m3; wait 5s; docker node rm m3", 50);
     press(&mut lab, "esc");
-    assert_eq!(shows(&mut lab, NORMAL, &["┌─ m3 removed", "Not in a swarm"]).matches("MGR").count(), 2);
+    assert_eq!(shows(&mut lab, NORMAL, &["┌─ m3 removed"]).matches("╔").count(), 2);
 }
 
 #[test]

@@ -99,7 +99,7 @@ fn quorum_loss_is_explained_and_disappears_on_rewind() {
     shows(
         &mut lab,
         NORMAL,
-        &[banner, "No leader: cluster state unavailable", "web: 4 running", "m2 manager", "R log.w1 "],
+        &[banner, "No leader: cluster state unavailable", "web: 4 running", "m2 manager", "log.w1 running"],
     );
     lab.enter("seek 10s");
     shows(&mut lab, NORMAL, &["available (3 of 3", "REPLICAS  ACTUAL"]);
@@ -141,7 +141,7 @@ fn tasks_have_their_service_colour_and_show_tags_during_an_update() {
     assert_ne!(colour(&mut lab, "api.1"), web);
     press(&mut lab, "esc");
     shows(&mut lab, NORMAL, &["╔═ m2 manager", "┌─ w1 worker"]);
-    assert!(!shows(&mut lab, SMALL, &["m2 MGR", "w1 wrk"]).contains("web.1:"));
+    assert!(!shows(&mut lab, SMALL, &["m2 manager", "w1 "]).contains("web.1:"));
     run(&mut lab, "docker service update -d --image nginx:1.27 --update-delay 1m web", 20);
     let text = shows(&mut lab, SMALL, &[]);
     let tagged = |tag: &str| (1..=6).filter(|slot| text.contains(&format!("web.{slot}:{tag}"))).count();
@@ -154,7 +154,7 @@ fn a_standalone_container_is_marked_as_unmanaged() {
     run(&mut lab, "docker run -d --name web -p 8010:80 nginx:1.25", 15);
     press(&mut lab, "esc");
     for size in [SMALL, LARGE, NORMAL] {
-        assert!(!shows(&mut lab, size, &["R web (unmanaged)", "No swarm"]).to_lowercase().contains("no leader"));
+        assert!(!shows(&mut lab, size, &[" web ", " (unmanaged)", "No swarm"]).to_lowercase().contains("no leader"));
     }
     press(&mut lab, "/ w e b enter enter");
     shows(&mut lab, NORMAL, &["web is a standalone container on h1"]);
@@ -172,17 +172,22 @@ fn wide_tables_scroll_sideways_and_keep_errors_visible() {
     let mut lab = swarm();
     run(&mut lab, "docker service create -d --name web --constraint node.labels.a==b nginx:1.25", 15);
     run(&mut lab, "docker service ps web", 1);
-    assert!(!shows(&mut lab, NORMAL, &["│ID ", "ERROR: \"no suitable node", "scroll table"]).contains("  PORTS│"));
+    assert!(!shows(&mut lab, NORMAL, &["│ID ", "ERROR: \"no suitable node"]).contains("  PORTS│"));
     press(&mut lab, "right right");
     assert!(!shows(&mut lab, NORMAL, &["  PORTS│"]).contains("│ID "));
     press(&mut lab, "left left");
     shows(&mut lab, NORMAL, &["│ID "]);
+    run(&mut lab, "docker run -d --name solo nginx", 15);
+    run(&mut lab, "clear; docker ps", 1);
+    shows(&mut lab, NORMAL, &["NAMES", " solo ", "Hidden: COMMAND", "scroll table"]);
 }
 
 #[test]
 fn the_timeline_counts_containers_that_actually_run() {
     let mut lab = swarm();
     let counts = |lab: &mut Lab| -> Vec<u64> {
+        // A long output would take the rows of the timeline.
+        run(lab, "clear", 0);
         let text = shows(lab, LARGE, &[]);
         let lane = text.lines().find(|line| line.starts_with(" running")).unwrap();
         lane.split(|letter: char| !letter.is_ascii_digit()).flat_map(str::parse).collect()
@@ -210,7 +215,7 @@ fn clicks_switch_tabs_and_select_a_whole_box() {
         click(&mut lab, tab, 0);
         shows(&mut lab, NORMAL, &[&format!("[{tab}]")]);
     }
-    for (view, node, down) in [("1", "w1", 1), ("1", "w2", 3), ("2", "m3", 2)] {
+    for (view, node, down) in [("1", "w1", 1), ("1", "w2", 2), ("2", "m3", 2)] {
         press(&mut lab, &format!("esc {view}"));
         click(&mut lab, node, down);
         press(&mut lab, "f");
@@ -224,7 +229,7 @@ fn the_fault_menu_and_key_help_fit_a_normal_terminal() {
     press(&mut lab, "esc f");
     shows(&mut lab, NORMAL, &["Freeze dockerd; containers keep running", "Restore all network links"]);
     press(&mut lab, "esc ?");
-    shows(&mut lab, NORMAL, &["leader; down; reported", "state differs from actual"]);
+    shows(&mut lab, NORMAL, &["switch view", "save as a scenario"]);
     for words in Locale::all().map(Messages::for_locale) {
         let mut lab = open(WorldConfig::swarm(0, 1, 1), Config { words, ..Config::default() });
         press(&mut lab, "esc f");
@@ -289,7 +294,7 @@ fn a_lesson_gives_its_unused_rows_to_a_long_table() {
     run(&mut lab, "docker service scale -d web=8", 15);
     run(&mut lab, "docker service ps web", 1);
     assert_eq!(shows(&mut lab, NORMAL, &["CURRENT STATE"]).matches("seconds ago").count(), 8);
-    assert_eq!(prompt_row(&mut lab), before - 4, "the command, the header and eight tasks");
+    assert_eq!(prompt_row(&mut lab), before - 6, "the command, the header and eight tasks");
     // On a narrow screen, the view, the lesson and the prompt are stacked.
     lab.enter("clear");
     let buffer = render(&mut lab, (59, 30));

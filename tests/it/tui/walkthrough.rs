@@ -64,7 +64,7 @@ fn from_the_help_to_a_scenario() {
     assert_shows(&mut lab, "Cut the power");
     press(&mut lab, "enter enter");
     wait(&mut lab, 1);
-    assert_shows(&mut lab, "power off");
+    assert_shows(&mut lab, "powered off");
     // Other commands are queued until the create finishes.
     press(&mut lab, "l s");
     lab.enter("on m2");
@@ -112,7 +112,7 @@ fn commands_typed_ahead_run_in_order() {
     lab.enter("echo later");
     wait(&mut lab, 1);
     let early = text(&mut lab);
-    assert!(early.contains("power off"), "a fault does not wait: {early}");
+    assert!(early.contains("powered off"), "a fault does not wait: {early}");
     assert!(!early.contains("\nlater") && early.contains("echo later"), "{early}");
     wait(&mut lab, 6);
     let late = text(&mut lab);
@@ -139,7 +139,7 @@ fn a_session_survives_resizing_and_saves_files() {
     terminal.send("docker service create --name web --replicas 2 nginx\r");
     terminal.wait_for_text("converged");
     terminal.send("kill m1\r");
-    terminal.wait_for_text("power off");
+    terminal.wait_for_text("powered off");
     for view in ["1", "2", "3", "4"] {
         terminal.send(&format!("\x1b{view}"));
         for (rows, columns) in [(18, 60), (12, 40), (3, 7), (60, 200), (30, 100)] {

@@ -1,5 +1,6 @@
-// A stop of a presentation: the sentence, the commands and their output.
+// A stop of a presentation: the sentence, and each command with its output.
 
+import { Fragment } from "preact";
 import { Sign } from "../diagram/glyphs";
 import type { SlideView } from "../generated";
 import type { Lab } from "../lab/lab";
@@ -8,7 +9,7 @@ import { Prose } from "../ui/Prose";
 import { presentationOf } from "./presentations";
 
 export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
-  const { number, total, isStop, caption, prompt, commands, output } = slide;
+  const { number, total, isStop, caption, transcript } = slide;
   const isStart = !isStop && caption !== "";
   const isEnd = isStop && number === total;
   // A scenario's own description has only one language.
@@ -36,16 +37,18 @@ export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
       </nav>
       <div class="slide-terminal" translate={false}>
         {isStart && <p class="slide-keys">{t("slide_keys")}</p>}
-        {commands.map((command, index) => (
-          <div key={index} class="console-command">
-            <span>{prompt}</span>
-            {command}
-          </div>
-        ))}
-        {output.map(([line, isError], index) => (
-          <div key={index} class={isError ? "slide-error" : undefined}>
-            {line}
-          </div>
+        {transcript.map(({ prompt, command, output }, index) => (
+          <Fragment key={index}>
+            <div class="console-command">
+              <span>{prompt}</span>
+              {command}
+            </div>
+            {output.map(([line, isError], row) => (
+              <div key={row} class={isError ? "slide-error" : undefined}>
+                {line}
+              </div>
+            ))}
+          </Fragment>
         ))}
       </div>
     </section>

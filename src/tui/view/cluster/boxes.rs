@@ -1,7 +1,7 @@
 //! The roomy layout: a box for each host, with a line for each task and volume.
 
 use super::cell::{Cell, cells};
-use super::overlay::{self, draw_spans};
+use super::overlay::{self, Spans, draw_spans};
 use super::{Panel, Shown, compact};
 use crate::i18n::t;
 use crate::observe::diagram::{Role, capitalised, tag};
@@ -12,31 +12,65 @@ use crate::tui::theme::StyleRole;
 use crate::tui::view::without_digest;
 use ratatui::layout::Rect;
 
-/// Minimum width of a box, including its border.
-pub(super) const MIN_WIDTH: u16 = 25;
-/// Minimum height of a box: the border, the status line and one task.
+/// The width of a box with room for a task's name, state and requests, including its border.
+pub(super) const USUAL_WIDTH: u16 = 25;
+/// The width to which boxes shrink so that three stand side by side.
+const MIN_WIDTH: u16 = 18;
+/// The height of a box with the status line and one task.
 pub(super) const MIN_HEIGHT: u16 = 4;
 /// A box stops growing at this many tasks and volumes.
 const MAX_LINES: usize = 12;
 
-/// The height of the fullest box, rounded up so that boxes do not resize with every task.
-pub(super) fn height(cx: &Panel<'_>) -> u16 {
-    const STEP: usize = 3;
-    let lines = |host: &Shown<'_>| cells(cx, host).len() + cx.inventory.volumes(host.actual).len();
-    let most = cx.hosts.iter().map(lines).max().unwrap_or(0).clamp(1, MAX_LINES);
-    u16::try_from(most.div_ceil(STEP) * STEP + 3).unwrap_or(u16::MAX)
+/// The number of rows of boxes that hosts need at a width.
+pub(super) fn lines(hosts: usize, width: u16) -> usize {
+    let columns = if width >= 3 * MIN_WIDTH { (width / USUAL_WIDTH).max(3) } else { (width / USUAL_WIDTH).max(1) };
+    hosts.div_ceil(columns.into()).max(1)
 }
 
-/// Draws a grid of boxes with `lines` rows.
-pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, lines: u16) {
-    let columns = u16::try_from(cx.hosts.len()).unwrap_or(u16::MAX).max(1).div_ceil(lines);
-    let height = area.height / lines;
-    for (number, host) in (0..).zip(cx.hosts) {
-        let (column, line) = (number % columns, number / columns);
-        let x = area.x + area.width * column / columns;
-        let width = area.x + area.width * (column + 1) / columns - x;
-        let extra = if line + 1 == lines { area.height - height * lines } else { 0 };
-        draw_box(cx, canvas, Rect { x, y: area.y + height * line, width, height: height + extra }, host);
+/// The hosts as rows of boxes.
+pub(super) struct Grid {
+    columns: usize,
+    /// The height of each row.
+    heights: Vec<u16>,
+    /// The tasks of each host.
+    cells: Vec<Vec<Cell>>,
+}
+
+impl Grid {
+    /// Gives each row the height of its fullest box, as far as the area allows. `None` if boxes do not fit.
+    pub fn fit(cx: &Panel<'_>, area: Rect) -> Option<Self> {
+        let lines = lines(cx.hosts.len(), area.width);
+        if lines * usize::from(MIN_HEIGHT - 1) > area.height.into() {
+            return None;
+        }
+        let columns = cx.hosts.len().div_ceil(lines).max(1);
+        let cells: Vec<Vec<Cell>> = cx.hosts.iter().map(|host| cells(cx, host)).collect();
+        let content = |(host, cells): (&Shown<'_>, &Vec<Cell>)| {
+            let status = status(cx, host, (area.width / columns as u16).saturating_sub(3));
+            status.len().saturating_sub(1) + cells.len() + cx.inventory.volumes(host.actual).len()
+        };
+        let contents: Vec<usize> = cx.hosts.iter().zip(&cells).map(content).collect();
+        let height = |row: &[usize]| row.iter().copied().max().unwrap_or(0).min(MAX_LINES) as u16 + MIN_HEIGHT - 1;
+        let mut grid = Self { columns, heights: contents.chunks(columns).map(height).collect(), cells };
+        while grid.height() > area.height {
+            *grid.heights.iter_mut().filter(|height| **height > MIN_HEIGHT).max()? -= 1;
+        }
+        Some(grid)
+    }
+
+    pub fn height(&self) -> u16 {
+        self.heights.iter().sum()
+    }
+
+    pub fn draw(&self, cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+        let edge = |column: usize| area.x + (usize::from(area.width) * column / self.columns) as u16;
+        for (number, (host, cells)) in cx.hosts.iter().zip(&self.cells).enumerate() {
+            let column = number % self.columns;
+            let line = number / self.columns;
+            let y = area.y + self.heights[..line].iter().sum::<u16>();
+            let rect = Rect { x: edge(column), y, width: edge(column + 1) - edge(column), height: self.heights[line] };
+            draw_box(cx, canvas, rect, host, cells);
+        }
     }
 }
 
@@ -64,21 +98,32 @@ fn draw_frame(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<
     inside
 }
 
-fn draw_box(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_>) {
+fn draw_box(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_>, cells: &[Cell]) {
     let inside = indented(draw_frame(cx, canvas, area, host));
     let border = Rect { y: inside.bottom(), height: 1, ..inside };
     let badge = overlay::badge(cx, canvas.theme, host.actual.id);
     let badge = if badge.is_empty() { badge } else { format!(" {badge} ") };
     let x = canvas.text(border.x, border.y, border.right(), &badge, StyleRole::Bad);
-    status_line(cx, canvas, inside, host);
 
-    let (cells, volumes, body) = (cells(cx, host), cx.inventory.volumes(host.actual), below(inside, 1));
-    let lost = overlay::failures_elsewhere(cx, canvas.theme, host.actual.id, &cells);
+    let volumes = cx.inventory.volumes(host.actual);
+    let mut status = status(cx, host, inside.width);
+    let is_unremarkable = status.iter().all(|(_, style)| *style == StyleRole::Quiet);
+    let spare_rows = usize::from(inside.height).saturating_sub(cells.len());
+    match overlay::meter(cx, canvas.theme, host.actual, inside.width) {
+        Some(meter) if is_unremarkable => status = vec![meter],
+        _ if is_unremarkable && host.swarm.is_some() => status.truncate(spare_rows),
+        _ => status.truncate(usize::from(inside.height) - usize::from(!cells.is_empty())),
+    }
+    for (number, (text, style)) in (0..).zip(&status) {
+        canvas.row(inside, number, &[(text, *style)]);
+    }
+    let body = below(inside, status.len() as u16);
+    let lost = overlay::failures_elsewhere(cx, canvas.theme, host.actual.id, cells, border.right() - x);
     let end = border.right().saturating_sub(overlay::width(&lost));
     draw_spans(canvas, end, border, &lost);
     // Tasks share rows evenly if there are too few.
     let task_rows = usize::from(body.height).min(cells.len());
-    let mut rest = &cells[..];
+    let mut rest = cells;
     for (number, rows_left) in (0..).zip((1..=task_rows).rev()) {
         let shared;
         (shared, rest) = rest.split_at(rest.len() / rows_left);
@@ -97,7 +142,7 @@ fn draw_box(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_
 
 /// Draws a task that has a line of its own.
 fn task_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cell: &Cell) {
-    let (x, differs) = (cell.draw_name(cx, canvas, line), canvas.theme.glyphs.differs);
+    let x = cell.draw_name(cx, canvas, line);
     // The counts are aligned on the right, and the image gives way to them.
     let mut counts = cell.counts(cx, canvas.theme);
     while overlay::width(&counts) > line.right().saturating_sub(x) && counts.len() > 1 {
@@ -106,51 +151,56 @@ fn task_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cell: &Cell) {
     let end = line.right().saturating_sub(overlay::width(&counts)).max(x);
     draw_spans(canvas, end, line, &counts);
     let image = without_digest(&cell.chip.image);
-    let (variants, style) = match (cell.actual, cell.version(cx)) {
-        (Some(actual), _) => (vec![format!(" {differs} {actual}"), format!(" {differs}")], StyleRole::Differs),
+    let state = (format!(" {}", cell.state), cell.style);
+    let details = match cell.version(cx) {
         _ if !cell.chip.reasons.is_empty() => {
-            (cell.chip.reasons.iter().map(|reason| format!(" {reason}")).collect(), cell.style)
+            cell.chip.reasons.iter().map(|reason| (format!(" ({reason})"), cell.style)).collect()
         }
         _ if cell.chip.service.is_empty() => {
-            let unmanaged = cx.words.render(&t!(ui_unmanaged));
-            (vec![format!(" {image} ({unmanaged})"), format!(" ({unmanaged})")], StyleRole::Quiet)
+            vec![(format!(" ({})", cx.words.render(&t!(ui_unmanaged))), StyleRole::Quiet)]
         }
-        (_, Some((tag, style))) if tag.starts_with(':') => (vec![format!(" {image}"), tag], style),
-        (_, Some((word, style))) => (vec![word], style),
-        (_, None) => (vec![format!(" {image}"), format!(":{}", tag(image)), String::new()], StyleRole::Quiet),
+        Some((version, style)) if version.starts_with(':') => {
+            vec![(format!(" {image}"), style), (format!(" {}", tag(image)), style)]
+        }
+        Some(version) => vec![version],
+        None => Vec::new(),
     };
-    canvas.text(x, line.y, end, &fitting(variants, end - x), style);
+    let image = details.is_empty().then(|| (format!(" {image}"), StyleRole::Quiet));
+    let mut variants: Vec<Spans> =
+        details.iter().cloned().chain(image).map(|detail| vec![state.clone(), detail]).collect();
+    // A version says more than "running", and a reason more than "failed".
+    if cell.is_healthy() || !cell.chip.reasons.is_empty() {
+        variants.extend(details.into_iter().map(|detail| vec![detail]));
+    }
+    variants.push(vec![state.clone()]);
+    let fallback = if cell.is_healthy() { Spans::new() } else { vec![state] };
+    let remarks = variants.into_iter().find(|spans| overlay::width(spans) <= end - x).unwrap_or(fallback);
+    draw_spans(canvas, x, Rect { width: end - line.x, ..line }, &remarks);
     canvas.subject(line, cell.subject.clone());
 }
 
-/// Draws a host's fault and the status that the leader reports for it, or its CPU use if both are unremarkable.
-fn status_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_>) {
-    let (labels, glyphs, fault_label) = (cx.words, canvas.theme.glyphs, cx.fault(host));
-    let fault = fault_label.map_or_else(String::new, |fault_label| format!("{} {fault_label}  ", glyphs.down));
-    let node = cx.inventory.node_of(host.actual.id);
-    let is_plain =
-        node.is_none_or(|node| node.status.state == NodeState::Ready && node.spec.availability == Availability::Active);
-    let meter = overlay::meter(cx, canvas.theme, host.actual, area.width);
-    let (variants, style) = match (node, meter) {
-        (_, Some((text, style))) if is_plain && fault_label.is_none() => (vec![text], style),
-        (Some(node), _) => {
-            let (status, availability) = (capitalised(node.status.state.as_str()), node.spec.availability);
-            if (node.status.state == NodeState::Ready) == fault_label.is_none() {
-                let style = if availability == Availability::Active { StyleRole::Quiet } else { StyleRole::Waiting };
-                (vec![format!("{status}, {}", capitalised(availability.as_str())), status], style)
-            } else {
-                let differs = glyphs.differs;
-                let variants = vec![format!("{differs} {} {status}", labels.believed), format!("{differs} {status}")];
-                (variants, StyleRole::Differs)
-            }
-        }
-        _ if fault_label.is_some() => (Vec::new(), StyleRole::Quiet),
-        _ => match cx.inventory.role(host.actual) {
-            Role::Manager | Role::Worker => (vec![labels.truly_on.to_owned()], StyleRole::Quiet),
-            Role::Removed => (vec![labels.render(&t!(cluster_removed_status))], StyleRole::Quiet),
-            Role::Standalone => (vec![labels.no_node.to_owned()], StyleRole::Quiet),
-        },
+/// The lines with a host's fault and the status that the leader reports for it.
+fn status(cx: &Panel<'_>, host: &Shown<'_>, width: u16) -> Spans {
+    let labels = cx.words;
+    let fault = cx.fault(host);
+    let Some(node) = cx.inventory.node_of(host.actual.id) else {
+        return vec![match (fault, cx.inventory.role(host.actual)) {
+            (Some(fault), _) => (fault.to_owned(), StyleRole::Bad),
+            (_, Role::Manager | Role::Worker) => (labels.truly_on.to_owned(), StyleRole::Quiet),
+            (_, Role::Removed) => (labels.render(&t!(cluster_removed_status)), StyleRole::Quiet),
+            (_, Role::Standalone) => (labels.no_node.to_owned(), StyleRole::Quiet),
+        }];
     };
-    let status = fitting(variants, area.width.saturating_sub(columns(&fault)));
-    canvas.row(area, 0, &[(&fault, StyleRole::Bad), (&status, style)]);
+    let state = capitalised(node.status.state.as_str());
+    let reported = (format!("{} {state}", labels.believed), StyleRole::Differs);
+    let availability = node.spec.availability;
+    match (fault, node.status.state == NodeState::Ready) {
+        (Some(fault), true) => vec![(fault.to_owned(), StyleRole::Bad), reported],
+        (Some(fault), false) => vec![(fitting([format!("{fault}, {state}"), fault.to_owned()], width), StyleRole::Bad)],
+        (None, false) => vec![reported],
+        (None, true) => {
+            let style = if availability == Availability::Active { StyleRole::Quiet } else { StyleRole::Waiting };
+            vec![(format!("{state}, {}", capitalised(availability.as_str())), style)]
+        }
+    }
 }

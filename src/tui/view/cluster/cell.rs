@@ -2,11 +2,11 @@
 
 use super::overlay::{Spans, count_spans};
 use super::{Panel, Shown};
-use crate::i18n::t;
+use crate::i18n::{Locale, t};
 use crate::observe::diagram::{TaskChip, TaskStatus};
 use crate::swarm::object::TaskState;
 use crate::swarm::requests::activity::Counts;
-use crate::tui::canvas::{Canvas, Subject};
+use crate::tui::canvas::{Canvas, Subject, columns};
 use crate::tui::theme::{StyleRole, Theme};
 use crate::tui::view::ViewContext;
 use ratatui::layout::Rect;
@@ -16,31 +16,58 @@ pub(super) struct Cell {
     pub chip: TaskChip,
     pub subject: Subject,
     pub name: String,
-    /// The letter of its state.
-    pub letter: &'static str,
+    /// Its state in a word or two.
+    pub state: &'static str,
     pub style: StyleRole,
-    /// The actual state, where it differs from the reported one.
-    pub actual: Option<&'static str>,
 }
 
 pub(super) fn service_style(cx: &ViewContext<'_>, theme: Theme, service: &str) -> Style {
     cx.chronicle.service_numbers.get(service).map_or_else(Style::new, |number| theme.service_style(*number))
 }
 
-/// The letter and style of a task's state.
-fn letter(state: TaskState) -> (&'static str, StyleRole) {
-    match state {
-        TaskState::New => ("N", StyleRole::Waiting),
-        TaskState::Pending => ("P", StyleRole::Waiting),
-        TaskState::Assigned | TaskState::Accepted => ("A", StyleRole::Busy),
-        TaskState::Preparing => ("p", StyleRole::Busy),
-        TaskState::Ready | TaskState::Starting => ("r", StyleRole::Busy),
-        TaskState::Running => ("R", StyleRole::Good),
-        TaskState::Complete => ("C", StyleRole::Ended),
-        TaskState::Shutdown | TaskState::Remove => ("S", StyleRole::Ended),
-        TaskState::Failed => ("F", StyleRole::Bad),
-        TaskState::Rejected => ("X", StyleRole::Bad),
-        TaskState::Orphaned => ("O", StyleRole::Bad),
+/// The names of the states, translated once for a frame.
+pub(super) struct StateWords {
+    pending: &'static str,
+    starting: &'static str,
+    running: &'static str,
+    unhealthy: &'static str,
+    paused: &'static str,
+    stopping: &'static str,
+    rejected: &'static str,
+    failed: &'static str,
+    lost: &'static str,
+}
+
+impl StateWords {
+    pub fn new(locale: Locale) -> Self {
+        Self {
+            pending: t!(screen_task_pending).interned(locale),
+            starting: t!(screen_task_starting).interned(locale),
+            running: t!(screen_task_running).interned(locale),
+            unhealthy: t!(screen_task_unhealthy).interned(locale),
+            paused: t!(screen_task_paused).interned(locale),
+            stopping: t!(screen_task_stopping).interned(locale),
+            rejected: t!(screen_task_rejected).interned(locale),
+            failed: t!(screen_task_failed).interned(locale),
+            lost: t!(screen_task_lost).interned(locale),
+        }
+    }
+}
+
+/// The word and the style of a task's state.
+fn state(cx: &Panel<'_>, chip: &TaskChip) -> (&'static str, StyleRole) {
+    let words = cx.state_words;
+    match chip.status {
+        TaskStatus::Pending => (words.pending, StyleRole::Waiting),
+        TaskStatus::Starting => (words.starting, StyleRole::Busy),
+        TaskStatus::Running => (words.running, StyleRole::Good),
+        TaskStatus::Unhealthy => (words.unhealthy, StyleRole::Bad),
+        TaskStatus::Paused => (words.paused, StyleRole::Waiting),
+        TaskStatus::Stopping => (words.stopping, StyleRole::Ended),
+        TaskStatus::Failed if chip.state == TaskState::Rejected => (words.rejected, StyleRole::Bad),
+        TaskStatus::Failed => (words.failed, StyleRole::Bad),
+        TaskStatus::ReportedOnly => (words.lost, StyleRole::Differs),
+        TaskStatus::ActualOnly => (cx.words.truly_runs, StyleRole::Differs),
     }
 }
 
@@ -52,19 +79,18 @@ pub(super) fn cells(cx: &Panel<'_>, host: &Shown<'_>) -> Vec<Cell> {
 
 impl Cell {
     fn new(cx: &Panel<'_>, host: &Shown<'_>, chip: TaskChip) -> Self {
-        let actual = match chip.status {
-            TaskStatus::ActualOnly | TaskStatus::Stopping => Some(cx.words.truly_runs),
-            TaskStatus::ReportedOnly => Some(cx.words.not_truly),
-            _ => None,
-        };
-        let (letter, style) = letter(chip.state);
+        let (state, style) = state(cx, &chip);
         let (name, full_name) = match &chip.task {
             // A global task is named after its host, because Docker's node ID would leave no space for the image.
             Some(task) if task.slot == 0 => (format!("{}.{}", chip.service, host.actual.name), task.name()),
             _ => (chip.name.clone(), chip.name.clone()),
         };
         let subject = Subject::Task(chip.id.as_str().into(), full_name.into());
-        Self { chip, subject, name, letter, style: if actual.is_some() { StyleRole::Differs } else { style }, actual }
+        Self { chip, subject, name, state, style }
+    }
+
+    pub fn is_healthy(&self) -> bool {
+        self.style == StyleRole::Good
     }
 
     fn is_in_snapshot(&self, cx: &Panel<'_>, host: &Shown<'_>) -> bool {
@@ -76,10 +102,17 @@ impl Cell {
             || (self.chip.state == TaskState::Running && containers.any(|each| each.running && *each.task == *name))
     }
 
-    /// Draws the state letter and the name, and returns the next column.
+    /// Draws the name, and returns the next column.
     pub fn draw_name(&self, cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect) -> u16 {
-        let x = canvas.text(line.x, line.y, line.right(), &format!("{} ", self.letter), self.style);
-        canvas.styled(x, line.y, line.right(), &self.name, service_style(cx, canvas.theme, &self.chip.service))
+        // A long name gives way to a state other than "running".
+        let state = if self.is_healthy() { 0 } else { (columns(self.state) + 1).min(line.width / 2) };
+        canvas.styled(
+            line.x,
+            line.y,
+            line.right() - state,
+            &self.name,
+            service_style(cx, canvas.theme, &self.chip.service),
+        )
     }
 
     /// During an update, the image's tag if that is what changes, or else "new" or "old". The wanted one is bold.

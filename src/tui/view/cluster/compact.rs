@@ -4,9 +4,9 @@ use super::cell::{Cell, cells, service_style};
 use super::overlay::{self, Spans, draw_spans};
 use super::{Panel, Shown};
 use crate::i18n::t;
-use crate::observe::diagram::{Role, VolumeState, capitalised};
+use crate::observe::diagram::{Role, TaskStatus, VolumeState, capitalised};
 use crate::swarm::object::{Availability, NodeState, TaskState};
-use crate::tui::canvas::{Canvas, Subject, columns};
+use crate::tui::canvas::{Canvas, Subject, fitting};
 use crate::tui::table::row;
 use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
@@ -14,7 +14,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use unicode_width::UnicodeWidthStr;
 
 /// Minimum width of a host's line.
-pub(super) const MIN_LINE_WIDTH: u16 = 20;
+const MIN_LINE_WIDTH: u16 = 18;
+
+/// From this width, a host's line has room for its role in a word.
+pub(super) const USUAL_LINE_WIDTH: u16 = 36;
 
 /// From this width, a host's line has room for its volumes and its CPU use even if they are unremarkable.
 const ROOMY_LINE: u16 = 70;
@@ -59,16 +62,19 @@ fn host_fields(cx: &Panel<'_>, theme: Theme, host: &Shown<'_>, width: u16, name_
     let (labels, actual) = (cx.words, host.actual);
     let mut fields = Spans::from_iter(match cx.inventory.role(actual) {
         Role::Removed => Some((labels.render(&t!(cluster_removed)), StyleRole::Quiet)),
-        Role::Manager => Some((labels.render(&t!(ui_manager_short)).to_uppercase(), name_style)),
-        Role::Worker => Some((labels.render(&t!(ui_worker_short)), StyleRole::Quiet)),
-        Role::Standalone => None,
+        _ if width < ROOMY_LINE && cx.fault(host).is_some() => None,
+        Role::Manager if width < USUAL_LINE_WIDTH => Some((labels.render(&t!(ui_manager_short)), name_style)),
+        Role::Manager if cx.is_leader(host) => Some((labels.leads.to_owned(), name_style)),
+        Role::Manager => Some((labels.render(&t!(ui_manager)), name_style)),
+        Role::Worker if width >= ROOMY_LINE => Some((labels.render(&t!(ui_worker)), StyleRole::Quiet)),
+        Role::Worker | Role::Standalone => None,
     });
     fields.push((overlay::badge(cx, theme, actual.id), StyleRole::Bad));
-    let reported = if width < 2 * MIN_LINE_WIDTH { theme.glyphs.differs } else { labels.believed };
     fields.extend(match (cx.fault(host), cx.inventory.node_of(actual.id)) {
         (Some(fault), _) => Some((fault.to_owned(), StyleRole::Bad)),
         (_, Some(node)) if node.status.state != NodeState::Ready => {
-            Some((format!("{reported} {}", capitalised(node.status.state.as_str())), StyleRole::Differs))
+            let state = capitalised(node.status.state.as_str());
+            Some((fitting([format!("{} {state}", labels.believed), state], width / 3), StyleRole::Differs))
         }
         (_, Some(node)) if node.spec.availability != Availability::Active => {
             Some((capitalised(node.spec.availability.as_str()), StyleRole::Waiting))
@@ -98,35 +104,28 @@ fn host_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, host: &Shown<'
         x = canvas.text(x, y, end, &text, style) + 1;
     }
     let cells = cells(cx, host);
-    let lost = overlay::failures_elsewhere(cx, canvas.theme, host.actual.id, &cells);
-    let x = if lost.is_empty() { x } else { draw_spans(canvas, x - 1, line, &lost) + 1 };
+    let lost = overlay::failures_elsewhere(cx, canvas.theme, host.actual.id, &cells, end.saturating_sub(x) / 2);
+    let end = end - overlay::width(&lost);
+    draw_spans(canvas, end, line, &lost);
     task_line(cx, canvas, Rect { x, width: end.saturating_sub(x), ..line }, &cells);
 }
 
 /// How a line of tasks labels each of them.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Label {
-    /// The state letter and the full name.
+    /// The full name.
     Full,
-    /// The name without its stack, and the letter only if the task is not healthy.
+    /// The name without its stack.
     Short,
-    /// Like `Short`, with the healthy tasks of a service counted together.
+    /// Like `Short`, with the tasks of a service in the same state counted together.
     Service,
-    Letter,
 }
 
-/// Tasks that are drawn as one word.
+/// Tasks that are drawn as one item.
 struct Word<'a> {
     cells: &'a [Cell],
-    letter: String,
     name: String,
     notes: Spans,
-}
-
-impl Word<'_> {
-    fn width(&self) -> u16 {
-        columns(&self.letter) + columns(&self.name) + overlay::width(&self.notes)
-    }
 }
 
 /// A name without the prefix of its stack.
@@ -135,27 +134,14 @@ fn without_stack(name: &str) -> &str {
 }
 
 fn words<'a>(cx: &Panel<'_>, theme: Theme, cells: &'a [Cell], label: Label, with_notes: bool) -> Vec<Word<'a>> {
-    let is_healthy = |cell: &Cell| cell.style == StyleRole::Good;
     let together = |a: &Cell, b: &Cell| {
-        label == Label::Service
-            && a.chip.service == b.chip.service
-            && !a.chip.service.is_empty()
-            && is_healthy(a)
-            && is_healthy(b)
+        label == Label::Service && a.chip.service == b.chip.service && !a.chip.service.is_empty() && a.state == b.state
     };
     let word = |cells: &'a [Cell]| {
-        let (cell, differs) = (&cells[0], theme.glyphs.differs);
-        let letter = match (label, cell.actual) {
-            (Label::Letter, None) => cell.letter.to_owned(),
-            (Label::Full, Some(_)) => format!("{}{differs}", cell.letter),
-            (_, Some(_)) => differs.to_owned(),
-            (Label::Short | Label::Service, None) if is_healthy(cell) => String::new(),
-            _ => format!("{} ", cell.letter),
-        };
+        let cell = &cells[0];
         let name = match label {
-            Label::Letter => String::new(),
             _ if label == Label::Full || cell.chip.service.is_empty() => cell.name.clone(),
-            Label::Service if cells.len() > 1 => format!("{}({})", without_stack(&cell.chip.service), cells.len()),
+            Label::Service if cells.len() > 1 => format!("{} {}", cells.len(), without_stack(&cell.chip.service)),
             Label::Service => without_stack(&cell.chip.service).to_owned(),
             _ => without_stack(&cell.name).to_owned(),
         };
@@ -165,53 +151,62 @@ fn words<'a>(cx: &Panel<'_>, theme: Theme, cells: &'a [Cell], label: Label, with
                 true => Some((format!(" ({})", cx.words.render(&t!(ui_unmanaged))), StyleRole::Quiet)),
                 false => cell.version(cx),
             });
+        }
+        if !cell.is_healthy() {
+            notes.push((format!(" {}", cell.state), cell.style));
+        }
+        if with_notes {
             notes.extend(cell.chip.reasons.last().map(|reason| (format!(" ({reason})"), cell.style)));
             notes.extend(cell.counts(cx, theme));
         }
-        Word { cells, letter, name, notes }
+        Word { cells, name, notes }
     };
     cells.chunk_by(together).map(word).collect()
 }
 
-/// Draws tasks on one line in as much detail as fits. If they are of one service, then during its update
-/// image tags matter more than names.
+/// Draws tasks on one line in as much detail as fits, or else counts them. A task without a state is running.
 pub(super) fn task_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cells: &[Cell]) {
-    if cells.len() > usize::from(line.width) {
-        let running = cells.iter().filter(|cell| cell.letter == "R" && cell.actual.is_none()).count();
-        canvas.row(line, 0, &[(&format!("R {running}/{}", cells.len()), StyleRole::Good)]);
-        return;
-    }
-    let updating = cells.iter().any(|cell| cell.version(cx).is_some());
-    let is_one_service = cells.windows(2).all(|pair| pair[0].chip.service == pair[1].chip.service);
-    let tags = (updating && is_one_service).then_some((Label::Letter, true));
-    let styles = [(Label::Full, true), (Label::Short, true)].into_iter().chain(tags);
-    let styles = styles.chain([(Label::Short, false), (Label::Service, false), (Label::Letter, false)]);
+    const SEPARATOR: &str = ", ";
     let theme = canvas.theme;
-    let fits = |words: &Vec<Word<'_>>| {
-        words.iter().map(|word| usize::from(word.width()) + 1).sum::<usize>() <= usize::from(line.width) + 1
+    let width = |word: &Word<'_>| word.name.width() + usize::from(overlay::width(&word.notes)) + SEPARATOR.len();
+    let fits =
+        |words: &Vec<Word<'_>>| words.iter().map(width).sum::<usize>() <= usize::from(line.width) + SEPARATOR.len();
+    let styles = [(Label::Full, true), (Label::Short, true), (Label::Short, false), (Label::Service, false)];
+    let may_name_each = cells.len() * "a.1, ".len() <= usize::from(line.width) + SEPARATOR.len();
+    let styles = styles.into_iter().filter(|(label, _)| may_name_each || *label == Label::Service);
+    let Some(words) = styles.map(|(label, with_notes)| words(cx, theme, cells, label, with_notes)).find(fits) else {
+        return task_count(cx, canvas, line, cells);
     };
-    let spaced = styles.map(|(label, with_notes)| words(cx, theme, cells, label, with_notes)).find(fits);
-    let gap = u16::from(spaced.is_some());
     let mut x = line.x;
-    for word in spaced.unwrap_or_else(|| words(cx, theme, cells, Label::Letter, false)) {
-        let (start, cell) = (x, &word.cells[0]);
-        let colour = service_style(cx, theme, &cell.chip.service);
-        // Without a name, the letter of a healthy task carries the colour of its service.
-        let is_coloured = word.name.is_empty() && cell.style == StyleRole::Good;
+    for word in words {
+        let start = if x == line.x { x } else { canvas.text(x, line.y, line.right(), SEPARATOR, StyleRole::Quiet) };
         x = canvas.styled(
-            x,
+            start,
             line.y,
             line.right(),
-            &word.letter,
-            if is_coloured { colour } else { theme.style(cell.style) },
+            &word.name,
+            service_style(cx, theme, &word.cells[0].chip.service),
         );
-        x = canvas.styled(x, line.y, line.right(), &word.name, colour);
         x = draw_spans(canvas, x, line, &word.notes);
         for cell in word.cells {
             canvas.subject(Rect { x: start, width: x - start, ..line }, cell.subject.clone());
         }
-        x += gap;
     }
+}
+
+/// Says how many tasks are in each state.
+fn task_count(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cells: &[Cell]) {
+    let mut states: BTreeMap<&str, usize> = BTreeMap::new();
+    cells.iter().for_each(|cell| *states.entry(cell.state).or_default() += 1);
+    let states: Vec<String> = states.iter().map(|(state, count)| format!("{count} {state}")).collect();
+    let running =
+        cells.iter().filter(|cell| matches!(cell.chip.status, TaskStatus::Running | TaskStatus::ActualOnly)).count();
+    let total = cells.len();
+    let variants =
+        [states.join(", "), cx.words.render(&t!(screen_tasks_running, running, total)), format!("{running}/{total}")];
+    let style = cells.iter().find(|cell| !cell.is_healthy()).map_or(StyleRole::Good, |cell| cell.style);
+    canvas.row(line, 0, &[(&fitting(variants, line.width), style)]);
+    cells.iter().for_each(|cell| canvas.subject(line, cell.subject.clone()));
 }
 
 /// The marker of a failed host or of the leader.
@@ -295,6 +290,11 @@ fn draw_node_map(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
             canvas.subject(Rect { x, y, width: 1, height: 1 }, Subject::Node(cx.hosts[number].actual.name.clone()));
         }
         row += hosts.len().div_ceil(per_row);
+    }
+    if let count @ 1.. = cx.hosts.len().saturating_sub(rows * per_row) {
+        let note = canvas.hidden_note(&count.to_string(), area.width);
+        canvas.row(area, 0, &[(&note, StyleRole::Quiet)]);
+        return;
     }
     let selected = cx.hosts.iter().position(|host| cx.selected == Some(&Subject::Node(host.actual.name.clone())));
     let caption = match selected {

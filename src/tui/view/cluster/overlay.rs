@@ -1,7 +1,7 @@
 //! What the Cluster view draws over the hosts: requests, network faults, CPU use, volumes and the reasons of failures.
 
-use super::Panel;
 use super::cell::Cell;
+use super::{FEW_HOSTS, Panel};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -10,7 +10,7 @@ use crate::observe::topology::side_name;
 use crate::swarm::requests::activity::Counts;
 use crate::swarm::world::Host;
 use crate::tui::canvas::{Canvas, columns, fitting};
-use crate::tui::strip::format_seconds;
+use crate::tui::pane::timeline::format_seconds;
 use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
 
@@ -26,9 +26,8 @@ const MAX_LINKS: usize = 16;
 /// Maximum number of lines about failed and pending tasks and volumes.
 const MAX_PROBLEMS: usize = 3;
 
-/// A view of this height, or with more than this many hosts, has a line for every kind of problem.
+/// A view of this height, or with more than [`FEW_HOSTS`], has a line for every kind of problem.
 const TALL: u16 = 20;
-const FEW_HOSTS: usize = 12;
 
 /// The cells of a CPU bar.
 const BAR: i64 = 5;
@@ -51,8 +50,9 @@ pub(super) fn count_spans(theme: Theme, counts: Counts) -> Spans {
     parts.map(|(glyph, count, role)| (format!(" {glyph}{}", short(count)), role)).collect()
 }
 
-/// The failed requests that were routed to containers of a host that are no longer shown.
-pub(super) fn failures_elsewhere(cx: &Panel<'_>, theme: Theme, host: HostId, shown: &[Cell]) -> Spans {
+/// The failed requests that were routed to containers of a host that are no longer shown. A bare number would
+/// need a legend, so it is empty without `room` for words. The total above the hosts includes them.
+pub(super) fn failures_elsewhere(cx: &Panel<'_>, theme: Theme, host: HostId, shown: &[Cell], room: u16) -> Spans {
     let activity = &cx.world.env.requests().traffic.activity;
     if !activity.is_current(cx.world.now()) || cx.filter.is_some() {
         return Spans::new();
@@ -60,7 +60,12 @@ pub(super) fn failures_elsewhere(cx: &Panel<'_>, theme: Theme, host: HostId, sho
     let on_host = activity.backends.iter().filter(|(endpoint, _)| endpoint.host == host);
     let failed: u64 = on_host.map(|(_, counts)| counts.failed).sum();
     let failed = failed.saturating_sub(shown.iter().map(|cell| cell.chip.failed).sum());
-    count_spans(theme, Counts { failed, ..Counts::default() })
+    let mut spans = count_spans(theme, Counts { failed, ..Counts::default() });
+    if let Some((count, _)) = spans.first_mut() {
+        let labelled = format!("{count} {} ", cx.words.render(&t!(screen_failed_requests)));
+        *count = fitting([labelled, String::new()], room);
+    }
+    spans
 }
 
 /// A host's CPU use against the limit that binds, with a bar if that fits in `room`.

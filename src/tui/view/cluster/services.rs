@@ -3,47 +3,73 @@
 use super::Panel;
 use super::cell::service_style;
 use crate::i18n::t;
-use crate::observe::diagram::{ServiceSummary, tag};
+use crate::observe::diagram::ServiceSummary;
 use crate::swarm::object::Service;
 use crate::tui::canvas::{Canvas, Subject, columns, fitting};
-use crate::tui::popup::wrap_line;
+use crate::tui::layout::Rows;
 use crate::tui::table::{below, indented};
 use crate::tui::theme::StyleRole;
 use crate::tui::view::without_digest;
 use ratatui::layout::Rect;
 
-/// Below this width the table omits the mode.
-const NARROW: u16 = 50;
-
+const NAME: usize = 0;
 const MODE: usize = 1;
 const REPLICAS: usize = 2;
 const ACTUAL: usize = 3;
 const IMAGE: usize = 4;
 const PORTS: usize = 5;
+const UPDATE: usize = 6;
 
-pub(super) fn draw(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<'_>, area: Rect) {
-    let labels = cx.words;
-    // Omit the border if it would hide a service, or inside an outline.
-    let is_outlined = cx.hosts.len() < cx.picture.hosts.len();
-    let inside = match is_outlined || (usize::from(area.height) < services.len().max(1) + 3 && area.height <= 4) {
-        true => indented(area),
-        false => indented(canvas.pane(area, &[(labels.services, StyleRole::Plain)], cx.focused)),
-    };
+/// Spaces between the columns.
+const GAP: u16 = 2;
+
+/// The columns in which a shortened image or update is still of use.
+const MIN_SHORTENED_WIDTH: u16 = 10;
+
+/// Whether the panel's hosts are in a swarm, but none with a leader.
+fn lacks_leader(cx: &Panel<'_>) -> bool {
     let swarms = &cx.inventory.swarms;
-    let own = cx.hosts.first().and_then(|host| host.swarm).filter(|_| is_outlined);
-    if own.map_or(&swarms[..], |index| &swarms[index..=index]).iter().all(|swarm| swarm.reported.is_none()) {
-        return draw_without_leader(cx, services, canvas, inside);
+    let own = match cx.hosts.first().and_then(|host| host.swarm) {
+        Some(index) if cx.hosts.len() < cx.picture.hosts.len() => &swarms[index..=index],
+        _ => &swarms[..],
+    };
+    !own.is_empty() && own.iter().all(|swarm| swarm.reported.is_none())
+}
+
+/// The rows of the table without and with its border. An empty table has none.
+pub(super) fn rows(cx: &Panel<'_>) -> Rows {
+    match &cx.services {
+        Some(_) if lacks_leader(cx) => Rows::new(2, 4),
+        Some(services) if !services.is_empty() => Rows::new(services.len() + 1, services.len() + 3),
+        _ => Rows::default(),
     }
-    if services.is_empty() {
-        // A lesson suggests its own commands, and the past is read-only.
-        let is_brief = is_outlined || cx.timeline.is_in_lesson() || cx.timeline.is_past();
-        let text = if is_brief { &labels.render(&t!(cluster_no_services)) } else { labels.no_services };
-        for (row, line) in (0..).zip(wrap_line(text, usize::from(inside.width))) {
-            canvas.row(inside, row, &[(&line, StyleRole::Quiet)]);
-        }
+}
+
+pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    let Some(services) = &cx.services else { return };
+    if area.is_empty() {
         return;
     }
-    draw_table(cx, services, canvas, inside);
+    // Omit the border if it would hide a service, or inside an outline.
+    let has_border = cx.hosts.len() == cx.picture.hosts.len() && area.height >= rows(cx).preferred;
+    let inside = indented(if has_border {
+        canvas.pane(area, &[(cx.words.services, StyleRole::Plain)], cx.focused)
+    } else {
+        area
+    });
+    if lacks_leader(cx) {
+        return draw_without_leader(cx, services, canvas, inside);
+    }
+    let hidden = draw_table(cx, services, canvas, inside);
+    if hidden.is_empty() {
+        return;
+    }
+    let note = canvas.hidden_note(&hidden.join(", "), area.width.saturating_sub(4));
+    if area.height > rows(cx).least {
+        canvas.footnote(area, &note);
+    } else {
+        canvas.text_right(area.right(), area.y, area.x, canvas.theme.glyphs.more, StyleRole::Quiet);
+    }
 }
 
 /// The cells of a service. Without a leader, only its name and its containers are known.
@@ -70,29 +96,40 @@ fn cells(cx: &Panel<'_>, service: &ServiceSummary) -> [String; 7] {
     ]
 }
 
-fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<'_>, area: Rect) {
+/// Gives the columns their widths in the order of their importance. One that is empty or does not fit gets none.
+fn column_widths(headers: &[&str; 7], rows: &[[String; 7]], width: u16) -> [u16; 7] {
+    let mut widths = [0; 7];
+    let mut free = width;
+    for column in [NAME, REPLICAS, ACTUAL, IMAGE, UPDATE, PORTS, MODE] {
+        let content = rows.iter().map(|row| columns(&row[column])).max().unwrap_or(0);
+        let wanted = content.max(columns(headers[column]));
+        // A shortened number would mislead.
+        let may_shorten = matches!(column, NAME | IMAGE | UPDATE) && free >= MIN_SHORTENED_WIDTH;
+        if content > 0 && (wanted <= free || may_shorten) {
+            widths[column] = wanted.min(free);
+            free = free.saturating_sub(widths[column] + GAP);
+        }
+    }
+    widths
+}
+
+/// Draws the table, and returns the headers of the columns that did not fit.
+fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<'_>, area: Rect) -> Vec<&'static str> {
     let headers = &cx.words.service_columns;
     let rows: Vec<[String; 7]> = services.iter().map(|service| cells(cx, service)).collect();
-    let widths: [u16; 7] = std::array::from_fn(|column| {
-        let cells = rows.iter().map(|row| columns(&row[column]));
-        cells.fold(columns(headers[column]), u16::max).saturating_add(2)
-    });
+    let widths = column_widths(headers, &rows, area.width);
     let line = |canvas: &mut Canvas<'_>, area: Rect, cells: &[&str; 7], style_of: &dyn Fn(usize) -> StyleRole| {
         let mut x = area.x;
-        // On a narrow screen, drop the mode to keep the replica counts.
-        for (column, cell) in cells.iter().enumerate().filter(|(column, _)| area.width >= NARROW || *column != MODE) {
-            // A truncated port number would mislead.
-            if column == PORTS && x + widths[column] > area.right() + 2 {
-                break;
-            }
+        for (column, cell) in cells.iter().enumerate().filter(|(column, _)| widths[*column] > 0) {
             // The tag is the part of an image name that an update changes.
-            let is_clipped = column == IMAGE && cell.contains(':') && columns(cell) > area.right().saturating_sub(x);
-            let cell = if is_clipped { &format!("{}:{}", canvas.theme.glyphs.more, tag(cell)) } else { *cell };
-            if column == IMAGE && x + columns(cell) > area.right() {
-                break;
-            }
-            canvas.text(x, area.y, area.right(), cell, style_of(column));
-            x = x.saturating_add(widths[column]);
+            let text = match usize::from(columns(cell).saturating_sub(widths[column])) {
+                excess @ 1.. if column == IMAGE => {
+                    canvas.theme.glyphs.more.chars().chain(cell.chars().skip(excess + 1)).collect()
+                }
+                _ => (*cell).to_owned(),
+            };
+            canvas.text(x, area.y, x + widths[column], &text, style_of(column));
+            x += widths[column] + GAP;
         }
     };
     if area.height > 0 {
@@ -109,15 +146,16 @@ fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<
         });
         canvas.styled(area.x, area.y, area.right(), &service.name, service_style(cx, canvas.theme, &service.name));
     });
+    let has_content = |column: usize| rows.iter().any(|row| !["", "replicated"].contains(&row[column].as_str()));
+    (0..headers.len())
+        .filter(|column| widths[*column] == 0 && has_content(*column))
+        .map(|column| headers[column])
+        .collect()
 }
 
 /// Explains why the table is unavailable, and counts the containers that are still running.
 fn draw_without_leader(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<'_>, area: Rect) {
     let labels = cx.words;
-    if cx.inventory.swarms.is_empty() {
-        canvas.row(area, 0, &[(&labels.render(&t!(ui_no_swarm)), StyleRole::Quiet)]);
-        return;
-    }
     let variants = [labels.nothing_believed.to_owned(), labels.render(&t!(ui_state_unavailable_short))];
     canvas.row(area, 0, &[(&fitting(variants, area.width), StyleRole::Bad)]);
     let mut x = area.x;

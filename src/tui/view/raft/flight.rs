@@ -15,26 +15,26 @@ use std::sync::Arc;
 /// Width of a message's progress bar.
 const BAR_WIDTH: usize = 5;
 
-/// Draws the pane.
-pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, members: &[MemberRow<'_>]) {
-    let (labels, world) = (cx.words, cx.world);
+/// The Raft messages on their way, with their arrival times.
+pub(super) fn in_flight(cx: &ViewContext<'_>) -> Vec<(Time, Arc<Packet>)> {
     let raft = |event: &Event| match event {
         Event::Packet(packet) if matches!(packet.body, Body::Raft(_)) => Some(packet.clone()),
         _ => None,
     };
-    let in_flight: Vec<(Time, Arc<Packet>)> = world.env.kernel.waiting(raft);
+    cx.world.env.kernel.waiting(raft)
+}
+
+/// Draws the pane.
+pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, members: &[MemberRow<'_>]) {
+    let (labels, world) = (cx.words, cx.world);
+    let in_flight = in_flight(cx);
     let count = labels.render(&t!(ui_message_count, count = in_flight.len()));
     let inside = indented(canvas.pane(
         area,
         &[(labels.flight, StyleRole::Plain), ("  ", StyleRole::Plain), (&count, StyleRole::Quiet)],
         false,
     ));
-    if in_flight.is_empty() {
-        for (number, line) in (0..).zip(crate::tui::popup::wrap_line(labels.nothing_flies, usize::from(inside.width))) {
-            canvas.row(row(inside, number), 0, &[(&line, StyleRole::Quiet)]);
-        }
-        return;
-    }
+    let inside = canvas.fit_list(inside, in_flight.len());
     let (glyphs, now) = (canvas.theme.glyphs, world.now());
     for (number, (at, packet)) in (0..inside.height).zip(&in_flight) {
         let Body::Raft(message) = &packet.body else { continue };

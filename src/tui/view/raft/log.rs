@@ -4,10 +4,12 @@ use super::{MemberRow, ViewContext};
 use crate::i18n::t;
 use crate::observe::entries::{self, EntryState, entry_state};
 use crate::raft::Log;
+use crate::swarm::world::Host;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
+use serde::Serialize;
 
 /// Width of the `matchIndex` and `nextIndex` columns.
 const PROGRESS_WIDTH: u16 = 13;
@@ -15,6 +17,58 @@ const PROGRESS_WIDTH: u16 = 13;
 /// The rows needed without a border: the indexes, one per manager, and the description of an entry.
 pub(super) fn rows(members: &[MemberRow<'_>]) -> u16 {
     u16::try_from(members.len() + 2).unwrap_or(u16::MAX)
+}
+
+/// The first uncommitted entry that only a minority of the managers has, with a host that has it.
+pub(super) fn stranded_entry<'a>(members: &[MemberRow<'a>]) -> Option<(u64, &'a Host)> {
+    members.iter().find_map(|member| {
+        let raft = &member.manager()?.raft;
+        let is_stranded = |index: &u64| holders(members, *index, raft.log().term(*index)) <= members.len() / 2;
+        Some(((raft.commit() + 1..=raft.log().last_index()).find(is_stranded)?, member.host))
+    })
+}
+
+/// The number of managers that have the entry with this index and term, in their log or in a snapshot.
+fn holders(members: &[MemberRow<'_>], index: u64, term: Option<u64>) -> usize {
+    let states = members.iter().filter_map(|member| entry_state(member.log_holder()?, index));
+    states.filter(|(own, state)| Some(*own) == term || *state == EntryState::Compacted).count()
+}
+
+/// The entries that a graphical front end shows of each log.
+const SHOWN_ENTRIES: u64 = 8;
+
+/// The same entries of each manager's log: the last ones, or those around an uncommitted one.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(in crate::tui) struct RaftLogs {
+    indexes: Vec<u64>,
+    managers: Vec<ManagerLog>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct ManagerLog {
+    name: String,
+    /// For each index, the entry's term and whether it is known to be committed. The term is 0 after compaction.
+    entries: Vec<Option<(u64, bool)>>,
+}
+
+impl RaftLogs {
+    pub fn of(cx: &ViewContext<'_>) -> Self {
+        let members = super::member_rows(cx);
+        let logs = members.iter().filter_map(|member| entries::log(member.log_holder()?));
+        let last = logs.map(Log::last_index).max().unwrap_or(0);
+        let end = stranded_entry(&members).map_or(last, |(index, _)| last.min(index + SHOWN_ENTRIES / 2));
+        let indexes: Vec<u64> = (end.saturating_sub(SHOWN_ENTRIES) + 1..=end).collect();
+        let log = |member: &MemberRow<'_>| {
+            let entry = |index: &u64| {
+                let (term, state) = entry_state(member.log_holder()?, *index)?;
+                Some((term, state != EntryState::Written))
+            };
+            ManagerLog { name: member.name.to_string(), entries: indexes.iter().map(entry).collect() }
+        };
+        Self { managers: members.iter().map(log).collect(), indexes }
+    }
 }
 
 /// Draws the log pane.
@@ -45,7 +99,9 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         Some(Subject::Entry(index)) => Some(*index),
         _ => None,
     };
-    let end = selected.map_or(last, |index| (index + max_entries / 2).min(last)).max(max_entries.min(last));
+    let stranded = stranded_entry(members);
+    let centre = selected.or(stranded.map(|(index, _)| index));
+    let end = centre.map_or(last, |index| (index + max_entries / 2).min(last)).max(max_entries.min(last));
     let first = (end + 1).saturating_sub(max_entries).max(1);
     let progress = crate::observe::WorldView(cx.world).leader().map(|(_, manager)| &manager.raft);
     let column = |index: u64| inside.x + indent + u16::try_from(index - first).unwrap_or(0) * cell;
@@ -103,16 +159,15 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         let rect = Rect { x: column(index), y: inside.y, width: cell - 1, height: inside.height.saturating_sub(1) };
         canvas.subject(rect, Subject::Entry(index));
     }
-    let described = selected.unwrap_or(last);
-    let holders = members.iter().filter_map(|member| entry_state(member.log_holder()?, described)).count();
-    let entry =
-        members.iter().filter_map(|member| entries::log(member.log_holder()?)).find_map(|log| log.entry(described));
+    let described = centre.unwrap_or(last);
+    let mut hosts = stranded.map(|(_, host)| host).into_iter().chain(members.iter().filter_map(MemberRow::log_holder));
+    let entry = hosts.find_map(|host| entries::log(host)?.entry(described));
     if let Some(entry) = entry.filter(|_| inside.height > 1) {
         let content = entries::summary(cx.world, entry);
         let line = labels.render(&t!(
             ui_log_entry,
             index = described,
-            count = holders,
+            count = holders(members, described, Some(entry.term)),
             needed = members.len() / 2 + 1,
             content
         ));

@@ -1,13 +1,13 @@
 //! Selecting items by arrow keys, search and mouse, and actions on the selection.
 
-use super::bars::tab_labels;
-use super::canvas::{Direction, DrawResult, Subject, nearest_item};
-use super::export;
-use super::input::{MouseButton, MouseEvent, MouseEventKind};
-use super::keymap::Action;
-use super::lab::{Focus, Lab};
-use super::popup::Popup;
 use crate::i18n::t;
+use crate::tui::bars::tab_labels;
+use crate::tui::canvas::{Direction, DrawResult, Subject, nearest_item};
+use crate::tui::export;
+use crate::tui::input::{MouseButton, MouseEvent, MouseEventKind};
+use crate::tui::keymap::Action;
+use crate::tui::lab::{Focus, Lab};
+use crate::tui::popup::Popup;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 
@@ -17,40 +17,39 @@ impl Lab {
         self.draw(&mut Buffer::empty(self.size))
     }
 
-    pub(super) fn move_selection(&mut self, direction: Direction) {
+    pub(in crate::tui) fn move_selection(&mut self, direction: Direction) {
         let drawn = self.drawn();
         // Without a selection, start from the view's default item.
-        let selected =
-            self.selected[self.view].as_ref().filter(|subject| drawn.hits.iter().any(|hit| hit.subject == **subject));
+        let selected = self.views.selected().filter(|subject| drawn.hits.iter().any(|hit| hit.subject == **subject));
         let subject = match (selected, drawn.here) {
             (None, Some(default)) if !matches!(direction, Direction::First | Direction::Last) => Some(default),
             (selected, _) => nearest_item(&drawn.hits, selected, direction),
         };
         if let Some(subject) = subject {
-            self.selected[self.view] = Some(subject);
+            self.views.select(subject);
         }
     }
 
     /// Selects the next item whose name contains the search query.
-    pub(super) fn find(&mut self, back: bool) {
+    pub(in crate::tui) fn find(&mut self, back: bool) {
         let mut hits = self.drawn().hits;
         if back {
             hits.reverse();
         }
-        let selected = self.selected[self.view].as_ref();
+        let selected = self.views.selected();
         let start = hits.iter().position(|hit| Some(&hit.subject) == selected).map_or(0, |at| at + 1);
         let rest = hits.split_off(start);
         hits.splice(0..0, rest);
-        let query = self.search_query.to_lowercase();
+        let query = self.views.search_query.to_lowercase();
         match hits.into_iter().find(|hit| hit.subject.name().to_lowercase().contains(&query)) {
-            Some(hit) => self.selected[self.view] = Some(hit.subject),
-            None => self.status_message = Some(self.labels.render(&t!(ui_not_found, query = self.search_query))),
+            Some(hit) => self.views.select(hit.subject),
+            None => self.status_message = Some(self.labels.render(&t!(ui_not_found, query = self.views.search_query))),
         }
     }
 
     /// Opens the details of the selected item.
-    pub(super) fn open(&mut self) {
-        let subject = self.selected[self.view].clone().or_else(|| self.drawn().here);
+    pub(in crate::tui) fn open(&mut self) {
+        let subject = self.views.selected().cloned().or_else(|| self.drawn().here);
         let Some(subject) = subject else {
             self.status_message = Some(self.labels.nothing_selected.to_owned());
             return;
@@ -69,8 +68,8 @@ impl Lab {
     }
 
     /// Copies the selected task's id, or any other item's name.
-    pub(super) fn copy(&mut self) {
-        let text = match &self.selected[self.view] {
+    pub(in crate::tui) fn copy(&mut self) {
+        let text = match self.views.selected() {
             None => {
                 self.status_message = Some(self.labels.nothing_selected.to_owned());
                 return;
@@ -82,14 +81,14 @@ impl Lab {
     }
 
     /// Queues text for the clipboard.
-    pub(super) fn copy_text(&mut self, text: String) {
+    pub(in crate::tui) fn copy_text(&mut self, text: String) {
         let first = text.lines().next().unwrap_or_default().to_owned();
         self.status_message = Some(self.labels.render(&t!(ui_copied, text = first)));
         self.copied = Some(text);
     }
 
     /// Saves the screen as an SVG file.
-    pub(super) fn save_screenshot(&mut self) {
+    pub(in crate::tui) fn save_screenshot(&mut self) {
         let mut buffer = Buffer::empty(self.size);
         self.draw(&mut buffer);
         let name = format!("swarmlab-{}.svg", self.snapshot.at);
@@ -118,25 +117,25 @@ impl Lab {
                     self.seek(ruler.moment(at.x - ruler.area.x));
                     return;
                 }
-                let Some(areas) = self.areas(self.size) else { return };
-                if let Some(view) = tab_labels(self, areas.tabs).iter().position(|(_, tab)| tab.contains(at)) {
+                let Some(areas) = self.layout(self.size) else { return };
+                if let Some(view) = tab_labels(self, areas.header).iter().position(|(_, tab)| tab.contains(at)) {
                     self.act(Action::View(view));
                     return;
                 }
-                if areas.prompt.contains(at) {
+                if areas.console.contains(at) {
                     self.focus = Focus::Prompt;
                     return;
                 }
                 self.focus = Focus::View;
-                let covers = |hit: &&super::canvas::Hit| {
+                let covers = |hit: &&crate::tui::canvas::Hit| {
                     let (dx, dy) = (i32::from(at.x) - hit.at.0, i32::from(at.y) - hit.at.1);
                     (0..i32::from(hit.size.0)).contains(&dx) && (0..i32::from(hit.size.1)).contains(&dy)
                 };
                 let Some(hit) = drawn.hits.iter().rev().find(covers) else { return };
-                if self.selected[self.view].as_ref() == Some(&hit.subject) {
+                if self.views.selected() == Some(&hit.subject) {
                     self.open();
                 } else {
-                    self.selected[self.view] = Some(hit.subject.clone());
+                    self.views.select(hit.subject.clone());
                 }
             }
             _ => {}

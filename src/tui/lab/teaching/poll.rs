@@ -57,18 +57,18 @@ struct PollOption {
 
 impl Lab {
     pub(in crate::tui) fn set_presenting(&mut self, on: bool) {
-        if let Some(pane) = &mut self.lesson {
-            pane.votes = on.then(|| pane.votes.take().unwrap_or_default());
+        if let Some(lesson) = &mut self.lesson {
+            lesson.votes = on.then(|| lesson.votes.take().unwrap_or_default());
         }
     }
 
     pub(in crate::tui) fn poll(&self) -> Option<Poll> {
-        let pane = self.lesson.as_ref().filter(|_| !self.timeline.is_past())?;
-        let flow = &pane.presenter.guide.flow;
+        let lesson = self.lesson.as_ref().filter(|_| !self.timeline.is_past())?;
+        let flow = &lesson.presenter.guide.flow;
         let Phase::Asks(index) = flow.phase() else { return None };
         let prediction = flow.step()?.predictions.get(index)?;
-        let counts = tally(pane.votes.as_ref()?, prediction.options.len());
-        let text = pane.presenter.words().predictions.get(&prediction.id)?;
+        let counts = tally(lesson.votes.as_ref()?, prediction.options.len());
+        let text = lesson.presenter.words().predictions.get(&prediction.id)?;
         let options = prediction.options.iter().zip(counts).enumerate().map(|(index, (option, votes))| PollOption {
             letter: letter(index),
             text: text.options.get(&option.id).map(|option| option.text.clone()).unwrap_or_default(),
@@ -79,7 +79,7 @@ impl Lab {
 
     pub(in crate::tui) fn set_votes(&mut self, option: usize, count: usize) {
         if self.poll().is_some_and(|poll| option < poll.options.len())
-            && let Some(votes) = self.lesson.as_mut().and_then(|pane| pane.votes.as_mut())
+            && let Some(votes) = self.lesson.as_mut().and_then(|lesson| lesson.votes.as_mut())
         {
             votes.push(Vote::Total(option, count));
         }
@@ -89,11 +89,11 @@ impl Lab {
     pub(in crate::tui) fn close_poll(&mut self) {
         let counts: Vec<usize> = self.poll().iter().flat_map(|poll| &poll.options).map(|option| option.votes).collect();
         let winner = counts.iter().position(|count| *count > 0 && Some(count) == counts.iter().max());
-        if let Some((pane, winner)) = self.lesson.as_mut().zip(winner) {
-            let text = pane.presenter.answer(&mut self.timeline, winner);
-            pane.votes = Some(Vec::new());
-            pane.polls.push(counts);
-            pane.set_text(text);
+        if let Some((lesson, winner)) = self.lesson.as_mut().zip(winner) {
+            let text = lesson.presenter.answer(&mut self.timeline, winner);
+            lesson.votes = Some(Vec::new());
+            lesson.polls.push(counts);
+            lesson.pane.set_text(text);
         }
     }
 }

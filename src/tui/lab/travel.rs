@@ -1,18 +1,18 @@
 //! Key actions on the timeline: stepping, seeking, undo, fork, marks and jumping to an event's cause.
 
-use super::canvas::Subject;
-use super::events::{concerns, describe_record, is_turning_point};
-use super::lab::Lab;
 use crate::engine::{Duration, EventId, Record, Time};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::why::event::causes;
 use crate::session::TravelError;
 use crate::swarm::world::record::TraceEvent;
+use crate::tui::canvas::Subject;
+use crate::tui::events::{concerns, describe_record, is_turning_point};
+use crate::tui::lab::Lab;
 
 impl Lab {
     /// Selects or opens another terminal if the current one does not exist on this branch.
-    pub(super) fn ensure_terminal(&mut self) {
+    pub(in crate::tui) fn ensure_terminal(&mut self) {
         let terminals = self.timeline.present().terminals();
         if terminals.get(self.terminal.0).is_none() {
             let open_terminal = terminals.iter().rev().find(|terminal| terminal.width.is_some() && !terminal.exited);
@@ -23,8 +23,8 @@ impl Lab {
     }
 
     /// Pauses and refreshes the views after a seek, and shows its error if it failed.
-    pub(super) fn after_seek(&mut self, result: Result<(), TravelError>) {
-        (self.running, self.run_for_command) = (false, false);
+    pub(in crate::tui) fn after_seek(&mut self, result: Result<(), TravelError>) {
+        (self.clock.running, self.clock.run_for_command) = (false, false);
         self.console.type_ahead.clear();
         if let Err(error) = result {
             self.status_message = Some(error.render(self.labels.locale()));
@@ -41,7 +41,7 @@ impl Lab {
         }
     }
 
-    pub(super) fn step(&mut self, back: bool) {
+    pub(in crate::tui) fn step(&mut self, back: bool) {
         let before = self.timeline.session().world().env.trace.pushed();
         let result = if back { self.timeline.step_back() } else { self.timeline.step_on() };
         self.after_seek(result);
@@ -51,7 +51,7 @@ impl Lab {
     }
 
     /// Seeks to `to`, or to the present if `to` is later.
-    pub(super) fn seek(&mut self, to: Time) {
+    pub(in crate::tui) fn seek(&mut self, to: Time) {
         if to >= self.timeline.present().world().now() {
             return self.seek_present();
         }
@@ -60,12 +60,12 @@ impl Lab {
     }
 
     /// Seeks by `seconds`; a negative value goes back.
-    pub(super) fn shift(&mut self, seconds: i64) {
+    pub(in crate::tui) fn shift(&mut self, seconds: i64) {
         self.seek(self.timeline.now() + Duration::from_secs(seconds));
     }
 
     /// Seeks to the selected event, or to the latest event about the selected object.
-    pub(super) fn go_to_selected(&mut self) {
+    pub(in crate::tui) fn go_to_selected(&mut self) {
         let found = self.event_of_selected().and_then(|event| {
             let record = self.timeline.present().world().env.trace.get(event)?;
             Some((event, record.at))
@@ -83,7 +83,7 @@ impl Lab {
     /// The selected event, or the latest event about the selected object as of the viewed time.
     fn event_of_selected(&self) -> Option<EventId> {
         let world = self.timeline.session().world();
-        match self.selected[self.view].as_ref()? {
+        match self.views.selected()? {
             Subject::Event(event) => Some(*event),
             subject => {
                 let mut records = world.env.trace.iter().rev();
@@ -93,7 +93,7 @@ impl Lab {
     }
 
     /// Seeks to the next or the previous key event.
-    pub(super) fn seek_key_event(&mut self, back: bool) {
+    pub(in crate::tui) fn seek_key_event(&mut self, back: bool) {
         let (viewed, present) = (self.timeline.session().world(), self.timeline.present().world());
         let trace = &present.env.trace;
         let after = trace.since(viewed.env.trace.mark());
@@ -132,20 +132,20 @@ impl Lab {
     fn seek_event(&mut self, (event, at, text): (EventId, Time, String)) {
         let result = self.timeline.seek_after(event, at);
         self.after_seek(result);
-        self.followed = Some(event);
+        self.views.followed = Some(event);
         self.status_message.get_or_insert(text);
     }
 
     /// Returns to the present.
-    pub(super) fn seek_present(&mut self) {
+    pub(in crate::tui) fn seek_present(&mut self) {
         self.timeline.seek_present();
         self.after_seek(Ok(()));
         self.status_message = Some(self.labels.the_present.to_owned());
     }
 
     /// Seeks to the cause of the last visited event, or else of the selection.
-    pub(super) fn seek_cause(&mut self) {
-        let from: Option<EventId> = self.followed.or_else(|| self.event_of_selected());
+    pub(in crate::tui) fn seek_cause(&mut self) {
+        let from: Option<EventId> = self.views.followed.or_else(|| self.event_of_selected());
         // The selected event may be later than the viewed time.
         let world = self.timeline.present().world();
         let trace = &world.env.trace;
@@ -162,14 +162,14 @@ impl Lab {
         let (event, at, (text, _)) = (cause.event, cause.at, describe_record(world, cause, self.labels));
         let result = self.timeline.seek_after(event, at);
         self.after_seek(result);
-        self.followed = Some(event);
-        if let Some(Subject::Event(_)) = self.selected[self.view] {
-            self.selected[self.view] = Some(Subject::Event(event));
+        self.views.followed = Some(event);
+        if let Some(Subject::Event(_)) = self.views.selected() {
+            self.views.select(Subject::Event(event));
         }
         self.status_message.get_or_insert(self.labels.render(&t!(ui_caused_by, cause = text)));
     }
 
-    pub(super) fn undo(&mut self) {
+    pub(in crate::tui) fn undo(&mut self) {
         match self.timeline.undo() {
             Ok((line, branch)) => {
                 self.rebuild_history();
@@ -181,7 +181,7 @@ impl Lab {
         }
     }
 
-    pub(super) fn fork(&mut self) {
+    pub(in crate::tui) fn fork(&mut self) {
         let host = self.timeline.session().world().host_named(&self.timeline.prompt(self.terminal).host);
         let session = self.timeline.session();
         let is_idle = session.terminals().get(self.terminal.0).is_some_and(|terminal| terminal.is_idle());
@@ -202,7 +202,7 @@ impl Lab {
         self.status_message = Some(self.labels.render(&t!(ui_forked, branch)));
     }
 
-    pub(super) fn mark(&mut self) {
+    pub(in crate::tui) fn mark(&mut self) {
         let name = format!("mark-{}", self.timeline.present().marks().len() + 1);
         self.timeline.mark(&name);
         self.status_message = Some(self.labels.render(&t!(ui_marked, name)));

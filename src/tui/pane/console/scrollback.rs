@@ -1,26 +1,32 @@
-//! Lays out command output for the prompt pane. Text wraps, but a wide table keeps one row per line and scrolls sideways.
+//! Lays out command output for the prompt pane. Text wraps, but a wide table keeps one row per line.
 
+use super::wide_table::WideTable;
+use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
-
-/// Spaces between the columns of a wide table. Docker prints at least three.
-const GAP: usize = 2;
 
 /// Columns between tab stops.
 const TAB: usize = 8;
 
 /// Command output as screen rows.
 #[derive(Debug, Default)]
-pub(super) struct Scrollback {
-    /// Each row, and whether it scrolls sideways.
-    pub rows: Vec<(String, bool)>,
+pub(in crate::tui) struct Scrollback {
+    pub rows: Vec<Row>,
     /// Each line as it was printed.
     pub lines: Vec<PrintedLine>,
-    /// The height of the table with which the output ends; 0 if it ends with other text.
-    pub last_table: usize,
+}
+
+/// A row of the screen.
+#[derive(Clone, Debug)]
+pub(in crate::tui) struct Row {
+    pub text: String,
+    /// The index of the printed line that it shows, or shows a part of.
+    pub line: usize,
+    /// Set if it belongs to a table that is wider than the pane.
+    pub table: Option<Arc<WideTable>>,
 }
 
 #[derive(Debug)]
-pub(super) struct PrintedLine {
+pub(in crate::tui) struct PrintedLine {
     pub text: String,
     pub is_table: bool,
     /// The row's cell under ERROR, and the screen column at which it ends.
@@ -56,7 +62,7 @@ impl Scrollback {
                     _ => text.push(letter),
                 }
             }
-            super::prompt::wrapped(&text, width)
+            wrapped(&text, width)
         };
         Self::of_lines(&lines.map(expand).collect::<Vec<_>>(), width)
     }
@@ -68,7 +74,7 @@ impl Scrollback {
             let starts = column_starts(&first.concat());
             let table: Vec<Vec<String>> = rest.iter().map_while(|line| cells(&line.concat(), &starts)).collect();
             let (block, after) = rest.split_at(table.len().max(1));
-            let before = output.rows.len();
+            let first_line = output.lines.len();
             let errors = table.first().and_then(|head| error_column(head));
             output.lines.extend(block.iter().enumerate().map(|(number, line)| {
                 let error = errors.filter(|column| number > 0 && !table[number][*column].is_empty());
@@ -79,41 +85,74 @@ impl Scrollback {
                 }
             }));
             if !table.is_empty() && block.iter().any(|line| line.len() > 1) {
-                output.push_table(&table, usize::from(width));
+                output.push_table(&table, first_line, usize::from(width));
             } else {
-                output.rows.extend(block.iter().flatten().map(|row| (row.trim_end().to_owned(), false)));
+                for (line, rows) in (first_line..).zip(block) {
+                    output.rows.extend(rows.iter().map(|row| Row {
+                        text: row.trim_end().to_owned(),
+                        line,
+                        table: None,
+                    }));
+                }
             }
-            output.last_table = if table.is_empty() { 0 } else { output.rows.len() - before };
             rest = after;
         }
         output
     }
 
-    fn push_table(&mut self, table: &[Vec<String>], width: usize) {
-        let widest = |column: usize| table.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
-        let widths: Vec<usize> = (0..table[0].len()).map(|column| widest(column) + GAP).collect();
-        let errors = error_column(&table[0]);
-        for (number, row) in table.iter().enumerate() {
-            let line: String = row.iter().zip(&widths).map(|(cell, width)| format!("{cell:width$}")).collect();
-            self.rows.push((line.trim_end().to_owned(), true));
+    fn push_table(&mut self, cells: &[Vec<String>], first_line: usize, width: usize) {
+        let table = Arc::new(WideTable::of(cells));
+        let is_wide = table.width() > width;
+        let errors = error_column(&cells[0]);
+        for (line, row) in (first_line..).zip(cells) {
+            self.rows.push(Row { text: table.format(row), line, table: is_wide.then(|| table.clone()) });
             // An error is often the reason for running the command, so it must be readable without scrolling.
-            if let Some(column) = errors.filter(|column| number > 0 && !row[*column].is_empty())
-                && widths[..column].iter().sum::<usize>() + row[column].width() >= width
+            if let Some(column) = errors
+                && is_wide
+                && line > first_line
+                && !row[column].is_empty()
             {
-                let error = super::popup::wrap_line(&format!("  ERROR: {}", row[column]), width);
-                self.rows.extend(error.into_iter().map(|line| (line, false)));
+                let error = crate::tui::popup::wrap_line(&format!("  ERROR: {}", row[column]), width);
+                self.rows.extend(error.into_iter().map(|text| Row { text, line, table: None }));
             }
         }
     }
 
-    /// The width of the widest table row.
+    /// The width of the widest table.
     pub fn table_width(&self) -> usize {
-        self.rows.iter().filter(|(_, scrolls)| *scrolls).map(|(row, _)| row.width()).max().unwrap_or(0)
+        self.rows.iter().filter_map(|row| row.table.as_deref()).map(WideTable::width).max().unwrap_or(0)
+    }
+
+    /// The rows that span the last occurrence of each text, if any occurs.
+    pub fn span_of(&self, texts: &[String]) -> Option<std::ops::Range<usize>> {
+        let last_line = |text: &String| self.lines.iter().rposition(|line| line.text.contains(text));
+        let lines: Vec<usize> = texts.iter().filter_map(last_line).collect();
+        let first = lines.iter().min()?;
+        let last = lines.iter().max()?;
+        Some(self.rows.partition_point(|row| row.line < *first)..self.rows.partition_point(|row| row.line <= *last))
     }
 }
 
+/// Hard-wraps text to `width` columns.
+pub(in crate::tui) fn wrapped(text: &str, width: u16) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    let mut column = 0;
+    for letter in text.chars() {
+        let char_width = unicode_width::UnicodeWidthChar::width(letter).unwrap_or(0);
+        if letter == '\n' || column + char_width > usize::from(width) {
+            lines.push(String::new());
+            column = 0;
+        }
+        if letter != '\n' {
+            lines.last_mut().expect("there is one").push(letter);
+            column += char_width;
+        }
+    }
+    lines
+}
+
 /// Shortens the progress lines that would wrap. Docker redraws them by moving up one row per line.
-pub(super) fn clip_progress(text: &str, width: usize) -> String {
+pub(in crate::tui) fn clip_progress(text: &str, width: usize) -> String {
     const REDRAW: &str = "\x1b[2K\r";
     let clip = |(index, piece): (usize, &str)| match piece.split_once("\r\x1b[") {
         Some((line, rest)) if index > 0 && !line.contains('\n') && line.chars().count() > width => {

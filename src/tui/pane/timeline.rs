@@ -1,15 +1,16 @@
 //! The timeline strip: a time axis with a cursor, and lanes that plot the history.
 
-use super::canvas::{Canvas, Ruler};
-use super::events::Kind;
-use super::history::{EventHistory, Rollout, at};
-use super::leaders::Reign;
-use super::series::{Sample, series};
-use super::theme::StyleRole;
-use super::view::ViewContext;
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::world::World;
+use crate::tui::canvas::{Canvas, Ruler};
+use crate::tui::events::Kind;
+use crate::tui::history::{EventHistory, Rollout, at};
+use crate::tui::layout::Rows;
+use crate::tui::leaders::Reign;
+use crate::tui::series::{Sample, series};
+use crate::tui::theme::StyleRole;
+use crate::tui::view::ViewContext;
 use ratatui::layout::Rect;
 
 /// Width of the lane labels.
@@ -40,36 +41,61 @@ pub enum Lane {
     Latency,
 }
 
-/// The lanes of a run without a load.
-const LANES: [Lane; 5] = [Lane::Faults, Lane::Leader, Lane::Running, Lane::Update, Lane::Requests];
-
-/// The lanes once there has been a load, with its charts before the updates.
-const LANES_WITH_LOAD: [Lane; 6] =
-    [Lane::Faults, Lane::Leader, Lane::Running, Lane::Requests, Lane::Latency, Lane::Update];
+const LANES: [Lane; 6] = [Lane::Faults, Lane::Leader, Lane::Running, Lane::Requests, Lane::Latency, Lane::Update];
 
 /// The lanes that are shown without the axis when the strip does not fit.
-pub(super) const CHARTS: [Lane; 3] = [Lane::Running, Lane::Requests, Lane::Latency];
+const CHARTS: [Lane; 3] = [Lane::Requests, Lane::Running, Lane::Latency];
 
 /// Whether a load has sent requests.
-pub(super) fn has_charts(world: &World) -> bool {
+pub(in crate::tui) fn has_charts(world: &World) -> bool {
     world.env.requests().traffic.last_sent.is_some()
 }
 
-/// The lanes that a run has, in order.
-pub(super) fn lanes(cx: &ViewContext<'_>) -> &'static [Lane] {
-    if has_charts(cx.timeline.present().world()) { &LANES_WITH_LOAD } else { &LANES }
+/// The lanes that have something to show, in order.
+fn lanes(cx: &ViewContext<'_>) -> Vec<Lane> {
+    let history = cx.chronicle;
+    let world = cx.timeline.present().world();
+    let mut reigns = history.leaders.lanes.iter().flat_map(|lane| &lane.reigns);
+    let has_new_leader = reigns.any(|(at, _)| *at > Time::ZERO);
+    let has_content = |lane: &Lane| match lane {
+        Lane::Leader | Lane::Running if cx.other.is_some() => true,
+        Lane::Faults => !history.faults.is_empty(),
+        Lane::Leader => has_new_leader,
+        Lane::Running => history.actual.iter().any(|(_, count)| *count > 0),
+        Lane::Update => !history.rollouts.is_empty(),
+        Lane::Requests => has_charts(world) || world.env.requests().recent_traces().next().is_some(),
+        Lane::Latency => has_charts(world),
+    };
+    LANES.into_iter().filter(has_content).collect()
+}
+
+/// The rows of the axis and all lanes.
+pub(in crate::tui) fn height(cx: &ViewContext<'_>) -> u16 {
+    RULER + lanes(cx).len() as u16 + if cx.other.is_some() { 2 } else { extra_lanes(cx.chronicle) }
+}
+
+/// The rows below a view: at least the outcomes of background traffic, and preferably the axis or all charts.
+pub(in crate::tui) fn rows(cx: &ViewContext<'_>, with_charts: bool, with_axis: bool) -> Rows {
+    let world = cx.timeline.present().world();
+    let is_live = with_charts && has_charts(cx.world) && world.env.requests().loads().any(|load| load.is_background);
+    let preferred = match height(cx) {
+        height if with_axis && height > RULER => height.into(),
+        _ if is_live => CHARTS.len(),
+        _ => 0,
+    };
+    Rows::new(is_live.into(), preferred)
 }
 
 /// Maximum number of swarms whose leaders are plotted.
 const MAX_LEADER_LANES: usize = 3;
 
 /// The number of leader lanes besides the first.
-pub(super) fn extra_lanes(history: &EventHistory) -> u16 {
+fn extra_lanes(history: &EventHistory) -> u16 {
     history.leaders.lanes.len().clamp(1, MAX_LEADER_LANES) as u16 - 1
 }
 
 /// The end of the time axis. It is rounded up, so that the axis does not rescale continuously.
-pub(super) fn axis_end(end: Time) -> Time {
+pub(in crate::tui) fn axis_end(end: Time) -> Time {
     let seconds = (end - Time::ZERO).as_secs().max(9) + 1;
     let step = TICK_INTERVALS.iter().copied().find(|step| step * 6 >= seconds).unwrap_or(seconds / 6 + 1);
     Time::ZERO + Duration::from_secs((seconds + step - 1) / step * step)
@@ -80,7 +106,7 @@ fn ruler(end: Time, area: Rect) -> Ruler {
 }
 
 /// Formats seconds compactly.
-pub(super) fn format_seconds(seconds: i64) -> String {
+pub(in crate::tui) fn format_seconds(seconds: i64) -> String {
     let (hours, minutes, rest) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);
     match (hours, minutes, rest) {
         (0, 0, _) => format!("{rest}s"),
@@ -92,17 +118,13 @@ pub(super) fn format_seconds(seconds: i64) -> String {
 }
 
 /// Draws the strip, or only the charts if it has just their rows.
-pub(super) fn draw_below_view(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    if usize::from(area.height) == CHARTS.len() {
-        draw_lanes(cx, canvas, area, &CHARTS, 0)
-    } else {
-        draw(cx, canvas, area)
-    }
+pub(in crate::tui) fn draw_below_view(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    if area.height < height(cx) { draw_lanes(cx, canvas, area, &CHARTS, 0) } else { draw(cx, canvas, area) }
 }
 
 /// Draws the time axis and as many lanes as fit.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-    draw_lanes(cx, canvas, area, lanes(cx), RULER);
+    draw_lanes(cx, canvas, area, &lanes(cx), RULER);
 }
 
 /// Without the axis and its cursor, the lanes end at the viewed time.
@@ -110,7 +132,7 @@ fn draw_lanes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: 
     let present = cx.timeline.present();
     let end = present.world().now().max(cx.other.map_or(Time::ZERO, |other| other.now()));
     let right = Rect { x: area.x + LABEL_WIDTH.min(area.width), width: area.width.saturating_sub(LABEL_WIDTH), ..area };
-    if right.width < 10 || area.height < RULER {
+    if right.width < 10 || area.height < axis_rows.max(1) {
         return;
     }
     let ruler = ruler(end, right);

@@ -1,21 +1,39 @@
 //! What a front end controls without keys: the pace of virtual time, and the language.
 
-use super::lab::Lab;
-use super::messages::Messages;
 use crate::engine::Duration;
 use crate::i18n::Locale;
+use crate::tui::lab::Lab;
+use crate::tui::messages::Messages;
 
 /// Playback speeds, in thousandths of real time.
-pub(super) const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
+pub(in crate::tui) const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
 
 /// Index of real-time speed.
-pub(super) const NORMAL_SPEED: usize = 2;
+pub(in crate::tui) const NORMAL_SPEED: usize = 2;
 
 /// Index of the speed at which commands run until the user chooses one.
-pub(super) const COMMAND_SPEED: usize = 4;
+pub(in crate::tui) const COMMAND_SPEED: usize = 4;
 
 /// Virtual time that passes between two checks of the real clock.
 const SLICE: Duration = Duration::from_millis(100);
+
+/// Whether virtual time runs, and how fast.
+pub(in crate::tui) struct Clock {
+    /// Time is running.
+    pub running: bool,
+    /// Time runs until the typed command finishes, even while paused.
+    pub run_for_command: bool,
+    /// Index into [`SPEEDS`].
+    pub speed: usize,
+    /// The user has set the speed, so commands run at it too.
+    pub is_speed_chosen: bool,
+}
+
+impl Clock {
+    pub(super) fn new(running: bool) -> Self {
+        Self { running, run_for_command: false, speed: NORMAL_SPEED, is_speed_chosen: false }
+    }
+}
 
 impl Lab {
     /// Simulates the virtual time that corresponds to `real` at the current speed. Stops early once `has_time` returns
@@ -32,7 +50,7 @@ impl Lab {
 
     /// The effective speed in thousandths of real time; 0 while paused.
     pub fn speed(&self) -> u32 {
-        if self.running || self.is_waiting() { self.shown_speed() } else { 0 }
+        if self.clock.running || self.is_waiting() { self.shown_speed() } else { 0 }
     }
 
     /// The speed in use, or while paused the one at which time will run.
@@ -41,23 +59,27 @@ impl Lab {
     }
 
     fn speed_index(&self) -> usize {
-        if !self.is_speed_chosen && self.is_waiting() { self.speed.max(COMMAND_SPEED) } else { self.speed }
+        if !self.clock.is_speed_chosen && self.is_waiting() {
+            self.clock.speed.max(COMMAND_SPEED)
+        } else {
+            self.clock.speed
+        }
     }
 
     /// Whether a command or the lesson needs time to pass, even while paused.
     fn is_waiting(&self) -> bool {
         let waits_for_user = || self.editor.is_some() || self.wants_line();
-        self.lesson_waits() || (self.run_for_command && self.is_command_running() && !waits_for_user())
+        self.lesson_waits() || (self.clock.run_for_command && self.is_command_running() && !waits_for_user())
     }
 
     /// Chooses the speed that is `steps` above the one that is shown.
-    pub(super) fn change_speed(&mut self, steps: isize) {
-        self.speed = self.speed_index().saturating_add_signed(steps).min(SPEEDS.len() - 1);
-        self.is_speed_chosen = true;
+    pub(in crate::tui) fn change_speed(&mut self, steps: isize) {
+        self.clock.speed = self.speed_index().saturating_add_signed(steps).min(SPEEDS.len() - 1);
+        self.clock.is_speed_chosen = true;
     }
 
     /// Handles Ctrl-C: drops the lines typed ahead, and interrupts the running command.
-    pub(super) fn interrupt(&mut self) {
+    pub(in crate::tui) fn interrupt(&mut self) {
         self.console.type_ahead.clear();
         self.console.pager = None;
         if self.is_command_running() {
@@ -69,12 +91,12 @@ impl Lab {
 
     /// The speed that the user chose, in thousandths of real time. Unlike [`Lab::speed`], it ignores pauses and commands.
     pub fn chosen_speed(&self) -> u32 {
-        SPEEDS[self.speed]
+        SPEEDS[self.clock.speed]
     }
 
-    /// The index of the displayed view in [`VIEWS`](super::view::VIEWS).
+    /// The index of the displayed view in [`VIEWS`](crate::tui::view::VIEWS).
     pub fn view(&self) -> usize {
-        self.view
+        self.views.current
     }
 
     /// Switches the language of the UI and of the scrollback. A lesson also needs [`Lab::translate_lesson`].

@@ -2,11 +2,17 @@
 //!
 //! Commands are executed by the lab's shell.
 
-use super::input::{KeyCode, KeyEvent, KeyModifiers};
-use super::line::LineBuffer;
-use super::pager::Pager;
-use super::scrollback::Scrollback;
+mod draw;
+pub(crate) mod pager;
+pub(super) mod scrollback;
+mod wide_table;
+
 use crate::session::history;
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::line::LineBuffer;
+use crate::tui::messages::Messages;
+use pager::Pager;
+use scrollback::Scrollback;
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
 use std::sync::OnceLock;
@@ -64,6 +70,16 @@ impl Menu {
     }
 }
 
+/// What the console needs to know of the rest of the UI.
+#[derive(Clone, Copy)]
+pub struct Context {
+    pub labels: &'static Messages,
+    pub is_focused: bool,
+    /// A command is running.
+    pub is_busy: bool,
+    pub in_lesson: bool,
+}
+
 /// The console's output and line editor.
 pub struct Console {
     screen: vt100::Parser,
@@ -74,14 +90,20 @@ pub struct Console {
     /// The layout of `screen`, computed on demand.
     scrollback: OnceLock<Scrollback>,
     /// The last command and its output, until it is dismissed.
-    pub(super) pager: Option<Pager>,
-    /// Columns by which wide tables are scrolled to the right.
-    pub panned: usize,
+    pub(in crate::tui) pager: Option<Pager>,
+    /// Columns by which wide tables are scrolled to the right; `None` while they are fitted to the pane.
+    panned: Option<usize>,
+    /// The texts that a lesson points at. They are highlighted and kept in view.
+    pub evidence: Vec<String>,
+    /// Number of journal entries printed.
+    pub journal_printed: usize,
+    /// Output from other terminals, deferred until the current command finishes.
+    pub deferred_output: String,
     /// The line being edited.
     pub line: LineBuffer,
     history: Vec<String>,
     /// Rows scrolled up from the end.
-    pub scrolled: u16,
+    scrolled: usize,
     /// Lines queued while a command was running.
     pub type_ahead: Vec<String>,
     /// New history entries that have not been saved.
@@ -112,7 +134,10 @@ impl Console {
             history,
             scrollback: OnceLock::new(),
             pager: None,
-            panned: 0,
+            panned: None,
+            evidence: Vec::new(),
+            journal_printed: 0,
+            deferred_output: String::new(),
             scrolled: 0,
             type_ahead: Vec::new(),
             new_history: Vec::new(),
@@ -205,7 +230,7 @@ impl Console {
             None => line.to_owned(),
         });
         let width = usize::from(self.screen.screen().size().1.get());
-        let text = super::scrollback::clip_progress(&lines.collect::<String>(), width);
+        let text = scrollback::clip_progress(&lines.collect::<String>(), width);
         self.invalidate();
         self.scrolled = 0;
         self.screen.process(text.as_bytes());
@@ -223,30 +248,26 @@ impl Console {
     }
 
     /// Returns the text that echoes a typed command, and remembers it for [`Self::prompt_of`].
-    pub(super) fn echo(&mut self, prompt: String, command: &str) -> String {
+    pub(in crate::tui) fn echo(&mut self, prompt: String, command: &str) -> String {
         let echo = format!("{prompt}{command}\n");
         self.echoes.insert(words(echo.lines().next().unwrap_or_default()), prompt);
         echo
     }
 
     /// The prompt with which a line of the output starts, if that line echoes a command.
-    pub(super) fn prompt_of(&self, line: &str) -> Option<&str> {
+    pub(in crate::tui) fn prompt_of(&self, line: &str) -> Option<&str> {
         line.contains('$').then(|| self.echoes.get(&words(line)))?.map(String::as_str)
     }
 
     fn invalidate(&mut self) {
-        (self.scrollback, self.panned) = (OnceLock::new(), 0);
+        self.scrollback = OnceLock::new();
+        self.panned = None;
     }
 
     /// The output as screen rows.
-    pub(super) fn scrollback(&self) -> &Scrollback {
+    pub(in crate::tui) fn scrollback(&self) -> &Scrollback {
         let (row, column) = self.screen.screen().cursor_position();
         self.scrollback.get_or_init(|| Scrollback::of(self.screen.screen(), row + u16::from(column > 0)))
-    }
-
-    /// The number of output rows.
-    pub fn rows(&self) -> u16 {
-        u16::try_from(self.scrollback().rows.len()).unwrap_or(u16::MAX)
     }
 
     /// Handles a key while the console has the focus.
@@ -260,7 +281,7 @@ impl Console {
     }
 
     /// Replaces the line after a front end has edited it.
-    pub(super) fn set_line(&mut self, line: LineBuffer) {
+    pub(in crate::tui) fn set_line(&mut self, line: LineBuffer) {
         if line != self.line {
             self.line = line;
             self.update_menu(true);
@@ -336,7 +357,7 @@ impl Console {
     }
 
     /// Adds an entered line to the history.
-    pub(super) fn remember(&mut self, text: &str) {
+    pub(in crate::tui) fn remember(&mut self, text: &str) {
         self.history_offset = 0;
         if history::is_kept(text) && self.history.last().is_none_or(|last| last != text) {
             self.history.push(text.to_owned());

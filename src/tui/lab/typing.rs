@@ -1,15 +1,15 @@
 //! Runs the lines typed at the prompt and prints their output.
 
-use super::console::Menu;
-use super::lab::{Focus, Lab, TerminalAction};
-use super::pager::Pager;
-use super::popup::Popup;
 use crate::docker::TERMINAL;
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::lesson::{LessonPresenter, is_hidden_output};
 use crate::session::Directive;
 use crate::session::{EnterOutcome, JournalItem, Session, Stop, TerminalId, TravelError, is_immediate};
+use crate::tui::lab::{Focus, Lab, TerminalAction};
+use crate::tui::pane::console::Menu;
+use crate::tui::pane::console::pager::Pager;
+use crate::tui::popup::Popup;
 
 /// Virtual-time limit for a read-only command that runs in the past.
 const PAST_COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);
@@ -20,7 +20,7 @@ const MAX_REPRINTED: usize = 400;
 impl Lab {
     /// Prints new journal entries. Output of other terminals is held until the running command ends, because that
     /// command may redraw its last lines to show progress.
-    pub(super) fn print_journal(&mut self) {
+    pub(in crate::tui) fn print_journal(&mut self) {
         self.timeline.take_output(self.terminal);
         let mut text = String::new();
         let lesson_terminal = self.lesson().map(|presenter| presenter.guide.teacher);
@@ -29,8 +29,8 @@ impl Lab {
             self.timeline.take_output(lesson_terminal);
         }
         self.timeline.take_other_output(self.terminal);
-        for (terminal, entry) in self.timeline.journal().skip(self.journal_printed) {
-            self.journal_printed += 1;
+        for (terminal, entry) in self.timeline.journal().skip(self.console.journal_printed) {
+            self.console.journal_printed += 1;
             let line = match entry {
                 // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
                 // answer.
@@ -46,13 +46,13 @@ impl Lab {
                 JournalItem::Printed(chunk) => chunk.text.clone(),
             };
             match entry {
-                _ if terminal != self.terminal => self.deferred_output += &line,
-                JournalItem::Typed(..) => text += &(std::mem::take(&mut self.deferred_output) + &line),
+                _ if terminal != self.terminal => self.console.deferred_output += &line,
+                JournalItem::Typed(..) => text += &(std::mem::take(&mut self.console.deferred_output) + &line),
                 JournalItem::Printed(_) => text += &line,
             }
         }
         if !self.is_command_running() {
-            text += &std::mem::take(&mut self.deferred_output);
+            text += &std::mem::take(&mut self.console.deferred_output);
         }
         if !text.is_empty() {
             self.console.print(&text);
@@ -60,11 +60,11 @@ impl Lab {
     }
 
     /// Reprints the output up to the viewed time.
-    pub(super) fn reprint_journal(&mut self) {
+    pub(in crate::tui) fn reprint_journal(&mut self) {
         self.console.clear();
-        self.deferred_output.clear();
+        self.console.deferred_output.clear();
         self.timeline.take_output(self.terminal);
-        self.journal_printed = self.timeline.journal().count().saturating_sub(MAX_REPRINTED);
+        self.console.journal_printed = self.timeline.journal().count().saturating_sub(MAX_REPRINTED);
         self.print_journal();
     }
 
@@ -84,8 +84,8 @@ impl Lab {
     /// Runs a line at the prompt.
     pub fn enter(&mut self, text: &str) -> TerminalAction {
         self.print_journal();
-        self.console.pager = None;
         if self.wants_line() {
+            self.console.pager = None;
             // The running command is reading from the terminal.
             self.timeline.supply_input(self.terminal, Ok(format!("{text}\n").into_bytes().into()));
             self.print_journal();
@@ -94,6 +94,7 @@ impl Lab {
         if let Some(action) = self.enter_for_lesson(text) {
             return action;
         }
+        self.console.pager = None;
         if text.trim() == "fork" && !self.is_restricted() {
             self.fork();
             return TerminalAction::Nothing;
@@ -117,7 +118,7 @@ impl Lab {
     }
 
     /// Offers a line to the lesson. Returns `None` if the line is for the lab.
-    pub(super) fn enter_for_lesson(&mut self, text: &str) -> Option<TerminalAction> {
+    pub(in crate::tui) fn enter_for_lesson(&mut self, text: &str) -> Option<TerminalAction> {
         if !self.handle_lesson_input(text) {
             return None;
         }
@@ -128,13 +129,13 @@ impl Lab {
     }
 
     /// Whether the running command is waiting for a line of input, as a shell in a container does.
-    pub(super) fn wants_line(&self) -> bool {
+    pub(in crate::tui) fn wants_line(&self) -> bool {
         let wants = self.timeline.present().file_requests();
         wants.iter().any(|want| want.terminal == self.terminal && want.local == TERMINAL)
     }
 
     /// Runs the type-ahead lines once the running command has ended.
-    pub(super) fn run_type_ahead(&mut self) {
+    pub(in crate::tui) fn run_type_ahead(&mut self) {
         while !self.console.type_ahead.is_empty() && !self.timeline.is_past() && !self.is_command_running() {
             let line = self.console.type_ahead.remove(0);
             self.status_message = self.status_message.take().filter(|message| message != self.labels.waits_for_command);
@@ -154,7 +155,7 @@ impl Lab {
         self.console.pager = (terminal == self.terminal && !text.trim().is_empty()).then(|| Pager::new(text));
         match self.type_line(terminal, text) {
             Ok(EnterOutcome::Begun) => {
-                self.run_for_command = true;
+                self.clock.run_for_command = true;
                 self.print_journal();
                 if self.is_over() {
                     return TerminalAction::Quit;
@@ -193,7 +194,7 @@ impl Lab {
     }
 
     /// Completes the word at the cursor to the longest common prefix, and opens a menu if there are several candidates.
-    pub(super) fn complete(&mut self) {
+    pub(in crate::tui) fn complete(&mut self) {
         if self.insert_suggestion() || self.offer_suggestions() {
             return;
         }

@@ -1,17 +1,17 @@
 //! What the UI hides while the session is restricted to an operator's tools: everything but the prompt and the lesson.
 
-use super::keymap::Action;
-use super::lab::Lab;
 use crate::i18n::t;
+use crate::tui::keymap::Action;
+use crate::tui::lab::Lab;
 
 impl Lab {
     /// Whether the views, the timeline and the indicators of the actual state are hidden.
-    pub(super) fn is_restricted(&self) -> bool {
+    pub(in crate::tui) fn is_restricted(&self) -> bool {
         self.timeline.is_restricted()
     }
 
     /// Whether an action would show hidden state or rewind.
-    pub(super) fn refuses(&self, action: Action) -> bool {
+    pub(in crate::tui) fn refuses(&self, action: Action) -> bool {
         use Action::{
             Back, Faster, Help, Mouse, NextPane, Pause, Picture, Prompt, Quit, Redraw, Slower, Suspend, Zoom,
         };
@@ -35,7 +35,7 @@ impl Lab {
     }
 
     /// Explains why an action is refused. Returns whether it is.
-    pub(super) fn refuse(&mut self, action: Action) -> bool {
+    pub(in crate::tui) fn refuse(&mut self, action: Action) -> bool {
         let is_refused = self.refuses(action);
         if is_refused {
             self.say(self.labels.render(&t!(restricted_views)));

@@ -1,11 +1,11 @@
 //! Shows the state of the autosave: a warning that stays while saving fails, and the store's notices.
 
-use super::canvas::Canvas;
-use super::lab::Lab;
-use super::layout::SMALLEST;
-use super::popup::wrap_line;
-use super::theme::StyleRole;
 use crate::i18n::Text;
+use crate::tui::canvas::Canvas;
+use crate::tui::lab::Lab;
+use crate::tui::layout::SMALLEST;
+use crate::tui::popup::wrap_line;
+use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
 /// Maximum height of the warning.
@@ -24,7 +24,7 @@ impl Lab {
         let notice = format!("swarmlab: {}\n", crate::report::escaped(&self.labels.render(text)));
         // A running command may redraw its last lines.
         if self.is_command_running() {
-            self.deferred_output += &notice;
+            self.console.deferred_output += &notice;
         } else {
             self.console.print(&notice);
         }
@@ -37,12 +37,12 @@ impl Lab {
     }
 
     /// The screen without the rows of the warning. On the smallest screens, the warning covers the status line instead.
-    pub(super) fn above_warning(&self, screen: Rect) -> Rect {
+    pub(in crate::tui) fn above_warning(&self, screen: Rect) -> Rect {
         let height = screen.height.saturating_sub(self.warning_lines(screen.width).len() as u16);
         Rect { height: height.max(SMALLEST.1).min(screen.height), ..screen }
     }
 
-    pub(super) fn draw_warning(&self, canvas: &mut Canvas<'_>, screen: Rect) {
+    pub(in crate::tui) fn draw_warning(&self, canvas: &mut Canvas<'_>, screen: Rect) {
         let lines = self.warning_lines(screen.width);
         let height = (screen.height - self.above_warning(screen).height).max(u16::from(!lines.is_empty()));
         let area = Rect { y: screen.bottom() - height, height, ..screen };

@@ -1,0 +1,56 @@
+## What a pane hides
+
+screen_hidden = Hidden: { $names } ({ $keys })
+screen_press = press { $key }
+screen_press_two = { $first }, then { $key }
+screen_scroll_or_enlarge = scroll, or enlarge the window
+screen_lines_above = { $count } earlier { $count ->
+        [one] line
+       *[other] lines
+    }
+screen_earlier_events = { $count } earlier in the Time view
+
+## Tasks and hosts in the Cluster view
+
+screen_task_pending = pending
+screen_task_starting = starting
+screen_task_running = running
+screen_task_unhealthy = unhealthy
+screen_task_paused = paused
+screen_task_stopping = stopping
+screen_task_failed = failed
+screen_task_rejected = rejected
+screen_task_lost = lost
+screen_tasks_running = { $running } of { $total } running
+screen_failed_requests = requests failed
+screen_notices = notices
+
+## The help of a lesson. A description has at most 25 characters.
+
+screen_help_lesson = In this lesson
+screen_help_tab = insert the next command
+screen_help_enter = continue, or wait
+screen_help_hint = show a hint
+screen_help_goal = list what is left to do
+screen_help_task = show the instruction
+screen_help_solution = show a solution
+screen_help_again = restart the step
+screen_help_back = go to the previous step
+screen_help_quit = save and quit
+
+## The footer
+
+footer_interrupt = interrupts
+footer_skip = skip ahead
+footer_next = next
+footer_back = back
+footer_prompt = prompt
+footer_leave = leave prompt
+footer_enter = submit
+footer_complete = complete
+footer_suggestions = faults and repairs
+footer_more = read on
+footer_continue = continue
+footer_answer = after your answer
+footer_wait = wait
+footer_waiting = Waiting for the cluster

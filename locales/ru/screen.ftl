@@ -1,0 +1,53 @@
+## What a pane hides
+
+screen_hidden = Скрыто: { $names } ({ $keys })
+screen_press = нажмите { $key }
+screen_press_two = { $first }, затем { $key }
+screen_scroll_or_enlarge = прокрутите или увеличьте окно
+screen_lines_above = строк выше — { $count }
+screen_earlier_events = ещё { $count } на вкладке «Время»
+
+## Tasks and hosts in the Cluster view
+
+screen_task_pending = ожидает
+screen_task_starting = запускается
+screen_task_running = работает
+screen_task_unhealthy = неисправна
+screen_task_paused = на паузе
+screen_task_stopping = завершается
+screen_task_failed = сбой
+screen_task_rejected = отклонена
+screen_task_lost = потеряна
+screen_tasks_running = работает { $running } из { $total }
+screen_failed_requests = запр. с ошибкой
+screen_notices = сообщения
+
+## The help of a lesson. A description has at most 25 characters.
+
+screen_help_lesson = В этом уроке
+screen_help_tab = вставить команду урока
+screen_help_enter = дальше или подождать
+screen_help_hint = показать подсказку
+screen_help_goal = что осталось сделать
+screen_help_task = показать задание
+screen_help_solution = показать решение
+screen_help_again = начать шаг заново
+screen_help_back = вернуться на шаг назад
+screen_help_quit = сохранить и выйти
+
+## The footer
+
+footer_interrupt = прервать
+footer_skip = пропустить
+footer_next = дальше
+footer_back = назад
+footer_prompt = консоль
+footer_leave = выйти из консоли
+footer_enter = ввести
+footer_complete = дополнить
+footer_suggestions = сбои и исправления
+footer_more = читать дальше
+footer_continue = продолжить
+footer_answer = после ответа
+footer_wait = подождать
+footer_waiting = Ожидание кластера

@@ -1,0 +1,173 @@
+//! Asks the panes for their sizes, and draws each in its area.
+
+use super::{Focus, Lab};
+use crate::i18n::{Text, t};
+use crate::tui::canvas::{Canvas, DrawResult};
+use crate::tui::keymap::Action;
+use crate::tui::layout::{self, Content, Layout, Needs, Rows};
+use crate::tui::pane::slide::SlideView;
+use crate::tui::pane::{console, timeline};
+use crate::tui::table::{below, indented};
+use crate::tui::view::{self, CLUSTER, SCHEDULER, TIME, VIEWS, compare, scheduler};
+use crate::tui::{bars, captions, editor, popup};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+
+/// Minimum width for showing a lesson beside the editor. Below it, the help shows the lesson's text.
+const LESSON_WIDTH: u16 = 110;
+
+impl Lab {
+    pub(super) fn console_context(&self) -> console::Context {
+        console::Context {
+            labels: self.labels,
+            is_focused: self.focus == Focus::Prompt,
+            is_busy: self.is_command_running(),
+            in_lesson: self.lesson.is_some(),
+        }
+    }
+
+    /// The slide, while it takes the console's place.
+    fn shown_slide(&self) -> Option<SlideView> {
+        if self.shows_slide() { self.slide() } else { None }
+    }
+
+    /// The area of each pane, or `None` if the screen is too small.
+    pub(in crate::tui) fn layout(&self, screen: Rect) -> Option<Layout> {
+        let screen = self.above_warning(screen);
+        let slide = self.shown_slide();
+        let content = match &self.lesson {
+            Some(lesson) if self.is_restricted() => Content::Report(lesson.pane.rows()),
+            Some(lesson) => Content::Lesson(lesson.pane.rows()),
+            None if slide.is_some() => Content::Slide,
+            None => Content::View,
+        };
+        let console = match slide {
+            Some(slide) => slide.rows(screen.width),
+            None => self.console.rows(self.console_context(), layout::least_console_rows(screen, self.focus)),
+        };
+        // On a small terminal, two runs and their metrics need the rows of the idle prompt.
+        let is_crowded = self.shows_rerun() && self.focus == Focus::View && screen.height < layout::TALL_HEIGHT;
+        let needs = Needs {
+            header: 1 + self.banner_rows(screen),
+            content,
+            console,
+            view: self.view_rows(screen),
+            timeline: self.timeline_rows(screen),
+            focus: self.focus,
+            zoomed: self.zoomed || is_crowded,
+        };
+        layout::divide(screen, &needs)
+    }
+
+    fn view_rows(&self, screen: Rect) -> Rows {
+        if self.is_restricted() {
+            return Rows::default();
+        }
+        let mut width = layout::column_width(screen);
+        if self.lesson.is_some() && width >= layout::NARROW_WIDTH {
+            width -= layout::instruction_width(screen);
+        }
+        let mut rows = view::rows(&self.view_context(), self.views.current, width, screen);
+        if self.captions.is_some() && !self.shows_slide() {
+            rows.least += captions::USUAL_ROWS;
+            rows.preferred = rows.preferred.saturating_add(captions::USUAL_ROWS);
+        }
+        rows
+    }
+
+    fn timeline_rows(&self, screen: Rect) -> Rows {
+        // The Time view draws its own lanes.
+        if self.views.current == TIME
+            || self.shows_rerun()
+            || self.is_restricted()
+            || screen.width < layout::NARROW_WIDTH
+        {
+            return Rows::default();
+        }
+        let cx = self.view_context();
+        // The axis would give away what comes next in a presentation, and matters to a lesson only in the past.
+        let has_axis =
+            layout::is_tall(screen) && !self.shows_slide() && (self.lesson.is_none() || self.timeline.is_past());
+        timeline::rows(&cx, self.views.current == CLUSTER && self.compared.is_none(), has_axis)
+    }
+
+    /// The keys that show what the view hides.
+    fn reveal_keys(&self) -> Text {
+        let key = self.keymap.key_of(Action::Zoom(true));
+        match self.focus {
+            _ if self.zoomed => t!(screen_scroll_or_enlarge),
+            Focus::View => t!(screen_press, key),
+            Focus::Prompt => t!(screen_press_two, first = self.keymap.key_of(Action::Back), key),
+        }
+    }
+
+    /// Draws the whole screen.
+    pub fn draw(&self, buffer: &mut Buffer) -> DrawResult {
+        let screen = buffer.area;
+        let selected = if self.focus == Focus::View { self.views.selected() } else { None };
+        let mut canvas = Canvas::new(buffer, self.theme, selected);
+        canvas.locale = self.labels.locale();
+        canvas.reveal_keys = self.reveal_keys();
+        let Some(layout) = self.layout(screen) else {
+            bars::too_small(self, &mut canvas, screen);
+            return canvas.drawn();
+        };
+        bars::tabs(self, &mut canvas, layout.header);
+        match &self.editor {
+            Some(open) => self.draw_editor(open, &mut canvas, self.above_warning(screen), layout.header.height),
+            None => self.draw_panes(&mut canvas, &layout),
+        }
+        self.draw_warning(&mut canvas, screen);
+        popup::draw(self, &mut canvas, screen);
+        canvas.drawn()
+    }
+
+    /// Draws the editor over everything below the header, except a lesson that fits beside it.
+    fn draw_editor(&self, open: &editor::Editor, canvas: &mut Canvas<'_>, screen: Rect, header_rows: u16) {
+        let mut area = below(screen, header_rows);
+        if let Some(lesson) = &self.lesson
+            && area.width >= LESSON_WIDTH
+            && !self.is_restricted()
+        {
+            let width = layout::instruction_width(screen);
+            area.width -= width;
+            lesson.pane.draw(&lesson.presenter, canvas, Rect { x: area.right(), width, ..area });
+        }
+        editor::draw(self, open, canvas, area);
+    }
+
+    fn draw_panes(&self, canvas: &mut Canvas<'_>, layout: &Layout) {
+        let cx = self.view_context();
+        if let Some(lesson) = &self.lesson
+            && !layout.instruction.is_empty()
+        {
+            lesson.pane.draw(&lesson.presenter, canvas, layout.instruction);
+        }
+        if !layout.view.is_empty() && !self.is_restricted() {
+            let area = captions::draw(self, canvas, layout.view);
+            match &self.compared {
+                Some(other) if self.views.current != TIME => {
+                    compare::draw(&cx, other, self.views.current, canvas, area)
+                }
+                _ if self.views.current == SCHEDULER => scheduler::draw_with(&cx, &self.scheduling, canvas, area),
+                _ => (VIEWS[self.views.current].draw)(&cx, canvas, area),
+            }
+        }
+        match self.shown_slide() {
+            _ if layout.console.is_empty() => {}
+            Some(slide) => slide.draw(&self.keymap.key_of(Action::Prompt), canvas, layout.console),
+            None => {
+                self.console.draw(self.console_context(), &self.timeline.prompt(self.terminal), canvas, layout.console)
+            }
+        }
+        timeline::draw_below_view(&cx, canvas, indented(layout.timeline));
+        self.footer(layout).draw(canvas, layout.footer);
+    }
+
+    /// Catches up with the timeline, draws the screen and clears the redraw flag.
+    pub fn show(&mut self, buffer: &mut Buffer) -> DrawResult {
+        self.catch_up();
+        self.changed = false;
+        self.draw(buffer)
+    }
+}

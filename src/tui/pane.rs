@@ -1,0 +1,9 @@
+//! The panes of the screen. Each has its own state, keys and drawing, and states the [rows](super::layout::Rows) that
+//! it needs. None of them knows the [`Lab`](super::Lab).
+
+pub(super) mod console;
+pub(super) mod footer;
+pub(super) mod lesson;
+pub(super) mod slide;
+pub(super) mod timeline;
+pub(super) mod views;

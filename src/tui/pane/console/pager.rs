@@ -1,0 +1,204 @@
+//! Shows the output of the last command from its first line when it does not fit in the prompt pane.
+//!
+//! The pager is not a mode: the prompt stays active, so the next command can be typed at once.
+
+use super::scrollback::Scrollback;
+use super::{Console, Context};
+use crate::i18n::{Text, t};
+use crate::tui::input::{KeyCode, KeyEvent};
+use crate::tui::layout::Rows;
+use crate::tui::search::matches;
+use std::sync::OnceLock;
+
+/// Longer output is not paged, and the pane shows its end.
+const MAX_BYTES: usize = 1 << 20;
+
+/// The rows of the prompt pane that show no output: the border and the input line.
+const CHROME_ROWS: usize = 3;
+
+/// The last command and its output.
+#[derive(Debug, Default)]
+pub(in crate::tui) struct Pager {
+    text: String,
+    /// The number of lines in the command, of which only the first is shown.
+    command_lines: usize,
+    layout: OnceLock<Scrollback>,
+    /// The first row that is shown, once the user has scrolled.
+    first: Option<usize>,
+    query: String,
+    /// The row of the current match.
+    found: Option<usize>,
+}
+
+impl Pager {
+    pub fn new(command: &str) -> Self {
+        Self { command_lines: command.trim_end().lines().count(), ..Self::default() }
+    }
+
+    /// Appends output. Returns false if it cannot be paged: a progress display redraws itself, and its end matters.
+    pub fn push(&mut self, text: &str) -> bool {
+        self.text += text;
+        self.invalidate();
+        !text.contains('\x1b') && self.text.len() <= MAX_BYTES
+    }
+
+    pub fn invalidate(&mut self) {
+        self.layout = OnceLock::new();
+    }
+
+    pub fn layout(&self, width: u16) -> &Scrollback {
+        self.layout.get_or_init(|| {
+            let lines = self.text.lines();
+            Scrollback::of_text(lines.clone().take(1).chain(lines.skip(self.command_lines)), width)
+        })
+    }
+}
+
+/// The search text, if a typed line is `/TEXT` and not the path of a program.
+fn search_in(line: &str) -> Option<&str> {
+    let query = line.strip_prefix('/')?;
+    (!query.split(' ').next().unwrap_or_default().contains('/')).then(|| query.trim())
+}
+
+/// The result of a key that may scroll the output.
+pub(in crate::tui) enum Scrolled {
+    /// The key is for the line editor.
+    No,
+    Yes,
+    /// A search for this text found nothing.
+    NoMatch(String),
+}
+
+/// The part of the output that the pane shows.
+pub(super) struct Window<'a> {
+    pub output: &'a Scrollback,
+    pub first: usize,
+    /// Set if `output` is that of the last command alone.
+    pub pager: Option<&'a Pager>,
+}
+
+impl Pager {
+    /// The keys to show beside the position.
+    pub(super) fn keys(&self, cx: Context) -> Text {
+        match self.found {
+            Some(_) => t!(pager_keys_found),
+            // Enter belongs to the lesson.
+            None if cx.in_lesson => t!(pager_keys_lesson),
+            None => t!(pager_keys),
+        }
+    }
+
+    /// The text to highlight: the search that is being typed, or else the last one.
+    pub(super) fn query<'a>(&'a self, typed: &'a str) -> &'a str {
+        search_in(typed).filter(|query| !query.is_empty()).unwrap_or(&self.query)
+    }
+}
+
+impl Console {
+    /// The rows of the last command, while it has finished and the prompt has the focus.
+    fn last_output(&self, cx: Context) -> Option<&Scrollback> {
+        let pager = self.pager.as_ref()?;
+        (cx.is_focused && !cx.is_busy).then(|| pager.layout(self.width()))
+    }
+
+    /// At least `idle` rows and room for the evidence, and preferably the whole of the last output.
+    pub fn rows(&self, cx: Context, idle: u16) -> Rows {
+        let last = self.last_output(cx).map_or(0, |output| output.rows.len() + CHROME_ROWS);
+        let all = self.scrollback();
+        match all.span_of(&self.evidence) {
+            Some(span) if cx.is_focused => {
+                let since_evidence = all.rows.len() - span.start + CHROME_ROWS;
+                Rows::new((span.len() + CHROME_ROWS).max(idle.into()), last.max(since_evidence))
+            }
+            _ => Rows::new(idle.into(), last),
+        }
+    }
+
+    /// What is shown in `page` rows: the end of the output, or the last command's from its start or its evidence.
+    pub(super) fn window(&self, cx: Context, page: usize) -> Window<'_> {
+        let Some(output) = self.last_output(cx).filter(|output| output.rows.len() > page) else {
+            let output = self.scrollback();
+            return Window { output, first: output.rows.len().saturating_sub(page + self.scrolled), pager: None };
+        };
+        let pager = self.pager.as_ref();
+        let at_evidence = || match output.span_of(&self.evidence) {
+            Some(span) if span.end > page => span.start.saturating_sub(page.saturating_sub(span.len()) / 2),
+            _ => 0,
+        };
+        let first = pager.and_then(|pager| pager.first).unwrap_or_else(at_evidence);
+        Window { output, first: first.min(output.rows.len() - page), pager }
+    }
+
+    /// Whether a key can scroll or search the output. No other key needs the pane's height.
+    pub fn may_scroll(&self, key: &KeyEvent) -> bool {
+        self.menu.is_none() && !matches!(key.code, KeyCode::Char(_) | KeyCode::Backspace | KeyCode::Tab | KeyCode::Esc)
+    }
+
+    /// Scrolls or searches the output in a pane of this height.
+    pub fn scroll(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Scrolled {
+        let page = usize::from(height).saturating_sub(CHROME_ROWS).max(1);
+        let Window { output, first, pager } = self.window(cx, page);
+        let total = output.rows.len();
+        let width = usize::from(self.width());
+        let panned = self.panned.unwrap_or(0);
+        let is_empty = self.line.is_empty();
+        match key.code {
+            KeyCode::Left if is_empty => self.panned = Some(panned.saturating_sub(width / 2)),
+            KeyCode::Right if is_empty => {
+                self.panned = Some((panned + width / 2).min(output.table_width().saturating_sub(width)));
+            }
+            KeyCode::PageUp if pager.is_none() => {
+                self.scrolled = (self.scrolled + page).min(total.saturating_sub(page))
+            }
+            KeyCode::PageDown if pager.is_none() => self.scrolled = self.scrolled.saturating_sub(page),
+            _ if pager.is_none() => return Scrolled::No,
+            KeyCode::Enter if self.line.text() == "q" => {
+                self.line.clear();
+                self.pager = None;
+            }
+            KeyCode::Enter => return self.search(first, page),
+            // Above the command is the earlier output.
+            KeyCode::PageUp if first == 0 => {
+                self.scrolled = total.min(self.scrollback().rows.len().saturating_sub(page));
+                self.pager = None;
+            }
+            KeyCode::PageUp => self.page_to(first.saturating_sub(page)),
+            KeyCode::PageDown => self.page_to(first + page),
+            // On the first line, Up recalls the command as usual.
+            KeyCode::Up if is_empty && first > 0 => self.page_to(first - 1),
+            KeyCode::Down if is_empty => self.page_to(first + 1),
+            KeyCode::Home if is_empty => self.page_to(0),
+            KeyCode::End if is_empty => self.page_to(total),
+            _ => return Scrolled::No,
+        }
+        Scrolled::Yes
+    }
+
+    fn page_to(&mut self, first: usize) {
+        if let Some(pager) = &mut self.pager {
+            pager.first = Some(first);
+        }
+    }
+
+    /// Shows the next match from row `first` on, if the typed line is a search.
+    fn search(&mut self, first: usize, page: usize) -> Scrolled {
+        let width = self.width();
+        let Some((pager, query)) = self.pager.as_mut().zip(search_in(self.line.text())) else { return Scrolled::No };
+        if !query.is_empty() && query != pager.query {
+            query.clone_into(&mut pager.query);
+            pager.found = None;
+        }
+        self.line.clear();
+        let rows = &pager.layout(width).rows;
+        let from = pager.found.map_or(first.max(1), |row| row + 1).min(rows.len());
+        let first_match = |row: usize| Some((row, matches(&rows[row].text, &pager.query).next()?));
+        let Some((row, columns)) = (from..rows.len()).chain(0..from).find_map(first_match) else {
+            return Scrolled::NoMatch(pager.query.clone());
+        };
+        // A match in a wide table may be out of view.
+        self.panned = rows[row].table.is_some().then(|| columns.end.saturating_sub(width.into()));
+        pager.found = Some(row);
+        pager.first = Some(row.saturating_sub(page / 3));
+        Scrolled::Yes
+    }
+}
