@@ -158,3 +158,7 @@ key_share = The share of failed requests, where the counts do not fit
 key_cpu = The highest use of a CPU limit on the host: a container's own, or the host's cores
 key_update = A task that the current update has replaced
 key_volume = A named volume. It is red if its data was left behind.
+logs = Raft log
+log_term = term { $term }
+log_uncommitted = term { $term }, uncommitted
+log_snapshot = snapshot

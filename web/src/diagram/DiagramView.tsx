@@ -6,6 +6,7 @@ import { t } from "../messages";
 import { Prose } from "../ui/Prose";
 import { Canvas } from "./Canvas";
 import { useMenu } from "./FaultMenu";
+import { Logs } from "./Logs";
 import { Legend, Status } from "./Summary";
 import { Starter, TrafficSwitches } from "./Switches";
 import "./diagram.css";
@@ -39,7 +40,14 @@ export function DiagramView({ lab, picture, onOutput }: Props) {
         about && timeline.now < INTRODUCTION && <p class="diagram-about">{about}</p>
       )}
       <Status picture={picture} />
-      <Canvas cluster={cluster} now={timeline.now} running={lab.running.value} isPresented={lab.presenting.value} />
+      <Canvas
+        cluster={cluster}
+        now={timeline.now}
+        running={lab.running.value}
+        isPresented={lab.presenting.value}
+        reservations={picture.reservations}
+      />
+      {picture.logs && <Logs logs={picture.logs} />}
       <Legend cluster={cluster}>
         {isFree && <TrafficSwitches lab={lab} switches={picture.switches} />}
         {isFree && cluster.swarms.length > 0 && !cluster.services.length && <Starter lab={lab} />}
