@@ -16,6 +16,7 @@ from script import InputError, address
 VERSION = "29.7.2"
 # Each host has a private /run, so this path never names a socket of the real machine.
 SOCKET = "/run/node/docker.sock"
+CLIENT_ADDRESS = "10.90.0.100"
 PROGRAMS = (
     "dockerd docker docker-init docker-proxy containerd containerd-shim-runc-v2 runc "
     "busybox nft iptables ip curl unshare nsenter setpriv"
@@ -61,6 +62,8 @@ class Host:
         self.daemon: subprocess.Popen[bytes] | None = None
         self.init_pid = 0
         self.boots = 0
+        # Pairs of a netfilter hook and a destination port whose packets are dropped there.
+        self.blocked: set[tuple[str, str]] = set()
         self.dir.mkdir()
 
     def enter(self) -> list[str]:
@@ -86,16 +89,24 @@ class Host:
         )
         link = f"addr add {address(self.name)}/24 dev eth0\nlink set eth0 up\n"
         self.cluster.run([*self.enter(), "ip", "-batch", "-"], link)
-        self.apply_partitions()
+        self.apply_firewall()
 
     def log(self) -> Path:
         return self.cluster.root / f"{self.name}.log"
 
-    def apply_partitions(self) -> None:
+    def apply_firewall(self) -> None:
         drops = "".join(f"ip saddr {address(a)} drop\n" for a, b in self.cluster.cuts if b == self.name)
-        chain = f"chain in {{\ntype filter hook prerouting priority -300\n{drops}}}"
-        table = f"table ip fault\ndelete table ip fault\ntable ip fault {{\n{chain}\n}}\n"
+        rules = {"prerouting": drops, "input": "", "output": ""}
+        for hook, port in self.blocked:
+            rules[hook] += f"meta l4proto {{ tcp, udp }} th dport {port} drop\n"
+        chains = "\n".join(f"chain {hook} {{\ntype filter hook {hook} priority -300\n{rules[hook]}}}" for hook in rules)
+        table = f"table ip fault\ndelete table ip fault\ntable ip fault {{\n{chains}\n}}\n"
         self.cluster.run([*self.enter(), "nft", "-f", "-"], table)
+
+    def set_blocked(self, blocked: set[tuple[str, str]]) -> None:
+        self.blocked = blocked
+        if self.namespaces:
+            self.apply_firewall()
 
     def start_daemon(self) -> None:
         if not self.namespaces:
@@ -192,6 +203,18 @@ class Cluster:
         assert self.switch
         self.run(["nsenter", "-t", str(self.switch.pid), "-n", "ip", "-batch", "-"], batch)
 
+    def client_namespace(self, source: str | None) -> Path:
+        """The network namespace of a loop's source. The client outside the swarm is on the switch."""
+        assert self.switch
+        if not source:
+            return Path(f"/proc/{self.switch.pid}/ns/net")
+        name, service = source.split(":")
+        host = self.hosts[name]
+        container = f"$(docker ps -qf label=com.docker.swarm.service.name={service})"
+        key = host.output(f"docker inspect -f '{{{{.NetworkSettings.SandboxKey}}}}' {container}")
+        # /var/run is an absolute link, which would lead out of the host's root.
+        return Path(f"/proc/{host.init_pid}/root{key.removeprefix('/var')}")
+
     def make_image(self) -> Path:
         """Packs the machine's static BusyBox as a root file system."""
         tree, archive = self.root / "image", self.root / "busybox.tar"
@@ -211,7 +234,10 @@ class Cluster:
         self.switch = switch = self.spawn([*TIED, "unshare", "-n", "sleep", "infinity"], self.root / "switch.log")
         own_network = os.readlink("/proc/self/ns/net")
         until(lambda: os.readlink(f"/proc/{switch.pid}/ns/net") != own_network, 60, "the switch")
-        self.configure_switch("link add br0 type bridge\nlink set br0 up\n")
+        self.configure_switch(
+            "link add br0 address 02:00:00:00:01:00 type bridge\nlink set br0 up\nlink set lo up\n"
+            f"addr add {CLIENT_ADDRESS}/24 dev br0\n"
+        )
         names = "".join(f"{address(name)} {name}\n" for name in self.hosts)
         (self.root / "hosts").write_text(f"127.0.0.1 localhost\n{names}")
         image = self.make_image()
@@ -246,6 +272,11 @@ class Cluster:
             case ["restore", name, "from", backup]:
                 shutil.rmtree(self.root / name / "data/swarm")
                 self.run(["cp", "-a", f"{self.root}/backup-{backup}", f"{self.root}/{name}/data/swarm"])
+            case ["block", name, port, *outbound]:
+                host = self.hosts[name]
+                host.set_blocked(host.blocked | {("output" if outbound else "input", port)})
+            case ["unblock", name]:
+                self.hosts[name].set_blocked(set())
             case ["heal"]:
                 self.set_cuts(set())
             case ["cut", sender, receiver]:
@@ -258,7 +289,7 @@ class Cluster:
         self.cuts = cuts
         for host in self.hosts.values():
             if host.namespaces:
-                host.apply_partitions()
+                host.apply_firewall()
 
     def close(self, logs: Path | None) -> None:
         for host in self.hosts.values():

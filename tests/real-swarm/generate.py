@@ -8,6 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import actions
+import traffic_actions
 from plan import Plan
 
 SECONDS = 135
@@ -61,6 +62,9 @@ THEMES: dict[str, list[Action]] = {
     "anything": [],
 }
 
+TRAFFIC_FAULTS = (traffic_actions.outage, traffic_actions.partition, traffic_actions.block_port)
+TRAFFIC_CHANGES = (traffic_actions.broken_release, traffic_actions.sound_release, traffic_actions.drain)
+
 
 def observe(plan: Plan) -> None:
     """Asks the side with the quorum about the swarm, and other hosts about themselves."""
@@ -105,18 +109,38 @@ def generate(seed: int) -> str:
     return "\n".join([f"# title: Seed {seed}: {theme}", f"# hosts: {managers} {workers}", *plan.lines, ""])
 
 
+def generate_traffic(seed: int) -> str:
+    """A broken release, a fault and one more event, in any order. Each hits a new service while it has clients."""
+    rng = random.Random(seed)
+    managers, workers = rng.choice(((1, 2), (1, 3), (1, 3), (3, 2)))
+    plan = Plan.new(rng, managers, workers)
+    traffic_actions.deploy_clients(plan)
+    events = [traffic_actions.broken_release, TRAFFIC_FAULTS[seed % len(TRAFFIC_FAULTS)], rng.choice(TRAFFIC_CHANGES)]
+    rng.shuffle(events)
+    for name, event in zip(("web", "api", "shop"), events, strict=True):
+        event(plan, traffic_actions.deploy_server(plan, name))
+        plan.directive("join")
+        for view in (SERVICES, f"{TASKS} {name}", f"{UPDATE_STATE} {name}", NODES):
+            plan.administer(f"timeout 8 {view}")
+        plan.lines.append(f"m1% docker service rm {name}")
+        plan.directive("wait 4s")
+    return "\n".join([f"# title: Seed {seed}: traffic", f"# hosts: {managers} {workers}", *plan.lines, ""])
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("first", type=int, help="first seed")
     parser.add_argument("last", type=int, help="last seed")
     parser.add_argument("--out", type=Path, required=True, help="folder for SEED.topic")
+    parser.add_argument("--traffic", action="store_true", help="write releases and faults with request loops")
     options = parser.parse_args()
     if not 0 <= options.first <= options.last:
         parser.error("seeds start at 0, and the last must not be below the first")
     try:
         options.out.mkdir(parents=True, exist_ok=True)
         for seed in range(options.first, options.last + 1):
-            (options.out / f"{seed:04}.topic").write_text(generate(seed))
+            text = generate_traffic(seed) if options.traffic else generate(seed)
+            (options.out / f"{seed:04}.topic").write_text(text)
     except OSError as error:
         print(f"error: {error}", file=sys.stderr)
         return 2

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Replays recordings of real swarms on a swarmlab binary, and lists the commands whose answers differ."""
+"""Replays recordings of real swarms on a swarmlab binary, and lists the commands and request loops that differ."""
 
 import argparse
 import difflib
@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from recording import Recording, load
-from replay import Difference, Replay
+from replay import Outcome, Replay
 from script import InputError, read_text
-from simulator import Simulator, SimulatorError
+from simulator import TIES, Simulator, SimulatorError
 
 SEEDS = range(1, 21)
 
@@ -24,56 +24,66 @@ class Verdict:
     recording: Recording
     # The first of the seeds with the fewest differences.
     seed: int
-    differences: list[Difference]
-    # The number of differences for each seed that was chosen regardless of its result.
-    sample: dict[int, int]
+    best: Outcome
+    # The outcome of each seed that was chosen regardless of its result.
+    sample: dict[int, Outcome]
 
     def report(self) -> str:
-        name, counts = self.recording.name, f"{len(self.differences)} of {self.recording.counted()}"
+        name, counts = self.recording.name, f"{len(self.best.commands)} of {self.recording.counted()}"
         lines = [f"{name}: {counts} commands differ with seed {self.seed}"]
-        for difference in self.differences:
+        for difference in self.best.commands:
             lines.append(f"  {name}.{difference.row.index} {difference.command.host}$ {difference.command.line}")
             lines += [f"      {line}" for line in difference.lines]
+        for result in self.best.differing_loops():
+            lines.append(f"  {name}, loop {result.index}: {result.loop.text}")
+            lines += [f"      - {result.real}", f"      + {result.simulated or 'the loop did not start'}"]
         return "\n".join(lines) + "\n"
 
 
-def judge(recording: Recording, binary: Path, seeds: Sequence[int] = SEEDS, best_only: bool = False) -> Verdict:
+def judge(
+    recording: Recording, binary: Path, seeds: Sequence[int] = SEEDS, best_only: bool = False, ties: str = "natural"
+) -> Verdict:
     """With `best_only`, abandons a seed once it cannot be the best, and stops at a seed that agrees."""
-    complete: dict[int, list[Difference]] = {}
+    complete: dict[int, Outcome] = {}
     for seed in seeds:
-        limit = min(map(len, complete.values())) if best_only and complete else sys.maxsize
+        limit = min(map(Outcome.differences, complete.values())) if best_only and complete else sys.maxsize
         if limit == 0:
             break
         try:
-            with closing(Simulator(binary, recording.managers, recording.workers, seed)) as simulator:
-                differences = Replay(recording, simulator).differences(limit)
+            with closing(Simulator(binary, recording.managers, recording.workers, seed, ties)) as simulator:
+                outcome = Replay(recording, simulator).outcome(limit)
         except (SimulatorError, OSError) as error:
             raise InputError(f"{recording.name}, seed {seed}: {error}") from error
-        if differences is not None:
-            complete[seed] = differences
-    best = min(complete, key=lambda seed: len(complete[seed]))
+        if outcome is not None:
+            complete[seed] = outcome
+    best = min(complete, key=lambda seed: complete[seed].differences())
     # Of a search for the best seed, only the first is a fair sample.
     sample = seeds[:1] if best_only else seeds
-    return Verdict(recording, best, complete[best], {seed: len(complete[seed]) for seed in sample})
+    return Verdict(recording, best, complete[best], {seed: complete[seed] for seed in sample})
 
 
 def summary(verdicts: list[Verdict], seeds: Sequence[int]) -> str:
     total = sum(verdict.recording.counted() for verdict in verdicts)
 
-    def figures(counts: list[int], digits: int) -> str:
-        runs = len(counts) / len(verdicts)
-        agreeing = f"{counts.count(0) / runs:.{digits}f} of {len(verdicts)} recordings agree"
-        different = sum(counts) / runs
-        return f"{agreeing}; {different:.{digits}f} of {total} commands differ ({100 * different / total:.1f} %)"
+    def figures(outcomes: list[Outcome], digits: int) -> str:
+        runs = len(outcomes) / len(verdicts)
+        agreeing = sum(not outcome.differences() for outcome in outcomes) / runs
+        different = sum(len(outcome.commands) for outcome in outcomes) / runs
+        text = f"{agreeing:.{digits}f} of {len(verdicts)} recordings agree"
+        text += f"; {different:.{digits}f} of {total} commands differ ({100 * different / total:.1f} %)"
+        if loops := [loop.agrees() for outcome in outcomes for loop in outcome.loops]:
+            text += f"; {sum(loops) / runs:.{digits}f} of {len(loops) / runs:.{digits}f} loops with failures agree"
+            text += f" ({100 * sum(loops) / len(loops):.1f} %)"
+        return text
 
-    best = figures([len(verdict.differences) for verdict in verdicts], 0)
+    best = figures([verdict.best for verdict in verdicts], 0)
     if len(seeds) == 1:
         return f"Seed {seeds[0]}: {best}\n"
-    counts = [count for verdict in verdicts for count in verdict.sample.values()]
-    if len(counts) == len(verdicts):
-        typical = f"Seed {seeds[0]}: {figures(counts, 0)}"
+    sample = [outcome for verdict in verdicts for outcome in verdict.sample.values()]
+    if len(sample) == len(verdicts):
+        typical = f"Seed {seeds[0]}: {figures(sample, 0)}"
     else:
-        typical = f"Mean of {len(seeds)} seeds: {figures(counts, 1)}"
+        typical = f"Mean of {len(seeds)} seeds: {figures(sample, 1)}"
     return f"Best of {len(seeds)} seeds: {best}\n{typical}\n"
 
 
@@ -91,9 +101,11 @@ def run(options: argparse.Namespace) -> int:
     best_only = options.best_only or expected is not None
     verdicts, report = [], ""
     with ThreadPoolExecutor(options.jobs) as pool:
-        for verdict in pool.map(lambda recording: judge(recording, options.binary, seeds, best_only), recordings):
+        for verdict in pool.map(
+            lambda source: judge(source, options.binary, seeds, best_only, options.ties), recordings
+        ):
             verdicts.append(verdict)
-            if verdict.differences:
+            if verdict.best.differences():
                 report += verdict.report()
                 if expected is None:
                     print(verdict.report(), end="", flush=True)
@@ -113,6 +125,7 @@ def main() -> int:
     parser.add_argument("--expect", type=Path, help="an earlier report of --best-only; fail only if it has changed")
     parser.add_argument("--best-only", action="store_true", help="save time: report seed 1 instead of the mean")
     parser.add_argument("--seed", type=int, help="try only this seed, not 1 to 20")
+    parser.add_argument("--ties", choices=TIES, default="natural", help="how swarmlab orders equal nodes and slots")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="recordings to replay at once")
     options = parser.parse_args()
     if options.jobs < 1:

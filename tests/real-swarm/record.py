@@ -8,11 +8,14 @@ import subprocess
 import sys
 import threading
 import time
+from dataclasses import replace
+from itertools import groupby
 from pathlib import Path
 
 import script
+from client import Client
 from cluster import Cluster, HostError, search_path
-from script import Assign, Command, Fault, InputError, Leader, Script, Step, Wait, rename
+from script import Assign, Command, Fault, InputError, Join, Leader, Loop, Script, Step, Wait, rename
 
 # The judge lets swarmlab settle for as long before the first step.
 SETTLE_SECONDS = 5
@@ -50,6 +53,8 @@ class Recorder:
         self.start = time.monotonic()
         self.rows: list[Row] = []
         self.commands = 0
+        # The loops that have not been joined, each with the row that gets its results.
+        self.clients: list[tuple[Client, Row]] = []
         # The host that each name in the script stands for.
         self.names = {name: name for name in cluster.hosts}
 
@@ -65,11 +70,27 @@ class Recorder:
         self.commands += 1
         return done.stdout
 
+    def start_loop(self, loop: Loop) -> None:
+        loop = replace(loop, url=rename(loop.url, self.names), source=loop.source and rename(loop.source, self.names))
+        namespace = self.cluster.client_namespace(loop.source)
+        row: Row = {"type": "load", "t_ms": self.now(), "text": loop.text}
+        self.rows.append(row)
+        self.clients.append((Client(loop, namespace), row))
+
+    def join_loops(self) -> None:
+        for client, row in self.clients:
+            row["results"] = [[result, len(list(run))] for result, run in groupby(client.results.result())]
+        self.clients.clear()
+
     def run_step(self, step: Step) -> None:
         at = self.now()
         match step:
             case Command():
                 self.run_command(step)
+            case Loop():
+                self.start_loop(step)
+            case Join():
+                self.join_loops()
             case Wait(seconds):
                 time.sleep(seconds)
                 self.rows.append({"type": "note", "t_ms": at, "wait_s": seconds})
@@ -98,8 +119,11 @@ def record(source: Script, cluster: Cluster) -> tuple[list[Row], int]:
     try:
         for step in source.steps:
             recorder.run_step(step)
+        recorder.join_loops()
     finally:
         monitor.stopped.set()
+        for client, _ in recorder.clients:
+            client.cancelled.set()
     delays = sorted(monitor.delays_ms)
     header |= {"settle_s": SETTLE_SECONDS, "delay_p99_ms": delays[len(delays) * 99 // 100], "delay_max_ms": delays[-1]}
     return [header, *recorder.rows], delays[-1]

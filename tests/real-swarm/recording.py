@@ -6,7 +6,20 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from script import FAULT, HOST_NAME, Assign, Command, Fault, InputError, host_names, read_text
+from script import (
+    FAULT,
+    HOST_NAME,
+    Assign,
+    Command,
+    Fault,
+    InputError,
+    Loop,
+    host_names,
+    hosts_of,
+    parse_loop,
+    read_text,
+)
+from traffic import Failures, parse_results
 
 
 @dataclass(frozen=True)
@@ -23,12 +36,14 @@ class Answer:
 
 @dataclass(frozen=True)
 class Row:
-    step: Command | Fault | Assign
+    step: Command | Fault | Assign | Loop
     # The idle time between the end of the previous row and the start of this one.
     gap_ms: int
     answer: Answer
     # The number of a command, by which it is cited.
     index: int
+    # The failed requests of a loop.
+    failures: Failures = Failures()
 
 
 @dataclass(frozen=True)
@@ -55,7 +70,7 @@ def field(entry: dict[str, Any], key: str, kind: type, default: object = None) -
     return value
 
 
-def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Assign | None:
+def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Assign | Loop | None:
     """Returns None for a note that only the recorder needed."""
     kind = field(entry, "type", str)
     if kind == "event":
@@ -63,6 +78,11 @@ def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Ass
         if not FAULT.fullmatch(text) or not set(HOST_NAME.findall(text)) <= set(hosts):
             raise ValueError(f"{text!r} is not a fault of these hosts")
         return Fault(text)
+    if kind == "load":
+        loop = parse_loop(field(entry, "text", str))
+        if not loop or not set(hosts_of(loop)) <= set(hosts):
+            raise ValueError(f"{entry['text']!r} is not a loop on these hosts")
+        return loop
     if kind == "note" and "set" not in entry:
         return None
     host, line = field(entry, "node", str), field(entry, "cmd", str)
@@ -71,7 +91,7 @@ def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Ass
     if kind == "cmd":
         return Command(host, line, counted=not field(entry, "setup", bool, False))
     if kind != "note" or not re.fullmatch(r"[A-Z]\w*", field(entry, "set", str)):
-        raise ValueError("expected a command, an event or a note")
+        raise ValueError("expected a command, an event, a loop or a note")
     return Assign(entry["set"], host, line)
 
 
@@ -97,7 +117,8 @@ def load(path: Path) -> Recording:
                 start, duration = field(entry, "t_ms", int), field(entry, "dur_ms", int, 0)
                 status, index = (field(entry, key, int) if isinstance(step, Command) else 0 for key in ("rc", "i"))
                 answer = Answer(status, field(entry, "stdout", str, ""), duration, field(entry, "stderr", str, ""))
-                recording.rows.append(Row(step, start - end, answer, index))
+                failures = parse_results(step, field(entry, "results", list)) if isinstance(step, Loop) else Failures()
+                recording.rows.append(Row(step, start - end, answer, index, failures))
                 end = start + duration
         except (ValueError, RecursionError) as error:
             raise InputError(f"{path}:{number}: {error}; expected a file that record.py wrote") from error

@@ -5,8 +5,9 @@ from dataclasses import dataclass
 from compare import Comparison, is_read_only, leader
 from placement import Placement
 from recording import Answer, Recording, Row
-from script import Assign, Command, Fault, host_names
-from simulator import Simulator
+from script import Assign, Command, Fault, Loop, host_names
+from simulator import LoopRun, Simulator
+from traffic import Failures, failures_agree
 
 # A command that changes nothing may give the recorded answer this much earlier or later.
 TOLERANCE_MS = 5_000
@@ -26,6 +27,37 @@ class Difference:
     comparison: Comparison
 
 
+@dataclass(frozen=True)
+class LoopResult:
+    # Its position among the loops of the recording, from 0.
+    index: int
+    loop: Loop
+    real: Failures
+    # None if swarmlab could not start the loop.
+    simulated: Failures | None
+
+    def agrees(self) -> bool:
+        return self.simulated is not None and failures_agree(self.loop, self.real, self.simulated)
+
+    def has_failures(self) -> bool:
+        return self.simulated is None or bool(self.real.kinds or self.simulated.kinds)
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The result of one seed."""
+
+    commands: list[Difference]
+    # The loops that have failures on either side. The others would only flatter the share that agrees.
+    loops: list[LoopResult]
+
+    def differing_loops(self) -> list[LoopResult]:
+        return [loop for loop in self.loops if not loop.agrees()]
+
+    def differences(self) -> int:
+        return len(self.commands) + len(self.differing_loops())
+
+
 class Replay:
     def __init__(self, recording: Recording, simulator: Simulator) -> None:
         self.recording, self.simulator = recording, simulator
@@ -33,6 +65,7 @@ class Replay:
         # The last leader that Docker showed, unless an election has been due since.
         self.incumbent: str | None = "m1"
         self.last_change_ms = 0
+        self.loops: list[tuple[Row, LoopRun]] = []
 
     def follow_election(self, command: Command, real: Answer) -> Answer:
         """Runs a command. If both sides have elected a new leader, the two winners trade roles."""
@@ -59,6 +92,8 @@ class Replay:
                     difference = Difference(row, command, lines, start, self.last_change_ms, roles, comparison)
             case Assign(name, host, line):
                 simulator.assign(name, host, line)
+            case Loop() as loop:
+                self.loops.append((row, simulator.start_loop(loop)))
             case Fault(text):
                 if text.startswith("boot") and not self.recording.timed:
                     simulator.wait(row.answer.duration_ms - UNTIMED_BOOT_MS)
@@ -84,15 +119,15 @@ class Replay:
                 return True
         return False
 
-    def differences(self, limit: int) -> list[Difference] | None:
-        """Returns the commands that differ, or None as soon as there are `limit` of them."""
+    def outcome(self, limit: int) -> Outcome | None:
+        """Returns None as soon as `limit` commands and loops differ."""
         self.simulator.prepare(self.recording.settle_ms)
         suspects = [difference for row in self.recording.rows if (difference := self.play(row))]
-        found: list[Difference] = []
+        self.simulator.join_loops()
+        loops = [LoopResult(index, run.loop, row.failures, run.failures) for index, (row, run) in enumerate(self.loops)]
+        outcome = Outcome([], [loop for loop in loops if loop.has_failures()])
         # Going backwards keeps the remaining suspects in the past of the current branch.
         for suspect in reversed(suspects):
-            if not self.agrees_nearby(suspect):
-                found.insert(0, suspect)
-                if len(found) >= limit:
-                    return None
-        return found
+            if outcome.differences() < limit and not self.agrees_nearby(suspect):
+                outcome.commands.insert(0, suspect)
+        return outcome if outcome.differences() < limit else None

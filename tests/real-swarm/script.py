@@ -7,9 +7,16 @@ from pathlib import Path
 HOST = r"[mw][1-9]"
 HOST_NAME = re.compile(rf"\b{HOST}\b")
 HOSTS = rf"{HOST}(?: {HOST})*"
+PORT = r"[1-9]\d{0,3}"
 FAULT = re.compile(
     rf"(?:kill|stop) {HOST} daemon|(?:kill|boot|pause|resume) {HOST}|heal|cut {HOST} {HOST}"
     rf"|partition {HOSTS}(?: / {HOSTS})+|backup {HOST} as \w+|restore {HOST} from \w+"
+    rf"|block {HOST} {PORT}(?: out)?|unblock {HOST}"
+)
+# A loop is bounded, and can name only a host or a service of the recorded swarm.
+LOOP = re.compile(
+    rf"load (?P<url>http://(?P<name>(?:tasks\.)?[a-z][a-z0-9]{{0,62}})(?::{PORT})?/[\w/.]*)"
+    rf" rate=(?P<rate>[1-9]|10)/s for=(?P<seconds>[1-9]\d{{0,2}})s(?: from=(?P<source>{HOST}:\w+))?"
 )
 
 
@@ -52,7 +59,32 @@ class Leader:
     candidates: tuple[str, ...]
 
 
-Step = Command | Wait | Fault | Assign | Leader
+@dataclass(frozen=True)
+class Loop:
+    """Requests that are sent in the background."""
+
+    url: str
+    rate: int
+    seconds: int
+    # `HOST:SERVICE` for the only container of a service, or None for a client outside the swarm.
+    source: str | None
+
+    @property
+    def requests(self) -> int:
+        return self.rate * self.seconds
+
+    @property
+    def text(self) -> str:
+        source = f" from={self.source}" if self.source else ""
+        return f"load {self.url} rate={self.rate}/s for={self.seconds}s{source}"
+
+
+@dataclass(frozen=True)
+class Join:
+    """Waits for all loops."""
+
+
+Step = Command | Wait | Fault | Assign | Leader | Loop | Join
 
 
 @dataclass(frozen=True)
@@ -77,6 +109,14 @@ def rename(text: str, names: dict[str, str]) -> str:
     return HOST_NAME.sub(lambda found: names.get(found[0], found[0]), text)
 
 
+def parse_loop(text: str) -> Loop | None:
+    """A container requests a service, and a client outside the swarm requests a host."""
+    found = LOOP.fullmatch(text)
+    if not found or bool(found["source"]) == bool(HOST_NAME.fullmatch(found["name"])):
+        return None
+    return Loop(found["url"], int(found["rate"]), int(found["seconds"]), found["source"])
+
+
 def parse_step(line: str) -> Step | None:
     if found := re.fullmatch(rf"({HOST})([$%]) (.+)", line):
         return Command(found[1], found[3], counted=found[2] == "$")
@@ -86,6 +126,10 @@ def parse_step(line: str) -> Step | None:
         return Assign(found[1], found[2], found[3])
     if found := re.fullmatch(rf"! leader ({HOSTS})", line):
         return Leader(tuple(found[1].split()))
+    if line == "! join":
+        return Join()
+    if line.startswith("! load "):
+        return parse_loop(line[2:])
     if line.startswith("! ") and FAULT.fullmatch(line[2:]):
         return Fault(line[2:])
     return None
@@ -95,7 +139,7 @@ def hosts_of(step: Step) -> list[str]:
     match step:
         case Command(host=host) | Assign(host=host):
             return [host]
-        case Fault(text):
+        case Fault(text=text) | Loop(text=text):
             return HOST_NAME.findall(text)
         case Leader(candidates):
             return list(candidates)
@@ -110,7 +154,10 @@ def read_text(path: Path) -> str:
 
 
 def load(path: Path) -> Script:
-    text = read_text(path)
+    return parse(read_text(path), path)
+
+
+def parse(text: str, path: Path) -> Script:
     size = re.search(r"^# hosts: ([1-9]) (\d)\s*$", text, re.MULTILINE)
     if not size:
         raise InputError(f"{path}: add a line `# hosts: MANAGERS WORKERS`, with at most 9 of each")

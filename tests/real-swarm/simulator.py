@@ -5,24 +5,58 @@ import shlex
 import subprocess
 import tempfile
 import threading
+from collections import Counter
+from dataclasses import dataclass
 from pathlib import Path
 
 from recording import Answer
-from script import address, host_names, rename
+from script import Loop, address, host_names, rename
+from traffic import Failures
 
 ADDRESS = re.compile(r"\b10\.90\.0\.\d+\b")
 WALL_CLOCK_LIMIT_SECONDS = 600
+TIES = ("natural", "shuffled")
+# The report of a loop appears when the loop ends, which may be amid the output of any command.
+LOOP_REPORT = re.compile(
+    r"\[(?P<job>\d+)\] Done: load .*\n(?P<sent>\d+) requests?, \d+ succeeded, (?P<failed>\d+) failed\n"
+    r"(?:(?:Latency:|Backends:|Failures:|Run `why request) .*\n)*"
+)
+# The longest time from the end of a loop to the result of its last request.
+LAST_REQUEST_MS = 30_000
+UNITS_MS = {"h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 
 
 class SimulatorError(Exception):
     """swarmlab ended or did not follow, so there is no verdict."""
 
 
+@dataclass
+class LoopRun:
+    loop: Loop
+    start_ms: int
+    # None until the loop has ended, and for a loop whose client was not running.
+    failures: Failures | None = None
+
+    def finish(self, report: re.Match[str]) -> None:
+        kinds: Counter[str] = Counter()
+        last_ms = 0
+        for end, counts in re.findall(r"^Failures: +from .* to (.*?): (.*)", report[0], re.MULTILINE):
+            kinds.update({kind: int(count) for count, kind in re.findall(r"(\d+) ([a-z ]+)", counts)})
+            end_ms = sum(float(amount) * UNITS_MS[unit] for amount, unit in re.findall(r"([\d.]+)(ms|h|m|s)", end))
+            last_ms = max(last_ms, round(end_ms) - self.start_ms)
+        if int(report["sent"]) != self.loop.requests or int(report["failed"]) != kinds.total():
+            raise SimulatorError(f"the report of a loop does not account for every request: {report[0]}")
+        self.failures = Failures(kinds, last_ms)
+
+
 class Simulator:
     """Takes and returns the host names and addresses of the recording."""
 
-    def __init__(self, binary: Path, managers: int, workers: int, seed: int) -> None:
+    def __init__(self, binary: Path, managers: int, workers: int, seed: int, ties: str = "natural") -> None:
         options = f"shell --pace instant --managers {managers} --workers {workers} --seed {seed}"
+        # Earlier releases have only the natural order, and no option for it.
+        if ties != "natural":
+            options += f" --ties {ties}"
         # Unlike a second pipe, a file cannot fill up while standard output is being read.
         self.stderr = tempfile.TemporaryFile(buffering=0)
         self.process = subprocess.Popen(
@@ -40,6 +74,8 @@ class Simulator:
         self.roles = {name: name for name in host_names(managers, workers)}
         self.addresses: dict[str, str] = {}
         self.epoch_ms = self.now_ms = 0
+        # The loops that are running, by their job numbers.
+        self.jobs: dict[str, LoopRun] = {}
 
     def close(self) -> None:
         self.watchdog.cancel()
@@ -56,6 +92,13 @@ class Simulator:
         self.stderr.truncate()
         return "".join(line for line in lines if not line.startswith("swarmlab: note: "))
 
+    def take_reports(self, stdout: str) -> str:
+        """Finishes the loops that have a report in the output, and returns the rest of it."""
+        for report in LOOP_REPORT.finditer(stdout):
+            if run := self.jobs.pop(report["job"], None):
+                run.finish(report)
+        return LOOP_REPORT.sub("", stdout)
+
     def send(self, line: str) -> Answer:
         assert self.process.stdin and self.process.stdout
         self.process.stdin.write(f"{line}\necho @@end $? $(date +%s%N)\n")
@@ -64,7 +107,7 @@ class Simulator:
         for output in self.process.stdout:
             if end := re.fullmatch(r"(.*)@@end (\d+) (\d+)\n", output):
                 started, self.now_ms = self.now_ms, int(end[3]) // 1_000_000 - self.epoch_ms
-                return Answer(int(end[2]), text + end[1], self.now_ms - started, self.take_stderr())
+                return Answer(int(end[2]), self.take_reports(text + end[1]), self.now_ms - started, self.take_stderr())
             text += output
         raise SimulatorError(f"swarmlab ended at `{line}`: {(text + self.take_stderr()).strip()}")
 
@@ -113,6 +156,21 @@ class Simulator:
 
     def assign(self, name: str, host: str, line: str) -> None:
         self.send(f"on {self.roles[host]}; export {name}=$({self.shell_line(line)})")
+
+    def start_loop(self, loop: Loop) -> LoopRun:
+        run = LoopRun(loop, self.now_ms)
+        line = re.sub(r"from=\w+:(\w+)", r"from=\1.1", self.inward(loop.text))
+        if job := re.match(r"\[(\d+)\]", self.send(f"{line} &").stdout):
+            self.jobs[job[1]] = run
+        return run
+
+    def join_loops(self) -> None:
+        end_ms = max((run.start_ms + 1000 * run.loop.seconds for run in self.jobs.values()), default=0)
+        self.wait(end_ms - self.now_ms)
+        while self.jobs:
+            if self.now_ms > end_ms + LAST_REQUEST_MS:
+                raise SimulatorError("a loop ended without a report")
+            self.wait(500)
 
     def apply(self, fault: str) -> None:
         """Like the recorder, returns from `boot` when the daemon answers."""

@@ -2,26 +2,42 @@
 
 import json
 import os
+import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
+from collections import Counter
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
+import client
+import measure
 import recording
 import script
 from compare import Age, Comparison, is_read_only
-from generate import generate
+from generate import generate, generate_traffic
 from judge import Verdict, judge, summary
 from placement import Placement
 from recording import Answer, Recording, Row
-from script import Command, Fault, InputError
+from replay import LoopResult, Outcome
+from script import Command, Fault, InputError, Loop
+from simulator import LOOP_REPORT, LoopRun, Simulator, SimulatorError
+from traffic import Failures, failures_agree, parse_results
+from traffic_actions import BROKEN_RELEASES
+from trials import EXPERIMENTS
 
 HERE = Path(__file__).resolve().parent
 RECORDINGS = HERE.parent / "recordings/real-swarm"
 BINARY = Path(os.environ.get("SWARMLAB", HERE.parent.parent / "target/release/swarmlab"))
 NODES = "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'"
+LOOP = Loop("http://w1:8080/", 5, 10, None)
+
+
+def failed(**kinds):
+    return Failures(Counter(kinds))
 
 
 def scratch_file(test, name, content):
@@ -64,6 +80,12 @@ def ending_at(source, index, **changes):
     return replace(source, rows=[*source.rows[:at], replace(last, answer=replace(last.answer, **changes))])
 
 
+def outline(steps):
+    """The counted commands, faults and loops, without host names, which elections exchange."""
+    kept = [step for step in steps if isinstance(step, Fault | Loop) or (isinstance(step, Command) and step.counted)]
+    return [script.HOST_NAME.sub("HOST", repr(step)) for step in kept]
+
+
 class Generator(unittest.TestCase):
     def test_a_seed_gives_one_script(self):
         self.assertEqual(generate(7), generate(7))
@@ -91,10 +113,125 @@ class Generator(unittest.TestCase):
         for operation in operations.split("|"):
             self.assertRegex(text, operation)
 
+    def test_each_recorded_seed_still_gives_its_script(self):
+        for folder, generator in (("generated", generate), ("traffic", generate_traffic)):
+            paths = list((RECORDINGS / folder).glob("*.jsonl"))
+            self.assertTrue(paths)
+            for path in paths:
+                written = script.parse(generator(int(path.stem)), path).steps
+                recorded = [row.step for row in recording.load(path).rows]
+                self.assertEqual(outline(written), outline(recorded), path)
+
+    def test_traffic_scripts_use_every_release_and_fault(self):
+        texts = [generate_traffic(seed) for seed in range(60)]
+        for text in texts:
+            self.assertGreaterEqual(sum(isinstance(step, Loop) for step in script.parse(text, HERE).steps), 3)
+        for operation in (*BROKEN_RELEASES, "wget", "mode=host", "! block", "! partition", "! kill", "drain"):
+            self.assertTrue(any(operation in text for text in texts), operation)
+
+
+class Traffic(unittest.TestCase):
+    def outcome(self, loop, failures, *steps):
+        example = swarm(*steps, (0, "m1", "echo a; sleep 12; echo b", "a\nb"))
+        example.rows.insert(len(steps), Row(loop, 0, Answer(0, "", 0), 0, failures))
+        return judge(replace(example, timed=False), BINARY, [1]).best
+
+    def test_the_tolerance_applies_to_each_kind_and_to_the_total(self):
+        for first, second, agrees in [
+            (failed(), failed(refused=5), True),
+            (failed(), failed(refused=6), False),
+            (failed(refused=50), failed(refused=65), True),
+            (failed(refused=50), failed(refused=66), False),
+            (failed(refused=20), failed(timeout=20), False),
+            (failed(), failed(refused=4, timeout=4), False),
+        ]:
+            self.assertEqual(failures_agree(LOOP, first, second), agrees, (first, second))
+            self.assertEqual(failures_agree(LOOP, second, first), agrees, (first, second))
+
+    def test_a_wrong_kind_or_number_of_failures_differs(self):
+        for failures, count in [
+            (failed(refused=50), 0),
+            (failed(refused=30), 1),
+            (failed(timeout=50), 1),
+            (failed(), 1),
+        ]:
+            outcome = self.outcome(LOOP, failures)
+            self.assertEqual(outcome.differences(), count, failures)
+            # The loop's report, which arrives during the command, is not part of its output.
+            self.assertEqual(outcome.commands, [])
+
+    def test_a_loop_that_outlasts_the_script_sees_a_blocked_port(self):
+        loop = replace(LOOP, seconds=20)
+        [blocked] = self.outcome(loop, failed(), "block w1 8080").loops
+        self.assertEqual(blocked.simulated.kinds, {"timeout": 100})
+        self.assertAlmostEqual(blocked.simulated.last_ms, 19_800, delta=2)
+        [unblocked] = self.outcome(loop, failed(), "block w1 8080", "unblock w1").loops
+        self.assertEqual(unblocked.simulated.kinds, {"refused": 100})
+
+    def test_a_loop_without_failures_is_not_counted(self):
+        create = (0, "m1", "docker service create -q -p 8080:80 nginx > /dev/null", "")
+        self.assertEqual(self.outcome(LOOP, failed(), create).loops, [])
+
+    def test_a_loop_that_cannot_start_differs(self):
+        self.assertEqual(self.outcome(Loop("http://web/", 5, 10, "m1:cli"), failed()).differences(), 1)
+
+    def test_a_report_that_omits_failures_is_an_error(self):
+        report = LOOP_REPORT.match("[1] Done: load x\n50 requests, 40 succeeded, 10 failed\n")
+        self.assertRaises(SimulatorError, LoopRun(LOOP, 0).finish, report)
+
+    def test_recorded_results_account_for_every_request(self):
+        runs = [["refused", 2], ["ok", 8], ["refused", 1], ["ok", 39]]
+        self.assertEqual(parse_results(LOOP, runs), Failures(Counter(refused=3), 2000))
+        for runs in [[], [["ok", 49]], [["fine", 50]], [["ok", 51], ["reset", -1]], ["ok", 50]]:
+            self.assertRaises(ValueError, parse_results, LOOP, runs)
+
+    def test_the_client_tells_the_outcomes_apart(self):
+        server = self.enterContext(socket.socket())
+        server.bind(("127.0.0.1", 0))
+
+        def respond(response):
+            with server.accept()[0] as connection:
+                connection.recv(1000)
+                connection.sendall(response)
+
+        self.assertEqual(client.get(*server.getsockname(), "/", 60), "refused")
+        server.listen()
+        for response, result in [(b"HTTP/1.1 200 OK\r\n", "ok"), (b"HTTP/1.1 502 Bad\r\n", "error"), (b"", "empty")]:
+            threading.Thread(target=respond, args=[response], daemon=True).start()
+            self.assertEqual(client.get(*server.getsockname(), "/", 60), result)
+        self.assertEqual(client.get(*server.getsockname(), "/", 0.2), "hangs")
+
+
+class Measurements(unittest.TestCase):
+    def test_the_recordings_follow_the_scripts_that_swarmlab_runs(self):
+        for name, experiment in EXPERIMENTS.items():
+            paths = list(measure.RECORDINGS.glob(f"{name}.*.jsonl"))
+            self.assertTrue(paths, name)
+            for path in paths:
+                rows = recording.load(path).rows
+                source = script.parse("\n".join(experiment.lines(len(experiment.results(rows)))), path)
+                self.assertEqual(outline(source.steps), outline(row.step for row in rows), path)
+
+    def test_a_sound_release_loses_no_task(self):
+        experiment = EXPERIMENTS["stop-first"]
+        for program, loses in [("'sleep 2d'", False), ("false", True)]:
+            source = script.parse("\n".join(experiment.lines(1)).replace("false", program), HERE)
+            with closing(Simulator(BINARY, source.managers, source.workers, 1)) as simulator:
+                [lost] = experiment.results(measure.simulate(source, simulator))
+            self.assertEqual(lost > 0, loses)
+
+    def test_recovery_lasts_until_the_later_observer_succeeds(self):
+        rows = [Row(LOOP, 0, Answer(0, "", 0), 0, Failures(last_ms=ms)) for ms in (10_000, 21_000, 8000, 0)]
+        self.assertEqual(EXPERIMENTS["heal-8s"].results(rows), [12, 0])
+
+    def test_every_experiment_and_interval_has_a_result(self):
+        output = subprocess.check_output([sys.executable, "-B", HERE / "measure.py", BINARY, "--seeds", "1"], text=True)
+        self.assertEqual(output.count("swarmlab: 1 "), len(EXPERIMENTS) + 6)
+
 
 class Judge(unittest.TestCase):
     def differing(self, example, seeds=(1, 2, 3)):
-        return [difference.row.index for difference in judge(example, BINARY, seeds, best_only=True).differences]
+        return [difference.row.index for difference in judge(example, BINARY, seeds, best_only=True).best.commands]
 
     def test_the_wrong_answers_of_release_dde44de_are_rejected(self):
         rejected = 0
@@ -254,16 +391,30 @@ class Judge(unittest.TestCase):
         alone = {seed: len(self.differing(example, [seed])) for seed in seeds}
         self.assertEqual(set(alone.values()), {0, 1})
         verdict = judge(example, BINARY, seeds)
-        self.assertEqual((verdict.sample, verdict.differences), (alone, []))
+        self.assertEqual({seed: outcome.differences() for seed, outcome in verdict.sample.items()}, alone)
+        self.assertEqual(verdict.best.commands, [])
         quick = judge(example, BINARY, seeds, best_only=True)
-        self.assertEqual((quick.seed, quick.sample), (verdict.seed, {1: alone[1]}))
+        self.assertEqual(quick.seed, verdict.seed)
+        self.assertEqual({seed: outcome.differences() for seed, outcome in quick.sample.items()}, {1: alone[1]})
 
     def test_the_summary_has_the_mean_beside_the_best(self):
         example = swarm(*5 * [(0, "m1", "true", "")])
-        verdicts = [Verdict(example, 1, [], {1: 0, 2: 3}), Verdict(example, 1, [], {1: 0, 2: 0})]
+        good = Outcome([], [LoopResult(0, LOOP, failed(refused=20), failed(refused=20))])
+        bad = Outcome(3 * [None], [LoopResult(0, LOOP, failed(refused=20), failed())])
+        verdicts = [Verdict(example, 1, good, {1: good, 2: bad}), Verdict(example, 1, good, {1: good, 2: good})]
         best, mean = summary(verdicts, [1, 2]).splitlines()
-        self.assertRegex(best, r"2 of 2 .* 0 of 10 .*0\.0 %")
-        self.assertRegex(mean, r"1\.5 of 2 .* 1\.5 of 10 .*15\.0 %")
+        self.assertRegex(best, r"2 of 2 .* 0 of 10 .*\(0\.0 %.* 2 of 2 .*100\.0 %")
+        self.assertRegex(mean, r"1\.5 of 2 .* 1\.5 of 10 .*15\.0 %.* 1\.5 of 2\.0 .*75\.0 %")
+
+    def test_shuffled_ties_reach_other_placements(self):
+        def nodes(ties):
+            for seed in range(1, 7):
+                with closing(Simulator(BINARY, 1, 3, seed, ties)) as simulator:
+                    simulator.must("docker service create -q --name web nginx")
+                    yield simulator.must("docker service ps --format '{{.Node}}' web")
+
+        self.assertEqual(len(set(nodes("natural"))), 1)
+        self.assertGreater(len(set(nodes("shuffled"))), 1)
 
     def test_only_commands_without_an_effect_are_repeated(self):
         self.assertTrue(is_read_only("timeout 8 docker node inspect $(docker node ls -q) | sort"))
@@ -276,6 +427,19 @@ class BadInput(unittest.TestCase):
         for line in ["! wiat 5s", "! kill m4", "m1 docker ps", "! backup m1 as ../x"]:
             with self.assertRaisesRegex(InputError, r"x\.topic:2: "):
                 script.load(scratch_file(self, "x.topic", f"# hosts: 3 0\n{line}\n"))
+
+    def test_a_loop_is_bounded_and_stays_in_the_swarm(self):
+        for words in [
+            "http://m1/ rate=5/s",
+            "http://m1/ rate=0/s for=5s",
+            "http://m1/ rate=500/s for=5s",
+            "http://m4/ rate=5/s for=5s",
+            "http://web/ rate=5/s for=5s",
+            "http://web/ rate=5/s for=5s from=w1:cli",
+            "http://web.invalid/ rate=5/s for=5s from=m1:cli",
+        ]:
+            with self.assertRaisesRegex(InputError, r"x\.topic:2: "):
+                script.parse(f"# hosts: 3 0\n! load {words}\n", Path("x.topic"))
 
     def test_a_broken_recording_is_an_error_and_not_a_pass(self):
         header = '{"type": "session", "managers": 1, "workers": 0}\n'
