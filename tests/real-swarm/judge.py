@@ -70,7 +70,7 @@ def summary(verdicts: list[Verdict], seeds: Sequence[int]) -> str:
         agreeing = sum(not outcome.differences() for outcome in outcomes) / runs
         different = sum(len(outcome.commands) for outcome in outcomes) / runs
         text = f"{agreeing:.{digits}f} of {len(verdicts)} recordings agree"
-        text += f"; {different:.{digits}f} of {total} commands differ ({100 * different / total:.1f} %)"
+        text += f"; {different:.{digits}f} of {total} commands differ ({100 * different / max(total, 1):.1f} %)"
         if loops := [loop.agrees() for outcome in outcomes for loop in outcome.loops]:
             text += f"; {sum(loops) / runs:.{digits}f} of {len(loops) / runs:.{digits}f} loops with failures agree"
             text += f" ({100 * sum(loops) / len(loops):.1f} %)"

@@ -122,6 +122,6 @@ def load(path: Path) -> Recording:
                 end = start + duration
         except (ValueError, RecursionError) as error:
             raise InputError(f"{path}:{number}: {error}; expected a file that record.py wrote") from error
-    if not recording or not recording.counted():
-        raise InputError(f"{path} has no command to compare; expected a file that record.py wrote")
+    if not recording or not (recording.counted() or any(isinstance(row.step, Loop) for row in recording.rows)):
+        raise InputError(f"{path} has no command or loop to compare; expected a file that record.py wrote")
     return recording

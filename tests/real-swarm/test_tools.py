@@ -172,6 +172,14 @@ class Traffic(unittest.TestCase):
         create = (0, "m1", "docker service create -q -p 8080:80 nginx > /dev/null", "")
         self.assertEqual(self.outcome(LOOP, failed(), create).loops, [])
 
+    def test_a_recording_with_only_a_loop_gets_a_verdict(self):
+        for result, status in [("refused", 0), ("ok", 1)]:
+            loop = {"type": "load", "t_ms": 0, "text": LOOP.text, "results": [[result, 50]]}
+            path = scratch_file(self, "x.jsonl", '{"managers": 1, "workers": 1}\n' + json.dumps(loop))
+            command = [sys.executable, "-B", HERE / "judge.py", BINARY, path, "--seed", "1"]
+            done = subprocess.run(command, capture_output=True, text=True)
+            self.assertEqual((done.returncode, done.stderr), (status, ""))
+
     def test_a_loop_that_cannot_start_differs(self):
         self.assertEqual(self.outcome(Loop("http://web/", 5, 10, "m1:cli"), failed()).differences(), 1)
 
