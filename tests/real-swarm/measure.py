@@ -20,8 +20,8 @@ from trials import EXPERIMENTS
 
 RECORDINGS = Path(__file__).resolve().parent.parent / "recordings/real-swarm/trials"
 NAMES = [*EXPERIMENTS, "intervals"]
-# These results fall into two groups, so the share that reaches this many seconds says more than the median.
-THRESHOLDS = {"rollback": 8, "heal-8s": 12, "heal-30s": 12, "quorum_60s": 25, "quorum_90s": 17}
+# For these results the tail matters, so the report also counts those that reach this many seconds.
+THRESHOLDS = {"heal-8s": 12, "heal-30s": 12, "quorum_60s": 25, "quorum_90s": 17}
 
 
 def simulate(source: Script, simulator: Simulator) -> list[Row]:
