@@ -143,6 +143,8 @@ fn a_caption_is_checked_and_falls_back_to_english() {
     for (keys, expected) in
         [("caption = 'a'", "a"), ("caption.en = 'a'", "a"), ("caption = { en = 'a', ru = 'б' }", "б")]
     {
-        assert_eq!(with(keys).unwrap().captions[&0].render(russian), expected);
+        let plan = with(keys).unwrap();
+        let run = plan.run(&Default::default()).session.recording();
+        assert_eq!(plan.slides(&run)[0].caption.render(russian), expected);
     }
 }

@@ -8,7 +8,7 @@ use super::super::{
     Body, Gossip, GossipEvent, GossipOutput, Key, MemberState, MemberUpdate, MembershipState, NetworkId, Packet, Peer,
     Transport,
 };
-use super::measure::{NET, all_see, event_times, secs, visible_records, with_records};
+use super::measure::{NET, all_see, event_times, secs, with_records};
 use crate::engine::{Duration, Seed, Time};
 
 fn peer(host: u16) -> Peer {
