@@ -8,6 +8,8 @@ test("a slide is a transcript, and shows the uncommitted entry of a partitioned 
   await page.goto("");
   await page.locator('#presentations a[href*="partition"]').click();
   await paused(page);
+  await expect(page.locator(".slide-caption")).toBeVisible();
+  await keepScreenshot(page, "0");
   for (const [index, uncommitted] of [0, 0, 1, 1, 0, 0].entries()) {
     await page.keyboard.press("PageDown");
     const state = await page.locator("#lab:not([data-state=busy])").getAttribute("data-state");
