@@ -98,14 +98,14 @@ fn paused_rollback_summarises_earlier_updates() {
         1,
         1,
         "docker service create -d --name web --replicas 2 nginx:1.25; wait 8s; image nginx:1.26 exits=1
-         docker service update -d --image nginx:1.26 web; wait 8s; image nginx:1.27 missing
+         docker service update -d --health-cmd true --image nginx:1.26 web; wait 8s; image nginx:1.27 missing
          docker service update -d --image nginx:1.27 web; wait 3s; docker service rollback -d web; wait 5s
          why web.2; why web",
         &[
             fact!(outdated_paused, kind = "rollback"),
             because(command("m1", "docker service update -d --image nginx:1.27 web*")),
             also(fault("image nginx:1.27 missing")),
-            because(command("m1", "docker service update -d --image nginx:1.26 web*")),
+            because(command("m1", "docker service update -d --health-cmd true --image nginx:1.26 web*")),
             // Of an earlier update, only the pause, the failure and the command are listed.
             fact!(previous_update_heading)
                 .then(fact!(update_paused).then(fact!(task_became).then(command("m1", "*nginx:1.27 web")))),
@@ -285,7 +285,7 @@ fn rollback_names_the_removed_dependency() {
 fn surviving_task_is_not_blamed_on_a_failed_update() {
     check(
         "docker service create -d --name web --replicas 2 --update-order start-first nginx; wait 20s
-         docker service update -d --image swarmlab/exits-at-once web; wait 30s
+         docker service update -d --health-cmd true --image swarmlab/exits-at-once web; wait 30s
          docker service rollback -d web; wait 30s
          why web.1",
         &[because(command("m1", "docker service create*")), !mentions("exits-at-once"), !fact!(creation_heading)],
