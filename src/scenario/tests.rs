@@ -218,8 +218,9 @@ fn exceeded_limits_are_reported() {
     assert_eq!(errors.problems[0].message, "the file has 2097152 bytes; at most 1048576 are allowed");
     let many = scenario_with("", &"[[step]]\n".repeat(50));
     let errors = Scenario::parse("x.toml", &many).unwrap_err();
-    assert_eq!(errors.problems.len(), 100);
-    assert!(errors.render().ends_with("x.toml: and 80 more problems\n"));
+    // Each step lacks `run`, and only the first needs `at`.
+    assert_eq!(errors.problems.len(), 51);
+    assert!(errors.render().ends_with("x.toml: and 31 more problems\n"));
 }
 
 #[test]

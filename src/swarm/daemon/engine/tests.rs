@@ -273,9 +273,11 @@ fn exceeding_the_memory_limit_triggers_oom_kill() {
     let mut bench = Bench::running(image, TaskSpec::default());
     bench.advance(60_000);
     assert!(bench.container().runs());
-    // A container that starts above its limit is killed almost immediately.
+    // A container that starts above its limit is killed almost immediately, and reported after its teardown.
     let mut bench = Bench::running(ImageBehaviour { memory: 65 << 20, ..default_image() }, limited);
-    assert_eq!(bench.next_outcome(), (100, exited(137)));
+    let (millis, outcome) = bench.next_outcome();
+    assert!((120..=200).contains(&millis), "{millis}");
+    assert_eq!(outcome, exited(137));
 }
 
 #[test]
