@@ -282,8 +282,13 @@ impl<'a> Canvas<'a> {
 
     /// Draws a list with one row per item, scrolled to show the selection. `draw` renders one row.
     pub fn list(&mut self, area: Rect, subjects: &[Subject], draw: impl FnMut(&mut Self, Rect, usize)) {
-        let selected = self.selected.and_then(|selected| subjects.iter().position(|subject| subject == selected));
         let area = self.fit_list(area, subjects.len());
+        self.unmarked_list(area, subjects, draw);
+    }
+
+    /// Like [`Self::list`], for a caller that says itself how many rows are hidden.
+    pub(super) fn unmarked_list(&mut self, area: Rect, subjects: &[Subject], draw: impl FnMut(&mut Self, Rect, usize)) {
+        let selected = self.selected.and_then(|selected| subjects.iter().position(|subject| subject == selected));
         self.long_list(area, (subjects.len(), selected, None), |number| subjects[number].clone(), draw);
     }
 

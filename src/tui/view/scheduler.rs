@@ -331,7 +331,7 @@ fn draw_metrics(cx: &ViewContext<'_>, comparison: &Comparison, canvas: &mut Canv
     metrics.retain(|(metric, _)| *metric != Metric::MaxLoad);
     let subjects: Vec<_> =
         metrics.iter().map(|(metric, _)| Subject::Other(labels.render(&metric.label()).into())).collect();
-    canvas.list(inside, &subjects, |canvas, line, index| {
+    canvas.unmarked_list(inside, &subjects, |canvas, line, index| {
         let [a, b] = &metrics[index].1;
         draw(canvas, line, [&subjects[index].name(), a, b], if a == b { StyleRole::Plain } else { StyleRole::Differs });
     });
