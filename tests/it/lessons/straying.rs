@@ -131,7 +131,7 @@ fn leaving_the_swarm_names_the_loss_and_slow_promotions_are_explained() {
 
     student.begin_step();
     for text in [student.enter("docker node promote w1 w2"), student.enter("goal")] {
-        assert_mentions(&text, &["reconnect", "managers: w2."]);
+        assert_mentions(&text, &["reconnect", "managers: w1, w2."]);
     }
     student.enter("wait 3m");
     assert!(!student.enter("goal").contains("reconnect"));
