@@ -11,7 +11,7 @@ use crate::swarm::object::{PortConfig, Protocol, Service};
 use crate::swarm::world::Host;
 use std::collections::BTreeSet;
 
-/// Whoever publishes one of these expects a web server behind it.
+/// The usual ports of web servers.
 const WEB_PORTS: [u16; 6] = [80, 443, 3000, 5000, 8000, 8080];
 
 /// The ports on which the server of a container's image listens while it runs.
