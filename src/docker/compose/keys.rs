@@ -68,12 +68,18 @@ impl Key {
 pub enum Form {
     /// A string.
     Text,
+    /// A string. The schema also allows a number, but Docker cannot decode one.
+    StrictText,
+    /// A value that Docker validates and then drops.
+    Dropped,
     /// A boolean.
     Flag,
     /// A boolean, kept even if false.
     OptionalFlag,
     /// An integer.
     Number,
+    /// An unsigned integer of the given bit width.
+    Unsigned(u32),
     /// An unsigned integer of the given bit width, kept even if zero.
     Count(u32),
     /// A floating-point ratio.
@@ -178,7 +184,8 @@ pub static ROOT: Keys = extensible(&[
 
 /// A service.
 pub static SERVICE: Keys = extensible(&[
-    key("build", &OneOf(&[Is(&[String]), Table(&BUILD)]), Form::Build),
+    key("build", &OneOf(&[Is(&[String]), Table(&BUILD)]), Form::Build)
+        .before(11, &OneOf(&[Is(&[String]), Table(&CLOSED_BUILD)])),
     key("cap_add", &TEXTS, Form::Texts),
     key("cap_drop", &TEXTS, Form::Texts),
     text("cgroupns_mode").since(9),
@@ -219,7 +226,7 @@ pub static SERVICE: Keys = extensible(&[
     text("restart"),
     key("secrets", &FILES, Form::Files).since(1),
     key("security_opt", &TEXTS, Form::Texts),
-    key("shm_size", &Is(&[Number, String]), Form::Text),
+    key("shm_size", &Is(&[Number, String]), Form::StrictText),
     key("stdin_open", &FLAG, Form::Flag),
     key("stop_grace_period", &Duration, Form::OptionalDuration),
     text("stop_signal"),
@@ -234,16 +241,19 @@ pub static SERVICE: Keys = extensible(&[
 ]);
 
 /// The `build` section, which `docker stack` ignores.
-pub static BUILD: Keys = open(&[
+pub static BUILD: Keys = open(BUILD_KEYS);
+static CLOSED_BUILD: Keys = closed(BUILD_KEYS);
+const BUILD_KEYS: &[Key] = &[
     text("context"),
     text("dockerfile"),
     key("args", &PAIRS, Form::Variables),
-    key("labels", &PAIRS, Form::Pairs),
-    key("cache_from", &TEXTS, Form::OneOrMore),
-    key("extra_hosts", &PAIRS, Form::Hosts),
-    text("network"),
-    text("target"),
-]);
+    key("labels", &PAIRS, Form::Pairs).since(3),
+    key("cache_from", &TEXTS, Form::OneOrMore).since(2),
+    key("extra_hosts", &PAIRS, Form::Hosts).since(9),
+    text("network").since(4),
+    text("target").since(4),
+    key("shm_size", &Is(&[Integer, String]), Form::Dropped).since(5),
+];
 
 /// The `credential_spec` section.
 pub static CREDENTIALS: Keys = closed(&[text("config").since(8), text("file"), text("registry")]);
@@ -307,7 +317,7 @@ pub static RESTART: Keys = closed(&[
 pub static PLACEMENT: Keys = closed(&[
     key("constraints", &PLAIN_LIST, Form::Texts),
     key("preferences", &List { of: &Table(&PREFERENCE), unique: false }, Form::Rows(&PREFERENCE)).since(3),
-    key("max_replicas_per_node", &INTEGER, Form::Number).since(8),
+    key("max_replicas_per_node", &INTEGER, Form::Unsigned(64)).since(8),
 ]);
 /// A spread preference.
 pub static PREFERENCE: Keys = closed(&[text("spread")]);
@@ -344,8 +354,8 @@ const NETWORKS: Shape = OneOf(&[
 /// A published port, in the long syntax.
 pub static PORT: Keys = closed(&[
     text("mode"),
-    key("target", &INTEGER, Form::Number),
-    key("published", &INTEGER, Form::Number),
+    key("target", &INTEGER, Form::Unsigned(32)),
+    key("published", &INTEGER, Form::Unsigned(32)),
     text("protocol"),
 ]);
 const PORTS: Shape = List { of: &OneOf(&[Port(&[Number]), Port(&[String]), Table(&PORT)]), unique: true };

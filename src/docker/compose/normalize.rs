@@ -57,11 +57,18 @@ impl Normalizer {
         let path = &field_path(path, key);
         match (key.form, raw) {
             (Form::Variables, Value::Null) | (_, Value::Null) => None,
-            (Form::Text, raw) => non_empty_string(text(raw)),
+            (Form::Dropped, _) => None,
+            (Form::StrictText, Value::Number(number)) => {
+                let kind = if number.is_f64() { "float64" } else { "int" };
+                self.add_error(path, &format!("expected type 'string', got unconvertible type '{kind}'"));
+                None
+            }
+            (Form::Text | Form::StrictText, raw) => non_empty_string(text(raw)),
             (Form::Flag, raw) => (*raw == Value::Bool(true)).then_some(Value::Bool(true)),
             (Form::OptionalFlag, raw) => Some(raw.clone()),
             (Form::Number, raw) => Some(to_integer(raw)).filter(|number| *number != 0).map(Value::from),
-            (Form::Count(bits), raw) => {
+            (Form::Unsigned(_), raw) if to_integer(raw) == 0 => None,
+            (Form::Count(bits) | Form::Unsigned(bits), raw) => {
                 let number = to_integer(raw);
                 if number < 0 {
                     self.add_error(path, &format!("cannot parse value as 'uint{bits}': {number} overflows uint"));
@@ -176,7 +183,8 @@ impl Normalizer {
         let mut ports = Vec::new();
         for item in raw {
             if let Value::Object(map) = item {
-                ports.push(Value::Object(self.table(map, &keys::PORT, path)));
+                let path = format!("{path}[{}]", ports.len());
+                ports.push(Value::Object(self.table(map, &keys::PORT, &path)));
                 continue;
             }
             let (ranges, ignored) = match port::compose(&text(item)) {
