@@ -196,6 +196,8 @@ pub struct Client {
     pub(crate) dial_error: Option<String>,
     /// Modelling assumptions that the session has not collected yet.
     pub(crate) assumptions: Vec<Text>,
+    /// The `expose` keys of a deployed stack that the session has not collected yet.
+    pub(crate) exposed: Vec<compose::expose::ExposedPorts>,
     /// What the latest step of an API call has added to its response.
     pub(crate) response: Option<ResponsePart>,
 }
@@ -235,6 +237,7 @@ impl Client {
             address: None,
             dial_error: None,
             assumptions: Vec::new(),
+            exposed: Vec::new(),
             response: None,
         };
         if args.first().is_some_and(|word| word == http::COMMAND) {
@@ -433,6 +436,7 @@ impl Client {
         let result = (invocation.command.body)(&mut context);
         let now = context.now();
         self.assumptions.append(&mut context.assumptions);
+        self.exposed.append(&mut context.exposed);
         self.checkpoints = std::mem::take(&mut context.checkpoints);
         let skipped = context.skipped_outputs;
         let (output, wanted, interrupt) = context.close();

@@ -25,7 +25,6 @@ mod service;
 mod source;
 mod stack;
 mod stand_in;
-mod store;
 
 pub use experiment::Experiment;
 pub use fix::RunAll;

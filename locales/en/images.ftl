@@ -1,6 +1,10 @@
 # Assumptions about images, builds, registries and plugins.
 
 images_unknown = image { $image } is not in the catalogue; it is simulated as a web server on its published ports, or on port 80 (see `swarmlab docs images`)
+images_unknown_exposed = image { $image } is not in the catalogue; it is simulated as a web server on its exposed and published ports
+images_exposed_ports = an unknown server is assumed to listen on the ports that its Dockerfile or stack file exposes; declare others with `image NAME listen=PORT`
+images_tag_not_built = { $image } is assumed not to exist, because you built other tags but not this one; if its registry has it, run `image { $image } ok`
+images_entrypoint_bypassed = the server of { $image } starts without the image's entrypoint script; its data folder is assumed to be initialised
 images_run_skipped = RUN instructions are not executed; they are assumed to succeed and to install whatever the image needs
 images_copy_unknown = the build cannot read or unpack { $source }; its files are missing from the image, but its programs are assumed to work
 images_instruction_ignored = { $keyword } has no effect on a simulated build

@@ -141,6 +141,9 @@ cause_image_only_local = The image { $image } exists only on { $nodes } and is n
 cause_not_in_registry = The registry { $registry } does not have { $image }: it was never pushed, or the registry lost its data when its task was replaced.
 cause_no_such_repository = { $name } cannot start because the image { $image } cannot be pulled: its repository does not exist or is private.
 cause_no_such_tag = { $name } cannot start because the image { $repository } has no tag { $tag }.
+cause_tag_never_built = { $name } cannot start because the image { $repository } has no tag { $tag }: it was never built or pushed. Built tags: { $tags }.
+next_build_or_correct_tag = Deploy a tag that was built, or build and push { $image }.
+next_login_and_push = The image was not pushed. On { $node }, log in to its registry with `docker login`, then run `docker push { $image }`.
 cause_no_such_image = { $name } cannot start because the image { $image } does not exist in its registry.
 cause_stale_digest = { $service } runs an older { $image } than the registry has. A service is pinned to the digest that its tag had when it was deployed; neither a push nor --force changes that.
 cause_rebuilt = { $service } still runs the old { $image }: rebuilding a local image does not change the service's spec, so a deploy or update replaces no task.
@@ -206,6 +209,10 @@ cause_no_listener = Nothing in { $name } listens on port { $port }, although its
 cause_ports_swapped = The ports of { $name } are swapped: { $published }:{ $port } forwards to container port { $port }, but the server listens on { $published }. The order is PUBLISHED:TARGET.
 cause_wrong_target = { $name } forwards published port { $published } to container port { $port }, but its server listens on { $ports }. The target port is wrong.
 cause_published_port_inside = { $port } is the published port of { $name }, which exists only on the nodes. On an overlay network, connect to the container port { $target }.
+cause_proxy_wrong_port = { $proxy } forwards requests to the wrong port.
+next_correct_proxy_port = In the configuration of { $proxy }, change the backend's port from { $port } to { $ports }.
+evidence_port_from_dockerfile = The server's ports are taken from EXPOSE in its Dockerfile. If it does listen on { $port }, run `image { $image } listen={ $port }` and replace its containers.
+evidence_port_from_stack = The server's ports are taken from its `expose` setting. If it does listen on { $port }, run `image { $image } listen={ $port }` and replace its containers.
 cause_wrong_port = The request went to port { $port } of { $name }, but its server listens on { $ports }.
 next_listen_everywhere = Make the server listen on 0.0.0.0.
 cause_loopback_only = { $name } listens on 127.0.0.1:{ $port } only, which nothing outside its own container can reach, not even a published port.

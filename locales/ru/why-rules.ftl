@@ -141,6 +141,9 @@ cause_image_only_local = Образ { $image } есть только на { $nod
 cause_not_in_registry = В реестре { $registry } нет образа { $image }: его не отправляли либо реестр потерял данные при замене своей задачи.
 cause_no_such_repository = { $name } не запускается, потому что образ { $image } не загрузить: репозитория не существует или он приватный.
 cause_no_such_tag = { $name } не запускается: у образа { $repository } нет тега { $tag }.
+cause_tag_never_built = { $name } не запускается: у образа { $repository } нет тега { $tag }, его не собирали и не отправляли в реестр. Собранные теги: { $tags }.
+next_build_or_correct_tag = Разверните собранный тег либо соберите { $image } и отправьте его в реестр.
+next_login_and_push = Образ не отправлен в реестр. На { $node } войдите в реестр через `docker login`, затем выполните `docker push { $image }`.
 cause_no_such_image = { $name } не запускается: образа { $image } нет в реестре.
 cause_stale_digest = { $service } работает на более старом { $image }, чем в реестре. Сервис привязан к дайджесту, который был у тега при развёртывании; ни push, ни --force этого не меняют.
 cause_rebuilt = { $service } всё ещё работает на старом { $image }: пересборка локального образа не меняет спецификацию сервиса, и развёртывание не заменяет задачи.
@@ -206,6 +209,10 @@ cause_no_listener = В { $name } никто не слушает порт { $port
 cause_ports_swapped = Порты { $name } перепутаны: { $published }:{ $port } ведёт на порт контейнера { $port }, а сервер слушает { $published }. Порядок такой: ОПУБЛИКОВАННЫЙ:ЦЕЛЕВОЙ.
 cause_wrong_target = { $name } направляет опубликованный порт { $published } на порт контейнера { $port }, а сервер слушает { $ports }. Целевой порт указан неверно.
 cause_published_port_inside = { $port } — опубликованный порт { $name }, он существует только на узлах. В overlay-сети подключайтесь к порту контейнера { $target }.
+cause_proxy_wrong_port = { $proxy } перенаправляет запросы на неверный порт.
+next_correct_proxy_port = В конфигурации { $proxy } замените порт бэкенда { $port } на { $ports }.
+evidence_port_from_dockerfile = Порты сервера взяты из EXPOSE в его Dockerfile. Если он всё же слушает { $port }, выполните `image { $image } listen={ $port }` и пересоздайте его контейнеры.
+evidence_port_from_stack = Порты сервера взяты из его параметра `expose`. Если он всё же слушает { $port }, выполните `image { $image } listen={ $port }` и пересоздайте его контейнеры.
 cause_wrong_port = Запрос пришёл на порт { $port } в { $name }, а сервер слушает { $ports }.
 next_listen_everywhere = Пусть сервер слушает 0.0.0.0.
 cause_loopback_only = { $name } слушает только 127.0.0.1:{ $port }, а этот адрес недоступен извне контейнера, даже через опубликованный порт.

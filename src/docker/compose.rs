@@ -8,6 +8,7 @@
 
 mod check;
 pub mod convert;
+pub(crate) mod expose;
 mod inert;
 mod interpolate;
 mod keys;

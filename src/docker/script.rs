@@ -174,6 +174,7 @@ pub struct Context<'a> {
     pending: Option<PendingInput>,
     interrupt: Option<OnInterrupt>,
     pub(super) assumptions: Vec<Text>,
+    pub(super) exposed: Vec<super::compose::expose::ExposedPorts>,
     /// Why the daemon that `-H` or `DOCKER_HOST` selects cannot be reached.
     pub(super) dial_error: Option<&'a str>,
 }
@@ -213,6 +214,7 @@ impl<'a> Context<'a> {
             pending: None,
             interrupt: None,
             dial_error: None,
+            exposed: Vec::new(),
             assumptions: if history.is_empty() {
                 super::flags::inert::assumptions(command.path, flags)
             } else {

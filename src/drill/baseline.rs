@@ -193,8 +193,8 @@ fn route(session: &mut Session, service: &Service, host: &str, container: &Conta
         return None;
     }
     let probed = container.health.as_ref().and_then(|health| probed_port(&health.check().test));
-    let is_known = !container.behaviour.guesses_ports || container.ports.is_some() || service.clients.exist;
-    let own = container.ports.as_deref().unwrap_or(&container.behaviour.listen).first().filter(|_| is_known);
+    let is_known = !container.has_unknown_ports() || service.clients.exist;
+    let own = container.server_ports().first().filter(|_| is_known);
     let mut ports = service.clients.routed.iter().chain(&service.clients.named).chain(&probed).chain(own).copied();
     let port = ports.find(|port| container.listens((*port).into()))?;
     Some((Route::Overlay { network: service.overlay.clone()?, port }, port))
@@ -243,7 +243,7 @@ fn closed_port(stack: &Stack, service: &Service, container: &Container) -> Optio
     if !is_original || is_configured || container.runtime.assumed_server || !(all_closed || contents.complete) {
         return None;
     }
-    let open = container.ports.as_deref().unwrap_or(&container.behaviour.listen).first()?;
+    let open = container.server_ports().first()?;
     let fix = match all_closed {
         true => format!("change the container port from {port} to {open}"),
         false => format!("configure the server to listen on port {port}, or remove that port"),

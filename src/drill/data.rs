@@ -2,10 +2,11 @@
 
 use super::extension::Facts;
 use super::role::Role;
-use super::store::{Settings, is_listed};
 use crate::swarm::api::Mount;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Contents;
+use crate::swarm::daemon::image::facts::data::{Settings, is_database_file};
+use crate::swarm::daemon::image::facts::is_listed;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::normalize_path;
 use serde_json::{Value, json};
@@ -96,8 +97,9 @@ pub(super) fn last_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or_default()
 }
 
-fn is_database_file(path: &str) -> bool {
-    [".db", ".sqlite", ".sqlite3"].iter().any(|extension| path.ends_with(extension))
+/// Whether a mount is an anonymous volume, which Swarm removes with its task.
+pub(super) fn is_anonymous(mount: &Mount) -> bool {
+    mount.kind == "volume" && mount.source.is_empty()
 }
 
 /// Whether a bind mount's source is neither a standard path nor a device, so that the drill must create it.

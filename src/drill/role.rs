@@ -3,7 +3,10 @@
 use super::clients::{Clients, flatten};
 use super::data::last_name;
 use super::extension::Facts;
-use super::store::{self, Settings, is_listed};
+use crate::swarm::daemon::engine::filesystem::is_within;
+use crate::swarm::daemon::image::facts::command::Runs;
+use crate::swarm::daemon::image::facts::data::Settings;
+use crate::swarm::daemon::image::facts::{has_word, is_listed};
 use crate::swarm::daemon::image::{Contents, repository};
 use serde_json::{Map, Value};
 
@@ -30,31 +33,41 @@ pub(super) struct Role {
     pub setup: bool,
 }
 
-pub(super) fn has_word(text: &str, list: &str) -> bool {
-    text.split(|c: char| !c.is_ascii_alphanumeric()).any(|word| is_listed(word, list))
+/// How a service in a stack file uses its image.
+pub(super) fn settings(name: &str, service: &Map<String, Value>, clients: &Clients) -> Settings {
+    let list = |key: &str| service.get(key).and_then(Value::as_array).into_iter().flatten();
+    let command = ["entrypoint", "command"].map(|key| service.get(key).map(flatten).unwrap_or_default()).join(" ");
+    let words = command.split([' ', '\t', ';', '\n', '\'', '"', '(']).filter(|word| !word.is_empty());
+    let env = service.get("environment").and_then(Value::as_object).into_iter().flatten();
+    let published = list("ports").filter_map(|port| u16::try_from(port["target"].as_u64()?).ok());
+    let writable = list("volumes").filter(|mount| mount["read_only"] != true);
+    Settings {
+        name: name.to_owned(),
+        words: words.map(String::from).collect(),
+        env: env.map(|(name, value)| format!("{name}={}", flatten(value))).collect(),
+        ports: published.chain(clients.named.iter().chain(&clients.routed).copied()).collect(),
+        writable: writable.map(|mount| flatten(&mount["target"])).collect(),
+    }
 }
 
 impl Role {
     /// `service` is the definition in the stack file, before any value is replaced.
-    pub fn of(name: &str, service: &Map<String, Value>, contents: &Contents, clients: &Clients, facts: &Facts) -> Self {
+    pub fn of(
+        service: &Map<String, Value>,
+        settings: &Settings,
+        contents: &Contents,
+        clients: &Clients,
+        facts: &Facts,
+    ) -> Self {
+        let name = settings.name.as_str();
         let text = |key: &str| service.get(key).map(flatten).unwrap_or_default();
         let deploy = |pointer: &str| service.get("deploy").and_then(|it| it.pointer(pointer)).map(flatten);
         let (image, command) = (text("image"), format!("{} {}", text("entrypoint"), text("command")));
         let program = repository(&image).rsplit('/').next().unwrap_or_default();
 
-        let mounts = service.get("volumes").and_then(Value::as_array).into_iter().flatten();
-        let targets = mounts.filter(|mount| mount["read_only"] != true).map(|mount| flatten(&mount["target"]));
-        let is_store = match (contents.server.stateful, contents.name.is_empty()) {
-            (true, _) => !contents.server.replicable,
-            (false, false) => false,
-            (false, true) => store::is_recognised(&image, targets),
-        };
-        // The image of a database also serves to run its client, for backups.
-        let settings = Settings::of(service);
-        let words = || settings.words.iter().map(|word| last_name(word));
-        let runs_client = words().any(|word| contents.programs.iter().any(|it| it == word && word != "bash"))
-            && !words().any(|word| contents.is_server(word));
-        let runs_other_server = words().any(|word| is_listed(word, "--sentinel mongos redis-sentinel"));
+        let is_store = contents.keeps_data(&image, settings).value && !contents.server.replicable;
+        let runs_other_server =
+            settings.words.iter().any(|word| is_listed(last_name(word), "--sentinel mongos redis-sentinel"));
         let has_no_data = facts.data.as_ref().map_or_else(|| settings.names_backend(), Vec::is_empty);
 
         let is_public = !text("ports").is_empty() || !clients.routed.is_empty();
@@ -62,6 +75,17 @@ impl Role {
         let may_exit = matches!(deploy("/restart_policy/condition").as_deref(), Some("none" | "on-failure"));
         let is_one_command = !command.contains(['&', ';', '\n']);
         let is_called = |list| has_word(name, list) || has_word(program, list);
+        // The image of a database also serves to run its client, for backups and migrations.
+        let runs_client = match contents.runs(&settings.words) {
+            Runs::Server => false,
+            Runs::Client => true,
+            Runs::Unknown => {
+                let is_data_folder = |target: &String| contents.volumes.iter().any(|folder| is_within(target, folder));
+                let is_used_as_server = has_clients || settings.writable.iter().any(is_data_folder);
+                let lacks_password = contents.startup_error(&[], &settings.env).is_some();
+                !is_used_as_server && (lacks_password || has_word(name, SETUP) || has_word(name, BACKGROUND))
+            }
+        };
         let exclusive = is_store && !runs_client && !runs_other_server && !has_no_data;
         Self {
             exclusive,

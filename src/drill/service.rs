@@ -3,12 +3,13 @@
 use super::clients::Clients;
 use super::data::DataMount;
 use super::extension::Facts;
-use super::role::{Role, has_word};
+use super::role::Role;
 use super::stand_in::Part;
-use super::store::Store;
 use crate::swarm::api::{Placement, PortConfig, RestartPolicy, ServiceMode, ServiceSpec, UpdateConfig};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::health::HealthCheck;
+use crate::swarm::daemon::image::facts::data::{SqliteFile, Store};
+use crate::swarm::daemon::image::facts::has_word;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Service {
@@ -24,6 +25,7 @@ pub(super) struct Service {
     pub facts: Facts,
     /// `None` unless it runs a server that keeps data of its own.
     pub store: Option<Store>,
+    pub sqlite_files: Vec<SqliteFile>,
     pub clients: Clients,
     pub data: Vec<DataMount>,
     /// The targets of the writable mounts that a guess has excluded from `data`.

@@ -4,10 +4,9 @@ use super::clients::{self, Clients, flatten};
 use super::data::{Classifier, DataMount, PROJECT_FOLDER, Storage, Volume, is_custom_bind};
 use super::extension::{Extension, Facts};
 use super::redact::Redactor;
-use super::role::Role;
+use super::role::{self, Role};
 use super::source::Source;
 use super::stand_in::{Part, StandIn};
-use super::store::{Settings, Store};
 use super::{Options, ReadFile, cluster};
 use crate::docker::compose::{self, Project, convert};
 use crate::report::shell_word;
@@ -15,6 +14,7 @@ use crate::scenario::built_in_images;
 use crate::swarm::api::{Mount, Reference};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Catalogue;
+use crate::swarm::daemon::image::facts::data::Store;
 use crate::swarm::daemon::tree::normalize_path;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -151,7 +151,8 @@ impl<'a> Loader<'a> {
         };
         let spec = convert::service(&self.options.name, name, &project.services[name], project, vec![], vec![])?;
         let contents = self.catalogue.contents(image);
-        let (role, settings) = (Role::of(name, original, &contents, &clients, &facts), Settings::of(original));
+        let settings = role::settings(name, original, &clients);
+        let role = Role::of(original, &settings, &contents, &clients, &facts);
         let (mounts, volumes) = (&spec.task_template.container_spec.mounts, &surroundings.volumes);
         let shared_paths = &surroundings.shared_paths;
         let classifier = Classifier { contents: &contents, role, facts: &facts, settings: &settings, shared_paths };
@@ -188,6 +189,7 @@ impl<'a> Loader<'a> {
             named_hosts: constraints.into_iter().flatten().filter_map(|it| cluster::named_host(it.as_str()?)).collect(),
             overlay: networks().find(|it| surroundings.overlays.contains(*it)).cloned(),
             joins_external_network: networks().any(|it| surroundings.external_networks.contains(it)),
+            sqlite_files: settings.sqlite_files(),
             store: is_store.then(|| Store::of(image, &contents, &settings)),
             role,
             facts,

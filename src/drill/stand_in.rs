@@ -254,7 +254,7 @@ impl Case<'_> {
             return Some(reason);
         }
         if let Some(port) = probed_port(test) {
-            let is_open = container.ports.as_deref().unwrap_or(&image.listen).contains(&port);
+            let is_open = container.server_ports().contains(&port);
             let matters = |path: &String| is_config(path, contents) || (is_open && !contents.site.is_empty());
             return (container.program.own && service.unknown_paths.iter().any(matters))
                 .then(|| "it depends on mounted files whose content is unknown".into());

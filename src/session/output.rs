@@ -71,10 +71,13 @@ impl Session {
         chunks.filter(|chunk| !chunk.text.is_empty()).collect()
     }
 
-    /// Moves the model assumptions of the terminal's docker client to the world.
+    /// Moves the model assumptions of the terminal's docker client, and the ports that its stack exposes, to the world.
     pub(super) fn take_client_assumptions(&mut self, id: TerminalId) {
         if let Some(Process::Docker { machine, .. }) = self.terminals[id.0].process.as_mut() {
             machine.assumptions.drain(..).for_each(|message| self.world.env.assume(message));
+            for exposed in machine.exposed.drain(..) {
+                self.world.env.catalogue.set_stack_ports(&exposed.service, &exposed.image, exposed.ports);
+            }
         }
     }
 

@@ -44,6 +44,8 @@ pub(crate) struct Rules {
     pub host_servers_hold_ports: bool,
     /// BusyBox's `httpd` listens on port 80 or that of `-p`, and has no handler for SIGTERM.
     pub busybox_httpd_is_known: bool,
+    /// Built tags, exposed ports and a replaced entrypoint take precedence over guesses about an image.
+    pub image_facts_apply: bool,
     /// A standalone container's overlay attachment needs an Active node, and is requested again for each automatic restart.
     pub attachments_are_tasks: bool,
     /// A container keeps its health status when the daemon dies.
@@ -78,6 +80,7 @@ impl Rules {
         suspicions_overlap: true,
         host_servers_hold_ports: true,
         busybox_httpd_is_known: true,
+        image_facts_apply: true,
         attachments_are_tasks: true,
         health_outlives_daemon: true,
         unallocated_networks_fail_inspect: true,
@@ -93,6 +96,7 @@ impl Rules {
         suspicions_overlap: false,
         host_servers_hold_ports: false,
         busybox_httpd_is_known: false,
+        image_facts_apply: false,
         attachments_are_tasks: false,
         health_outlives_daemon: false,
         unallocated_networks_fail_inspect: false,

@@ -5,6 +5,7 @@
 use super::{service_create, stack, stack_file};
 use crate::docker::compose::Project;
 use crate::docker::compose::convert::{self, IMAGE};
+use crate::docker::compose::expose::ExposedPorts;
 use crate::docker::format;
 use crate::docker::script::{Context, Finish, Stop, Wait};
 use crate::swarm::api::{
@@ -51,6 +52,9 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
     deploy_files(context, FileKind::Secret, name, &project)?;
     deploy_files(context, FileKind::Config, name, &project)?;
     let specs = specs(context, name, &project)?;
+    for (key, service) in &project.services {
+        context.exposed.push(ExposedPorts::of(convert::scoped(name, key), service));
+    }
     let ids = deploy_services(context, name, specs, resolve)?;
     let mut waits = VecDeque::new();
     if detach == Some(false) {

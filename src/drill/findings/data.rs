@@ -2,13 +2,14 @@
 
 use super::{Finding, event};
 use crate::drill::Drill;
-use crate::drill::data::{DataMount, is_config};
+use crate::drill::data::{DataMount, is_anonymous, is_config};
 use crate::drill::experiment::{Experiment, Kind};
 use crate::drill::measure::{Holder, Measurement};
 use crate::drill::stack::Service;
-use crate::drill::store::{DataFolder, Store};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Contents;
+use crate::swarm::daemon::image::facts::Source;
+use crate::swarm::daemon::image::facts::data::{DataFolder, SqliteFile, Store};
 use crate::swarm::daemon::tree::normalize_path;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,26 +17,79 @@ const CLUSTERED: &str =
     "if its tasks replicate to each other, declare `x-swarmlab: { clustered: true }` in the service";
 const RUNS_TWICE: &str =
     "if two tasks can use that data at once, declare `x-swarmlab: { may_run_twice: true }` in the service";
+const KEEPS_ELSEWHERE: &str = "if it keeps its data elsewhere, declare `x-swarmlab: { data: [PATH] }` in the service, or \
+    `data: []` if it keeps none";
 
 /// What the definition of a service shows.
 pub(super) fn of_service(drill: &Drill, service: &Service) -> impl Iterator<Item = Finding> {
     let contents = drill.cluster.catalogue.contents(&service.image);
     let runs_server = service.runs_server || drill.failed.contains_key(&service.name);
     let store = service.store.as_ref().filter(|_| runs_server);
-    let lost = match &service.facts.data {
-        Some(paths) => paths.iter().find_map(|path| {
-            unmounted_folder(service, &contents, &DataFolder { path: path.clone(), place: path.clone() })
-        }),
-        None => store.and_then(|store| not_persisted(service, &contents, store)),
-    };
+    let mut lost = Vec::new();
+    if let Some(paths) = &service.facts.data {
+        for path in paths {
+            let folder = DataFolder { path: path.clone(), place: path.clone() };
+            lost.extend(unmounted_folder(service, &contents, &folder).map(|finding| (path.as_str(), finding)));
+        }
+    } else if let Some(store) = store {
+        lost.extend(not_persisted(service, &contents, store).map(|finding| ("", finding)));
+    } else if runs_server {
+        let files = service.sqlite_files.iter();
+        lost.extend(files.filter_map(|file| Some((file.variable.as_str(), unmounted_sqlite(service, file)?))));
+    }
+    let lost = merged(lost).pop();
     let replicas = store.and_then(|_| independent_replicas(service));
     [lost, replicas, forbidden_copy(service), ownership(drill, service, &contents)].into_iter().flatten()
 }
 
+/// One finding for each service and rule, which also names the data of the others. Each comes with the name of its data.
+fn merged(findings: Vec<(&str, Finding)>) -> Vec<Finding> {
+    let mut groups: Vec<(Finding, Vec<&str>)> = Vec::new();
+    for (name, finding) in findings {
+        match groups.iter_mut().find(|(first, _)| first.id == finding.id && first.service == finding.service) {
+            Some((_, names)) if names.contains(&name) => {}
+            Some((_, names)) => names.push(name),
+            None => groups.push((finding, vec![name])),
+        }
+    }
+    for (finding, names) in groups.iter_mut().filter(|(_, names)| names.len() > 1) {
+        finding.message += &format!("; this also affects {}", names[1..].join(", "));
+    }
+    groups.into_iter().map(|(finding, _)| finding).collect()
+}
+
+fn unmounted_sqlite(service: &Service, SqliteFile { variable, path }: &SqliteFile) -> Option<Finding> {
+    let mut mounts = service.spec.task_template.container_spec.mounts.iter().filter(|mount| !is_anonymous(mount));
+    let may_be_mounted = match path {
+        Some(path) => mounts.any(|mount| is_within(path, &normalize_path(&mount.target))),
+        None => mounts.any(|mount| !mount.read_only),
+    };
+    if may_be_mounted {
+        return None;
+    }
+    let message =
+        format!("loses its data whenever its task is replaced: the SQLite file of {variable} is on no named volume");
+    let fix = "back up the file, keep it on a named volume, and pin the service to its node";
+    let finding = Finding::new("data-not-persisted", service, message).with_hint("volumes", fix.into());
+    Some(Finding { declaration: Some(KEEPS_ELSEWHERE.into()), ..finding })
+}
+
 /// Whether only the kind of its server keeps a service from having `data-not-persisted`.
 pub(in crate::drill) fn is_taken_for_cache(service: &Service) -> bool {
-    let may_be_volatile = service.store.as_ref().is_some_and(|store| store.may_be_volatile);
-    may_be_volatile && service.runs_server && service.facts.data.is_none() && !has_data_mount(service)
+    let is_cache = service.store.as_ref().is_some_and(|store| is_volatile(service, store));
+    is_cache && service.runs_server && service.facts.data.is_none()
+}
+
+/// Whether nothing shows that a cache or a broker should persist. Even an anonymous volume shows that.
+fn is_volatile(service: &Service, store: &Store) -> bool {
+    store.may_be_volatile && !has_data_mount(service) && anonymous_volume(service, store.folder.as_ref()).is_none()
+}
+
+/// The target of an anonymous volume that the stack file mounts for a server's data, whose folder may be unknown.
+fn anonymous_volume(service: &Service, folder: Option<&DataFolder>) -> Option<String> {
+    let mounts = service.spec.task_template.container_spec.mounts.iter();
+    let mut targets = mounts.filter(|mount| is_anonymous(mount)).map(|mount| normalize_path(&mount.target));
+    targets.find(|target| folder.is_none_or(|it| is_within(&it.path, target) || is_within(target, &it.place)))
 }
 
 fn has_data_mount(service: &Service) -> bool {
@@ -45,26 +99,21 @@ fn has_data_mount(service: &Service) -> bool {
 fn not_persisted(service: &Service, contents: &Contents, store: &Store) -> Option<Finding> {
     let has_mount = has_data_mount(service);
     let finding = match &store.folder {
-        _ if store.may_be_volatile && !has_mount => return None,
+        _ if is_volatile(service, store) => return None,
         Some(folder) => unmounted_folder(service, contents, folder)?,
         // An image that the user describes as stateful may keep its state in memory.
-        None if has_mount || (contents.name.is_empty() && contents.server.stateful) => return None,
+        None if has_mount || store.source == Source::Declaration => return None,
         None => {
-            let message = "loses its data whenever its task is replaced: it has no volume for it".into();
+            let message = "loses its data whenever its task is replaced: it has no named volume for it".into();
             let fix = "back up the data, mount a named volume at its data folder, and pin the service to its node";
             Finding::new("data-not-persisted", service, message).with_hint("volumes", fix.into())
         }
     };
-    let declaration = "if it keeps its data elsewhere, declare `x-swarmlab: { data: [PATH] }` in the service, or \
-                       `data: []` if it keeps none";
-    Some(Finding { declaration: Some(declaration.into()), ..finding })
+    Some(Finding { declaration: Some(KEEPS_ELSEWHERE.into()), ..finding })
 }
 
-fn unmounted_folder(
-    service: &Service,
-    contents: &Contents,
-    DataFolder { path, place }: &DataFolder,
-) -> Option<Finding> {
+fn unmounted_folder(service: &Service, contents: &Contents, folder: &DataFolder) -> Option<Finding> {
+    let DataFolder { path, place } = folder;
     let mounts = service.spec.task_template.container_spec.mounts.iter();
     let targets: Vec<String> =
         mounts.filter(|it| !it.source.is_empty() || it.kind == "tmpfs").map(|it| normalize_path(&it.target)).collect();
@@ -84,7 +133,10 @@ fn unmounted_folder(
         (Some(DataMount { label, target, .. }), Some(volume)) if volume == place => {
             format!("{label} is mounted at {target}, but this version of the image keeps its data in {path}")
         }
-        _ => format!("no volume is mounted at {place}"),
+        _ => match anonymous_volume(service, Some(folder)) {
+            Some(target) => format!("the volume at {target} is anonymous, so each task gets a new one"),
+            None => format!("no volume is mounted at {place}"),
+        },
     };
     let unless = if service.has_configs { ", unless its configuration names another folder" } else { "" };
     let message = format!("loses its data whenever its task is replaced: {reason}{unless}");
@@ -139,20 +191,25 @@ pub(super) fn of_run(drill: &Drill, experiment: &Experiment, measurement: &Measu
         holders.iter().filter(has_converged).cloned().collect::<Vec<_>>()
     });
     let run = Run { drill, experiment, before: &before, after: &after };
-    let mut findings: Vec<Finding> = measurement.overlaps.iter().filter_map(|pair| run.overlap(pair)).collect();
+    let overlaps = measurement.overlaps.iter();
+    let mut findings: Vec<(&str, Finding)> =
+        overlaps.filter_map(|pair| Some((pair[0].mount.label.as_str(), run.overlap(pair)?))).collect();
     let mut copies: BTreeMap<&str, Vec<&Holder>> = BTreeMap::new();
     for holder in if experiment.kind == Kind::Change { run.after } else { run.before } {
         if !holder.mount.shared {
             copies.entry(&holder.mount.key).or_default().push(holder);
         }
     }
-    let splits: BTreeMap<&str, Finding> =
-        copies.into_iter().filter_map(|(key, holders)| Some((key, run.split(holders)?))).collect();
-    let whole = run.after.iter().filter(|holder| !splits.contains_key(holder.mount.key.as_str()));
-    findings.extend(whole.filter_map(|holder| run.moved(holder)));
+    let mut splits: BTreeMap<&str, (&str, Finding)> = BTreeMap::new();
+    for (key, holders) in copies {
+        let first: &Holder = holders[0];
+        splits.extend(run.split(holders).map(|finding| (key, (first.mount.label.as_str(), finding))));
+    }
+    let whole = run.after.iter().filter(|holder| !splits.contains_key(&holder.mount.key.as_str()));
+    findings.extend(whole.filter_map(|holder| Some((holder.mount.label.as_str(), run.moved(holder)?))));
     findings.extend(splits.into_values());
-    findings.extend(run.before.iter().filter_map(|holder| run.unmounted(holder)));
-    findings
+    findings.extend(run.before.iter().filter_map(|holder| Some((holder.mount.label.as_str(), run.unmounted(holder)?))));
+    merged(findings)
 }
 
 struct Run<'a> {
@@ -206,7 +263,10 @@ impl Run<'_> {
         let message = format!("{message}, so one fails to start or they corrupt the data");
         let finding = Finding::new("concurrent-writers", service, message).with_hint(key, fix.into());
         // The catalogue is certain about its own images.
-        let is_guessed = !self.drill.cluster.catalogue.contents(&service.image).server.stateful;
+        let is_guessed = !service
+            .store
+            .as_ref()
+            .is_some_and(|store| matches!(store.source, Source::Catalogue | Source::Declaration));
         Some(Finding { declaration: is_guessed.then(|| RUNS_TWICE.into()), ..finding })
     }
 
@@ -270,11 +330,35 @@ impl Run<'_> {
             let finding = Finding::new("volume-left-behind", service, message).with_hint("volumes", fix);
             return Some(Finding { declaration: sharing(old), ..finding });
         }
+        if let Some(finding) = self.moved_reader(holder) {
+            return Some(finding);
+        }
         let is_replaced = |old: &&Holder| old.mount.target == holder.mount.target && self.is_abandoned(old);
         let old = writers().filter(is_own).find(is_replaced)?;
         let message = format!("starts on {label}, but its data stays in {}", old.mount.label);
         let fix = "keep the old source, or stop the service and copy the data first".into();
         Some(Finding::new("volume-left-behind", service, message).with_hint("volumes", fix))
+    }
+
+    /// A task has left a named volume that no running task writes, so that its files were put there by other means.
+    fn moved_reader(&self, holder: &Holder) -> Option<Finding> {
+        let DataMount { key, label, .. } = &holder.mount;
+        let service = self.service(holder);
+        let fills_every_node = |it: &Service| it.is_global() && it.data.iter().any(|mount| mount.key == *key);
+        // A read-only host folder is taken to be provisioned on every node.
+        if key.starts_with('/') || self.experiment.deployed.iter().any(fills_every_node) {
+            return None;
+        }
+        let old = self.before.iter().find(|old| old.mount.key == *key && self.service(old).name == service.name)?;
+        let event = event(self.drill, self.experiment);
+        let node = self.node(old);
+        let message =
+            format!("moves to another node after {event}, but any files put into the read-only {label} stay on {node}");
+        let fix = "pin it to the node that holds the files, or supply them as configs or secrets".into();
+        let finding = Finding::new("volume-left-behind", service, message).with_hint("volumes", fix);
+        let declaration = "if the image or every node has those files, list the volume under `shared_volumes` in the \
+                           top-level `x-swarmlab`";
+        Some(Finding { declaration: Some(declaration.into()), ..finding })
     }
 
     fn is_abandoned(&self, old: &Holder) -> bool {

@@ -5,6 +5,7 @@ use super::text::{MAX_LIST_CHARS, some_of};
 use crate::drill::findings;
 use crate::drill::fix::is_eligible;
 use crate::drill::service::Service;
+use crate::swarm::daemon::image::facts::tags::has_no_registry;
 use std::collections::BTreeSet;
 
 pub(super) const GIVE_CLUSTER: &str = "Give yours with --cluster, or one host with --managers 1 --workers 0.";
@@ -31,9 +32,21 @@ impl Report<'_> {
             listing("Variables that are not set, and so are empty:", &source.unset, ""),
             untested,
             self.guessed_cluster(),
+            self.local_images(),
         ];
         let ignores = listing("Ignored, but not found:", unused, "");
         notes.into_iter().chain(self.guessed_data()).chain([ignores]).flatten().collect()
+    }
+
+    fn local_images(&self) -> Option<String> {
+        let cluster = &self.drill.cluster;
+        if cluster.hosts.len() == 1 {
+            return None;
+        }
+        let images = self.drill.stack.services.iter().map(|service| &service.image);
+        let local: BTreeSet<&String> = images.filter(|image| has_no_registry(image, &cluster.catalogue)).collect();
+        let advice = " Nodes cannot pull your own image by such a name: push it to a registry, or build it on each.";
+        listing("Taken to be present on every node:", local, advice)
     }
 
     fn guessed_cluster(&self) -> Option<String> {

@@ -108,6 +108,14 @@ impl Entry {
             && self.advice.verified().is_some_and(|fix| fix.edits.iter().any(|edit| edit.key() == "deploy.replicas"))
     }
 
+    /// Whether the same setting, repeated in another service, causes `other`.
+    fn has_cause_of(&self, other: &Self) -> bool {
+        matches!(self.finding.id, "not-restarted" | "no-rollback")
+            && self.finding.id == other.finding.id
+            && self.advice_label() == other.advice_label()
+            && self.advice_kind() == other.advice_kind()
+    }
+
     /// Equal for entries that one example of their advice can stand for.
     fn advice_kind(&self) -> (Option<&str>, String) {
         match self.advice.fixes.first() {
@@ -121,9 +129,13 @@ impl Entry {
 
 /// Splits a group by its advice, keeping the order.
 pub(super) fn by_advice<'a>(group: &[&'a Entry]) -> Vec<Vec<&'a Entry>> {
+    partition(group, |first, entry| first.advice_kind() == entry.advice_kind())
+}
+
+fn partition<'a>(group: &[&'a Entry], is_alike: fn(&Entry, &Entry) -> bool) -> Vec<Vec<&'a Entry>> {
     let mut parts: Vec<Vec<&Entry>> = Vec::new();
     for entry in group {
-        match parts.iter_mut().find(|part| part[0].advice_kind() == entry.advice_kind()) {
+        match parts.iter_mut().find(|part| is_alike(part[0], entry)) {
             Some(part) => part.push(entry),
             None => parts.push(vec![entry]),
         }
@@ -244,9 +256,15 @@ impl Report<'_> {
         join(lines)
     }
 
-    /// The findings alone, the most harmful first. Control characters are not escaped.
+    /// The findings alone, the most harmful first, and each cause once. Control characters are not escaped.
     pub fn to_quiet_text(&self) -> String {
-        self.ranked().iter().map(|entry| format!("{}\n{}\n", entry.headline(), entry.details())).collect()
+        let mut text = String::new();
+        for part in partition(&self.ranked(), Entry::has_cause_of) {
+            let others =
+                part[1..].iter().map(|it| format!("  same cause: {} ({}:{})", it.finding.service, it.file, it.line));
+            text += &format!("{}\n{}{}\n", part[0].headline(), part[0].details(), join(others));
+        }
+        text
     }
 
     /// The full report. Control characters are not escaped.

@@ -331,6 +331,7 @@ impl Stage {
     }
 
     fn finish(mut self, now: Time) -> Image {
+        self.contents.exposed.extend(&self.exposed);
         // EXPOSE only documents a port: it does not move a known server such as nginx.
         if !self.exposed.is_empty() && self.behaviour.guesses_ports {
             self.behaviour.listen = self.exposed;

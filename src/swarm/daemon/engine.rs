@@ -305,7 +305,8 @@ impl Engine {
                     let (_, task) = self.preparing.remove(&task).expect("looked up just now");
                     let expanded = self.provision.expanded_spec(&task);
                     let spec = expanded.as_deref().unwrap_or(&task.spec.api.container_spec);
-                    let image = self.resolve_image(&task.spec.image, cx.catalogue);
+                    let exposed = cx.catalogue.stack_ports(&task.service_name, &task.spec.image);
+                    let image = self.resolve_image(&task.spec.image, exposed, cx.catalogue);
                     let outcome = match self.check_task(&task, spec, &image.1, cx.description) {
                         Ok(()) => Outcome::Prepared(self.create(&task, image, cx, out)),
                         Err(err) => Outcome::Refused(err.into()),

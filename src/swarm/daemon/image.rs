@@ -2,6 +2,7 @@
 
 pub(crate) mod built_in;
 mod contents;
+pub(crate) mod facts;
 pub(crate) mod local;
 pub(crate) mod ownership;
 pub(crate) mod ports;
@@ -182,6 +183,8 @@ pub struct Catalogue {
     default_behaviour: Arc<ImageBehaviour>,
     /// Contents that a scenario describes: as written, and with the derived fields filled in.
     contents: BTreeMap<String, [Arc<Contents>; 2]>,
+    /// The repository and the exposed ports of each service in a deployed stack file.
+    stack_ports: BTreeMap<String, (String, Vec<u16>)>,
     /// Every container stays in the state of starting. Only a negative control sets it.
     pub(crate) never_starts: bool,
 }

@@ -18,6 +18,7 @@ use super::{exec, official};
 use crate::engine::Duration;
 use crate::shell::{self, Environment};
 use crate::swarm::api::ContainerSpec;
+use crate::swarm::rules::Rules;
 pub(crate) use prediction::is_last_command;
 pub use prediction::{DATE, DATE_END, HOSTNAME, OutputLine, PredictedRun};
 use std::sync::Arc;
@@ -97,6 +98,7 @@ pub(super) struct Launcher<'a> {
     pub spec: &'a ContainerSpec,
     /// Whether a client has supplied standard input.
     pub piped: bool,
+    pub rules: Rules,
     pub find: &'a dyn Fn(&str) -> ProgramLookup,
     pub environment: &'a dyn Fn() -> Environment,
 }
@@ -177,6 +179,9 @@ impl Launcher<'_> {
             program.ends = program.ends.filter(|_| !self.behaviour.is_shell());
             return Launch::AssumedServer;
         }
+        if self.rules.image_facts_apply && contents.bypasses_entrypoint(&program.words) {
+            return Launch::Server;
+        }
         contents.startup_error(argv, &spec.env).map_or(Launch::Server, |error| program.fail(error.to_owned(), 1))
     }
 }
@@ -202,6 +207,7 @@ impl Program {
             contents: &contents,
             spec,
             piped: false,
+            rules: Rules::CURRENT,
             find: &|name| ProgramLookup::in_image(image, &contents, name),
             environment: &|| Environment::new("/", variables().map(|(key, value)| (key.into(), value.into()))),
         };

@@ -82,6 +82,15 @@ impl World {
             return Err(ApiError::new(500, "write /var/lib/containerd: no space left on device"));
         }
         let (mut failure, client_host) = (None, env.registry.client_host(client, id));
+        let new_names = match &operation {
+            Operation::Build(build) => build.tags.clone(),
+            // Another tag for a pulled image does not make its repository the user's.
+            Operation::Tag(source, target) if repository(&canonical(source)) != repository(&canonical(target)) => {
+                vec![target.clone()]
+            }
+            Operation::Commit(_, Some(name), _) => vec![name.clone()],
+            _ => Vec::new(),
+        };
         match operation {
             Operation::Build(build) => {
                 failure = self
@@ -127,6 +136,12 @@ impl World {
             }
             Operation::DiskUsage => {
                 progress.reply = Some(Reply::DiskUsage(host.with_daemon(env, |daemon| daemon.disk_usage())));
+            }
+        }
+        if self.env.rules.image_facts_apply {
+            for name in &new_names {
+                let pulled = self.hosts.iter().flat_map(|host| host.engine.images.keys());
+                self.env.registry.claim_repository(name, pulled);
             }
         }
         if let Some(reason) = failure {
@@ -190,10 +205,19 @@ impl World {
     fn discover_registry(&mut self, host: HostId, image: &str) {
         let domain = domain(image);
         if self.registry_address(domain).is_none() {
+            // Only official images have no namespace, so such a name needs no assumption.
+            let name = familiar(image);
+            if name.contains('/')
+                && !name.contains('@')
+                && self.env.registry.was_never_built(image, &self.env.catalogue)
+            {
+                self.env.assume(t!(images_tag_not_built, image = name));
+            }
             return;
         }
         let mut containers = self.hosts.iter().flat_map(|host| host.engine.containers.values());
-        if self.env.registry.is_local_name(image) || containers.any(|container| container.contents.name == "registry") {
+        let is_own = self.env.registry.needs_push(image, &self.env.catalogue).value;
+        if is_own || containers.any(|container| container.contents.name == "registry") {
             self.env.registry.distribution_mut().hosted.insert(domain.to_owned());
         } else if !self.env.registry.distribution.hosted.contains(domain) {
             self.env.assume(t!(images_no_registry, registry = domain));

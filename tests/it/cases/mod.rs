@@ -6,6 +6,7 @@ mod attachments;
 mod files;
 mod host_ports;
 mod hosts;
+mod image_facts;
 mod mesh;
 mod releases;
 mod secrets;

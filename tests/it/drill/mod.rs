@@ -3,6 +3,7 @@
 mod data;
 mod errors;
 mod facts;
+mod images;
 mod stand_ins;
 mod traffic;
 

@@ -11,7 +11,7 @@ use crate::observe::why::cause::service_record_for_task;
 use crate::shell::quote;
 use crate::swarm::api;
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::image::{familiar, without_digest};
+use crate::swarm::daemon::image::{familiar, repository, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Id, PortConfig, Service, Task, TaskState};
 use crate::swarm::world::record::TraceEvent;
@@ -208,13 +208,15 @@ impl<'a> Update<'a> {
     fn may_have_migrated_data(&self) -> bool {
         let has_opened = |container: &Container| {
             let is_kept = |mount: &api::MountRequest| !mount.read_only && !is_anonymous_name(&mount.source);
-            container.contents.server.stateful
+            container.keeps_data()
                 && container.started_at.is_some()
                 && container.spec().image != self.old_task.container_spec.image
                 && container.mounts.iter().any(is_kept)
         };
+        let old_image = &self.old_task.container_spec.image;
+        let is_same_server = repository(old_image) == repository(&self.service.spec.task.image);
         self.changed_image()
-            && self.cx.world.env.catalogue.contents(&self.old_task.container_spec.image).server.stateful
+            && (is_same_server || self.cx.world.env.catalogue.contents(old_image).server.stateful)
             && self.cx.tasks(self.service).filter_map(|task| self.cx.container_of(task)).any(has_opened)
     }
 

@@ -1,5 +1,6 @@
 //! Rules about images: pulls that fail, and tasks that run an older image than their tag names.
 
+use super::Edition;
 use super::context::Context;
 use super::failure::Failure;
 use super::finding::{Finding, some_of};
@@ -23,8 +24,14 @@ struct Pull<'a> {
     needs_login: bool,
 }
 
-const PULL_RULES: &[fn(&Context<'_>, &Pull<'_>) -> Option<Finding>] =
-    &[credentials_not_forwarded, registry_unreachable, only_local, missing_from_own_registry, no_such_image];
+const PULL_RULES: &[fn(&Context<'_>, &Pull<'_>) -> Option<Finding>] = &[
+    credentials_not_forwarded,
+    registry_unreachable,
+    only_local,
+    tag_never_built,
+    missing_from_own_registry,
+    no_such_image,
+];
 
 pub(super) fn pull(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let phrases = ["pull access denied", "failed to resolve reference", "No such image", "failed to copy"];
@@ -100,12 +107,33 @@ fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let nodes = some_of(holders.iter().map(|host| &host.name));
     let finding = Finding::error(t!(cause_image_only_local, image, nodes, node = pull.failure.host.name));
     let requester = env.registry.client(first.id, &first.name, pull.reference);
+    let is_outside = image.contains('/') && !env.registry.is_hosted(pull.reference, &env.catalogue);
+    if is_outside && cx.edition == Edition::Current {
+        return Some(if requester.logged_in {
+            finding.advise(t!(next_push)).run(cx.docker_on(first, &format!("docker push {}", quote(image))))
+        } else {
+            let advice = t!(next_login_and_push, node = first.name, image);
+            finding.advise(advice).run(cx.docker_on(first, "docker image ls"))
+        });
+    }
     let answers =
         matches!(env.registry.locate(pull.reference, requester, &env.catalogue), Err((PullError::Missing, _)));
     Some(match env.registry.is_hosted(pull.reference, &env.catalogue) && answers {
         true => finding.advise(t!(next_push)).run(cx.docker_on(first, &format!("docker push {}", quote(image)))),
         false => finding.advise(t!(next_tag_and_push)).run(cx.docker_on(first, "docker image ls")),
     })
+}
+
+fn tag_never_built(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
+    let env = &cx.world.env;
+    if cx.edition == Edition::Released || !env.registry.was_never_built(pull.reference, &env.catalogue) {
+        return None;
+    }
+    let image = pull.image;
+    let tags = some_of(env.registry.built_tags(image));
+    let name = pull.service.name();
+    let cause = t!(cause_tag_never_built, name, repository = repository(image), tag = tag(image), tags);
+    Some(Finding::error(cause).advise(t!(next_build_or_correct_tag, image)))
 }
 
 fn missing_from_own_registry(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {

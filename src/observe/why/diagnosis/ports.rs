@@ -6,6 +6,7 @@ use super::finding::{Finding, Severity, some_of};
 use super::{Edition, service};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::image::facts::Source;
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::object::{PortConfig, Protocol, Service};
 use crate::swarm::world::Host;
@@ -19,6 +20,7 @@ pub(super) fn declared(container: &Container) -> Vec<u16> {
     match container.ports.as_deref() {
         _ if !container.program.own => Vec::new(),
         Some(ports) => ports.to_vec(),
+        None if container.contents.stated_ports.is_some() => container.server_ports().to_vec(),
         None => container.exposed(),
     }
 }
@@ -70,19 +72,36 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
         let finding = Finding::error(t!(cause_guessed_port, name, port, image, ports));
         return Some(finding.advise(t!(next_declare_port, image, port)).run(inspect));
     }
+    let finding = match container.port_source() {
+        Source::Build if container.program.own => finding.fact(t!(evidence_port_from_dockerfile, image, port)),
+        Source::StackFile if container.program.own => finding.fact(t!(evidence_port_from_stack, image, port)),
+        _ => finding,
+    };
     let Some(service) = owner else { return Some(finding) };
     let wrong_image = Finding::error(t!(cause_image_port_closed, name, port, image, ports));
     if listens_elsewhere && container.spec().image != service.spec.task.api.container_spec.image {
         return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
     }
-    let would_expose =
-        finding.is("cause_wrong_target") && container.contents.server.stateful && WEB_PORTS.contains(&port);
+    let would_expose = finding.is("cause_wrong_target") && container.keeps_data() && WEB_PORTS.contains(&port);
     let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
     Some(match Update::of(cx, service).filter(|update| update.closed(port)) {
         Some(update) if listens_elsewhere && update.changed_image() => update.blame(wrong_image),
         Some(update) => update.blame(finding),
         None => finding,
     })
+}
+
+/// Like [`closed`], for a request that a reverse proxy has forwarded.
+pub(super) fn closed_to_proxy(cx: &Context<'_>, proxy: &Container, backend: &Container, port: u16) -> Option<Finding> {
+    let finding = closed(cx, backend, port)?;
+    if cx.edition == Edition::Released || !finding.is("cause_wrong_port") || finding.change.is_some() {
+        return Some(finding);
+    }
+    let owner = cx.owner(proxy);
+    let proxy = owner.map_or(&proxy.name, Service::name);
+    let finding = finding.after(t!(cause_proxy_wrong_port, proxy));
+    let advice = t!(next_correct_proxy_port, proxy, port, ports = some_of(open(backend)));
+    Some(finding.advise(advice).run(owner.and_then(|service| cx.inspect(service))))
 }
 
 /// Compares a port with those on which a container listens.
@@ -213,7 +232,7 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
 
 /// Whether a service is a data store, has chosen other ports to publish, or has a network on which others can call it.
 fn may_be_private(cx: &Context<'_>, service: &Service) -> bool {
-    let is_store = |container: &Container| container.contents.server.stateful || !container.contents.speaks_http();
+    let is_store = |container: &Container| container.keeps_data() || !container.contents.speaks_http();
     !cx.networks_of(service).is_empty()
         || !published(service).is_empty()
         || cx.running(service).iter().any(|(_, container)| is_store(container))

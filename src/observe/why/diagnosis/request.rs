@@ -60,6 +60,8 @@ struct Attempt<'a> {
     /// The container that a load balancer chose.
     backend: Option<Endpoint>,
     steps: &'a [Step],
+    /// A server sent it in order to answer another request.
+    for_another: bool,
 }
 
 impl Attempt<'_> {
@@ -205,7 +207,13 @@ pub(super) fn involves(cx: &Context<'_>, trace: &RequestTrace, service: &Service
 fn attempt<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<Attempt<'a>> {
     let Target::Address(address, port) = trace.to else { return None };
     let steps = cx.world.env.requests().paths(trace.number).last()?;
-    Some(Attempt { from: trace.from, to: (address, port), backend: trace.entry.map(|entry| entry.backend), steps })
+    Some(Attempt {
+        from: trace.from,
+        to: (address, port),
+        backend: trace.entry.map(|entry| entry.backend),
+        steps,
+        for_another: trace.for_another,
+    })
 }
 
 /// Explains the outcome of a request. The finding is an error only if the request would still fail.
@@ -449,7 +457,15 @@ fn closed_port(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     if let Some(hop) = attempt.hop("why_hop_loopback_only") {
         return ports::loopback_only(cx, server(cx, attempt)?, argument(hop, "port")?.to_string().parse().ok()?);
     }
-    early_traffic(cx, attempt).or_else(|| ports::closed(cx, server(cx, attempt)?, refused_port(attempt)?))
+    let backend = server(cx, attempt)?;
+    let port = refused_port(attempt)?;
+    let client = if let RequestSource::Container(at) = attempt.from { container(cx, at) } else { None };
+    early_traffic(cx, attempt).or_else(|| match client {
+        Some((_, proxy)) if attempt.for_another && proxy.proxy().is_some() => {
+            ports::closed_to_proxy(cx, proxy, backend, port)
+        }
+        _ => ports::closed(cx, backend, port),
+    })
 }
 
 /// A container refused a connection on a port that it has opened since.
@@ -564,7 +580,7 @@ pub(super) fn ping(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
             .find_map(|each| network::mtu_too_large(cx, each));
         return Some(mtu.unwrap_or_else(|| Finding::note(t!(cause_ping_recovered, address))));
     }
-    let attempt = Attempt { from, to: (address, 0), backend: None, steps: &steps };
+    let attempt = Attempt { from, to: (address, 0), backend: None, steps: &steps, for_another: false };
     let found = RULES.iter().find_map(|rule| rule(cx, &attempt));
     let finding = found.or_else(|| Some(Finding::error(last_hop(steps.last()?, t!(cause_no_reply)))))?;
     let rows = steps.iter().map(|step| vec![step.location.clone(), step.description.clone()]).collect();

@@ -100,7 +100,11 @@ impl Daemon<'_> {
         let reference = self.resolve_image_name(image).ok_or_else(|| {
             ApiError::new(404, format!("No such image: {}", crate::swarm::daemon::images::with_tag(image)))
         })?;
-        let (behaviour, contents) = self.engine.resolve_image(&reference, self.cx.catalogue);
+        // API clients also list every published port as exposed.
+        let is_published = |port: u16| request.ports.iter().any(|published| published.target == port);
+        let exposed = request.expose.iter().filter(|(port, protocol)| protocol == "tcp" && !is_published(*port));
+        let exposed: Vec<u16> = exposed.map(|(port, _)| *port).collect();
+        let (behaviour, contents) = self.engine.resolve_image(&reference, &exposed, self.cx.catalogue);
         settings.verify_with_image(&contents, self.engine, self.description)?;
         if let Some(other) = request.network.strip_prefix("container:") {
             if self.find_container(other).is_err() {

@@ -115,6 +115,7 @@ impl Engine {
             contents: &current.contents,
             spec: current.spec(),
             piped: current.runtime.input.is_some(),
+            rules: self.rules,
             find: &find,
             environment: &|| environment(current, &ExecRequest::default()),
         };
@@ -152,6 +153,10 @@ impl Engine {
                 let image = familiar(without_digest(&container.image));
                 self.assumptions.push(t!(container_server_assumed, image, program = basename(name)));
                 runtime.assumed_server = true;
+            }
+            Launch::Server if container.contents.bypasses_entrypoint(&words) => {
+                let image = familiar(without_digest(&container.image));
+                self.assumptions.push(t!(images_entrypoint_bypassed, image));
             }
             Launch::Server | Launch::Waits | Launch::Script => {}
         }

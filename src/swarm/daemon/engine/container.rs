@@ -344,21 +344,9 @@ impl Container {
         if self.runtime.has_exited {
             return false;
         }
-        let exposed =
-            |port: u16| self.program.own && self.contents.server.expose.iter().flatten().any(|it| *it == port);
-        let opened = |port: u16| {
-            self.runtime.has_socket((port, false)) || self.runtime.assumed_ports.contains(&port) || exposed(port)
-        };
-        if u16::try_from(port).is_ok_and(opened) {
-            return self.runs();
-        }
-        let guessed = || self.published_target_ports().any(|listening| u32::from(listening) == port);
-        self.runs()
-            && self.program.own
-            && match self.ports.as_deref() {
-                None if self.guesses_ports() => guessed(),
-                ports => ports.unwrap_or(&self.behaviour.listen).iter().any(|listening| u32::from(*listening) == port),
-            }
+        let Ok(port) = u16::try_from(port) else { return false };
+        let is_opened = self.runtime.has_socket((port, false)) || self.runtime.assumed_ports.contains(&port);
+        self.runs() && (is_opened || (self.program.own && self.server_opens(port)))
     }
 
     /// Whether its server has started, but has not yet opened the ports that [`Self::listens`] reports.
@@ -370,7 +358,7 @@ impl Container {
     /// The ports that its image exposes.
     pub fn exposed(&self) -> Vec<u16> {
         let mut ports = self.behaviour.listen.clone();
-        if self.guesses_ports() {
+        if self.guesses_published_ports() {
             ports = self.published_target_ports().collect();
             ports.sort_unstable();
             ports.dedup();
@@ -380,12 +368,6 @@ impl Container {
         let requested: std::collections::BTreeSet<u16> = requested.map(|(port, _)| *port).collect();
         ports.extend(requested);
         ports
-    }
-
-    /// Whether to assume that it listens on its published ports, because the image's ports are unknown.
-    fn guesses_ports(&self) -> bool {
-        (self.behaviour.guesses_ports || (self.runtime.assumed_server && self.behaviour.is_shell()))
-            && self.published_target_ports().next().is_some()
     }
 
     /// The container-side TCP ports that are published.

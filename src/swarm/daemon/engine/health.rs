@@ -56,8 +56,7 @@ impl Container {
 
     /// A command that requests a page from its server, if it has a program for that.
     fn page_request(&self, disk: &HostFileSystem) -> Option<Arc<[String]>> {
-        let port =
-            self.ports.as_deref().map_or_else(|| self.exposed().first().copied(), |ports| ports.first().copied())?;
+        let port = if self.has_unknown_ports() { *self.exposed().first()? } else { *self.server_ports().first()? };
         let has = |command: &&str| self.find_program(&self.layer, disk, &command[..4]) != ProgramLookup::Missing;
         let command = ["curl -s -o /dev/null", "wget -q -O /dev/null"].into_iter().find(has)?;
         Some(command.split(' ').map(str::to_owned).chain([format!("http://127.0.0.1:{port}/")]).collect())

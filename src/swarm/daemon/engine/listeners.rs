@@ -65,7 +65,7 @@ impl Container {
         if !self.program.own || self.has_unknown_ports() {
             return &[];
         }
-        self.ports.as_deref().unwrap_or(&self.behaviour.listen)
+        self.server_ports()
     }
 
     fn holds_host_port(&self, port: u16) -> bool {

@@ -164,11 +164,6 @@ impl Container {
         self.proxy().map(Proxy::routes).unwrap_or_default()
     }
 
-    /// Whether the ports of its server are only a guess.
-    pub(crate) fn has_unknown_ports(&self) -> bool {
-        self.program.own && self.ports.is_none() && (self.behaviour.guesses_ports || self.runtime.assumed_server)
-    }
-
     /// The main configuration file of its running nginx.
     pub(crate) fn nginx_file(&self) -> String {
         self.proxy().and_then(Proxy::main_file).map_or_else(|| nginx::main_file(self.runtime.argv()), str::to_owned)

@@ -453,7 +453,12 @@ impl<'a> Step<'a, '_> {
             self.progress.assumptions.push(t!(container_success_assumed, image, program));
             return Err(CommandOutput::default());
         }
-        if let Some(error) = container.contents.startup_error(&exec.argv, &variables(exec)) {
+        let rules = self.machine.files.cx.engine.rules;
+        if rules.image_facts_apply && container.contents.bypasses_entrypoint(&exec.argv) {
+            if is_image_server {
+                self.progress.assumptions.push(t!(images_entrypoint_bypassed, image));
+            }
+        } else if let Some(error) = container.contents.startup_error(&exec.argv, &variables(exec)) {
             return Err(CommandOutput::failed(1, format!("{}\n", error.trim_end())));
         }
         if !is_image_server {

@@ -1,6 +1,7 @@
 //! Image contents: configuration, programs and files. docs/images.md describes the fields that a scenario can set.
 
 use super::built_in::{self, is_listed, text};
+use super::facts::Fact;
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
 use crate::engine::{Duration, Time};
 use crate::memo::Memo;
@@ -25,6 +26,10 @@ pub(crate) struct Contents {
     pub skipped_run: bool,
     /// A skipped instruction may have changed the owners and modes of files.
     pub owners_unknown: bool,
+    /// The TCP ports of its `EXPOSE` instructions.
+    pub exposed: Vec<u16>,
+    /// The ports that the user has stated. They are resolved for each new container.
+    pub stated_ports: Option<Fact<Vec<u16>>>,
     pub files: Tree,
     pub user: String,
     /// The version that the tag resolves to.

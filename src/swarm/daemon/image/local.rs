@@ -63,10 +63,11 @@ impl Engine {
         self.custom_image(reference).map_or_else(|| digest(reference), |image| image.id().to_owned())
     }
 
-    /// The behaviour and contents for a new container.
+    /// The behaviour and contents for a new container, whose stack file or command line exposes the ports `exposed`.
     pub(crate) fn resolve_image(
         &mut self,
         reference: &str,
+        exposed: &[u16],
         catalogue: &Catalogue,
     ) -> (Arc<ImageBehaviour>, Arc<Contents>) {
         let (behaviour, mut contents) = match self.custom_image(reference) {
@@ -80,10 +81,21 @@ impl Engine {
         if let Some(profile) = catalogue.cpu_profile(reference).filter(|profile| **profile != contents.server.cpu) {
             Arc::make_mut(&mut contents).server.cpu = profile.clone();
         }
+        let stated_ports = catalogue.stated_ports(reference, &behaviour, &contents, exposed);
+        if self.rules.image_facts_apply && stated_ports != contents.stated_ports {
+            Arc::make_mut(&mut contents).stated_ports = stated_ports;
+        }
+        if contents.stated_ports.is_some() && behaviour.guesses_ports {
+            self.assumptions.push(t!(images_exposed_ports));
+        }
         let names = [reference, without_registry(reference)];
         let unknown = contents.name.is_empty() && !contents.built && *behaviour == ImageBehaviour::default();
         if unknown && names.iter().all(|name| catalogue.described(name).is_none()) {
-            self.assumptions.push(t!(images_unknown, image = repository(familiar(reference))));
+            let image = repository(familiar(reference));
+            self.assumptions.push(match contents.stated_ports {
+                Some(_) => t!(images_unknown_exposed, image),
+                None => t!(images_unknown, image),
+            });
         }
         (behaviour, contents)
     }

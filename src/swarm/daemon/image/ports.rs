@@ -29,7 +29,7 @@ pub(crate) fn values<'a>(option: &str, words: &'a [String], env: &'a [String]) -
 }
 
 /// The ports in a list of ports, addresses or URLs.
-fn ports_in(text: &str) -> Vec<u16> {
+pub(super) fn ports_in(text: &str) -> Vec<u16> {
     let port = |item: &str| item.trim_matches(['"', '\'']).trim_end_matches("/tcp").rsplit(':').next()?.parse().ok();
     text.split([',', ' ', '\t', '=']).filter_map(port).filter(|port| *port != 0).collect()
 }
@@ -185,7 +185,7 @@ impl Container {
             return;
         }
         // A configuration that the lab cannot interpret may open any of the published ports.
-        if guesses_ports || (main.is_empty() && extra.is_empty()) {
+        if (guesses_ports && !self.has_fixed_ports()) || (main.is_empty() && extra.is_empty()) {
             extra.extend(self.published_target_ports());
         }
         let defaults = self.behaviour.listen.iter().skip(usize::from(!main.is_empty()));

@@ -21,6 +21,8 @@ pub(crate) const NO_CREDENTIALS: &str = "access denied, repository does not exis
 pub(crate) struct Distribution {
     /// Names given by `build`, `tag` or `commit`. No registry has them until they are pushed.
     pub local_names: BTreeSet<String>,
+    /// The repositories whose images the user makes, each with the names that were pulled from it before that.
+    pub own_repositories: BTreeMap<String, BTreeSet<String>>,
     /// Every pushed image, by id.
     pub images: BTreeMap<String, Image>,
     /// The ids in registries outside the cluster, by name.
@@ -199,7 +201,7 @@ impl Registry {
             ) {
                 (Err(PullError::Unreachable), _) => return fail(PullError::Unreachable),
                 (_, Some(image)) => image,
-                _ if self.is_local_name(reference) && pinned_id(reference).is_none() => {
+                _ if pinned_id(reference).is_none() && self.needs_push(reference, catalogue).value => {
                     // Docker Hub does not reveal whether a repository exists.
                     let hidden = domain(reference) == HUB && !self.has_repository(reference);
                     return fail(if hidden { PullError::Denied } else { PullError::Missing });

@@ -1,0 +1,238 @@
+//! Whether an image runs a data store, and where it keeps its data.
+
+use super::{Fact, Source, has_word, is_listed};
+use crate::swarm::daemon::Container;
+use crate::swarm::daemon::engine::filesystem::is_within;
+use crate::swarm::daemon::image::contents::basename;
+use crate::swarm::daemon::image::{Contents, ports, repository, tag};
+use crate::swarm::daemon::tree::normalize_path;
+
+/// Servers with data of their own, by the name of their images.
+const DATA_STORES: &str = "cassandra clickhouse cockroach couchdb elasticsearch etcd gitlab grafana influxdb jenkins kafka \
+    loki mariadb meilisearch minio mongo mongodb mysql neo4j nexus3 opensearch percona portainer postgis postgres \
+    postgresql prometheus qdrant solr sonarqube timescaledb zookeeper";
+/// Those whose data is often meant to be lost.
+const CACHES: &str = "dragonfly keydb memcached mosquitto nats rabbitmq redis valkey";
+/// Words in the name of an image that say only who has built the server, or how.
+const EDITIONS: &str = "alpine apache ce cp custom docker eclipse ee enterprise ha oss rpi server stack";
+/// An image that keeps a volume in one of these folders runs a database.
+const DATABASE_FOLDERS: [&str; 4] = ["/var/lib/mysql", "/var/lib/postgresql", "/data/db", "/bitnami/postgresql"];
+
+/// The variables and flags that move the data folder of a server.
+const FOLDER_SETTINGS: [&str; 9] = [
+    "$PGDATA",
+    "--datadir",
+    "--dbpath",
+    "--dir",
+    "--storage.tsdb.path",
+    "$GF_PATHS_DATA",
+    "$RABBITMQ_MNESIA_DIR",
+    "$RABBITMQ_MNESIA_BASE",
+    "$REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY",
+];
+/// The variables that make Grafana or a registry keep its data in another service.
+const BACKEND_SETTINGS: [&str; 6] = [
+    "$GF_DATABASE_HOST",
+    "$GF_DATABASE_URL",
+    "$REGISTRY_STORAGE",
+    "$REGISTRY_STORAGE_AZURE_CONTAINER",
+    "$REGISTRY_STORAGE_GCS_BUCKET",
+    "$REGISTRY_STORAGE_S3_BUCKET",
+];
+
+/// The variables with which a database's entrypoint creates the superuser, each with the server's port.
+const SERVER_VARIABLES: [(&str, u16); 6] = [
+    ("POSTGRES_PASSWORD", 5432),
+    ("POSTGRES_HOST_AUTH_METHOD", 5432),
+    ("MYSQL_ROOT_PASSWORD", 3306),
+    ("MYSQL_ALLOW_EMPTY_PASSWORD", 3306),
+    ("MARIADB_ROOT_PASSWORD", 3306),
+    ("MONGO_INITDB_ROOT_PASSWORD", 27017),
+];
+/// Programs that have the variables, the port or the folder of a database without being one.
+const COMPANIONS: &str =
+    "backup backups exporter haproxy maxscale pgbouncer pgcat pgpool proxy proxysql restore router";
+
+pub(crate) fn is_database_file(path: &str) -> bool {
+    [".db", ".sqlite", ".sqlite3"].iter().any(|extension| path.ends_with(extension))
+}
+
+/// The program that an image is named after: `redis-server` is Redis, but `redis-exporter` and `flask-redis` are not.
+fn server_name(image: &str) -> &str {
+    let words = basename(repository(image)).split(['-', '_', '.']);
+    match words.filter(|word| !is_listed(word, EDITIONS) && word.parse::<u32>().is_err()).collect::<Vec<_>>()[..] {
+        [name] => name,
+        _ => "",
+    }
+}
+
+/// How a service or a container uses its image. The values may be confidential.
+pub(crate) struct Settings {
+    /// The name by which others reach it.
+    pub name: String,
+    /// The entrypoint and the command that replace the image's.
+    pub words: Vec<String>,
+    pub env: Vec<String>,
+    /// The container ports to which clients connect.
+    pub ports: Vec<u16>,
+    /// The targets of its writable mounts.
+    pub writable: Vec<String>,
+}
+
+/// An SQLite database that a variable selects.
+#[derive(Clone, Debug)]
+pub(crate) struct SqliteFile {
+    pub variable: String,
+    /// `None` unless the value is certainly an absolute path.
+    pub path: Option<String>,
+}
+
+impl SqliteFile {
+    fn of(variable: &str, value: &str) -> Option<Self> {
+        let is_disposable = |text| has_word(text, "cache geo geoip memory temp test tmp");
+        if is_disposable(variable) || is_disposable(value) {
+            return None;
+        }
+        let location = value.split(['?', ';']).next()?;
+        let path = location.rsplit([':', '=']).next()?;
+        let scheme = &location[..location.len() - path.len()];
+        let is_url = has_word(scheme, "sqlite sqlite3");
+        let is_file = is_database_file(path) && path.contains('/') && !path.starts_with("//") && !scheme.contains("//");
+        let is_setting = has_word(variable, "connectionstrings database db sqlite");
+        if !(is_url || (is_setting && (is_file || is_listed(value, "sqlite sqlite3")))) {
+            return None;
+        }
+        // Libraries disagree on whether `sqlite:///a.db` is relative.
+        let slashes = path.len() - path.trim_start_matches('/').len();
+        Some(Self { variable: variable.to_owned(), path: matches!(slashes, 1 | 4).then(|| normalize_path(path)) })
+    }
+}
+
+impl Settings {
+    fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.env.iter().filter_map(|variable| variable.split_once('='))
+    }
+
+    pub fn sqlite_files(&self) -> Vec<SqliteFile> {
+        self.variables().filter_map(|(name, value)| SqliteFile::of(name, value)).collect()
+    }
+
+    /// Whether they have the variables of a database server, with its port or a database's name, and name no other
+    /// server. Applications often get the same variables.
+    fn configure_database(&self, image: &str) -> bool {
+        let names_server = |(name, value): (&str, &str)| {
+            let is_address = ["HOST", "HOSTS", "SERVER", "URL", "URI", "DSN"].iter().any(|end| name.ends_with(end));
+            let mut words = value.split(['/', ':', '@']);
+            is_address && !words.any(|word| word == self.name || is_listed(word, "% localhost 127.0.0.1 0.0.0.0"))
+        };
+        let is_named = [self.name.as_str(), server_name(image)]
+            .iter()
+            .any(|name| is_listed(name, "database db mariadb mongo mongodb mysql postgres postgresql"));
+        let is_server = |(variable, port): &(&str, u16)| {
+            let has_port = self.ports.contains(port) || (is_named && self.ports.is_empty());
+            has_port && self.variables().any(|(name, _)| name.trim_end_matches("_FILE") == *variable)
+        };
+        SERVER_VARIABLES.iter().any(is_server) && !self.variables().any(names_server)
+    }
+
+    /// The value of a flag, or of a variable if `name` starts with `$`.
+    fn get(&self, name: &str) -> Option<&str> {
+        ports::values(name, &self.words, &self.env).pop().filter(|value| !value.is_empty())
+    }
+
+    pub fn names_backend(&self) -> bool {
+        BACKEND_SETTINGS.iter().filter_map(|name| self.get(name)).any(|value| value != "filesystem")
+    }
+
+    /// Whether they name an SQLite database in this folder, or one without a folder.
+    pub fn names_database_in(&self, folder: &str) -> bool {
+        let values = self.env.iter().filter_map(|variable| Some(variable.split_once('=')?.1));
+        values.chain(self.words.iter().map(String::as_str)).any(|value| {
+            let value = value.split('?').next().unwrap_or_default();
+            let is_file = is_database_file(value);
+            is_listed(value, "sqlite sqlite3")
+                || ((is_file || value.starts_with("sqlite")) && value.contains(&format!("{folder}/")))
+        })
+    }
+}
+
+impl Contents {
+    /// Whether the server of `image`, which has these contents, keeps data.
+    pub(crate) fn keeps_data(&self, image: &str, settings: &Settings) -> Fact<bool> {
+        if self.server.stateful && self.name.is_empty() {
+            return Source::Declaration.states(true);
+        }
+        if !self.name.is_empty() {
+            return Source::Catalogue.states(self.server.stateful);
+        }
+        let is_database_folder = |target: &String| DATABASE_FOLDERS.iter().any(|folder| is_within(target, folder));
+        let is_database = settings.writable.iter().any(is_database_folder) || settings.configure_database(image);
+        if is_database && !has_word(basename(image), COMPANIONS) {
+            return Source::StackFile.states(true);
+        }
+        let name = server_name(image);
+        Source::Guess.states(is_listed(name, DATA_STORES) || is_listed(name, CACHES))
+    }
+}
+
+impl Container {
+    /// Whether its image is that of a data store.
+    pub(crate) fn keeps_data(&self) -> bool {
+        let spec = self.spec();
+        let service = self.task().and_then(|task| task.service_name.rsplit('_').next());
+        let settings = Settings {
+            name: service.unwrap_or(&self.name).to_owned(),
+            words: self.program.words.to_vec(),
+            env: self.env(),
+            ports: self.published_target_ports().collect(),
+            writable: spec.mounts.iter().filter(|mount| !mount.read_only).map(|mount| mount.target.clone()).collect(),
+        };
+        self.contents.keeps_data(&self.image, &settings).value
+    }
+}
+
+/// The folder in which a server keeps its data.
+#[derive(Clone, Debug)]
+pub(crate) struct DataFolder {
+    pub path: String,
+    /// Where to mount a volume, in words that quote no setting's value.
+    pub place: String,
+}
+
+/// What a data store needs from its mounts.
+#[derive(Clone, Debug)]
+pub(crate) struct Store {
+    /// What shows that it is a data store.
+    pub source: Source,
+    /// `None` if it is unknown.
+    pub folder: Option<DataFolder>,
+    /// It is a cache or a broker, and no flag asks it to persist anything.
+    pub may_be_volatile: bool,
+}
+
+impl Store {
+    pub fn of(image: &str, contents: &Contents, settings: &Settings) -> Self {
+        let persists = settings.get("--appendonly") == Some("yes")
+            || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
+        let may_be_volatile = is_listed(server_name(image), CACHES) && !persists;
+        let moved = FOLDER_SETTINGS.iter().find_map(|name| Some((name.trim_start_matches('$'), settings.get(name)?)));
+        let folder = match moved {
+            Some((name, path)) => path
+                .starts_with('/')
+                .then(|| DataFolder { path: normalize_path(path), place: format!("the folder that {name} names") }),
+            None => contents.volumes.last().map(|volume| {
+                let path = match volume.as_str() {
+                    // From version 18, which is also `latest`.
+                    "/var/lib/postgresql" => {
+                        let major = tag(image).split(['.', '-']).next().and_then(|major| major.parse::<u32>().ok());
+                        format!("{volume}/{}/docker", major.unwrap_or(18))
+                    }
+                    "/var/lib/rabbitmq" => format!("{volume}/mnesia"),
+                    _ => volume.clone(),
+                };
+                DataFolder { path, place: volume.clone() }
+            }),
+        };
+        Self { source: contents.keeps_data(image, settings).source, folder, may_be_volatile }
+    }
+}
