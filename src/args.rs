@@ -9,7 +9,7 @@ mod saved;
 mod serve;
 mod tables;
 
-pub use cluster::ClusterArgs;
+pub use cluster::{ClusterArgs, ProjectArgs, Share};
 pub use compare::CompareArgs;
 pub use drill::DrillArgs;
 pub use groups::{GROUPS, command};
@@ -38,6 +38,8 @@ pub struct Cli {
     /// Use a line-based interface, for screen readers and pipes.
     #[arg(long)]
     pub plain: bool,
+    #[command(flatten)]
+    pub project: ProjectArgs,
 }
 
 /// What to do.

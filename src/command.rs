@@ -50,6 +50,7 @@ mod merge;
 mod new;
 mod output;
 mod play;
+mod project;
 mod results;
 mod run;
 mod saving;
@@ -112,6 +113,10 @@ fn parse_arguments() -> Result<Cli, clap::Error> {
 
 fn dispatch(cli: Cli) -> u8 {
     match cli.command {
+        Some(_) if cli.project.is_given() => {
+            errln!("swarmlab: --hosts and --share go after `shell` or `serve`, or are used without a command");
+            2
+        }
         Some(Command::Run(args)) => run::run(&args),
         Some(Command::Sweep(args)) => sweep::sweep(&args),
         Some(Command::Drill(args)) => drill::drill(&args),
@@ -139,7 +144,7 @@ fn dispatch(cli: Cli) -> u8 {
         Some(Command::Check { paths }) => check::check(&paths),
         Some(Command::Play(args)) => play::play(&args),
         Some(Command::Shot(args)) => shot::shot(&args),
-        None if cli.plain => play::plain(),
+        None if cli.plain || cli.project.is_given() => play::sandbox(&cli.project.into(), cli.plain),
         None if screen::is_available() => menu::welcome(),
         None => {
             let _ = crate::args::command().print_help();

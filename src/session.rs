@@ -18,6 +18,7 @@ mod files;
 mod firewall;
 mod hint;
 pub mod history;
+mod hostname;
 mod interpreter;
 mod ip;
 mod journal;
@@ -34,10 +35,13 @@ mod requests;
 pub(crate) mod rerun;
 mod restriction;
 pub mod scheduling;
+mod scp;
+mod share;
 pub mod shell;
 mod ssh;
 mod terminal;
 mod timeline;
+mod vagrant;
 mod verbs;
 mod waiting;
 mod writes;
@@ -122,6 +126,7 @@ pub struct Session {
     /// The loads in the background, oldest first.
     jobs: Vec<background::Job>,
     writes: writes::Writes,
+    shared: share::SharedFolders,
 }
 
 /// Why a run of a session stopped.
@@ -182,6 +187,7 @@ impl Session {
             restriction: None,
             jobs: Vec::new(),
             writes: writes::Writes::default(),
+            shared: share::SharedFolders::default(),
         }
     }
 
@@ -258,10 +264,11 @@ impl Session {
     pub fn put_file(&mut self, path: &str, content: &[u8]) {
         let content: Arc<[u8]> = content.into();
         self.record_input(Input::Put { path: path.into(), content: content.clone() });
-        let hosts: Vec<HostId> = self.world.hosts().iter().map(|host| host.id).collect();
-        for host in hosts {
-            self.keep_file(host, &files::resolve_path(HOME, path), content.clone());
-        }
+        self.keep_file(&self.host_ids(), &files::resolve_path(HOME, path), content);
+    }
+
+    fn host_ids(&self) -> Vec<HostId> {
+        self.world.hosts().iter().map(|host| host.id).collect()
     }
 
     /// Opens a terminal on a host. `width` is in columns; with `None`, output is formatted as for a pipe.
@@ -423,6 +430,7 @@ impl Session {
         if !self.world.step() {
             return false;
         }
+        self.sync_shared_folders();
         if !self.world.env.told.is_empty() {
             self.route_client_events();
         }

@@ -1,43 +1,153 @@
-//! The cluster that `shell` and `serve` start with.
+//! The hosts and files that a new lab starts with.
 
 use crate::engine::limits;
 use crate::scenario::MAX_MANAGERS;
 use crate::scenario::run::built_in_images;
-use crate::swarm::world::WorldConfig;
+use crate::swarm::filesystem::tree::normalize_path;
+use crate::swarm::world::{HOST_NAME_RULE, HostSpec, WorldConfig, is_host_address, is_host_name};
 use clap::Args;
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+
+const DEFAULT_MANAGERS: usize = 3;
+const DEFAULT_WORKERS: usize = 3;
 
 /// The size and seed of a new cluster.
 #[derive(Debug, Args)]
 pub struct ClusterArgs {
     /// Number of managers (m1, m2, ...).
-    #[arg(long, default_value_t = 3, conflicts_with = "hosts")]
+    #[arg(long, default_value_t = DEFAULT_MANAGERS, conflicts_with = "hosts")]
     pub managers: usize,
     /// Number of workers (w1, w2, ...).
-    #[arg(long, default_value_t = 3, conflicts_with = "hosts")]
+    #[arg(long, default_value_t = DEFAULT_WORKERS, conflicts_with = "hosts")]
     pub workers: usize,
-    /// Start with this many standalone hosts (h1, h2, ...) instead of a swarm.
-    #[arg(long)]
-    pub hosts: Option<usize>,
+    #[command(flatten)]
+    pub project: ProjectArgs,
     /// Random seed.
     #[arg(long, default_value_t = 0)]
     pub seed: u64,
 }
 
+/// The user's own hosts and files.
+#[derive(Debug, Args)]
+pub struct ProjectArgs {
+    /// Start with standalone hosts instead of a swarm: a number (h1, h2, ...), or NAME[=ADDRESS],...
+    #[arg(long, value_parser = Hosts::parse)]
+    hosts: Option<Hosts>,
+    /// Copy a folder into the lab, where all hosts share it at PATH (default: /vagrant); can be repeated.
+    #[arg(long, value_name = "DIR[:PATH]", value_parser = Share::parse)]
+    pub share: Vec<Share>,
+}
+
+impl ProjectArgs {
+    pub fn is_given(&self) -> bool {
+        self.hosts.is_some() || !self.share.is_empty()
+    }
+}
+
+impl From<ProjectArgs> for ClusterArgs {
+    fn from(project: ProjectArgs) -> Self {
+        Self { managers: DEFAULT_MANAGERS, workers: DEFAULT_WORKERS, project, seed: 0 }
+    }
+}
+
 impl ClusterArgs {
     pub fn world_config(&self) -> Result<WorldConfig, String> {
-        let hosts = self.hosts.unwrap_or(self.managers.saturating_add(self.workers));
-        if hosts == 0 || hosts > limits::HOSTS {
-            return Err(format!("the number of hosts must be between 1 and {} (got {hosts})", limits::HOSTS));
-        }
-        if self.hosts.is_none() && !(1..=MAX_MANAGERS).contains(&self.managers) {
-            let hint = if self.managers == 0 { " (use --hosts N for hosts without a swarm)" } else { "" };
-            return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {}{hint}", self.managers));
-        }
-        let mut config = match self.hosts {
-            Some(hosts) => WorldConfig::machines(self.seed, hosts),
-            None => WorldConfig::swarm(self.seed, self.managers, self.workers),
+        let mut config = match &self.project.hosts {
+            Some(Hosts::Named(hosts)) => WorldConfig::of(self.seed, hosts.clone()),
+            Some(Hosts::Count(count)) => {
+                check_host_count(*count)?;
+                WorldConfig::machines(self.seed, *count)
+            }
+            None => self.swarm()?,
         };
         config.catalogue = built_in_images();
         Ok(config)
+    }
+
+    fn swarm(&self) -> Result<WorldConfig, String> {
+        check_host_count(self.managers.saturating_add(self.workers))?;
+        if !(1..=MAX_MANAGERS).contains(&self.managers) {
+            let hint = if self.managers == 0 { " (use --hosts N for hosts without a swarm)" } else { "" };
+            return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {}{hint}", self.managers));
+        }
+        Ok(WorldConfig::swarm(self.seed, self.managers, self.workers))
+    }
+}
+
+fn check_host_count(hosts: usize) -> Result<(), String> {
+    if hosts == 0 || hosts > limits::HOSTS {
+        return Err(format!("the number of hosts must be between 1 and {} (got {hosts})", limits::HOSTS));
+    }
+    Ok(())
+}
+
+/// The value of `--hosts`.
+#[derive(Clone, Debug)]
+enum Hosts {
+    Count(usize),
+    Named(Vec<HostSpec>),
+}
+
+impl Hosts {
+    fn parse(text: &str) -> Result<Self, String> {
+        if let Ok(count) = text.parse() {
+            return Ok(Self::Count(count));
+        }
+        check_host_count(text.split(',').count())?;
+        let mut hosts: Vec<HostSpec> = Vec::new();
+        for item in text.split(',') {
+            let host = parse_host(item.trim())?;
+            if hosts.iter().any(|other| other.name == host.name) {
+                return Err(format!("two hosts are called {}", host.name));
+            }
+            if let Some(other) = hosts.iter().find(|other| other.address.is_some() && other.address == host.address) {
+                return Err(format!("{} and {} have the same address", other.name, host.name));
+            }
+            hosts.push(host);
+        }
+        Ok(Self::Named(hosts))
+    }
+}
+
+/// Parses `NAME[=ADDRESS]`.
+fn parse_host(item: &str) -> Result<HostSpec, String> {
+    let mut parts = item.splitn(2, '=');
+    let name = parts.next().unwrap_or_default();
+    if !is_host_name(name) || name.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Err(format!("invalid host name {name:?}: {HOST_NAME_RULE}, as in manager01=192.168.56.10,worker01"));
+    }
+    let mut host = HostSpec::new(name, None);
+    if let Some(text) = parts.next() {
+        host.address = text.parse::<Ipv4Addr>().ok().filter(|address| is_host_address(*address));
+        if host.address.is_none() {
+            return Err(format!("invalid address {text:?} for {name}: use an IPv4 address such as 192.168.56.10"));
+        }
+    }
+    Ok(host)
+}
+
+/// A value of `--share`.
+#[derive(Clone, Debug)]
+pub struct Share {
+    /// The real folder.
+    pub local: PathBuf,
+    /// The absolute path on the hosts.
+    pub path: String,
+}
+
+impl Share {
+    pub const DEFAULT_PATH: &str = "/vagrant";
+
+    fn parse(text: &str) -> Result<Self, String> {
+        let is_drive = |local: &str| cfg!(windows) && matches!(local.as_bytes(), [b'a'..=b'z' | b'A'..=b'Z']);
+        let (local, path) = match text.rsplit_once(':') {
+            Some((local, path)) if !is_drive(local) => (local, path),
+            _ => (text, Self::DEFAULT_PATH),
+        };
+        if local.is_empty() || !path.starts_with('/') || path.contains(char::is_control) {
+            return Err("expected a folder and an optional absolute path, such as . or src:/home/vagrant/src".into());
+        }
+        Ok(Self { local: local.into(), path: normalize_path(path) })
     }
 }

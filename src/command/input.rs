@@ -41,41 +41,81 @@ pub fn read_wanted(session: &Session, want: &FileRequest) -> Result<Vec<u8>, Str
 }
 
 /// Maximum size of all files in an imported folder.
-const FOLDER_BYTES: usize = 8 << 20;
+pub const FOLDER_BYTES: usize = 8 << 20;
 
 /// Reads everything in a folder except `.git`, sorted by relative path. The path of a subfolder ends in `/`.
 pub fn read_folder(folder: &Path) -> Result<Vec<(String, Vec<u8>)>, String> {
-    let (mut entries, mut pending, mut bytes) = (Vec::new(), vec![String::new()], 0);
+    let mut entries = Vec::new();
+    let mut bytes = 0;
+    for (name, entry) in list_folder(folder, MAX_FILES, &[])? {
+        let refuse = |problem: &str| format!("contains {name:?}, which {problem}");
+        let content = match entry {
+            FolderEntry::File { .. } => {
+                read(&folder.join(&name), SCENARIO_FILE_BYTES).map_err(|problem| refuse(&problem))?
+            }
+            FolderEntry::Folder | FolderEntry::UnreadFolder => Vec::new(),
+            FolderEntry::Unsupported(problem) => return Err(refuse(problem)),
+        };
+        bytes += content.len();
+        if bytes > FOLDER_BYTES {
+            return Err(format!("is too large: the limit is {MAX_FILES} files and {FOLDER_BYTES} bytes"));
+        }
+        entries.push((name, content));
+    }
+    Ok(entries)
+}
+
+/// What [`list_folder`] finds at a path.
+pub enum FolderEntry {
+    File {
+        size: u64,
+    },
+    Folder,
+    /// A folder whose content is not listed.
+    UnreadFolder,
+    /// Something that cannot be imported, with the reason.
+    Unsupported(&'static str),
+}
+
+/// Lists at most `limit` paths in the form and order of [`read_folder`], without entering the folders named in `unread`.
+pub fn list_folder(folder: &Path, limit: usize, unread: &[&str]) -> Result<Vec<(String, FolderEntry)>, String> {
+    let mut entries = Vec::new();
+    let mut pending = vec![String::new()];
     while let Some(prefix) = pending.pop() {
         let unreadable = |error: std::io::Error| {
             format!("cannot be read: {prefix}{}{error}", if prefix.is_empty() { "" } else { ": " })
         };
         for entry in std::fs::read_dir(folder.join(&prefix)).map_err(unreadable)? {
             let entry = entry.map_err(unreadable)?;
-            let (path, name) = (entry.path(), format!("{prefix}{}", entry.file_name().display()));
-            let refuse = |problem: &str| format!("contains {name:?}, which {problem}");
-            if entry.file_name() == ".git" {
+            let path = entry.path();
+            let mut name = format!("{prefix}{}", entry.file_name().display());
+            let found = if entry.file_name() == ".git" {
                 continue;
             } else if entry.file_name().to_str().is_none_or(|name| name.contains('\n')) {
-                return Err(refuse("has a line break or invalid UTF-8 in its name; rename it"));
+                FolderEntry::Unsupported("has a line break or invalid UTF-8 in its name; rename it")
             } else if escapes(folder, &path) || (path.is_symlink() && path.is_dir()) {
-                return Err(refuse("links to a folder or to a file outside; replace the link with a copy"));
-            } else if path.is_dir() {
-                pending.push(format!("{name}/"));
-                entries.push((format!("{name}/"), Vec::new()));
+                FolderEntry::Unsupported("links to a folder or to a file outside; replace the link with a copy")
             } else if path.is_file() {
-                let content = read(&path, SCENARIO_FILE_BYTES).map_err(|problem| refuse(&problem))?;
-                bytes += content.len();
-                entries.push((name, content));
+                FolderEntry::File { size: path.metadata().map_err(unreadable)?.len() }
+            } else if !path.is_dir() {
+                FolderEntry::Unsupported("is not a regular file; remove it")
+            } else if unread.iter().any(|unread| entry.file_name() == *unread) {
+                name.push('/');
+                FolderEntry::UnreadFolder
+            } else if path.read_dir().is_err() {
+                FolderEntry::Unsupported("cannot be read; check its permissions")
             } else {
-                return Err(refuse("is not a regular file; remove it"));
-            }
-            if entries.len() > MAX_FILES || bytes > FOLDER_BYTES {
-                return Err(format!("is too large: the limit is {MAX_FILES} files and {FOLDER_BYTES} bytes"));
+                name.push('/');
+                pending.push(name.clone());
+                FolderEntry::Folder
+            };
+            entries.push((name, found));
+            if entries.len() > limit {
+                return Err(format!("is too large: the limit is {limit} files; choose a subfolder"));
             }
         }
     }
-    entries.sort();
+    entries.sort_by(|(one, _), (other, _)| one.cmp(other));
     Ok(entries)
 }
 

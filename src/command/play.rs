@@ -2,8 +2,8 @@
 
 use super::input::read_recording;
 use super::saving::{self, Saver};
-use super::{learn, locale, scenarios, screen, shell};
-use crate::args::{PlayArgs, PresentArgs};
+use super::{learn, locale, project, scenarios, screen, shell};
+use crate::args::{ClusterArgs, PlayArgs, PresentArgs};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text};
 use crate::lesson::LessonPresenter;
@@ -11,12 +11,22 @@ use crate::scenario::run::Options;
 use crate::scenario::{Override, Plan};
 use crate::session::{Recording, Timeline};
 use crate::store::{Entry, Group};
-use crate::tui::{Lab, Sandbox};
+use crate::tui::Lab;
 use std::path::Path;
 
-/// Runs a sandbox in line mode.
-pub fn plain() -> u8 {
-    shell::plain(Sandbox::Swarm.start(), &mut Saver::new_lab())
+/// Runs a new lab, in line mode if `plain` is set or the terminal cannot show the UI.
+pub fn sandbox(args: &ClusterArgs, plain: bool) -> u8 {
+    let started = args.world_config().and_then(|config| project::start(&config, &args.project.share));
+    let Ok((session, notes)) = started.map_err(|problem| errln!("{problem}")) else { return 2 };
+    let timeline = Timeline::new(session);
+    if plain || !screen::is_available() {
+        project::print_notes(&notes);
+        return shell::plain(timeline, &mut Saver::new_lab());
+    }
+    let Some(config) = screen::config(locale(None)) else { return 2 };
+    let Some(terminal) = screen::open() else { return 2 };
+    let prepare = |lab: &mut Lab| notes.iter().for_each(|note| lab.print_notice(note));
+    screen::run(terminal, timeline, config, &mut Saver::new_lab(), None, prepare).0
 }
 
 /// Opens a scenario or recording in the terminal UI.

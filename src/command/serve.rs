@@ -13,10 +13,10 @@ mod reply;
 mod simulation;
 mod stdin;
 
+use super::project;
 use super::saving::Saver;
 use crate::args::ServeArgs;
 use crate::report::shell_word;
-use crate::session::Session;
 use listener::Endpoints;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use simulation::Simulation;
@@ -41,6 +41,8 @@ pub fn serve(args: &ServeArgs) -> u8 {
 
 fn run(args: &ServeArgs) -> Result<u8, String> {
     let config = args.cluster.world_config()?;
+    let (session, notes) = project::start(&config, &args.cluster.project.share)?;
+    project::print_notes(&notes);
     let failed = |error: std::io::Error| format!("cannot start the server: {error}");
     let interrupted = Arc::new(AtomicBool::new(false));
     for signal in [SIGINT, SIGTERM] {
@@ -51,7 +53,7 @@ fn run(args: &ServeArgs) -> Result<u8, String> {
     let names: Vec<&str> = config.hosts.iter().map(|host| host.name.as_str()).collect();
     let endpoints = runtime.block_on(Endpoints::open(args, &names, handler::Server::new(jobs)))?;
     let Some(saver) = Saver::default().recording_to(args.record.as_deref()) else { return Ok(2) };
-    let mut simulation = Simulation::new(Session::new(&config), args.speed, args.record.as_ref().map(|_| saver));
+    let mut simulation = Simulation::new(session, args.speed, args.record.as_ref().map(|_| saver));
     std::thread::spawn(move || runtime.block_on(std::future::pending::<()>()));
 
     let mut child = start_command(args, &endpoints)?;

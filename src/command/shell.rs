@@ -10,7 +10,7 @@ mod terminal;
 
 use super::input::read_wanted;
 use super::saving::Saver;
-use super::{locale, read_text, stdout};
+use super::{locale, project, read_text, stdout};
 use crate::args::ShellArgs;
 use crate::docker::{DETACH_KEYS, PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
@@ -41,7 +41,10 @@ pub fn shell(args: &ShellArgs) -> u8 {
         },
         (None, None) => None,
     };
-    let timeline = Timeline::new(Session::new(&config));
+    let started = project::start(&config, &args.cluster.project.share);
+    let Ok((session, notes)) = started.map_err(|problem| errln!("{problem}")) else { return 2 };
+    project::print_notes(&notes);
+    let timeline = Timeline::new(session);
     let interactive = script.is_none() && std::io::stdin().is_terminal();
     let saver = if interactive { Saver::new_lab() } else { Saver::default() };
     let Some(mut saver) = saver.recording_to(args.record.as_deref()) else { return 2 };

@@ -1,7 +1,7 @@
 //! Reads the `[cluster]` table of a scenario: hosts, groups of hosts, the network and Swarm's timers.
 
+use crate::swarm::world::{HOST_NAME_RULE, is_host_address, is_host_name};
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::Ipv4Addr;
 
 use super::MAX_MANAGERS;
 use super::check::ReadFile;
@@ -133,11 +133,10 @@ impl Cluster {
                 note(format!("{key} = {period}"));
             }
         }
-        let special = |ip: Ipv4Addr| ip.is_unspecified() || ip.is_loopback() || ip.is_multicast() || ip.is_broadcast();
         let mut seen = BTreeSet::new();
         for host in &self.hosts {
             if let Some(address) = &host.address
-                && !address.parse().is_ok_and(|ip| !special(ip) && seen.insert(ip))
+                && !address.parse().is_ok_and(|ip| is_host_address(ip) && seen.insert(ip))
             {
                 note(format!("{}: address = {address}", host.name));
             }
@@ -149,13 +148,6 @@ impl Cluster {
     pub fn host(&self, name: &str) -> Option<&HostSpec> {
         self.hosts.iter().find(|host| host.name == name)
     }
-}
-
-pub(super) const HOST_NAME_RULE: &str = "use up to 63 letters, digits and `-`";
-
-pub(super) fn is_host_name(name: &str) -> bool {
-    let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
-    (1..=63).contains(&name.len()) && name.chars().all(plain) && !name.starts_with('-')
 }
 
 /// Reads `[cluster]`. The hosts that come from CSV files are also added to `host_files`.

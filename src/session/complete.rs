@@ -58,6 +58,12 @@ impl Session {
             words.push(at.word.clone());
             return self.expand_completions(host, docker::complete(&words));
         }
+        if first == "vagrant" {
+            return match rest {
+                [] => ["halt", "reload", "ssh", "status", "up"].map(|word| Completion::new(word, "")).into(),
+                _ => self.world.hosts().iter().map(|host| Completion::new(host.name.to_string(), "")).collect(),
+            };
+        }
         let first = if first == "ssh" { "on" } else { first };
         match verb::table().iter().find(|doc| doc.name == first && !at.piped) {
             Some(doc) if !self.offers(doc.name) => Vec::new(),

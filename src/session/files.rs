@@ -95,8 +95,7 @@ impl Session {
         append: bool,
         content: &[u8],
     ) -> Result<(), String> {
-        let disks = self.world.hosts().iter().map(|host| host.engine.paths.written().bytes());
-        if !content.is_empty() && disks.sum::<usize>() + content.len() > MAX_TOTAL_BYTES {
+        if !content.is_empty() && self.stored_bytes() + content.len() > MAX_TOTAL_BYTES {
             return Err(format!("No space left on device (the limit for all hosts is {MAX_TOTAL_BYTES} bytes)"));
         }
         let at = self.world.host(host).wall(self.world.now());
@@ -121,21 +120,27 @@ impl Session {
         (is_missing && !path.starts_with('/') && terminal.may_access_real_files()).then_some(path)
     }
 
-    /// Stores a file, or the contents of a packed folder, on a host.
-    pub(super) fn keep_file(&mut self, host: HostId, path: &str, content: Arc<[u8]>) {
-        let at = self.world.host(host).wall(self.world.now());
-        let paths = self.world.paths_of(host);
-        let Some(entries) = unpack_folder(&content) else {
-            return paths.put(tree::normalize_path(path), users_file(content, at));
+    /// Stores a file, or the contents of a packed folder, on some hosts.
+    pub(super) fn keep_file(&mut self, hosts: &[HostId], path: &str, content: Arc<[u8]>) {
+        let entries: Vec<(&str, Arc<[u8]>)> = match unpack_folder(&content) {
+            Some(entries) => {
+                [("/", &[][..])].into_iter().chain(entries).map(|(name, bytes)| (name, bytes.into())).collect()
+            }
+            None => vec![("", content.clone())],
         };
-        for (name, content) in [("/", &[][..])].into_iter().chain(entries) {
-            let target = tree::normalize_path(&format!("{path}/{name}"));
-            if !name.ends_with('/') {
-                paths.put(target, users_file(content.into(), at));
-            } else if !paths.has_folder(&target) {
-                paths.put_folder(&target, at);
+        for &host in hosts {
+            let at = self.world.host(host).wall(self.world.now());
+            let paths = self.world.paths_of(host);
+            for (name, content) in &entries {
+                let target = tree::normalize_path(&format!("{path}/{name}"));
+                if !name.ends_with('/') {
+                    paths.put(target, users_file(content.clone(), at));
+                } else if !paths.has_folder(&target) {
+                    paths.put_folder(&target, at);
+                }
             }
         }
+        self.sync_shared_folders();
     }
 
     /// Removes a file, or a folder recursively. Returns whether it existed.

@@ -6,7 +6,7 @@ mod host;
 mod process;
 mod watch;
 
-pub(super) use host::{USER, login};
+pub(super) use host::{USER, host_system, login};
 
 use super::admin;
 use super::hint::not_simulated_hint;
@@ -40,10 +40,14 @@ pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
         "docker",
         "docker-compose",
         "docker-machine",
+        "hostnamectl",
         "ip",
         "journalctl",
+        "scp",
+        "share",
         "ssh",
         "sudo",
+        "vagrant",
         "watch",
         "why",
     ]
@@ -110,6 +114,7 @@ impl Session {
 
     #[inline(never)]
     fn advance(&mut self, id: TerminalId) -> Progress {
+        self.sync_shared_folders();
         let terminal = &mut self.terminals[id.0];
         let Some(input) = terminal.inputs.front_mut() else { return Progress::Blocked };
         if let Some(list) = input.list.take() {
@@ -253,6 +258,10 @@ impl Session {
             "eval" => self.switch_machine(id, selected_machine(&exec.argv).unwrap_or_default()),
             "ip" => self.ip(id, args),
             "journalctl" => self.journalctl(id, args),
+            "hostnamectl" if self.world.env.rules.project_commands_run => self.hostnamectl(id, args),
+            "scp" if self.world.env.rules.project_commands_run => self.scp(id, args),
+            "share" if self.world.env.rules.project_commands_run => self.share(id, args),
+            "vagrant" if self.world.env.rules.project_commands_run => self.vagrant(id, &exec),
             "watch" => self.watch(id, args),
             "why" if is_restricted => terminal.reject(1, super::restriction::refused("why")),
             "autoscale" => self.execute_verb(id, &exec.argv.join(" ")),

@@ -43,6 +43,7 @@ impl Session {
         let words: Vec<&str> = exec.argv.iter().map(String::as_str).collect();
         let result = match words.as_slice() {
             ["ssh", args @ ..] => return self.ssh(id, args, Some(exec)),
+            [_, "scp", ..] if self.world.env.rules.project_commands_run => return self.scp(id, &exec.argv[2..]),
             [_, "ssh", name, ..] => match self.machine(name) {
                 Ok(_) => return self.ssh(id, &words[2..], Some(exec)),
                 Err(error) => Err(error.into()),
@@ -67,6 +68,14 @@ impl Session {
         }
     }
 
+    /// The lab commands that power a host on and wait for its daemon.
+    pub(super) fn boot_script(&self, name: &str) -> String {
+        let wait = format!("wait until {}", super::restriction::daemon_is_up(name));
+        // A restricted terminal may wait only for the daemon of its own host.
+        let wait = if self.is_restricted() { format!("ssh {name} {}", quote(&wait)) } else { wait };
+        format!("boot {name}\n{wait}\n")
+    }
+
     /// The lab commands that stop, kill, start or restart machines.
     fn power_script(&self, action: &str, names: &[&str]) -> MachineResult {
         if names.is_empty() {
@@ -75,10 +84,7 @@ impl Session {
         let script = names.iter().map(|name| {
             let is_off = self.world.host(self.machine(name)?).daemon == DaemonState::Off;
             let say = |text: String| format!("echo {}\n", quote(&text));
-            let wait = format!("wait until {}", super::restriction::daemon_is_up(name));
-            // A restricted terminal may wait only for the daemon of its own host.
-            let wait = if self.is_restricted() { format!("ssh {name} {}", quote(&wait)) } else { wait };
-            let boot = format!("boot {name}\n{wait}\n");
+            let boot = self.boot_script(name);
             let start = format!("{boot}{}", say(format!("Machine \"{name}\" was started.")));
             let already = |state: &str| {
                 format!("echo {} >&2; exit 1\n", quote(&format!("Machine \"{name}\" is already {state}.")))

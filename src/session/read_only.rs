@@ -83,6 +83,7 @@ pub(crate) fn is_read_only_program(words: &[Option<&str>]) -> bool {
             let rest = words[1..].iter().position(|word| *word == Some("docker"));
             rest.is_some_and(|at| docker_is_read_only(&words[at + 2..]))
         }
+        Some("vagrant") => words.get(1) == Some(&Some("status")),
         Some("tee") => false,
         Some("sed") if words.iter().any(|word| word.is_some_and(|word| word.starts_with("-i"))) => false,
         Some("docker-machine") => {

@@ -17,7 +17,7 @@ use std::net::Ipv4Addr;
 
 pub(super) const SSH_PORT: u16 = 22;
 /// The exit status of ssh's own errors.
-const FAILURE: i32 = 255;
+pub(super) const FAILURE: i32 = 255;
 const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name] [-o option] [-p port]\n           \
                      destination [command [argument ...]]\n";
 const FLAGS: &str = "46AaCfGgKkMNnqsTtVvXxYy";
@@ -100,7 +100,7 @@ impl Session {
                 return self.world.env.net.host_at(address).map_or(Destination::UnknownAddress, Destination::Host);
             }
             Err(_) if name == "localhost" => Some(from),
-            Err(_) => self.world.host_named(name),
+            Err(_) => self.find_host(name),
         };
         host.map_or(Destination::UnknownName, Destination::Host)
     }
@@ -128,6 +128,11 @@ impl Session {
                 (terminal.host, terminal.dir) = (host, HOME.trim_end_matches('/').to_owned());
             }
         }
+    }
+
+    /// The host that `ssh` reaches with these arguments.
+    pub(super) fn ssh_host(&mut self, id: TerminalId, args: &[&str]) -> Result<HostId, Text> {
+        self.connect(id, &Arguments::parse(args)?)
     }
 
     fn connect(&mut self, id: TerminalId, arguments: &Arguments<'_>) -> Result<HostId, Text> {

@@ -88,7 +88,7 @@ impl Session {
     }
 
     pub(super) fn host(&self, name: &str) -> Result<HostId, Text> {
-        self.world.host_named(name).ok_or_else(|| {
+        self.find_host(name).ok_or_else(|| {
             let names = self.world.hosts().iter().map(|host| &*host.name);
             let error = t!(verb_no_host, name);
             Text::join([error].into_iter().chain(nearest(name, names).map(|near| t!(session_did_you_mean, near))), "; ")
@@ -390,7 +390,7 @@ impl Session {
                 terminal.status = 0;
                 let host = terminal.host;
                 let path = files::resolve_path(&terminal.dir, &path);
-                self.keep_file(host, &path, content);
+                self.keep_file(&[host], &path, content);
                 self.note_write(id);
             }
             Err(error) => {

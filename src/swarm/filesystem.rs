@@ -99,6 +99,10 @@ impl HostFileSystem {
         self.0.take(&normalize_path(path));
     }
 
+    pub(crate) fn apply_diff(&mut self, diff: &tree::Diff) {
+        self.0.apply_diff(diff);
+    }
+
     /// Applies a container's file change.
     pub fn apply(&mut self, change: &Change, at: Time) {
         self.0.apply(change, at);

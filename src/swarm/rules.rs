@@ -26,6 +26,8 @@ pub(crate) struct Rules {
     pub removed_managers_are_refused: bool,
     /// `docker-compose` and `docker-machine stop` run. Earlier releases only printed a notice.
     pub tutorial_commands_run: bool,
+    /// `hostnamectl`, `scp`, `share` and `vagrant` run.
+    pub project_commands_run: bool,
     /// A task whose program exits at once stays Running until the daemon has torn its container down.
     pub exits_take_time: bool,
     /// A task that never started also pauses for gossip when it is shut down.
@@ -71,6 +73,7 @@ impl Rules {
         role_changes_use_connections: true,
         removed_managers_are_refused: true,
         tutorial_commands_run: true,
+        project_commands_run: true,
         exits_take_time: true,
         unstarted_tasks_pause: true,
         rollback_races_restart: true,
@@ -87,6 +90,7 @@ impl Rules {
     };
 
     const MODEL_1_5: Self = Self {
+        project_commands_run: false,
         exits_take_time: false,
         unstarted_tasks_pause: false,
         rollback_races_restart: false,

@@ -49,6 +49,7 @@ pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::probe::{Probe, ProbeResult, Prober};
 pub(crate) use requests::step_process;
+pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
 pub use setup::{HostSpec, WorldConfig};
 
 #[doc(hidden)]
@@ -332,6 +333,15 @@ impl World {
     /// Finds a host by name.
     pub fn host_named(&self, name: &str) -> Option<HostId> {
         self.hosts.iter().find(|host| &*host.name == name).map(|host| host.id)
+    }
+
+    /// Changes the name of a host that is not in a swarm.
+    pub(crate) fn rename_host(&mut self, id: HostId, name: &str) {
+        let (host, env) = self.host_mut(id);
+        host.name = name.into();
+        Arc::make_mut(&mut host.description).hostname = name.into();
+        Arc::make_mut(&mut env.names)[id.index()] = name.into();
+        env.changes.all();
     }
 
     /// The invariant violation, if any. It indicates a bug in the model or an enabled mutant.

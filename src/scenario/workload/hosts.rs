@@ -5,10 +5,10 @@ use super::sheet::{self, CellError, Layout, Row, Sheet};
 use super::{GPU, ReadFile};
 use crate::engine::limits::HOSTS;
 use crate::scenario::HostSpec;
-use crate::scenario::cluster::{HOST_NAME_RULE, is_host_name};
 use crate::scenario::problem::Problem;
 use crate::scenario::read::{File, Table};
 use crate::swarm::object::Generic;
+use crate::swarm::world::{HOST_NAME_RULE, is_host_name};
 use std::collections::BTreeSet;
 use toml::Value;
 

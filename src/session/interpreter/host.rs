@@ -82,6 +82,11 @@ pub(super) struct HostSystem<'a> {
     pub host: HostId,
 }
 
+/// A host's files as the shell of a terminal sees them.
+pub(in crate::session) fn host_system(session: &mut Session, terminal: TerminalId, host: HostId) -> impl System {
+    HostSystem { session, terminal, host }
+}
+
 impl HostSystem<'_> {
     /// The rest of each path of the host's swarm state that `path` is a prefix of: empty, or starting with a slash.
     fn swarm_files_at(&self, path: &str) -> impl Iterator<Item = &'static str> {
@@ -233,6 +238,9 @@ impl System for HostSystem<'_> {
     }
 
     fn select_machine(&mut self, machine: u16) {
+        if self.host != HostId(machine) {
+            self.session.sync_shared_folders();
+        }
         self.host = HostId(machine);
     }
 

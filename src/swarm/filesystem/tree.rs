@@ -3,6 +3,10 @@
 //!
 //! Clones are copy-on-write. Source: moby `volume/local` (a volume is a host directory) and overlayfs (whiteouts).
 
+mod diff;
+
+pub(crate) use diff::Diff;
+
 #[doc(hidden)]
 pub use self::{dir_prefix as inside, normalize_path as whole, parent_dir as above};
 use crate::engine::Time;
@@ -52,6 +56,15 @@ pub enum Entry {
     Folder(Time),
     /// A whiteout, which hides the image's file at this path.
     Gone,
+}
+
+impl Entry {
+    fn bytes(&self) -> usize {
+        match self {
+            Self::File(file) => file.content.len(),
+            Self::Folder(_) | Self::Gone => 0,
+        }
+    }
 }
 
 /// A file system operation. Paths are absolute.
@@ -155,11 +168,12 @@ impl Tree {
 
     /// The total size of the files, in bytes.
     pub fn bytes(&self) -> usize {
-        let length = |entry: &Entry| match entry {
-            Entry::File(file) => file.content.len(),
-            _ => 0,
-        };
-        self.0.values().map(length).sum()
+        self.0.values().map(Entry::bytes).sum()
+    }
+
+    /// The total size of the files below a directory, in bytes.
+    pub(crate) fn bytes_within(&self, folder: &str) -> usize {
+        self.within(folder).map(|(_, entry)| entry.bytes()).sum()
     }
 
     /// Inserts an entry.

@@ -67,6 +67,18 @@ impl HostSpec {
     }
 }
 
+pub(crate) const HOST_NAME_RULE: &str = "use up to 63 letters, digits and `-`";
+
+pub(crate) fn is_host_name(name: &str) -> bool {
+    let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
+    (1..=63).contains(&name.len()) && name.chars().all(plain) && !name.starts_with('-')
+}
+
+/// Whether a host's interface can have this address.
+pub(crate) fn is_host_address(ip: Ipv4Addr) -> bool {
+    !(ip.is_unspecified() || ip.is_loopback() || ip.is_multicast() || ip.is_broadcast())
+}
+
 /// The initial configuration of a world.
 #[derive(Clone, Debug)]
 pub struct WorldConfig {

@@ -8,6 +8,7 @@ mod host_ports;
 mod hosts;
 mod image_facts;
 mod mesh;
+mod project;
 mod releases;
 mod secrets;
 mod traffic;

@@ -7,7 +7,7 @@ use regex::Regex;
 pub(super) type Copied = (String, Entry, Option<Permissions>);
 
 /// Compiles a path pattern. The first group captures the match, and the second any path below it.
-fn pattern(glob: &str) -> Result<Regex, String> {
+pub(crate) fn pattern(glob: &str) -> Result<Regex, String> {
     let mut body = regex::escape(normalize_path(glob).trim_end_matches('/'));
     let wildcards = [(r"/\*\*/", "/(?:.*/)?"), (r"\*\*", ".*"), (r"\*", "[^/]*"), (r"\?", "[^/]")];
     for (from, to) in wildcards.into_iter().chain([(r"\[\^", "[^"), (r"\[", "["), (r"\]", "]"), (r"\-", "-")]) {

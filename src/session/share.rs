@@ -1,0 +1,129 @@
+//! `share DIR`: a folder that has the same content on every host, like a synced folder of Vagrant.
+//!
+//! Each host keeps a copy on its own disk, so mounts and builds need no special case. A change to one copy reaches the
+//! others before anything else runs. No network is involved, so faults do not affect it.
+
+use super::{Session, TerminalId};
+use crate::i18n::{Text, t};
+use crate::shell::quote;
+use crate::swarm::filesystem::HostFileSystem;
+use crate::swarm::filesystem::tree::{Tree, dir_prefix};
+
+/// The largest lab that can share a folder. Every write is repeated on each host.
+const MAX_HOSTS: usize = 100;
+
+/// The directories that each host needs for itself.
+const SYSTEM_FOLDERS: [&str; 6] = ["/dev", "/proc", "/run", "/sys", "/var/lib/docker", "/var/run"];
+
+/// The shared folders of a session.
+#[derive(Clone, Debug, Default)]
+pub(super) struct SharedFolders {
+    /// None of them is inside another.
+    paths: Vec<String>,
+    /// Each host's files after the last synchronisation.
+    synced: Vec<Tree>,
+}
+
+fn contains(folder: &str, path: &str) -> bool {
+    dir_prefix(path).starts_with(&dir_prefix(folder))
+}
+
+impl Session {
+    /// Shares [packed](super::FileRequest::pack_folder) files at an absolute path, through inputs that a recording keeps.
+    #[cfg(feature = "native")]
+    pub(crate) fn import_shared_folder(&mut self, path: &str, packed: &[u8]) -> Result<(), Text> {
+        self.check_shareable(path)?;
+        self.put_file(path, packed);
+        let terminal = self.open(crate::net::HostId(0), None);
+        self.submit(terminal, &format!("share {}", quote(path)));
+        Ok(())
+    }
+
+    /// Runs `share` with the words after its name.
+    pub(super) fn share(&mut self, id: TerminalId, args: &[String]) {
+        let path = match args {
+            [path] if !path.is_empty() && !path.starts_with('-') => self.path_at(id, path),
+            _ => return self.terminals[id.0].reject(2, t!(hosts_share_usage)),
+        };
+        if let Err(error) = self.check_shareable(&path) {
+            return self.terminals[id.0].reject(1, error);
+        }
+        let here = self.world.host(self.terminals[id.0].host);
+        let mut merged = HostFileSystem::default();
+        merged.put_folder(&path, here.wall(self.world.now()));
+        // The current host comes last, so that its version of a file wins.
+        for host in self.world.hosts().iter().map(|host| &**host).chain([here]) {
+            merged.apply_diff(&Tree::default().diff(host.engine.paths.written(), &path));
+        }
+        for host in self.host_ids() {
+            let diff = self.world.host(host).engine.paths.written().diff(merged.written(), &path);
+            self.world.paths_of(host).apply_diff(&diff);
+        }
+        if !self.shared.paths.iter().any(|folder| contains(folder, &path)) {
+            self.shared.paths.retain(|folder| !contains(&path, folder));
+            self.shared.paths.push(path);
+        }
+        self.mark_synced();
+        self.note_write(id);
+    }
+
+    fn check_shareable(&self, path: &str) -> Result<(), Text> {
+        let hosts = self.world.hosts();
+        if hosts.len() > MAX_HOSTS {
+            return Err(t!(hosts_share_too_many, limit = MAX_HOSTS));
+        }
+        let is_system = SYSTEM_FOLDERS.iter().any(|folder| contains(folder, path) || contains(path, folder));
+        let is_file = hosts.iter().any(|host| host.engine.paths.has(path) && !host.engine.paths.has_folder(path));
+        if is_system || is_file {
+            return Err(t!(hosts_share_bad_path, path = quote(path)));
+        }
+        Ok(())
+    }
+
+    /// Repeats on every host what any host has changed in a shared folder. Must follow everything that can write a file.
+    #[inline]
+    pub(super) fn sync_shared_folders(&mut self) {
+        if !self.shared.paths.is_empty() {
+            self.propagate_changes();
+        }
+    }
+
+    #[inline(never)]
+    fn propagate_changes(&mut self) {
+        let mut diffs = Vec::new();
+        for (host, before) in self.world.hosts().iter().zip(&self.shared.synced) {
+            let after = host.engine.paths.written();
+            if !before.is_same_version(after) {
+                diffs.extend(self.shared.paths.iter().map(|folder| (host.id, before.diff(after, folder))));
+            }
+        }
+        if diffs.is_empty() {
+            return;
+        }
+        diffs.retain(|(_, diff)| !diff.is_empty());
+        diffs.dedup_by(|(_, later), (_, earlier)| later == earlier);
+        for (writer, diff) in &diffs {
+            for host in self.host_ids() {
+                // Several writers agree only if each applies all changes in the same order.
+                if host != *writer || diffs.len() > 1 {
+                    self.world.paths_of(host).apply_diff(diff);
+                }
+            }
+        }
+        self.mark_synced();
+    }
+
+    fn mark_synced(&mut self) {
+        self.shared.synced = self.world.hosts().iter().map(|host| host.engine.paths.written().clone()).collect();
+    }
+
+    /// The size of the files on all hosts. A shared file counts once.
+    pub(super) fn stored_bytes(&self) -> usize {
+        let hosts = self.world.hosts();
+        let total: usize = hosts.iter().map(|host| host.engine.paths.written().bytes()).sum();
+        let copies = |folder: &String| -> usize {
+            hosts.iter().skip(1).map(|host| host.engine.paths.written().bytes_within(folder)).sum()
+        };
+        total - self.shared.paths.iter().map(copies).sum::<usize>()
+    }
+}
