@@ -6,7 +6,7 @@ mod sequence;
 mod timeline;
 
 use super::summary::{CheckResult, Summary, label};
-use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, number};
+use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, MOMENT_COLUMNS, number};
 use super::text::{hanging_indent, rounded};
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
@@ -85,6 +85,7 @@ fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
         "measures": measures,
         "histograms": histograms(summary),
         "faults": table(&FAULT_COLUMNS, summary.fault_rows().into_iter().map(Value::from).collect()),
+        "moments": table(&MOMENT_COLUMNS, summary.moment_rows().into_iter().map(Value::from).collect()),
         "unavailable": plan.is_none(),
         "run": plan.zip(example).map(|(plan, trial)| replay(plan, trial)),
     })

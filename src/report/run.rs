@@ -38,6 +38,9 @@ impl<'a> RunReport<'a> {
         report["sometimes"] =
             sometimes.map(|(expected, reached)| json!({"name": expected.name, "reached": reached})).collect();
         report["random_faults"] = json!(outcome.observations.faults);
+        if !outcome.observations.moments.is_empty() {
+            report["fault_moments"] = json!(outcome.observations.moments);
+        }
         report["assumptions"] = summary.assumptions().into();
         report["strict"] = plan.strict.into();
         report["warnings"] = summary.warnings().to_json();

@@ -225,8 +225,17 @@ impl Summary {
 
     /// For each kind of random fault: how often it fired, and in how many seeds.
     pub(super) fn injected(&self) -> BTreeMap<&str, (u64, u64)> {
+        Self::fault_totals(self.trials.iter().flat_map(|trial| &trial.observations.faults))
+    }
+
+    /// For each kind of moment: how many aimed faults followed one, and in how many seeds. Empty without aimed chaos.
+    pub(super) fn moments(&self) -> BTreeMap<&str, (u64, u64)> {
+        Self::fault_totals(self.trials.iter().flat_map(|trial| &trial.observations.moments))
+    }
+
+    fn fault_totals<'a>(counts: impl Iterator<Item = (&'a String, &'a u64)>) -> BTreeMap<&'a str, (u64, u64)> {
         let mut totals: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
-        for (kind, count) in self.trials.iter().flat_map(|trial| &trial.observations.faults) {
+        for (kind, count) in counts {
             let (fired, seeds) = totals.entry(kind).or_default();
             *fired = fired.saturating_add(*count);
             *seeds += u64::from(*count > 0);

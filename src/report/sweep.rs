@@ -18,6 +18,8 @@ pub(super) const MEASURE_COLUMNS: [&str; 9] = ["measure", "n", "never", "min", "
 const PERCENTILES: [u32; 6] = [0, 5, 50, 95, 99, 100];
 /// The columns of [`Summary::fault_rows`].
 pub(super) const FAULT_COLUMNS: [&str; 3] = ["random fault", "fired", "seeds"];
+/// The columns of [`Summary::moment_rows`].
+pub(super) const MOMENT_COLUMNS: [&str; 3] = ["fault injected after", "fired", "seeds"];
 
 /// The seeds that a sweep was asked to run.
 #[derive(Clone, Copy, Debug)]
@@ -59,6 +61,7 @@ impl Summary {
         let mut out = format!("{}, {}\n  {}\n", escaped(self.name()), self.scope(), self.totals());
         out += &table(&MEASURE_COLUMNS, self.measure_rows());
         out += &table(&FAULT_COLUMNS, self.fault_rows());
+        out += &table(&MOMENT_COLUMNS, self.moment_rows());
         if !self.subject.rules.is_empty() {
             out.push('\n');
             out.extend(self.sweep_checks().iter().map(CheckResult::to_text));
@@ -128,7 +131,15 @@ impl Summary {
     }
 
     pub(super) fn fault_rows(&self) -> Vec<Vec<String>> {
-        let rows = self.injected().into_iter();
+        Self::count_rows(self.injected())
+    }
+
+    pub(super) fn moment_rows(&self) -> Vec<Vec<String>> {
+        Self::count_rows(self.moments())
+    }
+
+    fn count_rows(totals: BTreeMap<&str, (u64, u64)>) -> Vec<Vec<String>> {
+        let rows = totals.into_iter();
         rows.map(|(kind, (fired, seeds))| vec![kind.to_owned(), fired.to_string(), seeds.to_string()]).collect()
     }
 

@@ -202,6 +202,11 @@ fn observations(summary: &Summary) -> String {
     if !faults.is_empty() {
         out += &format!("\nRandom faults: {}\n", faults.join(", "));
     }
+    let hit = summary.moments().into_iter().filter(|(_, (fired, _))| *fired > 0);
+    let moments: Vec<String> = hit.map(|(kind, (fired, _))| format!("{kind} {fired}")).collect();
+    if !moments.is_empty() {
+        out += &format!("Injected after: {}\n", moments.join(", "));
+    }
     if !summary.subject.rules.is_empty() {
         out += "\nSweep checks:\n";
         out.extend(summary.sweep_checks().iter().map(CheckResult::to_text));

@@ -1,24 +1,28 @@
 //! Random faults, `[chaos]`: how often, of which kinds, against which hosts, and how long each lasts.
 //!
-//! The faults are drawn before the run, as timed lab commands that depend only on the seed. They run like any other
-//! step, so they appear in the event log and in recordings. See docs/internals/architecture.md §7.
+//! The faults are drawn before the run, as timed lab commands that the file and the seed determine. They run like any
+//! other step, so they appear in the event log and in recordings. See docs/internals/architecture.md §7.
 
+mod aim;
 mod kinds;
+mod moment;
 mod plan;
 
 use super::limits::MAX_FAULTS;
 use super::problem::Problem;
 use super::read::{File, Table};
 use super::{Cluster, HostRole, expect};
-use crate::engine::Duration;
+use crate::engine::{Duration, Seed};
 use crate::observe::nearest;
 use kinds::KILL_LABEL;
 use std::collections::BTreeMap;
 
 #[doc(hidden)]
 pub use self::TimedCommand as Typed;
+pub(super) use aim::{Planner, Survey};
 pub(super) use kinds::all_kinds;
 pub use kinds::{KINDS, Kind};
+pub(super) use moment::MomentKind;
 pub use plan::{Injection, TimedCommand, plan};
 pub(super) use plan::{commands, draw};
 
@@ -29,9 +33,9 @@ pub struct Chaos {
     pub from: Duration,
     /// All remaining faults are undone at this time.
     pub until: Duration,
-    /// Mean interval between faults. Intervals are uniform between 0.5 and 1.5 times this.
+    /// Mean interval between faults. By default, intervals are uniform between 0.5 and 1.5 times this.
     pub every: Duration,
-    /// Mean duration of a fault. Durations are uniform between 0.5 and 1.5 times this.
+    /// Mean duration of a fault. By default, durations are uniform between 0.5 and 1.5 times this.
     pub lasts: Duration,
     /// The enabled fault kinds, by name.
     pub faults: Vec<&'static str>,
@@ -41,13 +45,43 @@ pub struct Chaos {
     pub at_most: usize,
 }
 
+/// How the times of the faults are chosen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Timing {
+    /// At random intervals, regardless of what happens in the run.
+    #[default]
+    Uniform,
+    /// Just after notable events of the run.
+    Events,
+}
+
 /// The `[chaos]` settings that are stored in a `Plan` but not in a `Scenario`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Options {
+    pub(super) timing: Timing,
     /// Each seed uses a random subset of the kinds.
     subset: bool,
     /// The targets that have `label`, grouped by its value.
     groups: Vec<Vec<String>>,
+}
+
+impl Options {
+    /// The names of the kinds of fault that this seed uses.
+    fn kinds(&self, chaos: &Chaos, seed: Seed) -> Vec<&'static str> {
+        let mut kinds = chaos.faults.clone();
+        if self.subset && !kinds.is_empty() {
+            let mut rng = seed.stream("chaos kinds", &());
+            rng.shuffle(&mut kinds);
+            kinds.truncate(1 + rng.below(kinds.len() as u64) as usize);
+        }
+        kinds
+    }
+
+    /// The targets that have the same value of `label` as `host`, including it.
+    fn group_of(&self, host: &str) -> &[String] {
+        let group = self.groups.iter().find(|group| group.iter().any(|member| member == host));
+        group.map_or(&[][..], Vec::as_slice)
+    }
 }
 
 /// Reads `[chaos]`.
@@ -101,8 +135,25 @@ pub(super) fn read(
     if faults.contains(&KILL_LABEL) && !table.has("label") {
         table.missing("label", "label = \"zone\", the node label by which \"kill label\" groups hosts");
     }
+    let timing = timing(file, &table);
     table.done();
-    Some((Chaos { from, until, every, lasts, faults, targets, at_most }, Options { subset, groups }))
+    Some((Chaos { from, until, every, lasts, faults, targets, at_most }, Options { timing, subset, groups }))
+}
+
+fn timing(file: &File, table: &Table) -> Timing {
+    let Some(timing) = table.text("timing") else { return Timing::Uniform };
+    match timing.text.as_str() {
+        "uniform" => Timing::Uniform,
+        "events" => {
+            table.plan_only("timing");
+            Timing::Events
+        }
+        other => {
+            let problem = Problem::new(timing.span, format!("unknown timing {other:?}"));
+            file.problem(problem.label("not recognised").help("use \"uniform\" or \"events\""));
+            Timing::Uniform
+        }
+    }
 }
 
 fn groups(file: &File, table: &Table, cluster: Option<&Cluster>, targets: &[String]) -> Vec<Vec<String>> {

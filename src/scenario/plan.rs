@@ -139,7 +139,8 @@ impl Plan {
         &self.document
     }
 
-    /// The faults that `[chaos]` generates for this seed, in chronological order.
+    /// The faults that `[chaos]` generates for this seed, in chronological order. With `timing = "events"`, this
+    /// simulates the scenario.
     pub fn faults(&self, seed: u64) -> Vec<Injection> {
         self.faults_in(&self.world_config(seed))
     }
@@ -148,22 +149,26 @@ impl Plan {
     /// [`Self::setup`].
     pub fn schedule(&self, seed: u64) -> Vec<Step> {
         let config = self.world_config(seed);
-        self.steps_with(&config, Step::generated, |step| step)
+        self.steps_with(&config, &self.faults_in(&config), Step::generated, |step| step)
     }
 
-    /// The time and text of each step of [`Self::schedule`]. Unlike it, this does not parse the workload's commands.
+    /// The time and text of each step of [`Self::schedule`]. Unlike it, this does not parse the workload's commands,
+    /// and it omits aimed faults, which would take a simulation.
     pub(super) fn schedule_text(&self, seed: u64) -> String {
         let line = |at: Duration, _: &str, text: &str| format!("{at} {text}\n");
-        self.steps_with(&self.world_config(seed), line, |step| line(step.at, &step.on, &step.run)).concat()
+        let config = self.world_config(seed);
+        let faults = if self.has_aimed_chaos() { Vec::new() } else { self.faults_in(&config) };
+        self.steps_with(&config, &faults, line, |step| line(step.at, &step.on, &step.run)).concat()
     }
 
     fn steps_with<T>(
         &self,
         config: &WorldConfig,
+        faults: &[Injection],
         arrival: impl Fn(Duration, &str, &str) -> T,
         fixed: impl Fn(Step) -> T,
     ) -> Vec<T> {
-        let steps = self.schedule_in(config, &self.faults_in(config));
+        let steps = self.schedule_in(config, faults);
         let (mut steps, host): (Vec<T>, _) =
             (steps.into_iter().map(|it| fixed(it.1)).collect(), workload::client_host(self));
         let setup = steps.split_off(steps.len() - self.setup.len());
@@ -226,17 +231,31 @@ impl Plan {
 
     /// The built-in images and those that the file describes.
     pub(crate) fn catalogue(&self) -> Catalogue {
-        let mut catalogue = self.world_config(self.seed).catalogue;
-        self.image_contents.iter().for_each(|(name, contents)| catalogue.add_contents(name, contents.clone()));
-        catalogue
+        self.world_config(self.seed).catalogue
     }
 
     fn world_config(&self, seed: u64) -> WorldConfig {
-        run::data_centre(self, &Options { seed: Some(seed), ..Options::default() })
+        self.config_with(&Options { seed: Some(seed), ..Options::default() })
+    }
+
+    /// The cluster that a run with these options starts from.
+    pub(super) fn config_with(&self, options: &Options) -> WorldConfig {
+        let mut config = run::data_centre(self, options);
+        for (name, contents) in &self.image_contents {
+            config.catalogue.add_contents(name, contents.clone());
+        }
+        config
+    }
+
+    pub(super) fn has_aimed_chaos(&self) -> bool {
+        self.chaos.is_some() && self.chaos_options.timing == chaos::Timing::Events
     }
 
     pub(super) fn faults_in(&self, config: &WorldConfig) -> Vec<Injection> {
         let Some(chaos) = &self.chaos else { return Vec::new() };
+        if self.has_aimed_chaos() {
+            return run::aimed_faults(self, chaos, config);
+        }
         let hosts: Vec<&str> = self.cluster.hosts.iter().map(|host| host.name.as_str()).collect();
         chaos::draw(chaos, &self.chaos_options, config.seed, &hosts, config.link)
     }

@@ -9,9 +9,11 @@ pub(crate) mod doubts;
 pub(crate) mod evidence;
 mod execution;
 pub(crate) mod ledger;
+mod rehearsal;
 mod runner;
 
 pub(crate) use execution::Execution;
+pub(super) use rehearsal::aimed_faults;
 
 use super::{ExpectationOutcome, HostRole, Measured, Plan, Scenario, Step, Ties, Warning, chaos};
 use crate::engine::{QueueKind, Time};
@@ -118,6 +120,9 @@ pub struct Observations {
     /// How often each configured kind of fault fired. A fault whose command failed, such as a crash on a host without
     /// tasks, is not counted.
     pub faults: BTreeMap<String, u64>,
+    /// With aimed chaos, how many of those faults followed each kind of moment.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) moments: BTreeMap<String, u64>,
     /// The assumptions and unmodelled behaviour that the run relied on.
     #[serde(default)]
     pub assumptions: Vec<String>,

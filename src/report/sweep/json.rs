@@ -123,6 +123,9 @@ impl Summary {
             self.trials.iter().map(|trial| json!([trial.seed, trial.ending.words(), trial.fingerprint])).collect();
         json["values"] = (0..self.subject.values.len()).map(|index| self.value_json(index)).collect();
         json["random_faults"] = injected.collect();
+        for (kind, (fired, seeds)) in self.moments() {
+            json["fault_moments"][kind] = json!({"fired": fired, "seeds": seeds});
+        }
         json["sweep_checks"] = sweep_checks.collect();
         json["assumptions"] = self.assumptions().into();
         json["set"] = self.subject.set.clone().into();

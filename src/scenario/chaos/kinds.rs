@@ -21,6 +21,8 @@ pub struct Kind {
 pub(super) struct Context<'a> {
     /// The target host.
     pub(super) victim: &'a str,
+    /// The other end of a faulty link. It is drawn at random if `None`.
+    pub(super) peer: Option<&'a str>,
     /// Other targets that are available, which may be affected with it.
     pub(super) available: Vec<&'a str>,
     /// Targets that have the same value of `label` as the victim, including it.
@@ -150,6 +152,21 @@ pub(in crate::scenario) fn all_kinds() -> impl Iterator<Item = &'static Kind> + 
     KINDS.iter().chain(OPT_IN)
 }
 
+/// How often aimed chaos draws a kind, relative to the others. A fault that takes effect at once is the likeliest to matter
+/// within a short window.
+pub(super) fn aimed_weight(kind: &str) -> u64 {
+    match kind {
+        "kill" => 4,
+        "kill daemon" | "stop daemon" | "pause" | "partition" | "crash" | KILL_LABEL => 2,
+        _ => 1,
+    }
+}
+
+/// Whether a kind can only fire on a host that runs a task.
+pub(super) fn needs_task(kind: &str) -> bool {
+    matches!(kind, "crash" | "unhealthy")
+}
+
 /// Tasks are not known before the run, so the line selects one of the host's four newest, and fails if there is none.
 fn task(context: &Context, rng: &mut Stream, filter: &str, command: &str) -> Option<GeneratedFault> {
     let select = format!("docker ps -q -f is-task=true{filter} | head -n {} | tail -n 1", 1 + rng.below(4));
@@ -208,8 +225,11 @@ fn partition(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
     })
 }
 
-/// Picks a random host other than the victim.
+/// Picks a random host other than the victim, unless the context names one.
 fn random_peer<'a>(context: &Context<'a>, rng: &mut Stream) -> Option<&'a str> {
+    if context.peer.is_some() {
+        return context.peer;
+    }
     let others: Vec<&str> = context.hosts.iter().copied().filter(|host| *host != context.victim).collect();
     (!others.is_empty()).then(|| others[rng.below(others.len() as u64) as usize])
 }

@@ -1,7 +1,7 @@
 //! Generates the faults of a run, each from its own random stream and independently of the cluster's state.
 
 use super::kinds::{Context, GeneratedFault, all_kinds};
-use super::{Chaos, Options};
+use super::{Chaos, MomentKind, Options};
 use crate::engine::{Duration, Seed, Stream};
 use crate::net::LinkSpec;
 
@@ -26,6 +26,8 @@ pub struct Injection {
     pub line: String,
     /// The commands that undo it. A task fault has none, because Swarm replaces the task.
     pub recovery: Option<TimedCommand>,
+    /// The kind of moment that it follows, if it was aimed.
+    pub(in crate::scenario) moment: Option<MomentKind>,
 }
 
 /// Every command of a run's chaos, in order. `hosts` are those of the cluster, and `link` describes a healthy link.
@@ -33,11 +35,11 @@ pub fn plan(chaos: &Chaos, seed: Seed, hosts: &[&str], link: LinkSpec) -> Vec<Ti
     commands(&draw(chaos, &Options::default(), seed, hosts, link)).into_iter().map(|(command, _)| command).collect()
 }
 
-/// Faults and recoveries in order of time. Each fault comes with its kind.
-pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(TimedCommand, Option<&'static str>)> {
+/// Faults and recoveries in order of time. The command that injects a fault comes with that fault.
+pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(TimedCommand, Option<&Injection>)> {
     let mut commands = Vec::new();
     for fault in faults {
-        commands.push((TimedCommand { at: fault.at, line: fault.line.clone() }, Some(fault.kind)));
+        commands.push((TimedCommand { at: fault.at, line: fault.line.clone() }, Some(fault)));
         commands.extend(fault.recovery.clone().map(|command| (command, None)));
     }
     commands.sort_by_key(|(command, _)| command.at);
@@ -51,12 +53,7 @@ pub(in crate::scenario) fn draw(
     hosts: &[&str],
     link: LinkSpec,
 ) -> Vec<Injection> {
-    let mut kinds = chaos.faults.clone();
-    if options.subset && !kinds.is_empty() {
-        let mut rng = seed.stream("chaos kinds", &());
-        rng.shuffle(&mut kinds);
-        kinds.truncate(1 + rng.below(kinds.len() as u64) as usize);
-    }
+    let kinds = options.kinds(chaos, seed);
     let mut faults = Vec::new();
     // The affected hosts, each with its recovery time.
     let mut affected: Vec<(Duration, String)> = Vec::new();
@@ -79,9 +76,8 @@ pub(in crate::scenario) fn draw(
         }
         let victim = available.remove(rng.below(available.len() as u64) as usize);
         let kind_name = kinds[rng.below(kinds.len() as u64) as usize];
-        let group = options.groups.iter().find(|group| group.iter().any(|host| host == victim));
-        let group = group.map_or(&[][..], Vec::as_slice);
-        let context = Context { victim, group, available, hosts: hosts.to_vec(), max_affected, link };
+        let group = options.group_of(victim);
+        let context = Context { victim, peer: None, group, available, hosts: hosts.to_vec(), max_affected, link };
         let kind = all_kinds().find(|kind| kind.word == kind_name);
         let Some(GeneratedFault { line, recovery, affected: fault_hosts }) =
             kind.and_then(|kind| (kind.draw)(&context, &mut rng))
@@ -93,6 +89,7 @@ pub(in crate::scenario) fn draw(
             at,
             line,
             recovery: recovery.map(|line| TimedCommand { at: ends, line }),
+            moment: None,
         });
         affected.extend(fault_hosts.into_iter().map(|host| (ends, host)));
     }

@@ -13,9 +13,7 @@ pub(super) struct Arrivals<'a> {
     number: usize,
     /// How many commands that schedule lists before the set-up commands. They are counted only if there are some.
     pub(super) before_setup: usize,
-    /// The runner's steps from this one on run the commands.
-    pub(super) first_step: usize,
-    /// Those that have finished. They are used again with their terminals, so their number stays small.
+    /// The runner's steps that have finished a command. They are used again with their terminals, so their number stays small.
     pub(super) free_steps: BTreeSet<usize>,
 }
 
@@ -28,7 +26,6 @@ impl<'a> Arrivals<'a> {
             host: client_host(plan),
             number: fixed_steps - plan.setup.len(),
             before_setup: if plan.setup.is_empty() { 0 } else { feed().count() },
-            first_step: fixed_steps,
             free_steps: BTreeSet::new(),
         }
     }

@@ -76,6 +76,11 @@ impl<'a> Audit<'a> {
         self.origins[step] = origin;
     }
 
+    /// Whether a step runs a command of the workload.
+    pub(super) fn is_arrival(&self, step: usize) -> bool {
+        matches!(self.origins[step], Origin::Workload { .. })
+    }
+
     /// The output rules and exit status of each `[[output]]` and `[[measure]]` of a step.
     fn expectations(&self, step: usize) -> impl Iterator<Item = (&'a [OutputRule], Option<i32>)> {
         let outputs = self.plan.outputs.iter().map(|check| (check.step.index, &check.rules[..], check.status));

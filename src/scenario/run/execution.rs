@@ -3,7 +3,7 @@
 use super::audit::Finished;
 use super::ledger::first_fault;
 use super::runner::Runner;
-use super::{Observations, Options, Outcome, Run, data_centre};
+use super::{Observations, Options, Outcome, Run};
 use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Plan, chaos};
 use crate::session::Session;
@@ -21,10 +21,7 @@ pub(crate) struct Execution<'a> {
 
 impl<'a> Execution<'a> {
     pub(crate) fn new(plan: &'a Plan, options: &Options) -> Self {
-        let mut config = data_centre(plan, options);
-        for (name, contents) in &plan.image_contents {
-            config.catalogue.add_contents(name, contents.clone());
-        }
+        let config = plan.config_with(options);
         let faults = plan.faults_in(&config);
         let mut runner = Runner::new(plan, plan.schedule_in(&config, &faults), config.seed);
         // `why` and `journalctl` read the trace, and a step must give the same result in a sweep as in a single run.
@@ -32,11 +29,7 @@ impl<'a> Execution<'a> {
         let mut words = scripts.flat_map(|script| script.split(|c: char| !c.is_alphanumeric()));
         let mut session =
             Session::with_trace(&config, options.trace || words.any(|word| matches!(word, "why" | "journalctl")));
-        session.keep_failures();
-        for (path, content) in &plan.files {
-            session.put_file(path, content.as_bytes());
-        }
-        runner.set_up(&mut session, plan.setup.len());
+        runner.set_up(&mut session, plan);
         Self { plan, session, faults, runner, stop_reason: None }
     }
 
@@ -77,9 +70,18 @@ impl<'a> Execution<'a> {
         let mut judgements = runner.finish_expectations(&session);
         let mut fired: BTreeMap<String, u64> =
             plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect();
-        for (step, (_, kind)) in (plan.steps.len()..).zip(chaos::commands(&faults)) {
-            if let Some(count) = kind.and_then(|kind| fired.get_mut(kind)) {
-                *count += u64::from(runner.succeeded(&session, step));
+        let mut moments: BTreeMap<String, u64> = BTreeMap::new();
+        if plan.has_aimed_chaos() {
+            moments.extend(chaos::MomentKind::ALL.map(|kind| (kind.name().to_owned(), 0)));
+        }
+        for (step, (_, fault)) in (plan.steps.len()..).zip(chaos::commands(&faults)) {
+            if let Some(fault) = fault
+                && runner.succeeded(&session, step)
+            {
+                *fired.entry(fault.kind.to_owned()).or_default() += 1;
+                if let Some(moment) = fault.moment {
+                    *moments.entry(moment.name().to_owned()).or_default() += 1;
+                }
             }
         }
         let review = runner.review(plan, &session);
@@ -100,6 +102,7 @@ impl<'a> Execution<'a> {
                 .map(|outcome| outcome == ExpectationOutcome::Held)
                 .collect(),
             faults: fired,
+            moments,
         };
         let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
         let first_fault = first_fault(&review.disturbances).map(|fault| fault.at);

@@ -156,12 +156,31 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Starts the last `count` steps ahead of all others. They are listed last so that the file's steps keep their numbers.
-    pub(super) fn set_up(&mut self, session: &mut Session, count: usize) {
-        for step in self.steps.len() - count..self.steps.len() {
+    /// Gives a new session the plan's files, and starts its set-up steps ahead of all others. They are listed last so that
+    /// the file's steps keep their numbers.
+    pub(super) fn set_up(&mut self, session: &mut Session, plan: &Plan) {
+        session.keep_failures();
+        for (path, content) in &plan.files {
+            session.put_file(path, content.as_bytes());
+        }
+        for step in self.steps.len() - plan.setup.len()..self.steps.len() {
             self.schedule.remove(&(Time::ZERO, step));
             self.start_step(session, step, step + self.arrivals.before_setup);
         }
+    }
+
+    /// Schedules a command of `[chaos]` in a run that has begun. It starts in the same order as if it had been known at first.
+    pub(super) fn add_chaos_step(&mut self, definition: Step) {
+        let step = self.steps.len();
+        self.schedule.insert((Time::ZERO + definition.at, step));
+        self.audit.set_origin(step, Origin::Chaos);
+        self.push_step(definition);
+    }
+
+    fn push_step(&mut self, definition: Step) {
+        self.steps.push(definition);
+        self.terminals.push(None);
+        self.previous_results.push(None);
     }
 
     /// Runs until `end`, and can be called again to continue. Fails on an invariant violation or an exceeded limit.
@@ -171,6 +190,20 @@ impl<'a> Runner<'a> {
         end: Time,
         observer: &mut dyn FnMut(&Session),
     ) -> Result<(), String> {
+        self.run_while(session, end, |session| {
+            observer(session);
+            true
+        })
+    }
+
+    /// Like [`Self::run_until`], but also returns as soon as `proceed` is false after an event or an input.
+    pub(super) fn run_while(
+        &mut self,
+        session: &mut Session,
+        end: Time,
+        mut proceed: impl FnMut(&Session) -> bool,
+    ) -> Result<(), String> {
+        let mut proceeds = true;
         loop {
             let due = self.schedule.first().map_or(end, |(at, _)| *at).min(self.arrivals.next_time().unwrap_or(end));
             let next_stop = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
@@ -188,14 +221,17 @@ impl<'a> Runner<'a> {
                 {
                     self.collect(session);
                 }
-                observer(session);
-                !self.schedule_changed && session.world().env.requests().traffic.exceeded_limit.is_none()
+                proceeds = proceed(session);
+                proceeds && !self.schedule_changed && session.world().env.requests().traffic.exceeded_limit.is_none()
             });
             if let Stop::Broken(text) = stop {
                 return Err(text);
             }
             if let Some(limit) = &session.world().env.requests().traffic.exceeded_limit {
                 return Err(format!("the run stopped at {}: {limit}", session.world().now()));
+            }
+            if !proceeds {
+                return Ok(());
             }
             if self.schedule_changed {
                 // The newly scheduled step may be due before `next_stop`.
@@ -212,8 +248,7 @@ impl<'a> Runner<'a> {
             self.update_checks(session, next_stop);
             self.save_final_explanations(session);
             self.collect(session);
-            observer(session);
-            if next_stop >= end {
+            if !proceed(session) || next_stop >= end {
                 return Ok(());
             }
         }
@@ -236,9 +271,7 @@ impl<'a> Runner<'a> {
         while let Some((number, origin, definition)) = self.arrivals.take_due(now) {
             let step = self.arrivals.free_steps.pop_first().unwrap_or(self.steps.len());
             if step == self.steps.len() {
-                self.steps.push(definition);
-                self.terminals.push(None);
-                self.previous_results.push(None);
+                self.push_step(definition);
             } else {
                 self.steps[step] = definition;
             }
@@ -406,7 +439,7 @@ impl<'a> Runner<'a> {
                     gauge.ran(&StepRun { output: &earlier, ..run });
                 }
             }
-            if step >= self.arrivals.first_step && !session.terminal(terminal).exited {
+            if self.audit.is_arrival(step) && !session.terminal(terminal).exited {
                 self.arrivals.free_steps.insert(step);
             }
             if self.followers.remove(&(step + 1)) {

@@ -1,5 +1,6 @@
 //! Scenario runs: event logs, determinism, sweeps, shrinking and availability checks.
 
+mod aimed_chaos;
 mod availability;
 pub(crate) mod determinism;
 mod false_passes;
