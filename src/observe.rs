@@ -22,6 +22,7 @@ pub mod why;
 pub mod words;
 mod world;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -332,6 +333,11 @@ pub trait View {
     /// The world, if this view shows all of it unchanged. Watched conditions are then evaluated incrementally.
     fn as_world(&self) -> Option<&World> {
         None
+    }
+    /// The world whose leader reports this view's services, nodes and tasks. A lesson leaves out stray swarms.
+    #[doc(hidden)]
+    fn reported_world(&self) -> Option<Cow<'_, World>> {
+        self.as_world().map(Cow::Borrowed)
     }
     /// A change counter for `root`. It may also change when the data does not.
     fn stamp(&self, root: Root) -> u64;

@@ -12,7 +12,9 @@ use crate::i18n::{self, Locale};
 use crate::observe::{Container, Host, Network, Node, Raft, Root, Service, Task, Text, View};
 use crate::predicate::{Subject, UnmetCondition, Verdict, Watcher};
 use crate::session::{Session, TerminalId, is_read_only_line};
+use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -87,6 +89,9 @@ impl View for StepView<'_> {
     }
     fn usage(&self, name: &str) -> Result<crate::observe::Usage, String> {
         self.now.usage(name)
+    }
+    fn reported_world(&self) -> Option<Cow<'_, World>> {
+        self.now.reported_world()
     }
     fn before(&self) -> Option<&dyn View> {
         Some(&self.before)

@@ -181,6 +181,9 @@ impl View for OwnView<'_> {
     fn as_world(&self) -> Option<&World> {
         self.own.strays(self.world).is_empty().then_some(self.world)
     }
+    fn reported_world(&self) -> Option<Cow<'_, World>> {
+        Some(self.own.world(self.world))
+    }
     fn stamp(&self, root: Root) -> u64 {
         WorldView(self.world).stamp(root)
     }

@@ -14,8 +14,8 @@ pub(super) fn amount(
     name: &str,
     node: Option<&str>,
 ) -> Result<Value> {
-    let world = view.as_world().ok_or("reservations are not available here")?;
-    let (_, leader) = WorldView(world).leader().ok_or("there is no leader")?;
+    let world = view.reported_world().ok_or("reservations are not available here")?;
+    let (_, leader) = WorldView(&world).leader().ok_or("there is no leader")?;
     let mut scanned = Reservations::default();
     let reservations = tracked.unwrap_or_else(|| {
         scanned.update(&leader.state);
