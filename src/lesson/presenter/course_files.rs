@@ -61,12 +61,13 @@ impl LessonPresenter {
             .collect()
     }
 
-    /// The [evidence](Self::evidence) that the student's commands have printed in this step.
+    /// The [evidence](Self::evidence) that the student's commands or the fault have printed in this step.
     pub(crate) fn printed_evidence(&self, timeline: &Timeline) -> Vec<String> {
         let Some(evaluator) = self.guide.flow.evaluator() else { return Vec::new() };
         let commands = timeline.present().done_since(evaluator.start().done());
         let mut evidence = self.evidence();
-        evidence.retain(|text| commands.iter().any(|it| it.terminal == self.guide.learner && it.text.contains(text)));
+        let terminals = [self.guide.learner, self.guide.teacher];
+        evidence.retain(|text| commands.iter().any(|it| terminals.contains(&it.terminal) && it.text.contains(text)));
         evidence
     }
 }
