@@ -194,3 +194,69 @@ fn the_quorum_of_two_is_not_shown_with_three_managers() {
     student.enter("");
     assert_ne!(student.phase(), Phase::Broken);
 }
+
+#[test]
+fn lesson_5_requires_the_memory_that_the_service_needs() {
+    let start = Student::at("05-spread-scale", "fit");
+    for flags in ["1G", "0", "2900M", "1G --update-delay 20s"] {
+        let mut student = start.clone();
+        student.enter(&format!("docker service update --detach --reserve-memory {flags} big"));
+        student.enter("wait 2m");
+        assert_eq!(student.phase(), Phase::Works, "{flags}");
+        assert_mentions(&student.enter("goal"), &["3 GB"]);
+        student.solve();
+    }
+}
+
+#[test]
+fn an_attempt_at_revision_3_of_lesson_5_keeps_its_grade() {
+    let sandbox = Sandbox::empty("small-reservation");
+    let (course, mut sources) = course_with("05-");
+    let archived = sources.get_mut("05-spread-scale/revisions/3.toml").unwrap();
+    *archived = archived.replace("--reserve-memory 3GB", "--reserve-memory 1GB");
+    let old = swarmlab::lesson::revision(course.find("spread-scale").unwrap().1, &sources, 3).unwrap();
+    let recording = solve(&old, None, 5, false).to_text();
+    assert!(recording.contains("--reserve-memory 1GB"));
+    sandbox.write("old.rec", &recording);
+    sandbox.write("new.rec", &recording.replace("revision 3", "revision 4"));
+    let points = |file: &str| sandbox.grades(file)[0]["points"].as_u64().unwrap();
+    assert_eq!(points("old.rec"), 58);
+    assert!(points("new.rec") < 58);
+}
+
+#[test]
+fn time_runs_on_until_the_promoted_nodes_of_lesson_9_are_managers() {
+    let mut lab = in_pane(Student::at("09-lost-quorum", "three-again"));
+    for line in ["docker node rm m2 m3", "docker node promote w1 w2"] {
+        lab.enter(line);
+        for _ in 0..10 {
+            lab.advance(std::time::Duration::from_secs(10), &|| true);
+        }
+    }
+    assert_eq!(lab.lesson().unwrap().guide.flow.phase(), Phase::Done, "{:?}", lab.lesson_text());
+}
+
+#[test]
+fn a_broken_release_fails_requests_unless_it_has_a_health_check() {
+    let mut student = Student::before("11-rollback", "unready", None);
+    let failed = |student: &Student| student.timeline.present().world().requests().failed;
+    for is_harmful in [true, true, false] {
+        student.begin_step();
+        let before = failed(&student);
+        let result = student.solve();
+        assert_eq!(failed(&student) - before > 5, is_harmful, "{result}");
+    }
+    student.begin_step();
+    student.enter("wait 1m");
+    let goal = student.enter("goal");
+    assert_mentions(&goal, &["shop/web:2.2"]);
+    assert!(!goal.replace("shop/web:2.2", "").contains("web:2.2"), "{goal}");
+}
+
+#[test]
+fn the_challenge_of_lesson_8_names_the_command_that_powers_on_a_host() {
+    let (course, _) = course_with("08-");
+    for words in course.find("quorum").unwrap().1.words.values() {
+        assert_mentions(words.steps["odd-again"].text.source(), &["`boot "]);
+    }
+}

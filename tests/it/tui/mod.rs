@@ -3,6 +3,7 @@
 mod classroom;
 mod editor;
 mod lesson_panel;
+mod lesson_screens;
 mod live;
 mod panes;
 mod random;
