@@ -14,10 +14,13 @@ use crate::swarm::world::WorldConfig;
 /// Planning ends early if an invariant breaks or a limit is reached. The real run then stops at the same point, and reports it.
 pub(in crate::scenario) fn aimed_faults(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Vec<Injection> {
     let plan = without_checks(plan);
+    inject_faults(&mut Rehearsal::new(&plan, config), &plan, chaos, config)
+}
+
+fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Vec<Injection> {
     let host = plan.cluster.hosts.first().map_or("", |host| &host.name);
     let mut planner =
-        Planner::new(chaos, &plan.chaos_options, config.seed, config.link, || survey(&plan, chaos, config));
-    let mut rehearsal = Rehearsal::new(&plan, config);
+        Planner::new(chaos, &plan.chaos_options, config.seed, config.link, || survey(plan, chaos, config));
     let mut faults = Vec::new();
     while rehearsal.session.world().now() < Time::ZERO + chaos.until && faults.len() < MAX_FAULTS as usize {
         let mark = rehearsal.session.world().env.trace.mark();
@@ -81,5 +84,43 @@ impl<'a> Rehearsal<'a> {
     fn advance(&mut self, end: Time) -> Result<(), String> {
         let mark = self.session.world().env.trace.mark();
         self.runner.run_while(&mut self.session, end, |session| session.world().env.trace.mark() == mark)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::run::Options;
+
+    /// Has every source of steps: timed, following, repeating, a workload and a policy's set-up.
+    const SCENARIO: &str = r#"format = 1
+name = "busy"
+duration = "50s"
+ties = "shuffled"
+cluster = { managers = 3, workers = 2 }
+policy.score = "-node.tasks"
+chaos = { timing = "events", from = "2s", until = "40s", every = "2s", lasts = "4s", at_most = 2 }
+workload = [{ name = "app", every = "5s", lifetime = "8s" }]
+expect = [{ always = "time >= 0" }]
+step = [
+    { at = "0s", run = "docker service create --name web -p 80:80 nginx" },
+    { run = "load w1 rate=2/s for=20s &" },
+    { at = "10s", every = "10s", until = "40s", on = "m2", run = "docker service update -d --force web" },
+]
+"#;
+
+    #[test]
+    fn the_real_run_repeats_the_rehearsal() {
+        let plan = Plan::parse("busy.toml", SCENARIO).unwrap_or_else(|errors| panic!("{}", errors.render()));
+        let unchecked = without_checks(&plan);
+        for seed in 0..6 {
+            let options = Options::of_sweep(seed);
+            let config = plan.config_with(&options);
+            let mut rehearsal = Rehearsal::new(&unchecked, &config);
+            let faults = inject_faults(&mut rehearsal, &unchecked, plan.chaos.as_ref().unwrap(), &config);
+            assert!(!faults.is_empty(), "seed {seed}");
+            rehearsal.runner.run_until(&mut rehearsal.session, Time::ZERO + plan.duration, &mut |_| {}).unwrap();
+            assert_eq!(rehearsal.session.fingerprint(), plan.run(&options).session.fingerprint(), "seed {seed}");
+        }
     }
 }
