@@ -5,6 +5,8 @@ diagram_blocked = Blocked: { $ports }
 diagram_disk_full = Disk full
 diagram_disk_slow = Slow disk
 diagram_clock_skew = Clock skew
+diagram_busy_loop = CPU: busy loop in { $name }
+diagram_busy_loop_short = Busy loop
 diagram_link_down = link down
 diagram_link_one_way = dropped one way
 

@@ -5,6 +5,8 @@ diagram_blocked = Закрыты: { $ports }
 diagram_disk_full = Диск заполнен
 diagram_disk_slow = Медленный диск
 diagram_clock_skew = Сдвиг часов
+diagram_busy_loop = CPU занят циклом в { $name }
+diagram_busy_loop_short = CPU занят
 diagram_link_down = канал отключён
 diagram_link_one_way = обрыв в одну сторону
 

@@ -180,6 +180,15 @@ impl Inventory<'_> {
         if !host.clock.is_right() {
             add(NoteKind::Fault, t!(diagram_clock_skew), None);
         }
+        // The CPU meter counts only servers.
+        for container in host.engine.containers.values().filter(|container| container.runs()) {
+            let is_spinning = host.engine.processes(container.id).any(|process| process.is_spinning());
+            if is_spinning && container.paused.is_none() && fault_of(host).is_none() {
+                let name = container.name.to_string();
+                let short = self.render(&t!(diagram_busy_loop_short));
+                add(NoteKind::Status, t!(diagram_busy_loop, name), Some(short));
+            }
+        }
         notes
     }
 }

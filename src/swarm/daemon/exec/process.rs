@@ -176,6 +176,11 @@ impl Process {
         self.cycle.is_repeating()
     }
 
+    /// Whether it is suspended in a busy loop.
+    pub fn is_spinning(&self) -> bool {
+        self.spinning
+    }
+
     /// Whether a file change must wake the process promptly.
     pub fn watches_files(&self) -> bool {
         self.spinning || self.jobs.iter().any(|job| matches!(job.work, Work::Follow { .. }))
