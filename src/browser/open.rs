@@ -10,9 +10,10 @@ use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{self, Exercise};
 use crate::lesson::{Attempt, Claim, LessonPresenter};
 use crate::scenario::Plan;
-use crate::scenario::run::Options;
-use crate::session::{Recording, Timeline};
+use crate::scenario::run::{Options, built_in_images};
+use crate::session::{Recording, Session, Timeline};
 use crate::store::{Autosave, Entry, Opened, Store, Wanted};
+use crate::swarm::world::WorldConfig;
 use crate::tui::config::Config;
 use crate::tui::keymap::Action;
 use crate::tui::messages::Messages;
@@ -52,7 +53,7 @@ impl Opener<'_> {
             _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),
             Source::Sandbox | Source::Traffic => new(Sandbox::Swarm),
             Source::Machines => new(Sandbox::Machines),
-            Source::Policies => new(Sandbox::Zones),
+            Source::Policies => ((policy_cluster(), None, Vec::new()), store.open_lab(None)),
             Source::Recording(text) => self.recording(&text, None)?,
             Source::Saved(id) => {
                 let entry = store.entry(&id).ok_or_else(|| Problem::new("unknown_lab", ""))?;
@@ -83,6 +84,9 @@ impl Opener<'_> {
             lab.start_first_minute();
         }
         if policies {
+            // Otherwise binpack fills the managers, and the loss of a worker costs it nothing.
+            lab.enter("for node in m1 m2 m3; do docker node update --availability drain $node; done");
+            lab.pass(Duration::from_secs(2));
             lab.start_policy_lab();
         }
         if let Some(view) = view.filter(|view| *view != lab.view()) {
@@ -133,6 +137,16 @@ impl Opener<'_> {
         };
         Ok((loaded, autosave))
     }
+}
+
+/// Three managers and four workers in three zones. Three workers have enough resources for the sample services.
+fn policy_cluster() -> Timeline {
+    let mut config = WorldConfig::swarm(0, 3, 4);
+    for (host, zone) in config.hosts.iter_mut().zip(["a", "b", "c", "a", "a", "b", "c"]) {
+        host.engine_labels.insert("zone".into(), zone.into());
+    }
+    config.catalogue = built_in_images();
+    Timeline::new(Session::new(&config))
 }
 
 pub fn run(plan: &Plan, seed: Option<String>) -> Result<Recording, Problem> {
