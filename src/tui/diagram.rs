@@ -76,6 +76,7 @@ pub(crate) struct Picture {
     /// How the leader was elected, or why there is none.
     election: Option<String>,
     timeline: timeline::Lanes,
+    slide_timeline: Option<timeline::Lanes>,
     /// The description of the scenario that is being played, and its current step.
     about: Option<String>,
     step: Option<String>,
@@ -143,16 +144,18 @@ impl Lab {
         };
         let switches = cluster.service_names().take(MAX_SWITCHES).filter_map(switch).collect();
         let (_, view) = self.step_view();
+        let slide = self.slide();
         Some(Picture {
             cluster,
             election: election_summary(&cx),
             timeline: timeline::lanes(&cx),
+            slide_timeline: slide.is_some().then(|| timeline::slide_lanes(&cx)),
             about: Some(about.to_owned()).filter(|about| !about.is_empty()),
             step,
             finding: self.finding().map(str::to_owned),
             event: timeline::latest_event(&cx),
             poll: self.poll(),
-            slide: self.slide(),
+            slide,
             logs: (view == Some(Tab::Raft)).then(|| RaftLogs::of(&cx)),
             reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world) } else { Vec::new() },
             comparison,

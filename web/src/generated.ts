@@ -345,7 +345,7 @@ export type Picture = { cluster: Diagram,
 /**
  * How the leader was elected, or why there is none.
  */
-election: string | null, timeline: Lanes,
+election: string | null, timeline: Lanes, slideTimeline: Lanes | null,
 /**
  * The description of the scenario that is being played, and its current step.
  */

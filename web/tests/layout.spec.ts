@@ -4,10 +4,10 @@ import { expect, test } from "@playwright/test";
 import { type Box, layOut } from "../src/diagram/layout";
 import type { Diagram, HostCard, Reservation } from "../src/generated";
 
-function cluster(workers: number, tasks: number, sides: number) {
+function cluster(workers: number, tasks: number, sides: number, managerTasks: number) {
   const hosts = Array.from({ length: 3 + workers }, (_, index) => ({
     ...{ name: `n${index}`, role: index < 3 ? "manager" : "worker", group: index % sides, fault: null, notes: [] },
-    ...{ meter: index % 2 ? {} : null, volumes: [], tasks: Array(tasks).fill({}) },
+    ...{ meter: index % 2 ? {} : null, volumes: [], tasks: Array(index < 3 ? managerTasks : tasks).fill({}) },
   }));
   const groups = Array.from({ length: sides }, (_, side) => ({ side, swarm: 0 }));
   return { hosts: hosts as unknown as HostCard[], groups, raftLinks: [] } as unknown as Diagram;
@@ -32,15 +32,17 @@ for (const [width, height] of [
   [1900, 700],
 ] as const) {
   test(`cards and their parts never overlap at ${width}x${height}`, () => {
-    for (const [workers, tasks, sides] of [
+    for (const [workers, tasks, sides, managerTasks = tasks] of [
       [0, 0, 1],
       [3, 2, 1],
+      [4, 7, 1, 0],
+      [17, 5, 2, 0],
       [3, 40, 2],
       [17, 5, 3],
       [61, 3, 1],
       [200, 0, 2],
     ] as const) {
-      const diagram = cluster(workers, tasks, sides);
+      const diagram = cluster(workers, tasks, sides, managerTasks);
       const reservations = diagram.hosts.slice(3, 9).map(({ name }, index): Reservation => {
         return { node: name, cpu: 50, memory: 50, generic: index % 2 ? [["gpu", 50]] : [] };
       });

@@ -1,6 +1,6 @@
 // The page shows what a step is about.
 
-import { expect, expectNoViolations, keepScreenshot, paused, test } from "./support";
+import { expect, expectNoViolations, keepScreenshot, openSandbox, paused, prompt, run, test } from "./support";
 
 test.use({ viewport: { width: 390, height: 844 } });
 
@@ -17,6 +17,14 @@ test("a slide is a transcript, and shows the uncommitted entry of a partitioned 
     await expect(page.locator(".slide")).toHaveAttribute("data-stop", String(index + 1));
     await paused(page);
     await expect(page.locator(".entry-uncommitted")).toHaveCount(uncommitted);
+    const clipped = await page
+      .locator(".diagram-canvas, .raft-logs, .reading")
+      .evaluateAll((boxes) =>
+        boxes
+          .filter((box) => box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1)
+          .map((box) => box.className),
+      );
+    expect(clipped).toEqual([]);
     await keepScreenshot(page, String(index + 1));
   }
   await expect(page.locator(".slide-terminal")).toContainText(/\$ docker service ls.*6\/6.*\$ load/);
@@ -38,3 +46,48 @@ test("a phone shows what to break on its first screen", async ({ page }) => {
   await expect(page.locator(".host-name").last()).toBeInViewport();
   await keepScreenshot(page, "traffic");
 });
+
+test("the lesson on spreading marks the host that runs a busy loop", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.goto("#lesson=5&seed=1");
+  await page.locator(".lesson-actions .primary").click();
+  await expect(page.locator(".host:has(.note) .host-name")).toHaveText(["w3"]);
+  await expect(page.locator(".note")).toContainText("sums");
+  await keepScreenshot(page, "busy");
+});
+
+test("at 1280x720, the console has ten lines below the whole cluster and its charts", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await openSandbox(page, "#traffic");
+  await run(page, "docker service update -d --image redis:7 web; wait 10s; seq 9");
+  const lines = page.locator(".console-output > div");
+  await expect(lines.last()).toHaveText("9");
+  await lines.last().scrollIntoViewIfNeeded();
+  for (const line of (await lines.all()).slice(-10)) await expect(line).toBeInViewport({ ratio: 0.9 });
+  for (const host of await page.locator(".host-frame").all()) await expect(host).toBeInViewport({ ratio: 0.99 });
+});
+
+for (const viewport of [
+  { width: 1280, height: 720 },
+  { width: 390, height: 844 },
+]) {
+  test(`the policy lab is labelled at width ${viewport.width}, and its fault costs binpack more`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    await openSandbox(page, "#policies");
+    await keepScreenshot(page, "before");
+    await expect(page.locator(".task text")).toHaveText(Array(22).fill(/^(web|api|cache)/));
+    await expect(page.locator(".reserved")).toHaveText(Array(16).fill(/^(CPU|MEM)\d+%$/));
+    await expect(page.locator(".suggestion-fault")).toBeInViewport();
+    await page.locator(".suggestion-fault").click();
+    await paused(page);
+    await prompt(page).focus();
+    await run(page, "wait 1m");
+    await keepScreenshot(page, "after");
+    const lost = page.getByRole("row", { name: /^Most tasks lost at once/ }).getByRole("cell");
+    const [swarm = 0, binpack = 0] = (await lost.allInnerTexts()).map(Number);
+    expect(swarm).toBeGreaterThan(0);
+    expect(binpack).toBeGreaterThan(swarm);
+    await page.locator(".suggestion-repair").click();
+    await expect(page.locator(".host-off")).toHaveCount(0);
+  });
+}

@@ -1,6 +1,8 @@
 //! The lanes of the graphical timeline. Times are in milliseconds.
 
 use crate::engine::{Duration, Time};
+use crate::session::Session;
+use crate::swarm::world::World;
 use crate::tui::canvas::Ruler;
 use crate::tui::events::{Kind, sentence};
 use crate::tui::history::Rollout;
@@ -18,6 +20,9 @@ const RESOLUTION: i64 = 200;
 
 /// The number of points of a chart that spans the axis.
 const CHART_POINTS: u16 = 120;
+
+/// The shortest axis of a slide.
+const MIN_SLIDE_AXIS: Duration = Duration::from_secs(5);
 
 /// Maximum number of events that one marker describes.
 const MAX_DESCRIBED: usize = 3;
@@ -108,6 +113,7 @@ fn millis(time: Time) -> i64 {
 
 /// The periods of a time series, up to `end`.
 fn periods<T>(changes: &[(Time, T)], end: Time) -> impl Iterator<Item = (Time, Time, &T)> {
+    let changes = &changes[..changes.partition_point(|(at, _)| *at <= end)];
     let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([end]);
     changes.iter().zip(ends).map(|((from, value), to)| (*from, to, value)).filter(|(_, to, _)| *to >= Time::ZERO)
 }
@@ -125,30 +131,41 @@ fn merged(mut periods: Vec<(Time, Time)>, gap: i64, label: bool) -> Vec<LaneSpan
     spans
 }
 
+/// The lanes of the whole run.
 pub(super) fn lanes(cx: &ViewContext<'_>) -> Lanes {
-    let (history, present) = (cx.chronicle, cx.timeline.present().world().now());
-    let end = millis(axis_end(present));
+    let present = cx.timeline.present();
+    lanes_of(cx, present, axis_end(present.world().now()))
+}
+
+/// The lanes of a slide end at the viewed time, so they fill their width and do not reveal the next stops.
+pub(super) fn slide_lanes(cx: &ViewContext<'_>) -> Lanes {
+    lanes_of(cx, cx.timeline.session(), cx.timeline.now().max(Time::ZERO + MIN_SLIDE_AXIS))
+}
+
+/// The history of `session`, on an axis that ends at `axis`.
+fn lanes_of(cx: &ViewContext<'_>, session: &Session, axis: Time) -> Lanes {
+    let until = session.world().now();
+    let end = millis(axis);
     let gap = end / RESOLUTION;
     let updates = |wanted: Rollout| {
-        let periods = periods(&history.rollouts, present).filter(|(.., rollout)| **rollout == wanted);
+        let periods = periods(&cx.chronicle.rollouts, until).filter(|(.., rollout)| **rollout == wanted);
         merged(periods.map(|(from, to, _)| (from, to)).collect(), gap, wanted == Rollout::Halted)
     };
     Lanes {
         now: millis(cx.timeline.now()),
-        present: millis(present),
+        present: millis(until),
         end,
         past: cx.timeline.is_past(),
-        markers: markers(cx, gap.max(1)),
-        leaders: leaders(cx, present, gap),
+        markers: markers(cx, session, gap.max(1)),
+        leaders: leaders(cx, until, gap),
         updates: [Rollout::Goes, Rollout::Halted].into_iter().flat_map(updates).collect(),
-        requests: requests(cx, gap),
-        charts: charts(cx),
+        requests: requests(session.world(), gap),
+        charts: charts(cx, session.world(), axis),
     }
 }
 
-fn charts(cx: &ViewContext<'_>) -> Vec<ChartPoint> {
-    let world = cx.timeline.present().world();
-    let ruler = Ruler { area: Rect::new(0, 0, CHART_POINTS, 1), start: Time::ZERO, end: axis_end(world.now()) };
+fn charts(cx: &ViewContext<'_>, world: &World, end: Time) -> Vec<ChartPoint> {
+    let ruler = Ruler { area: Rect::new(0, 0, CHART_POINTS, 1), start: Time::ZERO, end };
     let point = |sample: &Sample| ChartPoint {
         at: millis(sample.at),
         running: sample.running,
@@ -156,7 +173,11 @@ fn charts(cx: &ViewContext<'_>) -> Vec<ChartPoint> {
         failure_percent: sample.failure_percent(),
         latency_micros: sample.latency.map(|latency| latency.as_nanos() / 1_000),
     };
-    if has_charts(world) { series(cx.chronicle, world, &ruler).iter().map(point).collect() } else { Vec::new() }
+    if has_charts(cx.timeline.present().world()) {
+        series(cx.chronicle, world, &ruler).iter().map(point).collect()
+    } else {
+        Vec::new()
+    }
 }
 
 fn leaders(cx: &ViewContext<'_>, present: Time, gap: i64) -> Vec<LeaderSpan> {
@@ -178,14 +199,14 @@ fn leaders(cx: &ViewContext<'_>, present: Time, gap: i64) -> Vec<LeaderSpan> {
     spans
 }
 
-fn markers(cx: &ViewContext<'_>, gap: i64) -> Vec<Marker> {
-    let present = cx.timeline.present();
-    let groups = cx.chronicle.faults.chunk_by(|a, b| millis(a.0) / gap == millis(b.0) / gap);
+fn markers(cx: &ViewContext<'_>, session: &Session, gap: i64) -> Vec<Marker> {
+    let count = cx.chronicle.faults.partition_point(|fault| fault.0 <= session.world().now());
+    let groups = cx.chronicle.faults[..count].chunk_by(|a, b| millis(a.0) / gap == millis(b.0) / gap);
     let faults = groups.filter_map(|group| {
         let mut texts: Vec<String> = group
             .iter()
             .take(MAX_DESCRIBED)
-            .filter_map(|(_, event, _)| Some(sentence(present.world(), *event, cx.words)?.0))
+            .filter_map(|(_, event, _)| Some(sentence(cx.timeline.present().world(), *event, cx.words)?.0))
             .collect();
         texts.dedup();
         let kind =
@@ -193,15 +214,15 @@ fn markers(cx: &ViewContext<'_>, gap: i64) -> Vec<Marker> {
         Some(Marker { at: millis(group.last()?.0), kind, text: texts.join("; ") })
     });
     // A lesson sets a mark at each step, for `again`.
-    let bookmarks = present.marks().iter().filter(|_| !cx.timeline.is_in_lesson()).take(RESOLUTION as usize);
+    let bookmarks = session.marks().iter().filter(|_| !cx.timeline.is_in_lesson()).take(RESOLUTION as usize);
     let bookmarks =
         bookmarks.map(|mark| Marker { at: millis(mark.at.at), kind: MarkerKind::Bookmark, text: mark.name.clone() });
     faults.chain(bookmarks).collect()
 }
 
 /// Joins neighbouring periods if all requests of both succeeded or failed, or while they are too short to see.
-fn requests(cx: &ViewContext<'_>, gap: i64) -> Vec<RequestSpan> {
-    let mut periods = outcomes(cx.timeline.present().world());
+fn requests(world: &World, gap: i64) -> Vec<RequestSpan> {
+    let mut periods = outcomes(world);
     periods.sort_by_key(|period| period.from);
     let mut spans: Vec<RequestSpan> = Vec::new();
     for period in periods {

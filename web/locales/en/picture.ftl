@@ -144,6 +144,7 @@ diagram_first_service = Create a service
 diagram_click = Click a node, a task or a link to break it, or to ask why.
 host_standalone_short = No swarm
 host_reserved = reserved: CPU { $cpu }%, memory { $memory }%
+reserved_about = Grey bars show reservations, not use.
 reserved_cpu = CPU
 reserved_memory = MEM
 service_surplus = { $count } more than desired

@@ -146,6 +146,7 @@ diagram_first_service = Создать сервис
 diagram_click = Нажмите на узел, задачу или связь, чтобы вызвать сбой или узнать причину.
 host_standalone_short = Вне кластера
 host_reserved = зарезервировано: CPU { $cpu }%, память { $memory }%
+reserved_about = Серые полосы — резервирование, а не нагрузка.
 reserved_cpu = CPU
 reserved_memory = ОЗУ
 service_surplus = на { $count } больше желаемого

@@ -6,6 +6,7 @@ import { useMenu } from "../diagram/FaultMenu";
 import { Banner, Legend } from "../diagram/Summary";
 import type { ComparisonView, Picture, SideView } from "../generated";
 import type { Lab } from "../lab/lab";
+import { Suggestion } from "../lab/Suggestions";
 import { t } from "../messages";
 import { dismiss } from "../notices";
 import "./compare.css";
@@ -27,8 +28,27 @@ export const Comparison = (props: Props) => (
     {props.comparison.sides.map((side, index) => (
       <Side key={index} {...props} side={side} index={index} />
     ))}
+    <div class="comparison-foot">
+      <span>{t("reserved_about")}</span>
+      {!props.lab.lesson && !props.picture.timeline.past && !props.picture.suggestions.length && <Fault {...props} />}
+    </div>
   </div>
 );
+
+/** Offers to power off the worker with the most tasks on either side, and then to boot it. */
+function Fault({ lab, comparison }: Props) {
+  const workers = comparison.sides.flatMap(({ cluster }) => cluster.hosts).filter(({ role }) => role === "worker");
+  const off = workers.find(({ fault }) => fault === "off");
+  if (off) return <Suggestion lab={lab} kind="repair" run={`boot ${off.name}`} />;
+  const [busiest] = workers.toSorted((a, b) => b.taskCount - a.taskCount);
+  if (!busiest?.taskCount) return null;
+  return (
+    <>
+      <b>{t("compare_fault")}</b>
+      <Suggestion lab={lab} kind="fault" run={`kill ${busiest.name}`} />
+    </>
+  );
+}
 
 function Side({ lab, picture, comparison, onOutput, side, index }: Props & { side: SideView; index: number }) {
   const { onClick, menu } = useMenu(lab, { onOutput, isRerun: side.line !== "" });

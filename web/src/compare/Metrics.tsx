@@ -7,6 +7,7 @@ import { SIDE_NAMES } from "./Comparison";
 export function Metrics({ lab }: { lab: Lab }) {
   const comparison = lab.picture.value?.comparison;
   if (!comparison) return null;
+  const measured = comparison.metrics.filter(([, values]) => values.some((value) => /\d/.test(value)));
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
     <section class="metrics" aria-label={t("compare_metrics")} tabIndex={0}>
@@ -20,7 +21,7 @@ export function Metrics({ lab }: { lab: Lab }) {
           </tr>
         </thead>
         <tbody>
-          {comparison.metrics.map(([label, [a, b]]) => (
+          {measured.map(([label, [a, b]]) => (
             <tr key={label} class={a === b ? undefined : "metric-differs"}>
               <th scope="row">{label}</th>
               <td>{a}</td>

@@ -51,6 +51,7 @@ export function DiagramView({ lab, picture, onOutput }: Props) {
       <Legend cluster={cluster}>
         {isFree && <TrafficSwitches lab={lab} switches={picture.switches} />}
         {isFree && cluster.swarms.length > 0 && !cluster.services.length && <Starter lab={lab} />}
+        {picture.reservations.length > 0 && <span class="tag-quiet">{t("reserved_about")}</span>}
       </Legend>
       {menu}
     </section>

@@ -13,7 +13,7 @@ export function Reserved({ x, y, width, height, cpu, memory, generic }: NonNulla
     { name: "memory", label: t("reserved_memory"), percent: memory },
     ...generic.map(([kind, percent]) => ({ name: "generic", label: kind.slice(-3).toUpperCase(), percent })),
   ];
-  const hasText = width >= 2 * (NAME + VALUE) - 20 && height >= rows.length * FONT_SIZE;
+  const hasText = width >= NAME + VALUE && height >= rows.length * FONT_SIZE;
   const [left, length] = hasText ? [x + NAME, width - NAME - VALUE] : [x, width];
   return (
     <>

@@ -149,7 +149,9 @@ function ServiceTag({ service, colour, swarm }: { service: ServiceSummary; colou
       {replicas && (
         <span class={running < desired ? "tag-warn" : ""} title={t("key_replicas")}>{`${running}/${desired}`}</span>
       )}
-      {running > desired && <span class="tag-quiet surplus">{t("service_surplus", { count: running - desired })}</span>}
+      {running > desired && actual === running && (
+        <span class="tag-quiet surplus">{t("service_surplus", { count: running - desired })}</span>
+      )}
       {(!replicas || actual !== running) && (
         <span class={replicas ? "tag-warn" : ""}>
           {replicas && <Sign name="differs" />}

@@ -37,11 +37,15 @@ const compact = (count: number) => (count < 10_000 ? String(count) : `${Math.flo
 function title({ name, reasons, version }: TaskChip, letters: number) {
   const local = name.replace(/^[^_]*_/, "");
   const service = local.replace(/\.\d+$/, "");
-  const names = [name, local, service, ...(letters >= 5 ? [`${service.slice(0, letters - 1)}…`] : [])];
-  const remarks = reasons.length ? reasons : version?.tag ? [`:${version.tag}`] : [];
+  const names = [name, local, service, ...(letters >= 4 ? [`${service.slice(0, letters - 1)}…`] : [])];
+  const remarks = reasons.length
+    ? reasons
+    : version?.tag
+      ? [version.tag.includes(":") ? version.tag : `:${version.tag}`]
+      : [];
   const remarked = remarks.flatMap((remark) => [`${name} ${remark}`, `${local} ${remark}`]);
   const alone = remarks.map((remark) => remark.replace(/^:/, ""));
-  return [...remarked, ...alone, ...names, local.slice(0, 1)].find((text) => text.length <= letters) ?? "";
+  return [...remarked, ...alone, ...names].find((text) => text.length <= letters) ?? "";
 }
 
 /** The figures that fit in this many letters, most important first. */
@@ -85,7 +89,7 @@ export function TaskView({ chip, host, service, colour, since }: Props) {
   const { task, x, y, width, height } = chip;
   const { version } = task;
   const isRollback = service?.update?.state.startsWith("rollback") ?? false;
-  const size = height >= 20 ? 12 : Math.min(height - 1, 10.5);
+  const size = height >= 20 && width > 60 ? 12 : Math.min(height - 1, 10.5);
   const glyph = STATUS_GLYPHS[task.status] ?? (version?.current ? (isRollback ? "undo" : "up") : null);
   const inset = width > 60 ? 7 : 2;
   const glyphSize = Math.min(height - 2, width - 2, 13);

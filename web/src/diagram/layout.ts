@@ -59,12 +59,15 @@ const MAX_CARD = { width: 250, height: 156 };
 const MIN_CARD = { width: 52, height: 50 };
 /** Hosts without a list of tasks need less room. */
 const MIN_TILE = { width: 40, height: 26 };
+/** The height of a card with only a header and a row of notes. */
+const IDLE_CARD = 46;
 const GROUP_TITLE = 22;
 const WALL = 26;
 const NOTE_ROW = 20;
 /** Below this width, a card has a one-line header without its role. */
 const WIDE_CARD = 112;
-const TALL_CARD = 78;
+/** So does a card below this height. Reservation bars matter more than the role. */
+const TALL_CARD = { plain: 78, reserved: 140 };
 /** The preferred ratio of a card's width to its height. */
 const CARD_RATIO = 1.7;
 /** A manager's card widens to this if its row has room, so that its term and votes fit. */
@@ -75,12 +78,15 @@ const MAX_SPARE = 220;
 const [NARROW, SOME_HOSTS] = [560, 12];
 /** Above this number, hosts without listed tasks become tiles. */
 const MANY_HOSTS = 48;
-/** The sizes of a chip: the tallest, the smallest that holds text, and the smallest that is drawn. */
+/** The sizes of a chip: the tallest, the smallest with full-sized text, and the smallest that is drawn. */
 const CHIP = { tallest: 24, readable: 18, smallest: 5 };
+/** The smallest chip that holds a short name. */
+const NAMED_CHIP = { width: 36, height: 12 };
 /** The height of a reservation bar, with and without its text. */
 const RESERVED_ROW = { labelled: 11.5, plain: 6 };
 
-export const isRoomy = ({ width, height }: Box) => width >= WIDE_CARD && height >= TALL_CARD;
+export const isRoomy = ({ width, height, reserved }: Box & { reserved?: Reservation }) =>
+  width >= WIDE_CARD && height >= (reserved ? TALL_CARD.reserved : TALL_CARD.plain);
 export const centre = ({ x, y, width, height }: Box): Point => ({ x: x + width / 2, y: y + height / 2 });
 export const clamp = (value: number, min: number, max: number) => Math.max(min, Math.min(value, max));
 const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
@@ -128,18 +134,28 @@ export function layOut(cluster: Diagram, width: number, height: number, reservat
   const attempts = most ? Array.from({ length: most }, (_, index) => attempt(index + 1)) : [attempt(0)];
   const best = attempts.reduce((best, next) => (next.score > best.score + 0.5 ? next : best));
   const cardWidth = Math.max(best.cardWidth, min.width);
-  const cardHeight = Math.max(best.cardHeight, min.height);
+  const evenHeight = Math.max(best.cardHeight, min.height);
+  // If only workers have tasks, the managers give them the height that they can use.
+  const busy = cluster.hosts.filter((host) => host.tasks.length > 0 || host.volumes.length > 0);
+  const hasServices = busy.some((host) => host.tasks.some((task) => task.service !== ""));
+  const areManagersIdle = managers > 0 && hasServices && busy.every((host) => host.role === "worker");
+  const canYield = areManagersIdle && groups.every(({ group }) => group.swarm !== null);
+  const yielded = canYield ? Math.min(evenHeight - IDLE_CARD, (MAX_CARD.height - evenHeight) * best.workerRows) : 0;
+  const firstHeight = evenHeight - yielded;
+  const cardHeight = evenHeight + yielded / Math.max(best.workerRows, 1);
+  const heightOf = (row: number) => (row === 0 ? firstHeight : cardHeight);
+  const heightAbove = (row: number) => (row === 0 ? 0 : firstHeight + (row - 1) * cardHeight);
 
   const contentWidth = best.frame + sum(best.columns) * (cardWidth + gap);
-  const contentHeight = top + best.between + best.rows * cardHeight + 8 + padding;
+  const contentHeight = top + best.between + best.rows * evenHeight + 8 + padding;
   const size = {
     width: Math.max(width, Math.floor(contentWidth)),
     height: Math.max(height, Math.floor(contentHeight)),
   };
   const offset = (size.height - contentHeight) / 2;
   const rowTop = (row: number) =>
-    offset + top + row * cardHeight + Math.ceil(row / 2) * channel + Math.floor(row / 2) * gap;
-  const bandOf = (row: number) => rowTop(row - (row % 2)) + cardHeight + channel / 2;
+    offset + top + heightAbove(row) + Math.ceil(row / 2) * channel + Math.floor(row / 2) * gap;
+  const bandOf = (row: number) => rowTop(row - (row % 2)) + heightOf(row - (row % 2)) + channel / 2;
   // Spare width goes to the bands, which then have room for the client and their label.
   const spare = Math.min((size.width - contentWidth) / groups.length, MAX_SPARE);
 
@@ -157,8 +173,9 @@ export function layOut(cluster: Diagram, width: number, height: number, reservat
       const width = Math.min((inner + gap) / hosts.length - gap, widest);
       const indent = (inner + gap - hosts.length * (width + gap)) / 2;
       hosts.forEach((host, column) => {
-        const box = { x: start + indent + column * (width + gap), y: rowTop(row), width, height: cardHeight };
-        const reservation = reservations.find(({ node }) => node === host.name);
+        const box = { x: start + indent + column * (width + gap), y: rowTop(row), width, height: heightOf(row) };
+        const hasBars = host.fault !== "off" && (row > 0 || yielded === 0);
+        const reservation = hasBars ? reservations.find(({ node }) => node === host.name) : undefined;
         cards.set(host.name, { ...box, host, row, band: bandOf(row), ...fill(host, box, reservation) });
       });
     };
@@ -187,7 +204,8 @@ function fill(
   card: Box,
   reservation?: Reservation,
 ): Pick<Card, "body" | "chips" | "notes" | "volumes" | "reserved"> {
-  const [inset, header] = isRoomy(card) ? [8, 42] : [4, 23];
+  const roomy = isRoomy({ ...card, reserved: reservation });
+  const [inset, header] = roomy ? [8, 42] : [4, 23];
   const body = {
     x: card.x + inset,
     y: card.y + header,
@@ -195,7 +213,7 @@ function fill(
     height: card.height - header - inset,
   };
   const rows = 2 + (reservation?.generic.length ?? 0);
-  const isLabelled = body.height >= rows * RESERVED_ROW.labelled + CHIP.readable;
+  const isLabelled = body.height >= rows * RESERVED_ROW.labelled + NAMED_CHIP.height;
   const bars = rows * (isLabelled ? RESERVED_ROW.labelled : RESERVED_ROW.plain);
   if (reservation) body.height -= bars;
   const reserved = reservation && { ...body, ...reservation, y: body.y + body.height + 2, height: bars };
@@ -205,10 +223,10 @@ function fill(
     return { ...body, y: body.y + body.height + 3, height: NOTE_ROW - 3 };
   };
   // A card without a second header line shows the host's fault among its notes.
-  const hasNotes = host.notes.length > 0 || host.meter !== null || (host.fault !== null && !isRoomy(card));
+  const hasNotes = host.notes.length > 0 || host.meter !== null || (host.fault !== null && !roomy);
   const notes = hasNotes || host.volumes.length ? takeRow() : undefined;
   const volumes = hasNotes && host.volumes.length ? takeRow() : undefined;
-  const gap = body.width > 100 && host.tasks.length <= 8 ? 4 : 2;
+  const gap = body.width > 100 && host.tasks.length <= 4 ? 4 : 2;
   const grid = (columns: number) => {
     const rows = Math.ceil(host.tasks.length / columns);
     const width = (body.width + gap) / columns - gap;
@@ -218,8 +236,10 @@ function fill(
   const grids = host.tasks.map((_, index) => grid(index + 1));
   // The widest chips that are tall enough for text, or else the largest squares.
   const side = ({ width, height }: ReturnType<typeof grid>) => Math.min(width, height);
+  const named = grids.filter(({ width, height }) => width >= NAMED_CHIP.width && height >= NAMED_CHIP.height);
   const best =
-    grids.find(({ width, height }) => Math.min(width, height) >= CHIP.readable) ??
+    named.find(({ height }) => height >= CHIP.readable) ??
+    named.findLast(({ height }, index) => height > (named[index - 1]?.height ?? 0)) ??
     grids.reduce((best, next) => (side(next) > side(best) ? next : best), grid(1));
   if (!host.tasks.length || side(best) < CHIP.smallest) return { body, notes, volumes, reserved, chips: [] };
   const chips = host.tasks.map((task, index) => ({

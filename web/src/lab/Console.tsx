@@ -4,6 +4,7 @@ import { useComputed } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../messages";
 import { Button } from "../ui/Button";
+import { Command } from "../ui/Command";
 import type { Lab } from "./lab";
 import { Prompt } from "./Prompt";
 
@@ -67,7 +68,7 @@ function Output({ lab }: { lab: Lab }) {
       {lines.map(([text, isTable, prompt, clippedError], index) => (
         <div key={index} class={prompt ? "console-command" : isTable ? "console-table" : undefined}>
           {prompt && <span>{prompt}</span>}
-          {text.slice(prompt?.length)}
+          {prompt ? <Command line={text.slice(prompt.length)} /> : text}
           {clippedError && <p class="console-error">ERROR: {clippedError}</p>}
         </div>
       ))}

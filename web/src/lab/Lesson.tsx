@@ -6,6 +6,7 @@ import { formatLink } from "../link";
 import { t } from "../messages";
 import { report } from "../notices";
 import { Button } from "../ui/Button";
+import { Command } from "../ui/Command";
 import { Icon, type IconName } from "../ui/Icon";
 import type { Lab } from "./lab";
 
@@ -115,7 +116,9 @@ function BlockView({ block, lab, disabled }: { block: Block } & Context) {
             disabled={disabled}
             onClick={() => lab.send({ run: line })}
           >
-            <code>{line}</code>
+            <code>
+              <Command line={line} />
+            </code>
             <Icon name="play" />
           </button>
         ))}

@@ -5,8 +5,15 @@ import { DiagramView } from "../diagram/DiagramView";
 import { Timeline } from "../timeline/Timeline";
 import type { Lab } from "./lab";
 
-/** Empty during an incident. `onOutput` is called when a menu entry prints to the console. */
-export function Stage({ lab, onOutput }: { lab: Lab; onOutput?(): void }) {
+interface Props {
+  lab: Lab;
+  isSlide?: boolean;
+  /** Called when a menu entry prints to the console. */
+  onOutput?(): void;
+}
+
+/** Empty during an incident. */
+export function Stage({ lab, isSlide = false, onOutput }: Props) {
   const picture = lab.picture.value;
   return (
     <div class="stage">
@@ -16,7 +23,7 @@ export function Stage({ lab, onOutput }: { lab: Lab; onOutput?(): void }) {
         ) : (
           <DiagramView lab={lab} picture={picture} onOutput={onOutput} />
         ))}
-      {picture && <Timeline lab={lab} picture={picture} />}
+      {picture && <Timeline lab={lab} picture={picture} isSlide={isSlide} />}
     </div>
   );
 }

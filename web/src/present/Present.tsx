@@ -86,7 +86,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
       </div>
       {picture?.poll && <Votes key={picture.poll.question} lab={lab} poll={picture.poll} />}
       <PollResult lab={lab} />
-      <Stage lab={lab} onOutput={() => setShowsConsole(true)} />
+      <Stage lab={lab} isSlide={Boolean(slide)} onOutput={() => setShowsConsole(true)} />
       {slide && <Slide lab={lab} slide={slide} />}
       {children}
     </div>

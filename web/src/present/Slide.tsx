@@ -5,8 +5,12 @@ import { Sign } from "../diagram/glyphs";
 import type { SlideView } from "../generated";
 import type { Lab } from "../lab/lab";
 import { t } from "../messages";
+import { Command } from "../ui/Command";
 import { Prose } from "../ui/Prose";
 import { presentationOf } from "./presentations";
+
+/** Docker separates the columns of a table with three spaces. */
+const COLUMNS = /\S {3}/;
 
 export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
   const { number, total, isStop, caption, transcript } = slide;
@@ -35,16 +39,17 @@ export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
           <Sign name="next" />
         </button>
       </nav>
-      <div class="slide-terminal" translate={false}>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+      <div class="slide-terminal" tabIndex={0} translate={false}>
         {isStart && <p class="slide-keys">{t("slide_keys")}</p>}
         {transcript.map(({ prompt, command, output }, index) => (
           <Fragment key={index}>
             <div class="console-command">
               <span>{prompt}</span>
-              {command}
+              <Command line={command} />
             </div>
             {output.map(([line, isError], row) => (
-              <div key={row} class={isError ? "slide-error" : undefined}>
+              <div key={row} class={isError ? "slide-error" : COLUMNS.test(line) ? "slide-table" : undefined}>
                 {line}
               </div>
             ))}

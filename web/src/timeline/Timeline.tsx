@@ -24,8 +24,8 @@ const KEY_STEPS: Record<string, number> = {
   PageUp: 10_000,
 };
 
-export function Timeline({ lab, picture }: { lab: Lab; picture: Picture }) {
-  const { timeline } = picture;
+export function Timeline({ lab, picture, isSlide }: { lab: Lab; picture: Picture; isSlide: boolean }) {
+  const timeline = (isSlide && picture.slideTimeline) || picture.timeline;
   const running = lab.running.value;
   const send = (input: DiagramInput) => lab.send({ picture: input });
   const control = (sign: GlyphName, label: string, onClick: () => void) => (
@@ -36,7 +36,7 @@ export function Timeline({ lab, picture }: { lab: Lab; picture: Picture }) {
   return (
     <section class={timeline.past ? "timeline timeline-past" : "timeline"} aria-label={t("timeline")}>
       <div class="timeline-controls">
-        {control("previous", "timeline_previous", () => send("previousEvent"))}
+        {!isSlide && control("previous", "timeline_previous", () => send("previousEvent"))}
         <button
           type="button"
           class="button compact primary"
@@ -46,7 +46,7 @@ export function Timeline({ lab, picture }: { lab: Lab; picture: Picture }) {
         >
           <Icon name={running ? "pause" : "play"} />
         </button>
-        {control("next", "timeline_next", () => send("nextEvent"))}
+        {!isSlide && control("next", "timeline_next", () => send("nextEvent"))}
         <span class="timeline-clock">{clock(timeline.now)}</span>
         {control("minus", "slower", () => lab.send("slower"))}
         <span class="timeline-speed">{t("speed", { speed: lab.speed.value })}</span>
@@ -63,12 +63,19 @@ export function Timeline({ lab, picture }: { lab: Lab; picture: Picture }) {
         )}
         {!lab.presenting.value && <Key />}
       </div>
-      <Scrubber lab={lab} lanes={timeline} traffic={picture.cluster.traffic} />
+      <Scrubber lab={lab} lanes={timeline} traffic={picture.cluster.traffic} isSlide={isSlide} />
     </section>
   );
 }
 
-function Scrubber({ lab, lanes, traffic }: { lab: Lab; lanes: Lanes; traffic: Traffic | null }) {
+interface ScrubberProps {
+  lab: Lab;
+  lanes: Lanes;
+  traffic: Traffic | null;
+  isSlide: boolean;
+}
+
+function Scrubber({ lab, lanes, traffic, isSlide }: ScrubberProps) {
   const { present, end } = lanes;
   // A seek can take longer than a move of the pointer. The cursor follows at once, and only the latest wish is sent.
   const [wanted, setWanted] = useState<number>();
@@ -95,7 +102,8 @@ function Scrubber({ lab, lanes, traffic }: { lab: Lab; lanes: Lanes; traffic: Tr
     const { left, width } = track.getBoundingClientRect();
     // A click on a marker goes exactly to its event.
     const marker = event.target instanceof Element ? event.target.closest<HTMLElement>("[data-at]") : null;
-    if (marker) track.releasePointerCapture(event.pointerId);
+    // A slide's axis follows the viewed time, so it would shrink under a drag.
+    if (marker || isSlide) track.releasePointerCapture(event.pointerId);
     seek(marker ? Number(marker.dataset.at) : ((event.clientX - left) / width) * end);
   };
   const onKeyDown = (event: KeyboardEvent) => {
@@ -124,11 +132,18 @@ function Scrubber({ lab, lanes, traffic }: { lab: Lab; lanes: Lanes; traffic: Tr
         </span>
       );
     });
-  const interval = 1000 * (INTERVALS.find((seconds) => end / (seconds * 1000) <= 6) ?? Math.ceil(end / 6000));
+  const ticks = isSlide ? 4 : 6;
+  /** Whether a tick's time stays clear of the markers and of the end of the axis. */
+  const hasRoom = (time: number) => {
+    const right = time + (0.65 * end) / ticks;
+    return right <= end && !lanes.markers.some(({ at }) => at > time - end / 30 && at < right);
+  };
+  const interval =
+    1000 * (INTERVALS.find((seconds) => end / (seconds * 1000) <= ticks) ?? Math.ceil(end / ticks / 1000));
   const leaderLanes = Array.from({ length: (lanes.leaders.at(-1)?.lane ?? 0) + 1 }, (_, lane) =>
     lanes.leaders.filter((span) => span.lane === lane),
   );
-  const hasRequests = lanes.requests.length > 0 || lanes.charts.length > 0 || lanes.updates.length === 0;
+  const hasRequests = lanes.requests.length > 0 || lanes.charts.length > 0;
   const charted = lanes.charts.length > 0 && readings(lanes, now, traffic);
   return (
     <div class="timeline-lanes">
@@ -163,7 +178,7 @@ function Scrubber({ lab, lanes, traffic }: { lab: Lab; lanes: Lanes; traffic: Tr
         <div class="lane lane-axis">
           {Array.from({ length: Math.ceil(end / interval) }, (_, index) => index * interval).map((time) => (
             <span key={time} class="tick" style={{ left: percent(time) }}>
-              {!lanes.markers.some(({ at }) => at > time - end / 50 && at < time + end / 10) && clock(time)}
+              {hasRoom(time) && clock(time)}
             </span>
           ))}
           {lanes.markers.map(({ at, kind, text }) => (
