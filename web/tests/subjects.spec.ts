@@ -81,7 +81,7 @@ for (const viewport of [
     await page.locator(".suggestion-fault").click();
     await paused(page);
     await prompt(page).focus();
-    await run(page, "wait 1m");
+    await run(page, "wait 4s");
     await keepScreenshot(page, "after");
     const lost = page.getByRole("row", { name: /^Most tasks lost at once/ }).getByRole("cell");
     const [swarm = 0, binpack = 0] = (await lost.allInnerTexts()).map(Number);

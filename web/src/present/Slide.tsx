@@ -9,8 +9,8 @@ import { Command } from "../ui/Command";
 import { Prose } from "../ui/Prose";
 import { presentationOf } from "./presentations";
 
-/** Docker separates the columns of a table with three spaces. */
-const COLUMNS = /\S {3}/;
+/** Docker separates the columns of a table with three spaces. A line such as `Latency: …` is not a row. */
+const COLUMNS = /^(?!\w+:).*\S {3}/;
 
 export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
   const { number, total, isStop, caption, transcript } = slide;
