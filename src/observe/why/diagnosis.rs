@@ -11,6 +11,7 @@ mod command;
 mod configuration;
 mod context;
 mod deadlock;
+mod dependency;
 mod eviction;
 mod exit;
 mod failure;

@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::Finding;
-use super::{eviction, image, names, placement, ports, proxy, replicas, request, stack, storage, update};
+use super::{dependency, eviction, image, names, placement, ports, proxy, replicas, request, stack, storage, update};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::ContainerState;
 use crate::swarm::object::{Mode, Node, Service, TaskState};
@@ -14,6 +14,7 @@ pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     proxy::traefik,
     names::two_owners,
     names::unreachable_peer,
+    dependency::unknown_database,
     stack::empty_variable,
     storage::secret_variable,
     storage::stale_options,

@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::failure::{self, Failure, Rule};
 use super::finding::{Finding, between, shortened, some_of};
-use super::{names, ports, stack};
+use super::{dependency, names, ports, stack};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::reach::readable;
@@ -28,6 +28,7 @@ const RULES: &[Rule] = &[
     permission_denied,
     missing_secret,
     peer_not_ready,
+    dependency::gave_up,
     exit_code,
 ];
 

@@ -1,9 +1,9 @@
 //! Rules about images: pulls that fail, and tasks that run an older image than their tag names.
 
-use super::Edition;
 use super::context::Context;
 use super::failure::Failure;
 use super::finding::{Finding, some_of};
+use super::{Edition, network, ports};
 use crate::i18n::t;
 use crate::shell::quote;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag, without_digest};
@@ -69,6 +69,15 @@ fn credentials_not_forwarded(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Findin
     })
 }
 
+/// Why a host does not learn of the tasks of a registry that is published in the routing mesh.
+fn mesh_obstacle(cx: &Context<'_>, host: &Host, registry: &str) -> Option<Finding> {
+    let (service, _) = ports::publisher(cx, registry.rsplit(':').next()?.parse().ok()?)?;
+    if cx.edition == Edition::Released || !service.needs_ingress() {
+        return None;
+    }
+    cx.running(service).iter().find_map(|(server, _)| network::gossip_between(cx, host, server))
+}
+
 fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     if !pull.error.is_temporary() {
         return None;
@@ -78,6 +87,9 @@ fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let is_hosted = env.registry.is_hosted(pull.reference, &env.catalogue);
     if is_hosted && is_loopback {
         let cause = t!(cause_registry_on_localhost, image, node = host.name, registry);
+        if let Some(finding) = mesh_obstacle(cx, host, registry) {
+            return Some(finding.after(t!(cause_registry_behind_mesh, node = host.name, registry)));
+        }
         return Some(Finding::error(cause).advise(t!(next_registry_service)).run(cx.manager("docker service ls")));
     }
     let finding = Finding::error(t!(cause_registry_unreachable, image, node = host.name, registry));

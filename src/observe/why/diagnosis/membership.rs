@@ -3,7 +3,7 @@
 use super::assessment::Level;
 use super::context::{Command, Context};
 use super::finding::Finding;
-use super::{network, node};
+use super::{Edition, network, node};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::object::{Node, NodeState, Role};
@@ -107,6 +107,28 @@ pub(super) fn stale_entry(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     Some(finding.harmless().run(cx.manager(&format!("docker node rm{force} {}", ids(&old)))))
 }
 
+/// A manager prints a join command with an address that it does not have.
+fn misadvertised(cx: &Context<'_>, manager: &Host) -> Option<Finding> {
+    if cx.edition == Edition::Released {
+        return None;
+    }
+    cx.world.env.net.interface(manager.id).unreachable_address()?;
+    node::wrong_address(cx, manager)
+}
+
+/// A selected host is outside the swarm because it tried to join at a manager's wrong advertise address.
+pub(super) fn kept_out(cx: &Context<'_>, selects: impl Fn(&Host) -> bool) -> Option<Finding> {
+    let mut joins = cx.commands.iter().filter(|command| command.failed && command.docker == "swarm join");
+    joins.find_map(|command| {
+        let host = cx.world.host(command.host);
+        if host.disk.node.is_some() || !selects(host) {
+            return None;
+        }
+        let manager = cx.managers().find(|manager| command.words.contains(&cx.world.env.swarm_addr(manager.id)))?;
+        Some(misadvertised(cx, manager)?.after(t!(cause_cannot_join, node = host.name)))
+    })
+}
+
 /// Why a `docker swarm join` did not get through to a manager.
 pub(super) fn join_obstacle(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let host = cx.world.host(command.host);
@@ -118,7 +140,12 @@ pub(super) fn join_obstacle(cx: &Context<'_>, command: &Command<'_>) -> Option<F
     let target = cx.world.host_named(name).or_else(|| cx.world.env.net.host_at(name.parse().ok()?));
     let retry = |cause| Finding::error(cause).run(join_command(cx, host).or_else(|| cx.docker_on(host, "docker info")));
     let Some(target) = target.map(|target| cx.world.host(target)) else {
-        return Some(retry(t!(cause_join_no_host, address = name)));
+        let cause = t!(cause_join_no_host, address = name);
+        let advertiser = cx.managers().find(|manager| manager.addr.to_string() == name);
+        return Some(match advertiser.and_then(|manager| misadvertised(cx, manager)) {
+            Some(finding) => finding.after(cause),
+            None => retry(cause),
+        });
     };
     let listens = cx.world.env.ports.get(&target.id).map_or(SWARM_PORT, |(listen, _)| *listen);
     if !target.manages() {

@@ -205,15 +205,21 @@ pub(super) fn two_owners(cx: &Context<'_>, service: &Service) -> Option<Finding>
     Some(Finding::warning(cause).advise(t!(next_full_names)).run(cx.manager("docker service ls")))
 }
 
+/// The name of a `NAME=VALUE` variable that holds an address or a URL, and the host in it.
+pub(super) fn host_variable(variable: &str) -> Option<(&str, &str)> {
+    let (key, value) = variable.split_once('=')?;
+    let is_address = ["HOST", "HOSTNAME", "SERVER", "ADDR"].iter().any(|suffix| key.ends_with(suffix));
+    let authority = value.split_once("://").map(|(_, rest)| rest).or(is_address.then_some(value))?;
+    let name = authority.split('/').next()?.rsplit('@').next()?.split(':').next()?;
+    Some((key, name))
+}
+
 /// A variable such as `DB_HOST` names a service that the containers cannot resolve.
 pub(super) fn unreachable_peer(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let (host, container) = cx.running(service).into_iter().next()?;
     let client = Client::of(cx, host, container);
     service.spec.task.api.container_spec.env.iter().find_map(|variable| {
-        let (key, value) = variable.split_once('=')?;
-        let is_address = ["HOST", "HOSTNAME", "SERVER", "ADDR"].iter().any(|suffix| key.ends_with(suffix));
-        let authority = value.split_once("://").map(|(_, rest)| rest).or(is_address.then_some(value))?;
-        let name = authority.split('/').next()?.rsplit('@').next()?.split(':').next()?;
+        let (key, name) = host_variable(variable)?;
         cx.services().find(|other| other.key != service.key && has_name(cx, other, name))?;
         let finding = unresolved(cx, &client, name)?.fact(t!(evidence_variable, variable = key, name));
         Some(finding.rated(Severity::Warning))

@@ -104,7 +104,14 @@ pub(super) fn wrong_address(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let interface = cx.world.env.net.interface(host.id);
     let address = interface.unreachable_address().or(interface.unreachable_tunnel())?;
     let finding = Finding::error(t!(cause_wrong_address, node = host.name, address));
-    host.disk.node.is_some().then(|| finding.advise(t!(next_rejoin_with_address)).run(cx.on(host, "ip addr")))
+    // The only manager has no swarm to join again.
+    let is_only_manager = host.manages() && cx.raft_members.len() == 1;
+    let advice = if is_only_manager && cx.services().next().is_none() && cx.edition != super::Edition::Released {
+        t!(next_init_with_address, node = host.name, address = host.interface)
+    } else {
+        t!(next_rejoin_with_address)
+    };
+    host.disk.node.is_some().then(|| finding.advise(advice).run(cx.on(host, "ip addr")))
 }
 
 fn locked(cx: &Context<'_>, host: &Host) -> Option<Finding> {

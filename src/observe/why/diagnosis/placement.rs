@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, message_id, some_of};
-use super::{caution, node};
+use super::{caution, membership, node};
 use crate::i18n::{Text, t};
 use crate::observe::decision::{self, Placement};
 use crate::observe::why::explanation::Line;
@@ -108,6 +108,14 @@ pub(super) fn unsatisfiable(cx: &Context<'_>, service: &Service, constraints: &[
         return Some(Finding::error(cause).advise(t!(next_remove_constraint)).run(cx.inspect(service)));
     };
     let (constraint, key) = (failing.to_string(), failing.key.to_lowercase());
+    let kept_out = membership::kept_out(cx, |host| match &*key {
+        "node.role" => failing.value.eq_ignore_ascii_case(if failing.equal { "worker" } else { "manager" }),
+        "node.hostname" => failing.value.eq_ignore_ascii_case(&host.name) == failing.equal,
+        _ => false,
+    });
+    if let Some(finding) = kept_out {
+        return Some(finding.after(t!(cause_needs_absent_node, service = name, constraint)));
+    }
     let written = service.spec.task.api.placement.iter().flat_map(|placement| &placement.constraints);
     let written = written.clone().find(|text| Constraint::parse(text).as_ref() == Ok(failing));
     let remove = written.and_then(|text| cx.update(service, &format!("--constraint-rm {}", quote(text))));

@@ -3,7 +3,7 @@
 use super::change::Update;
 use super::context::Context;
 use super::finding::{Finding, Severity, some_of};
-use super::{Edition, service};
+use super::{Edition, dependency, service};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
@@ -59,6 +59,9 @@ pub(super) fn wrong_target(cx: &Context<'_>, service: &Service) -> Option<Findin
 /// Traffic reaches a running container on a port where nothing listens.
 pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Option<Finding> {
     let finding = mismatch(cx, container, port)?;
+    if let Some(finding) = dependency::awaited(cx, container) {
+        return Some(finding);
+    }
     if cx.edition == Edition::Released {
         return Some(finding);
     }
@@ -94,7 +97,11 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
 /// Like [`closed`], for a request that a reverse proxy has forwarded.
 pub(super) fn closed_to_proxy(cx: &Context<'_>, proxy: &Container, backend: &Container, port: u16) -> Option<Finding> {
     let finding = closed(cx, backend, port)?;
-    if cx.edition == Edition::Released || !finding.is("cause_wrong_port") || finding.change.is_some() {
+    if cx.edition == Edition::Released
+        || !finding.is("cause_wrong_port")
+        || finding.change.is_some()
+        || finding.lead.is_some()
+    {
         return Some(finding);
     }
     let owner = cx.owner(proxy);

@@ -90,12 +90,12 @@ const RULES: &[fn(&Context<'_>, &Attempt<'_>) -> Option<Finding>] = &[
 
 type Selector<'s> = &'s dyn Fn(&RequestTrace) -> bool;
 
-fn has_failed(trace: &RequestTrace) -> bool {
+pub(super) fn has_failed(trace: &RequestTrace) -> bool {
     trace.outcome.as_ref().is_some_and(|outcome| outcome.word() != "ok")
 }
 
 /// The recent requests, newest first.
-fn recent<'a>(cx: &Context<'a>) -> impl Iterator<Item = Arc<RequestTrace>> + use<'a> {
+pub(super) fn recent<'a>(cx: &Context<'a>) -> impl Iterator<Item = Arc<RequestTrace>> + use<'a> {
     let (table, now) = (cx.world.env.requests(), cx.world.now());
     let mut numbers: Vec<u64> = (table.last_id.saturating_sub(RECENT)..=table.last_id).collect();
     numbers.extend(table.loads().filter_map(|load| load.last_failed()));
@@ -122,6 +122,11 @@ pub(super) fn failed_lookups(cx: &Context<'_>, selects: &dyn Fn(&Container) -> b
 /// The newest selected request that failed, if it would still fail.
 pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option<Finding> {
     let trace = newest_failure(cx, selects)?;
+    // A host that is off now was on when it sent the request, so that is not why the request failed.
+    let is_sender_off = client(cx, &trace).is_some_and(|(host, _)| node::powered_off(cx, host).is_some());
+    if is_sender_off && cx.edition != super::Edition::Released {
+        return None;
+    }
     let finding = Some(diagnose(cx, &trace)).filter(|finding| finding.severity <= Severity::Error)?;
     let finding = finding.fact(t!(evidence_request, number = trace.number, to = trace.to.to_string()));
     let mut later = recent(cx).take_while(|later| later.number > trace.number && !trace.for_another);
@@ -139,7 +144,7 @@ pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option
 }
 
 /// Whether a user's command sent a request, as opposed to a service.
-fn is_typed(cx: &Context<'_>, trace: &RequestTrace) -> bool {
+pub(super) fn is_typed(cx: &Context<'_>, trace: &RequestTrace) -> bool {
     let runs = |command: &Command<'_>| {
         matches!(command.docker, "exec" | "run")
             && (command.started..command.started + SENDING_TAKES).contains(&trace.begun)
