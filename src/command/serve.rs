@@ -32,6 +32,10 @@ const GRACE_PERIOD: Duration = Duration::from_secs(5);
 const SOCKETS_VARIABLE: &str = "SWARMLAB_SOCKETS";
 const PORT_VARIABLE: &str = "SWARMLAB_PORT";
 
+/// The sockets on which `ctl` looks for the first host. The first is an alias for a host with any other name.
+#[cfg(unix)]
+const CTL_SOCKETS: [&str; 3] = [".first", "m1", "h1"];
+
 pub fn serve(args: &ServeArgs) -> u8 {
     run(args).unwrap_or_else(|problem| {
         errln!("swarmlab serve: {problem}");

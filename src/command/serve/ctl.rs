@@ -42,8 +42,9 @@ fn connect(args: &CtlArgs) -> Result<Box<dyn Stream>, String> {
 /// Connects to the first host. Its socket stays open even when the simulated host is down.
 #[cfg(unix)]
 fn connect_socket(folder: &Path) -> io::Result<Box<dyn Stream>> {
-    let connect = |name| std::os::unix::net::UnixStream::connect(folder.join(name));
-    Ok(Box::new(connect("m1.sock").or_else(|error| connect("h1.sock").map_err(|_| error))?))
+    let connect = |name: &str| std::os::unix::net::UnixStream::connect(folder.join(format!("{name}.sock")));
+    let [alias, manager, host] = super::CTL_SOCKETS;
+    Ok(Box::new(connect(alias).or_else(|_| connect(manager)).or_else(|error| connect(host).map_err(|_| error))?))
 }
 
 #[cfg(not(unix))]

@@ -81,7 +81,12 @@ impl Endpoints {
         let absolute = created.and_then(|()| std::path::absolute(folder));
         let folder = absolute.map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
         self.variables.push((super::SOCKETS_VARIABLE, folder.display().to_string()));
-        for (index, name) in (0..).zip(hosts) {
+        let [alias, defaults @ ..] = super::CTL_SOCKETS;
+        let mut sockets: Vec<(u16, &str)> = (0..).zip(hosts.iter().copied()).collect();
+        if defaults.iter().find(|name| hosts.contains(*name)) != hosts.first() {
+            sockets.push((0, alias));
+        }
+        for (index, name) in sockets {
             let path = folder.join(format!("{name}.sock"));
             let failed = |error| format!("cannot listen on {}: {error}; choose another --sockets", path.display());
             let is_stale = path.symlink_metadata().is_ok_and(|file| file.file_type().is_socket())
@@ -94,7 +99,9 @@ impl Endpoints {
             self.socket_files.push(path.clone());
             std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).map_err(failed)?;
             let owner = path.metadata().map_err(failed)?.uid();
-            self.addresses.push((name.to_string(), format!("unix://{}", path.display())));
+            if name != alias {
+                self.addresses.push((name.to_string(), format!("unix://{}", path.display())));
+            }
             let peer = Peer { server: server.clone(), host: HostId(index), tcp: false };
             tokio::spawn(async move {
                 loop {
