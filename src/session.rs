@@ -67,6 +67,8 @@ pub use recording::{
 };
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
+#[cfg(feature = "native")]
+pub(crate) use share::VAGRANT_FOLDER;
 pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
@@ -264,7 +266,7 @@ impl Session {
     pub fn put_file(&mut self, path: &str, content: &[u8]) {
         let content: Arc<[u8]> = content.into();
         self.record_input(Input::Put { path: path.into(), content: content.clone() });
-        self.keep_file(&self.host_ids(), &files::resolve_path(HOME, path), content);
+        self.keep_file(&self.host_ids(), &self.resolve_path(self.home(), path), content);
     }
 
     fn host_ids(&self) -> Vec<HostId> {
@@ -275,7 +277,7 @@ impl Session {
     pub fn open(&mut self, host: HostId, width: Option<u16>) -> TerminalId {
         let id = TerminalId(self.terminals.len());
         self.record_input(Input::Open { host, width });
-        self.terminals.push(Terminal::new(id, host, width));
+        self.terminals.push(Terminal::new(id, self.login_on(host), width));
         self.announced.push(self.world.env.assumptions.len());
         id
     }
@@ -540,7 +542,7 @@ impl Replay for Session {
     }
 }
 
-/// The home directory on every host, which is the base for relative paths.
+/// The usual [home directory](Session::home) on every host.
 const HOME: &str = "/home/lab/";
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use crate::engine::limits;
 use crate::scenario::MAX_MANAGERS;
 use crate::scenario::run::built_in_images;
+use crate::session::VAGRANT_FOLDER;
 use crate::swarm::filesystem::tree::normalize_path;
 use crate::swarm::world::{HOST_NAME_RULE, HostSpec, WorldConfig, is_host_address, is_host_name};
 use clap::Args;
@@ -137,13 +138,11 @@ pub struct Share {
 }
 
 impl Share {
-    pub const DEFAULT_PATH: &str = "/vagrant";
-
     fn parse(text: &str) -> Result<Self, String> {
         let is_drive = |local: &str| cfg!(windows) && matches!(local.as_bytes(), [b'a'..=b'z' | b'A'..=b'Z']);
         let (local, path) = match text.rsplit_once(':') {
             Some((local, path)) if !is_drive(local) => (local, path),
-            _ => (text, Self::DEFAULT_PATH),
+            _ => (text, VAGRANT_FOLDER),
         };
         if local.is_empty() || !path.starts_with('/') || path.contains(char::is_control) {
             return Err("expected a folder and an optional absolute path, such as . or src:/home/vagrant/src".into());

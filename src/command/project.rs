@@ -23,10 +23,6 @@ pub fn start(config: &WorldConfig, shares: &[Share]) -> Result<(Session, Vec<Tex
     let mut session = Session::new(config);
     let mut notes = Vec::new();
     let mut budget = FOLDER_BYTES as u64;
-    if shares.iter().any(|share| share.path == Share::DEFAULT_PATH) {
-        // Provisioning scripts expect the home directory of Vagrant's user.
-        session.put_file("/home/vagrant", &FileRequest::pack_folder(&[]));
-    }
     for share in shares {
         let failed = |problem: String| format!("--share {}: {problem}", share.local.display());
         let copy = FolderCopy::read(&share.local, &mut budget).map_err(failed)?;

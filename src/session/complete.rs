@@ -7,7 +7,7 @@
 mod verbs;
 
 use super::shell::{AtCursor, FILTERS, at_cursor, verb};
-use super::{HOME, Session, TerminalId, Timeline};
+use super::{Session, TerminalId, Timeline};
 use crate::docker::{self, Completion, CompletionSet, Objects};
 use crate::engine::Duration;
 use crate::net::HostId;
@@ -125,7 +125,10 @@ impl Session {
         let written = self.world.host(host).engine.paths.written();
         let files = written.within("/").filter_map(|(path, _)| Some((path, written.file(path)?)));
         let named = files.map(|(path, file)| {
-            Completion::new(path.strip_prefix(HOME).unwrap_or(path), format!("{} bytes", file.content.len()))
+            Completion::new(
+                path.strip_prefix(&format!("{}/", self.home())).unwrap_or(path),
+                format!("{} bytes", file.content.len()),
+            )
         });
         named.collect()
     }

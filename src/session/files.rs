@@ -1,6 +1,6 @@
 //! A terminal's access to the files on the hosts' simulated disks.
 
-use super::{FileRequest, HOME, Session, TerminalId};
+use super::{FileRequest, Session, TerminalId};
 use crate::net::HostId;
 use crate::swarm::daemon::tree::{self, Change};
 use std::sync::Arc;
@@ -10,16 +10,6 @@ pub(super) const USER_ID: u32 = 1000;
 
 /// Maximum total size of files written from terminals. A script could otherwise double a file repeatedly.
 const MAX_TOTAL_BYTES: usize = 64 << 20;
-
-/// Resolves a path relative to `dir`, expanding `~`.
-pub(super) fn resolve_path(dir: &str, path: &str) -> String {
-    let absolute = match path.strip_prefix('~') {
-        Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{}{rest}", HOME.trim_end_matches('/')),
-        _ if path.starts_with('/') => path.to_owned(),
-        _ => format!("{dir}/{path}"),
-    };
-    tree::normalize_path(&absolute)
-}
 
 /// Starts a packed folder. Each entry follows as a line `LENGTH PATH` and that many bytes.
 const FOLDER_HEADER: &[u8] = b"\0swarmlab folder\n";
@@ -56,9 +46,19 @@ fn users_file(content: Arc<[u8]>, at: crate::engine::Time) -> tree::File {
 }
 
 impl Session {
+    /// Resolves a path relative to `dir`, expanding `~`.
+    pub(super) fn resolve_path(&self, dir: &str, path: &str) -> String {
+        let absolute = match path.strip_prefix('~') {
+            Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{}{rest}", self.home()),
+            _ if path.starts_with('/') => path.to_owned(),
+            _ => format!("{dir}/{path}"),
+        };
+        tree::normalize_path(&absolute)
+    }
+
     /// Resolves a path relative to a terminal's working directory.
     pub(super) fn path_at(&self, id: TerminalId, path: &str) -> String {
-        resolve_path(&self.terminals[id.0].dir, path)
+        self.resolve_path(&self.terminals[id.0].dir, path)
     }
 
     /// Writes or appends to a file on a host, given its absolute path.

@@ -5,7 +5,7 @@
 use super::interpreter::host_system;
 use super::ssh::FAILURE;
 use super::terminal::notice;
-use super::{HOME, Session, TerminalId, files::resolve_path};
+use super::{Session, TerminalId};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::shell::{NOT_FOUND, System};
@@ -139,7 +139,7 @@ impl Session {
             return Ok(Location { host: self.terminals[id.0].host, path: self.path_at(id, operand) });
         };
         let ssh_args = [&arguments.ssh_options[..], &["--", destination]].concat();
-        Ok(Location { host: self.ssh_host(id, &ssh_args)?, path: resolve_path(HOME, path) })
+        Ok(Location { host: self.ssh_host(id, &ssh_args)?, path: self.resolve_path(self.home(), path) })
     }
 
     /// The paths that match a remote source. As in a shell, a wildcard does not match a hidden file.

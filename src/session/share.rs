@@ -3,11 +3,16 @@
 //! Each host keeps a copy on its own disk, so mounts and builds need no special case. A change to one copy reaches the
 //! others before anything else runs. No network is involved, so faults do not affect it.
 
-use super::{Session, TerminalId};
+use super::interpreter::login;
+use super::{HOME, Session, TerminalId};
 use crate::i18n::{Text, t};
-use crate::shell::quote;
+use crate::net::HostId;
+use crate::shell::{Environment, quote};
 use crate::swarm::filesystem::HostFileSystem;
 use crate::swarm::filesystem::tree::{Tree, dir_prefix};
+
+pub(crate) const VAGRANT_FOLDER: &str = "/vagrant";
+const VAGRANT_HOME: &str = "/home/vagrant";
 
 /// The largest lab that can share a folder. Every write is repeated on each host.
 const MAX_HOSTS: usize = 100;
@@ -22,6 +27,8 @@ pub(super) struct SharedFolders {
     paths: Vec<String>,
     /// Each host's files after the last synchronisation.
     synced: Vec<Tree>,
+    /// Whether the hosts had the home directory of Vagrant's user when [`VAGRANT_FOLDER`] was shared.
+    has_vagrant_home: bool,
 }
 
 fn contains(folder: &str, path: &str) -> bool {
@@ -34,7 +41,13 @@ impl Session {
     pub(crate) fn import_shared_folder(&mut self, path: &str, packed: &[u8]) -> Result<(), Text> {
         self.check_shareable(path)?;
         self.put_file(path, packed);
-        let terminal = self.open(crate::net::HostId(0), None);
+        if path == VAGRANT_FOLDER {
+            // Provisioning scripts expect the directories that Vagrant creates.
+            for folder in [VAGRANT_HOME, "/home/vagrant/.ssh", "/vagrant/.vagrant"] {
+                self.put_file(folder, &super::FileRequest::pack_folder(&[]));
+            }
+        }
+        let terminal = self.open(HostId(0), None);
         self.submit(terminal, &format!("share {}", quote(path)));
         Ok(())
     }
@@ -49,6 +62,7 @@ impl Session {
             return self.terminals[id.0].reject(1, error);
         }
         let here = self.world.host(self.terminals[id.0].host);
+        self.shared.has_vagrant_home |= path == VAGRANT_FOLDER && here.engine.paths.has_folder(VAGRANT_HOME);
         let mut merged = HostFileSystem::default();
         merged.put_folder(&path, here.wall(self.world.now()));
         // The current host comes last, so that its version of a file wins.
@@ -65,6 +79,23 @@ impl Session {
         }
         self.mark_synced();
         self.note_write(id);
+    }
+
+    /// The user's home directory on every host, without a trailing slash.
+    pub(super) fn home(&self) -> &'static str {
+        if self.shared.has_vagrant_home { VAGRANT_HOME } else { HOME.trim_end_matches('/') }
+    }
+
+    /// The environment of a login shell in [`Self::home`].
+    pub(super) fn login_on(&self, host: HostId) -> Environment {
+        let mut env = login(host);
+        if self.shared.has_vagrant_home {
+            let mut variables = env.exported();
+            variables.extend(["HOME", "PWD"].map(|name| (name.to_owned(), VAGRANT_HOME.to_owned())));
+            env = Environment::new(VAGRANT_HOME, variables);
+            env.machine = host.0;
+        }
+        env
     }
 
     fn check_shareable(&self, path: &str) -> Result<(), Text> {

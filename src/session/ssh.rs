@@ -5,9 +5,9 @@
 //!
 //! Source: ssh(1) of OpenSSH 9.
 
-use super::interpreter::{USER, login};
+use super::interpreter::USER;
 use super::terminal::notice;
-use super::{HOME, Session, TerminalId};
+use super::{Session, TerminalId};
 use crate::docker::DOCKER_HOST;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -108,6 +108,7 @@ impl Session {
     /// Runs `ssh` with these arguments. Without a command, piped input is the script.
     pub(super) fn ssh(&mut self, id: TerminalId, args: &[&str], exec: Option<&Exec>) {
         let connected = Arguments::parse(args).and_then(|arguments| Ok((self.connect(id, &arguments)?, arguments)));
+        let home = self.home();
         let is_piped = exec.is_some_and(|exec| exec.stdin.is_some());
         let terminal = &mut self.terminals[id.0];
         match connected {
@@ -116,16 +117,16 @@ impl Session {
                 terminal.status = FAILURE;
             }
             Ok((host, Arguments { command, .. })) if !command.is_empty() => {
-                self.delegate_script(id, &command.join(" "), Some(login(host)));
+                self.delegate_script(id, &command.join(" "), Some(self.login_on(host)));
             }
             Ok((_, Arguments { no_input: true, .. })) => {}
-            Ok((host, _)) if is_piped => self.delegate_script(id, "bash", Some(login(host))),
+            Ok((host, _)) if is_piped => self.delegate_script(id, "bash", Some(self.login_on(host))),
             Ok((host, _)) => {
                 if let Some(pid) = terminal.foreground {
                     terminal.shell.open_session(pid);
                     terminal.shell.environment_of(pid).unset(DOCKER_HOST);
                 }
-                (terminal.host, terminal.dir) = (host, HOME.trim_end_matches('/').to_owned());
+                (terminal.host, terminal.dir) = (host, home.to_owned());
             }
         }
     }

@@ -11,7 +11,7 @@ use crate::net::HostId;
 use crate::predicate::Watcher;
 use crate::session::CompletedCommand;
 use crate::shell::syntax::List;
-use crate::shell::{Disposition, Effect, Flavor, Pid, Shell, Stream};
+use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream};
 use crate::swarm::api::call::Reply;
 use crate::swarm::requests;
 use crate::swarm::requests::client::JournalEntry;
@@ -180,14 +180,16 @@ pub(crate) fn notice(message: Text) -> Text {
 }
 
 impl Terminal {
-    pub(super) fn new(id: TerminalId, host: HostId, width: Option<u16>) -> Self {
-        let mut shell = Shell::new(Flavor::Bash, login(host));
+    pub(super) fn new(id: TerminalId, env: Environment, width: Option<u16>) -> Self {
+        let host = HostId(env.machine);
+        let dir = env.dir.clone();
+        let mut shell = Shell::new(Flavor::Bash, env);
         shell.set_grammar(super::shell::LAB);
         shell.set_process_id(SHELL_PID);
         Self {
             id,
             host,
-            dir: super::HOME.trim_end_matches('/').to_owned(),
+            dir,
             width,
             variables: BTreeMap::new(),
             exported: BTreeSet::new(),

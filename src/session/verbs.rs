@@ -5,7 +5,7 @@ use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, 
 use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command};
 use super::terminal::Process;
 use super::timeline::NOW;
-use super::{Directive, HOME, Mark, Session, TerminalId, files};
+use super::{Directive, Mark, Session, TerminalId};
 use crate::docker::{Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
@@ -157,13 +157,14 @@ impl Session {
     fn verb(&mut self, id: TerminalId, verb: &Verb, text: &str) -> Result<Option<Text>, Text> {
         let fault = match verb {
             Verb::On { host } => {
+                let home = self.home();
                 let host = self.host(host)?;
                 let terminal = &mut self.terminals[id.0];
                 if let Some(pid) = terminal.foreground {
                     terminal.shell.forget_sessions(pid);
                     terminal.ssh_depth = 0;
                 }
-                (terminal.host, terminal.dir) = (host, HOME.trim_end_matches('/').to_owned());
+                (terminal.host, terminal.dir) = (host, home.to_owned());
                 return Ok(None);
             }
             Verb::Wait(duration) => {
@@ -389,7 +390,7 @@ impl Session {
             Ok(content) => {
                 terminal.status = 0;
                 let host = terminal.host;
-                let path = files::resolve_path(&terminal.dir, &path);
+                let path = self.path_at(id, &path);
                 self.keep_file(&[host], &path, content);
                 self.note_write(id);
             }

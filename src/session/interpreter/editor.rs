@@ -8,7 +8,6 @@ use crate::docker::compose;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::Marker;
-use crate::session::files::resolve_path;
 use crate::session::terminal::Process;
 use crate::session::{Input, Session, TerminalId};
 use crate::shell::{Exec, System};
@@ -85,7 +84,7 @@ impl EditRequest {
         }
         let directory = parent_dir(&self.path);
         let read = |path: &str| {
-            let file = session.read_host_file(self.host, &resolve_path(directory, path));
+            let file = session.read_host_file(self.host, &session.resolve_path(directory, path));
             file.ok_or_else(|| "no such file or directory".to_owned())
         };
         match compose::check(self.name(), content, directory, &self.variables, &read) {

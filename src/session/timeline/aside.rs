@@ -17,7 +17,9 @@ impl Timeline {
     fn recorded_shell(&self, id: TerminalId) -> Terminal {
         match self.session().terminals.get(id.0) {
             Some(terminal) if terminal.is_idle() && !terminal.exited => terminal.clone(),
-            terminal => Terminal::new(id, terminal.unwrap_or_else(|| self.head.terminal(id)).host, None),
+            terminal => {
+                Terminal::new(id, self.head.login_on(terminal.unwrap_or_else(|| self.head.terminal(id)).host), None)
+            }
         }
     }
 

@@ -69,9 +69,12 @@ impl HostSpec {
 
 pub(crate) const HOST_NAME_RULE: &str = "use up to 63 letters, digits and `-`";
 
+/// Whether `name` is a host name, with an optional domain. It must not read like an address or like the task `web.1`.
 pub(crate) fn is_host_name(name: &str) -> bool {
     let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
-    (1..=63).contains(&name.len()) && name.chars().all(plain) && !name.starts_with('-')
+    let is_label = |label: &str| !label.is_empty() && label.chars().all(plain) && !label.starts_with('-');
+    let ends_in_number = name.rsplit_once('.').is_some_and(|(_, last)| last.bytes().all(|byte| byte.is_ascii_digit()));
+    name.len() <= 63 && name.split('.').all(is_label) && !ends_in_number
 }
 
 /// Whether a host's interface can have this address.

@@ -30,9 +30,26 @@ fn a_renamed_host_keeps_its_machine_name_and_a_node_cannot_be_renamed() {
 fn each_way_to_start_a_lab_has_the_hosts_and_the_folder() {
     let sandbox = project("project-start");
     for start in ["shell", "--plain", ""] {
-        let script = "hostname\nssh left hostname -I\nssh right cat /vagrant/conf/a.txt\n";
+        let script = "hostname\nssh left hostname -i\nssh right cat /vagrant/conf/a.txt\n";
         assert_has(&sandbox.ok(&format!("{start} {FLAGS}"), script), "boss\n192.168.56.11\none\n");
     }
+}
+
+#[cfg(unix)]
+#[test]
+fn ctl_finds_a_first_host_with_any_name() {
+    let ctl = env!("CARGO_BIN_EXE_swarmlab");
+    let result = crate::support::run_program(&["serve", "--hosts", "one.example.com,m1", "--", ctl, "ctl", "hostname"]);
+    assert_eq!(result.stdout, "one.example.com\n", "{}", result.stderr);
+}
+
+#[test]
+fn a_vagrant_project_has_one_home_directory() {
+    let script = "pwd\necho 1 > ~/a\nscp a left:\nvagrant ssh left -c 'cat a ~/a /home/vagrant/a'\non right\npwd\n";
+    assert_eq!(
+        project("project-home").ok(&format!("shell {FLAGS}"), script),
+        "/home/vagrant\n1\n1\n1\n/home/vagrant\n"
+    );
 }
 
 #[test]
@@ -78,7 +95,19 @@ fn a_link_does_not_bring_in_a_file_from_outside() {
 #[test]
 fn invalid_hosts_and_folders_are_refused() {
     let sandbox = project("project-invalid");
-    let hosts = ["0", "a,a", "a,", "a_b", "1,2", "a=1.2.3", "a=127.0.0.1", "a=10.0.0.1,b=10.0.0.1", "101 --share app"];
+    let hosts = [
+        "0",
+        "a,a",
+        "a,",
+        "a_b",
+        "1,2",
+        "10.0.0.1",
+        "web.1",
+        "a=1.2.3",
+        "a=127.0.0.1",
+        "a=10.0.0.1,b=10.0.0.1",
+        "101 --share app",
+    ];
     let shares = ["missing", "app/conf/a.txt", "app:relative", "app:/", "app:/var/lib", "app:/etc/hosts"];
     let hosts = hosts.map(|value| format!("shell --hosts {value}"));
     let shares = shares.map(|value| format!("shell --share {value}"));
