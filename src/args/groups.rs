@@ -16,7 +16,7 @@ pub const GROUPS: [Group; 5] = [
     Group {
         title: "Start",
         subcommands: &["learn", "shell", "play", "why"],
-        pages: &["getting-started", "terminal-ui", "browser", "troubleshooting"],
+        pages: &["getting-started", "project", "terminal-ui", "browser", "troubleshooting"],
     },
     Group {
         title: "Teach",

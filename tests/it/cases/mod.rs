@@ -3,6 +3,7 @@
 mod addresses;
 mod assumptions;
 mod attachments;
+mod example_project;
 mod files;
 mod host_ports;
 mod hosts;

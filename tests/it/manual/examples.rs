@@ -86,6 +86,9 @@ pub(super) fn run_page(page: &str) -> Sandbox {
                 }
             }
             ["lab", ref flags @ ..] => {
+                for example in flags.iter().filter(|word| word.starts_with("examples/")) {
+                    sandbox.copy_in(&root().join(example), example);
+                }
                 let (lines, quoted): (Vec<_>, Vec<_>) = transcript(body).into_iter().unzip();
                 sandbox.write(".script", &lines.join("\n"));
                 let result = sh(&sandbox, &format!("swarmlab shell {} .script 2>&1", flags.join(" ")));
@@ -111,6 +114,12 @@ fn every_example_prints_what_the_manual_quotes() {
     let has_failed = |page: &String| std::panic::catch_unwind(|| run_page(page)).is_err();
     let failed: Vec<String> = sample(pages, 4).chain(["README.md".to_owned()]).filter(has_failed).collect();
     assert!(failed.is_empty(), "{failed:?}");
+}
+
+#[test]
+#[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
+fn the_course_project_runs_as_its_guide_shows() {
+    run_page("docs/project.md");
 }
 
 #[test]
