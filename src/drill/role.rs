@@ -83,7 +83,8 @@ impl Role {
                 let is_data_folder = |target: &String| contents.volumes.iter().any(|folder| is_within(target, folder));
                 let is_used_as_server = has_clients || settings.writable.iter().any(is_data_folder);
                 let lacks_password = contents.startup_error(&[], &settings.env).is_some();
-                !is_used_as_server && (lacks_password || has_word(name, SETUP) || has_word(name, BACKGROUND))
+                !is_used_as_server
+                    && (lacks_password || has_word(name, SETUP) || has_word(name, "backup cron dump restore"))
             }
         };
         let exclusive = is_store && !runs_client && !runs_other_server && !has_no_data;

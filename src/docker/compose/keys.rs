@@ -241,9 +241,7 @@ pub static SERVICE: Keys = extensible(&[
 ]);
 
 /// The `build` section, which `docker stack` ignores.
-pub static BUILD: Keys = open(BUILD_KEYS);
-static CLOSED_BUILD: Keys = closed(BUILD_KEYS);
-const BUILD_KEYS: &[Key] = &[
+pub static BUILD: Keys = open(&[
     text("context"),
     text("dockerfile"),
     key("args", &PAIRS, Form::Variables),
@@ -253,7 +251,10 @@ const BUILD_KEYS: &[Key] = &[
     text("network").since(4),
     text("target").since(4),
     key("shm_size", &Is(&[Integer, String]), Form::Dropped).since(5),
-];
+]);
+
+/// The `build` section before version 3.11.
+static CLOSED_BUILD: Keys = closed(BUILD.keys);
 
 /// The `credential_spec` section.
 pub static CREDENTIALS: Keys = closed(&[text("config").since(8), text("file"), text("registry")]);

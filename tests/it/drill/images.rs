@@ -45,6 +45,8 @@ fn data_is_lost_only_outside_named_volumes() {
         (own("POSTGRES_PASSWORD=x", "expose: [5432]"), true),
         (own("POSTGRES_PASSWORD=x", "expose: [8000]"), false),
         (own("POSTGRES_PASSWORD=x, DB_HOST=primary", "expose: [5432]"), false),
+        ("image: me/database, expose: [5432]".into(), true),
+        ("image: me/database, expose: [8000]".into(), false),
         (own("DB_PATH=/app/a.sqlite", volume), true),
         (own("'URL=sqlite:///a.db'", "init: true"), true),
         (own("'URL=sqlite:///data/a.db'", volume), false),

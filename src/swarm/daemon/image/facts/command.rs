@@ -26,7 +26,7 @@ impl Contents {
         }
         // The last name in `--datadir=/srv/mysql` is no program.
         let programs = || words.iter().filter(|word| !word.contains('=')).map(|word| basename(word));
-        if programs().any(|name| self.is_server(name) || name == "mysqld_safe") {
+        if programs().any(|name| self.is_server(name) || matches!(name, "mysqld_safe" | "mariadbd-safe")) {
             Runs::Server
         } else if programs().any(|name| name != "bash" && self.lists_program(name)) {
             Runs::Client

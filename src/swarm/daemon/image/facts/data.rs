@@ -51,7 +51,7 @@ const SERVER_VARIABLES: [(&str, u16); 6] = [
 ];
 /// Programs that have the variables, the port or the folder of a database without being one.
 const COMPANIONS: &str =
-    "backup backups exporter haproxy maxscale pgbouncer pgcat pgpool proxy proxysql restore router";
+    "backup backups exporter haproxy maxscale pgbouncer pgcat pgpool proxy proxysql restore router socat tunnel";
 
 pub(crate) fn is_database_file(path: &str) -> bool {
     [".db", ".sqlite", ".sqlite3"].iter().any(|extension| path.ends_with(extension))
@@ -117,8 +117,8 @@ impl Settings {
         self.variables().filter_map(|(name, value)| SqliteFile::of(name, value)).collect()
     }
 
-    /// Whether they have the variables of a database server, with its port or a database's name, and name no other
-    /// server. Applications often get the same variables.
+    /// Whether they have two of a database server's variable, port and name, and no address of another server.
+    /// Applications often get the same variables.
     fn configure_database(&self, image: &str) -> bool {
         let names_server = |(name, value): (&str, &str)| {
             let is_address = ["HOST", "HOSTS", "SERVER", "URL", "URI", "DSN"].iter().any(|end| name.ends_with(end));
@@ -128,9 +128,15 @@ impl Settings {
         let is_named = [self.name.as_str(), server_name(image)]
             .iter()
             .any(|name| is_listed(name, "database db mariadb mongo mongodb mysql postgres postgresql"));
+        // A name is weak evidence, which another port or a volume at another folder outweighs.
+        let has_other_data = self.writable.iter().any(|target| !is_within(target, "/docker-entrypoint-initdb.d"));
         let is_server = |(variable, port): &(&str, u16)| {
-            let has_port = self.ports.contains(port) || (is_named && self.ports.is_empty());
-            has_port && self.variables().any(|(name, _)| name.trim_end_matches("_FILE") == *variable)
+            let has_variable = self.variables().any(|(name, _)| name.trim_end_matches("_FILE") == *variable);
+            if self.ports.contains(port) {
+                has_variable || (is_named && self.words.is_empty())
+            } else {
+                has_variable && is_named && self.ports.is_empty() && !has_other_data
+            }
         };
         SERVER_VARIABLES.iter().any(is_server) && !self.variables().any(names_server)
     }
