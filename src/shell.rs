@@ -13,6 +13,7 @@ mod interpreter;
 pub(crate) mod limits;
 mod parser;
 mod pattern;
+pub(crate) mod socket;
 pub(crate) mod syntax;
 mod system;
 mod text;

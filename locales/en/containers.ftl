@@ -24,4 +24,5 @@ why_health_check_output = and because the health check `{ $test }` failed: { $ou
 why_health_check_timeout = and because the health check `{ $test }` exceeded its timeout of { $timeout }
 why_health_check_own_name = and because the health check `{ $test }` looks up its own service: { $name } does not resolve while no task is healthy
 container_file_assumed_missing = the files of { $image } are not modelled: { $path } is assumed not to exist
+container_script_replaced = the start-up script in { $image } depends on something that is not modelled, so a stand-in runs as its server; the rest of the script was not checked
 container_script_assumed = a script in { $image } failed on { $path }, which the real image may have: it is assumed to start the image's server

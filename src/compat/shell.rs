@@ -118,7 +118,8 @@ impl Outline<'_> {
         let span = command.span;
         let literal = |text: &str| self.word(&full::Word::of(full::PieceKind::Text(text.into()), span));
         let assignment = |set: &full::Assignment| {
-            let mut value = self.word(&set.value);
+            let pieces = set.words().flat_map(|word| self.word(word).pieces).collect();
+            let mut value = Word { pieces, span: set.words().last().map_or(set.span, |word| word.span) };
             if set.append {
                 value
                     .pieces
@@ -127,7 +128,7 @@ impl Outline<'_> {
             Assignment { name: set.name.clone(), value, span: set.span }
         };
         let mut head = SimpleCommand {
-            assignments: command.assignments.iter().map(assignment).collect(),
+            assignments: command.assignments.iter().chain(&command.declared_arrays).map(assignment).collect(),
             words: command.words.iter().map(|word| self.word(word)).collect(),
             redirects: command.redirects.iter().filter_map(|redirect| self.redirect(redirect)).collect(),
             span,
@@ -192,16 +193,16 @@ impl Outline<'_> {
     fn word(&self, word: &full::Word) -> Word {
         let mut pieces = Vec::new();
         for full::Piece { kind, quoted, span } in &word.pieces {
-            let (kind, operands): (_, &[full::Word]) = match kind {
-                full::PieceKind::Text(text) => (PieceKind::Text(text.clone()), &[]),
-                full::PieceKind::Parameter(name, None) if name == "?" => (PieceKind::Status, &[]),
-                full::PieceKind::Parameter(name, None) => (PieceKind::Variable(name.clone()), &[]),
+            let (kind, operands): (_, Vec<&full::Word>) = match kind {
+                full::PieceKind::Text(text) => (PieceKind::Text(text.clone()), Vec::new()),
+                full::PieceKind::Parameter(name, None) if name == "?" => (PieceKind::Status, Vec::new()),
+                full::PieceKind::Parameter(name, None) => (PieceKind::Variable(name.clone()), Vec::new()),
                 full::PieceKind::Parameter(_, Some(modifier)) => {
-                    (PieceKind::Variable(self.0[span.start + 2..span.end - 1].to_owned()), &modifier.operands)
+                    (PieceKind::Variable(self.0[span.start + 2..span.end - 1].to_owned()), modifier.words().collect())
                 }
-                full::PieceKind::Substitution(list) => (PieceKind::Substitution(self.list(list)), &[]),
+                full::PieceKind::Substitution(list) => (PieceKind::Substitution(self.list(list)), Vec::new()),
                 full::PieceKind::Arithmetic(sum) => {
-                    (PieceKind::Sum(self.0[sum.span.start..sum.span.end].to_owned()), std::slice::from_ref(&**sum))
+                    (PieceKind::Sum(self.0[sum.span.start..sum.span.end].to_owned()), vec![&**sum])
                 }
             };
             pieces.push(Piece { kind, quoted: *quoted, span: *span });

@@ -1,47 +1,44 @@
-//! Administration of a host: `systemctl` and `service` for the Docker daemon, and the commands that install Docker.
+//! Administration of a host: `systemctl` and `service` for the Docker daemon.
+
+mod install;
+
+pub(super) use install::{installer_download, reads_key, system_file};
 
 use super::{Session, TerminalId};
 use crate::i18n::t;
+use crate::shell::Exec;
 use crate::swarm::world::DaemonState;
 
 /// The programs that [`Session::administer`] runs.
-pub(super) const PROGRAMS: [&str; 14] = [
+pub(super) const PROGRAMS: [&str; 27] = [
     "add-apt-repository",
+    "adduser",
     "apt",
+    "apt-add-repository",
+    "apt-cache",
     "apt-get",
+    "apt-key",
+    "apt-mark",
     "dnf",
     "dpkg",
+    "gpasswd",
+    "gpg",
     "groupadd",
-    "install",
+    "lsb_release",
+    "modprobe",
     "newgrp",
     "service",
+    "setenforce",
+    "swapoff",
+    "sysctl",
     "systemctl",
+    "timedatectl",
     "ufw",
+    "update-ca-certificates",
     "usermod",
     "yum",
     "yum-config-manager",
 ];
-
-/// Docker's packages, what its installation guides ask for first, and the packages of the shell's tools.
-const PACKAGES: &str = "apt-transport-https ca-certificates containerd containerd.io curl device-mapper-persistent-data \
-    dnf-plugins-core docker docker-buildx-plugin docker-ce docker-ce-cli docker-ce-rootless-extras docker-compose-plugin \
-    docker-compose-v2 docker.io gnupg gnupg-agent gnupg2 jq lsb-release lvm2 openssl software-properties-common ufw wget \
-    yum-utils";
-
-const INSTALL_SCRIPT: &str =
-    "#!/bin/sh\n# swarmlab stand-in for Docker's installation script\napt-get install -y docker-ce\n";
-
-const REPOSITORY_FILE: &str = "# swarmlab stand-in for a file of Docker's package repository\n";
-
-/// The stand-in for Docker's installation script or signing key, if a `curl` or `wget` command downloads one.
-pub(super) fn installer_download(argv: &[String]) -> Option<&'static str> {
-    let urls = argv.iter().filter(|_| matches!(argv[0].as_str(), "curl" | "wget"));
-    urls.filter_map(|url| url.rsplit("://").next()).find_map(|url| match url.trim_end_matches('/') {
-        "get.docker.com" => Some(INSTALL_SCRIPT),
-        url if url.starts_with("download.docker.com/linux/") && url.ends_with("/gpg") => Some(REPOSITORY_FILE),
-        _ => None,
-    })
-}
 
 /// systemctl's exit status and error for a unit that does not exist.
 fn unit_not_found(action: &str, unit: &str) -> Option<(i32, String)> {
@@ -57,7 +54,8 @@ fn unit_not_found(action: &str, unit: &str) -> Option<(i32, String)> {
 
 impl Session {
     /// Runs one of [`PROGRAMS`], or an [`installer_download`].
-    pub(super) fn administer(&mut self, id: TerminalId, argv: &[String]) {
+    pub(super) fn administer(&mut self, id: TerminalId, exec: &Exec) {
+        let argv = &exec.argv;
         let host = self.terminals[id.0].host;
         if self.world.host(host).daemon == DaemonState::Off {
             return self.terminals[id.0].reject(255, t!(session_host_off, name = self.world.env.name(host)));
@@ -65,83 +63,16 @@ impl Session {
         let words: Vec<&str> = argv.iter().map(String::as_str).collect();
         let is_modelled = match words[..] {
             ["curl" | "wget", ..] => installer_download(argv).is_some_and(|content| self.download(id, &words, content)),
-            ["install", "-m", "0755" | "755", "-d", folder] => {
-                self.delegate_script(id, &format!("mkdir -p -- {}", crate::shell::quote(folder)), None);
-                true
-            }
-            ["dpkg", "--print-architecture"] => {
-                self.terminals[id.0].print("amd64\n");
-                true
-            }
             ["ufw", ref args @ ..] => self.ufw(id, args),
             ["service", unit, action] => self.systemctl(id, &[action, unit]),
             ["systemctl", ref args @ ..] => self.systemctl(id, args),
-            _ => self.install(id, &words),
+            _ => self.install(id, &words, exec.stdin.as_deref().unwrap_or_default()),
         };
         if !is_modelled {
             let terminal = &mut self.terminals[id.0];
             terminal.announce(t!(shell_not_modelled, feature = words.join(" ")));
             terminal.status = 2;
         }
-    }
-
-    fn download(&mut self, id: TerminalId, words: &[&str], content: &str) -> bool {
-        let (letter, long, default) =
-            if words[0] == "curl" { ('o', "--output", "-") } else { ('O', "--output-document", "index.html") };
-        let named = words.iter().enumerate().find_map(|(index, word)| {
-            let attached = match word.strip_prefix(long) {
-                Some(rest) => rest.trim_start_matches('='),
-                None => word.strip_prefix('-').filter(|letters| !letters.starts_with('-'))?.split_once(letter)?.1,
-            };
-            if attached.is_empty() { words.get(index + 1).copied() } else { Some(attached) }
-        });
-        match named.unwrap_or(default) {
-            "-" => self.terminals[id.0].print(content),
-            file => {
-                let path = self.path_at(id, file);
-                if let Err(error) = self.write_file(id, self.terminals[id.0].host, &path, false, content) {
-                    self.terminals[id.0].fail(&error.replacen("bash", words[0], 1));
-                }
-            }
-        }
-        true
-    }
-
-    /// Package managers and the other steps of Docker's installation guides. Returns false for any other use.
-    fn install(&mut self, id: TerminalId, words: &[&str]) -> bool {
-        let operands: Vec<&str> = words[1..].iter().copied().filter(|word| !word.starts_with('-')).collect();
-        let is_about_docker = operands.iter().any(|word| word.contains("docker"));
-        let (packages, removes) = match (words[0], &operands[..]) {
-            ("apt" | "apt-get" | "dnf" | "yum", ["update" | "upgrade" | "makecache"]) => (&[][..], false),
-            ("apt" | "apt-get" | "dnf" | "yum", ["install", packages @ ..]) if !packages.is_empty() => {
-                (packages, false)
-            }
-            ("apt" | "apt-get" | "dnf" | "yum", ["remove" | "purge", packages @ ..]) => (packages, true),
-            ("dnf", ["config-manager", ..])
-            | ("add-apt-repository" | "groupadd" | "newgrp" | "usermod" | "yum-config-manager", _)
-                if is_about_docker =>
-            {
-                (&[][..], false)
-            }
-            _ => return false,
-        };
-        if words[0].starts_with("apt") && operands == ["update"] {
-            // The guides write Docker's repository to this directory, which a real host already has.
-            let host = self.terminals[id.0].host;
-            let at = self.world.host(host).wall(self.world.now());
-            self.world.paths_of(host).put_folder("/etc/apt/sources.list.d", at);
-            self.note_write(id);
-        }
-        // The guides first remove older packages, which a lab host does not have.
-        let is_possible = |package: &str| match removes {
-            true => !package.starts_with("docker-ce") && package != "containerd.io" && !crate::shell::provides(package),
-            false => PACKAGES.split_whitespace().any(|known| package.split('=').next() == Some(known)),
-        };
-        match packages.iter().find(|package| !is_possible(package)) {
-            Some(package) => self.terminals[id.0].reject(100, t!(tools_package_missing, package)),
-            None => self.world.env.assume(t!(tools_install_assumed, version = crate::docker::VERSION)),
-        }
-        true
     }
 
     /// Returns false for an action or a unit that is not modelled.
@@ -153,6 +84,10 @@ impl Session {
         let exists = |unit: &&str| {
             is_docker(unit) || is_companion(unit) || matches!(unit.trim_end_matches(".service"), "ssh" | "sshd" | "ufw")
         };
+        if matches!((action, units), ("reload" | "restart", ["ssh" | "sshd" | "ssh.service" | "sshd.service"])) {
+            self.world.env.assume(t!(shell_setting_ignored, command = format!("systemctl {action} ssh")));
+            return true;
+        }
         let missing = units.iter().copied().find(|unit| !exists(unit));
         if let Some((status, error)) = missing.and_then(|unit| unit_not_found(action, unit)) {
             let terminal = &mut self.terminals[id.0];

@@ -4,6 +4,7 @@ mod dial;
 pub(super) mod editor;
 mod host;
 mod process;
+mod users;
 mod watch;
 
 pub(super) use host::{USER, host_system, login};
@@ -44,8 +45,11 @@ pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
         "ip",
         "journalctl",
         "scp",
+        "sg",
         "share",
         "ssh",
+        "sshpass",
+        "su",
         "sudo",
         "vagrant",
         "watch",
@@ -147,7 +151,7 @@ impl Session {
             terminal.shell.refuel();
         }
         let (mut shell, host) = (std::mem::take(&mut terminal.shell), terminal.host);
-        let effect = shell.run(&mut HostSystem { session: self, terminal: id, host });
+        let effect = shell.run(&mut HostSystem { session: self, terminal: id, host, is_root: false });
         let terminal = &mut self.terminals[id.0];
         terminal.shell = shell;
         if let Some(offset) = terminal.shell.take_position() {
@@ -247,6 +251,9 @@ impl Session {
             exec.argv.splice(..1, ["docker", "compose"].map(str::to_owned));
         }
         self.log_start(id, exec.argv.clone());
+        if self.print_plugin_version(id, &exec.argv) {
+            return;
+        }
         let is_restricted = self.is_restricted();
         let (terminal, args) = (&mut self.terminals[id.0], &exec.argv[1..]);
         if exec.argv[0] == "docker" && matches!(crate::docker::command_named(args), Some(("info", _))) {
@@ -271,9 +278,11 @@ impl Session {
             // Released scenarios match on this format.
             "date" => terminal.print(&(rfc3339(self.world.host(terminal.host).wall(self.world.now()).nanos()) + "\n")),
             "sudo" => self.sudo(id, &exec),
+            "sg" | "sshpass" | "su" if self.world.env.rules.project_commands_run => self.run_as(id, &exec),
+            "newgrp" if exec.stdin.is_some() && self.world.env.rules.project_commands_run => self.run_as(id, &exec),
             program if editor::EDITORS.contains(&program) && self.may_edit(id) => self.start_editor(id, exec),
             program if admin::PROGRAMS.contains(&program) || admin::installer_download(&exec.argv).is_some() => {
-                self.administer(id, &exec.argv)
+                self.administer(id, &exec)
             }
             program => {
                 if !self.start_network_client(id, &exec.argv, exec.stdin.as_deref().unwrap_or_default()) {
@@ -283,25 +292,6 @@ impl Session {
                     );
                     terminal.status = 127;
                 }
-            }
-        }
-    }
-
-    /// The simulated user already has full privileges, so `sudo` only resets the environment, unless `-E` is given.
-    fn sudo(&mut self, id: TerminalId, exec: &Exec) {
-        let keeps_environment = exec.argv.get(1).is_some_and(|word| word == "-E" || word == "--preserve-env");
-        let (terminal, args) = (&mut self.terminals[id.0], &exec.argv[1 + usize::from(keeps_environment)..]);
-        match args.first() {
-            None => terminal.fail("usage: sudo [-E] [NAME=VALUE...] COMMAND\n"),
-            Some(option) if option.starts_with('-') => {
-                terminal.reject(2, t!(shell_not_modelled, feature = format!("sudo {option}")))
-            }
-            Some(first) => {
-                let mut env = login(terminal.host);
-                env.change_dir(&exec.dir);
-                let assigns = first.contains('=').then(|| "env".to_owned());
-                let argv: Vec<String> = assigns.into_iter().chain(args.iter().cloned()).collect();
-                self.delegate(id, &argv, exec.text.clone(), (!keeps_environment).then_some(env));
             }
         }
     }

@@ -5,7 +5,7 @@ use super::{Session, TerminalId};
 use crate::i18n::{Text, t};
 use crate::net::{HostId, Interface};
 use crate::swarm::object::Subnet;
-use crate::swarm::world::PrivateFault;
+use crate::swarm::world::{Host, PrivateFault};
 use std::net::Ipv4Addr;
 
 /// An exit status and the lines for stderr.
@@ -28,20 +28,36 @@ impl Session {
     fn try_ip(&mut self, id: TerminalId, args: &[String]) -> Result<String, Failure> {
         let host = self.terminals[id.0].host;
         let mut words: Vec<&str> =
-            args.iter().map(String::as_str).filter(|word| !matches!(*word, "dev" | "-4")).collect();
+            args.iter().map(String::as_str).filter(|word| !matches!(*word, "dev" | "-4" | "-o")).collect();
         // Every address of `eth0` has global scope, and it is the only interface with one.
         if words.ends_with(&["scope", "global"]) {
             words.truncate(words.len() - 2);
         }
+        let mut name = "eth0";
+        if self.world.host(host).is_vagrant_machine(&self.world.env) {
+            name = words.iter().copied().find(|word| word.starts_with('e')).unwrap_or(Host::VAGRANT_INTERFACES[0]);
+            if name == "eth0" {
+                self.world.env.assume(t!(assume_vagrant_interface));
+            }
+            words.iter_mut().filter(|word| Host::VAGRANT_INTERFACES.contains(&**word)).for_each(|word| *word = "eth0");
+        }
+        let one_line = args.iter().any(|arg| arg == "-o");
         let abbreviates = |name: &&str| words.first().is_some_and(|word| !word.is_empty() && name.starts_with(*word));
         let object = ["address", "link"].into_iter().find(abbreviates).unwrap_or_default();
         let mut interface = self.world.env.net.interface(host).clone();
         match (object, words.get(1..).unwrap_or_default()) {
+            ("link", _) if one_line => return Err((1, notice(t!(ip_unsupported)))),
             ("address" | "link", [] | ["show" | "list" | "s"] | ["show" | "list" | "s", "eth0"]) => {
                 if words.last() != Some(&"eth0") {
-                    self.world.env.assume(t!(assume_ip_eth0_only));
+                    self.world.env.assume(if name == "eth0" {
+                        t!(assume_ip_eth0_only)
+                    } else {
+                        t!(assume_vagrant_interface)
+                    });
                 }
-                return Ok(show(host, &interface, object == "address"));
+                let text =
+                    if one_line { show_one_line(&interface) } else { show(host, &interface, object == "address") };
+                return Ok(text.replace("eth0", name));
             }
             ("link", ["set", "eth0", state @ ("up" | "down")] | ["set", state @ ("up" | "down"), "eth0"]) => {
                 interface.unplugged = *state == "down";
@@ -98,6 +114,15 @@ fn parse(prefix: &str) -> Result<(Ipv4Addr, u8), Failure> {
 
 fn subnet(address: Ipv4Addr, length: u8) -> Subnet {
     Subnet { base: Ipv4Addr::from(u32::from(address) & (u32::MAX << (32 - length))), length }
+}
+
+fn show_one_line(interface: &Interface) -> String {
+    let line = |(address, length): &(Ipv4Addr, u8)| {
+        format!(
+            "2: eth0    inet {address}/{length} scope global eth0\\       valid_lft forever preferred_lft forever\n"
+        )
+    };
+    interface.addresses.iter().map(line).collect()
 }
 
 fn show(host: HostId, interface: &Interface, with_addresses: bool) -> String {

@@ -166,7 +166,7 @@ impl Session {
 
     /// Starts a client program. Returns false if `words` name something else.
     pub(super) fn start_network_client(&mut self, id: TerminalId, words: &[String], stdin: &[u8]) -> bool {
-        if !NETWORK_CLIENTS.contains(&words[0].as_str()) {
+        if !NETWORK_CLIENTS.contains(&words[0].as_str()) && words[0] != crate::shell::socket::CONNECT {
             return false;
         }
         let host = self.terminals[id.0].host;

@@ -1,7 +1,7 @@
 //! Arithmetic expansion: C's operators on 64-bit integers that wrap around, as in bash.
 
 use super::limits::SYNTAX_DEPTH;
-use super::text::name_length;
+use super::text::{name_length, skip_subscript};
 
 /// Maximum number of operands in one evaluation. Variables that refer to each other can multiply them.
 const MAX_OPERANDS: usize = 10_000;
@@ -60,6 +60,15 @@ impl<'a> Evaluator<'a> {
         name
     }
 
+    /// Evaluates the subscript after `name`, if there is one. Returns `NAME` or `NAME[NUMBER]`.
+    fn reference(&mut self, name: &str) -> Result<String, String> {
+        if !self.eat("[") {
+            return Ok(name.to_owned());
+        }
+        let index = self.sequence()?;
+        if self.eat("]") { Ok(format!("{name}[{index}]")) } else { Err("bad array subscript".into()) }
+    }
+
     fn whole(&mut self) -> Value {
         let value = if self.rest.is_empty() { 0 } else { self.sequence()? };
         if self.rest.is_empty() { Ok(value) } else { Err("syntax error in expression".into()) }
@@ -90,10 +99,13 @@ impl<'a> Evaluator<'a> {
         const ASSIGNMENTS: [&str; 11] = ["=", "+=", "-=", "*=", "/=", "%=", "<<=", ">>=", "&=", "|=", "^="];
         let start = self.rest;
         let name = self.name();
+        let after = skip_subscript(self.rest).trim_start();
         if !name.is_empty()
-            && !self.rest.starts_with("==")
-            && let Some(token) = ASSIGNMENTS.iter().find(|token| self.eat(token))
+            && !after.starts_with("==")
+            && let Some(token) = ASSIGNMENTS.iter().find(|token| after.starts_with(**token))
         {
+            let name = &self.reference(name)?;
+            self.eat(token);
             let (old, operator) =
                 if *token == "=" { (0, "+") } else { (self.load(name)?, token.trim_end_matches('=')) };
             let right = self.nested(false, &Self::assignment)?;
@@ -159,6 +171,7 @@ impl<'a> Evaluator<'a> {
         let start = self.rest;
         let (prefix, name) = (self.increment(), self.name());
         if !name.is_empty() {
+            let name = &self.reference(name)?;
             let old = self.load(name)?;
             let Some(step) = prefix.or_else(|| self.increment()) else { return Ok(old) };
             let new = self.store(name, old.wrapping_add(step))?;

@@ -1,5 +1,6 @@
 //! The expressions of `test` and `[`, and the operators that `[[` shares with them.
 
+use super::environment::split_subscript;
 use super::limits::SYNTAX_DEPTH;
 use super::tools::is_device;
 use super::{Environment, System, absolute};
@@ -12,12 +13,22 @@ pub(super) fn is_binary(word: &str) -> bool {
     ["=", "==", "!=", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"].contains(&word)
 }
 
+/// `-v`. Returns `None` for a subscript that has not been evaluated.
+fn is_set(reference: &str, env: &Environment) -> Option<bool> {
+    let Some((name, subscript)) = split_subscript(reference) else { return Some(env.get(reference).is_some()) };
+    let array = env.array(name).ok()?;
+    match subscript {
+        "@" | "*" => Some(array.count() > 0),
+        _ => Some(array.element(env.index(name, subscript).ok()?).is_some()),
+    }
+}
+
 /// Evaluates a unary operator. Returns `None` if it is not modelled.
 pub(super) fn unary(operator: char, operand: &str, env: &Environment, system: &dyn System) -> Option<bool> {
     match operator {
         'n' => return Some(!operand.is_empty()),
         'z' => return Some(operand.is_empty()),
-        'v' => return Some(env.get(operand).is_some()),
+        'v' => return is_set(operand, env),
         'o' => return { env.options }.named(operand).copied(),
         't' | 'G' | 'N' | 'O' | 'R' | 'S' => return None,
         _ => {}

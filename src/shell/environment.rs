@@ -1,5 +1,9 @@
 //! The state that a subshell inherits: variables, functions, options, arguments and the working directory.
 
+mod array;
+
+pub(super) use array::{ArrayLiteral, split_subscript};
+
 use super::expand::Error;
 use super::limits::VARIABLE_BYTES;
 use super::syntax::Command;
@@ -14,8 +18,10 @@ pub(super) const TREE_BYTES: usize = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Variable {
-    /// `None` if it is declared but not set.
+    /// `None` if it is declared but not set. For an array, this is element 0.
     pub value: Option<Arc<str>>,
+    /// The other elements, if it is an array.
+    pub array: Option<Arc<array::Array>>,
     pub exported: bool,
     pub readonly: bool,
 }
@@ -56,9 +62,13 @@ pub(crate) struct Environment {
     pub status: i32,
     /// The owner's number for the machine that the process runs on.
     pub machine: u16,
+    /// Whether the process runs under `sudo`.
+    pub is_root: bool,
     /// When `$SECONDS` was zero. Recorded only for scripts that mention it, so that others never read the clock.
     pub started: Option<i64>,
     pub(super) options: Options,
+    /// Whether the shell was started as `sh`, `ash` or `dash`.
+    pub(super) is_sh: bool,
     /// `$0`
     pub(super) name: Arc<str>,
     /// `$@`
@@ -87,7 +97,12 @@ impl Environment {
 
     /// The environment of a program that this process starts.
     pub(super) fn for_program(&self, exported: BTreeMap<String, String>) -> Self {
-        Self { machine: self.machine, process_id: self.process_id, ..Self::new(&self.dir, exported) }
+        Self {
+            machine: self.machine,
+            is_root: self.is_root,
+            process_id: self.process_id,
+            ..Self::new(&self.dir, exported)
+        }
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&str> {
@@ -110,13 +125,14 @@ impl Environment {
 
     /// The keys of [`Self::exported`].
     pub(crate) fn exported_names(&self) -> BTreeSet<String> {
-        let exported = self.variables.iter().filter(|(_, variable)| variable.exported && variable.value.is_some());
+        let exported =
+            self.variables.iter().filter(|(_, variable)| variable.is_in_environment() && variable.value.is_some());
         exported.map(|(name, _)| name.clone()).collect()
     }
 
     fn values(&self, all: bool) -> BTreeMap<String, String> {
         let mut values = BTreeMap::new();
-        for (name, variable) in self.variables.iter().filter(|(_, variable)| all || variable.exported) {
+        for (name, variable) in self.variables.iter().filter(|(_, variable)| all || variable.is_in_environment()) {
             values.extend(variable.value.as_deref().map(|value| (name.clone(), value.to_owned())));
         }
         values
@@ -132,8 +148,13 @@ impl Environment {
         self.replace(name, None);
     }
 
-    pub(super) fn export(&mut self, name: &str, value: &str) {
-        self.replace(name, Some(Variable { value: Some(value.into()), exported: true, readonly: false }));
+    pub(crate) fn export(&mut self, name: &str, value: &str) {
+        self.replace(name, Some(Variable { value: Some(value.into()), exported: true, ..Variable::default() }));
+    }
+
+    /// Sets `$BASH_SOURCE`.
+    pub(super) fn set_source(&mut self, path: &str) {
+        self.replace("BASH_SOURCE", Some(Variable { value: Some(path.into()), ..Variable::default() }));
     }
 
     pub(super) fn variable(&self, name: &str) -> Option<Variable> {
@@ -153,24 +174,33 @@ impl Environment {
         if self.bytes + bytes > VARIABLE_BYTES { Err(Error::OutOfMemory) } else { Ok(()) }
     }
 
-    /// Assigns a value, as `NAME=VALUE` does.
-    pub(super) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
-        let old = self.variable(name).unwrap_or_default();
-        if old.readonly {
+    pub(super) fn check_writable(&self, name: &str) -> Result<(), Error> {
+        if self.variables.get(name).is_some_and(|variable| variable.readonly) {
             return Err(Error::Invalid(name.to_owned(), "readonly variable".into()));
         }
+        Ok(())
+    }
+
+    /// Assigns a value, as `NAME=VALUE` and `NAME[NUMBER]=VALUE` do.
+    pub(super) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
+        if let Some((name, subscript)) = split_subscript(name) {
+            self.check_writable(name)?;
+            return self.set_element(name, self.index(name, subscript)?, Some(value));
+        }
+        self.check_writable(name)?;
+        let old = self.variable(name).unwrap_or_default();
         if matches!(name, "RANDOM" | "CDPATH" | "GLOBIGNORE") && !value.is_empty() {
             return Err(Error::NotModelled(format!("{name}=")));
         }
         self.reserve(old.value.map_or(name.len() + value.len(), |old| value.len().saturating_sub(old.len())))?;
         let exported = old.exported || self.options.allexport;
-        self.replace(name, Some(Variable { value: Some(value.into()), exported, readonly: false }));
+        self.replace(name, Some(Variable { value: Some(value.into()), array: old.array, exported, readonly: false }));
         Ok(())
     }
 
     /// Replaces or removes a variable without any checks.
     pub(super) fn replace(&mut self, name: &str, new: Option<Variable>) {
-        let size = |variable: &Variable| ENTRY_BYTES + name.len() + variable.value.as_deref().map_or(0, str::len);
+        let size = |variable: &Variable| ENTRY_BYTES + name.len() + variable.bytes();
         if name == "OPTIND" {
             self.option_offset = 0;
         }

@@ -4,12 +4,13 @@
 //! starts again once the output is known. Every value obtained so far is replayed from a [`Journal`], so side effects
 //! such as `$((i++))` happen once.
 
+mod array;
 mod parameter;
 
 use super::arithmetic::{self, Variables};
 use super::limits::EXPANDED_BYTES;
 use super::pattern::{self, Pattern};
-use super::syntax::{Assignment, Condition, List, Mode, Piece, PieceKind, Redirect, Word};
+use super::syntax::{Assignment, Condition, List, Mode, Piece, PieceKind, Redirect, Value, Word, is_declaration};
 use super::text::name_length;
 use super::tools::Failure;
 use super::tools::regexp::{Regexp, Syntax};
@@ -46,7 +47,7 @@ enum Treatment {
     /// Unquoted source text: a pattern, but not split.
     Literal,
     Split,
-    /// The gap between two positional parameters.
+    /// The gap between two positional parameters or array elements.
     Boundary,
 }
 
@@ -113,6 +114,16 @@ impl<'a> Expander<'a> {
         Ok(self.journal[self.replayed - 1].clone())
     }
 
+    /// The output of commands that run in a subshell.
+    pub(super) fn output_of(&mut self, list: &Arc<List>) -> Result<Arc<str>, Error> {
+        Ok(self.once(&|_| Err(Error::Suspended(list.clone())))?.unwrap_or_default())
+    }
+
+    /// Whether the real shell would be dash or BusyBox, which have neither arrays nor `/dev/tcp`.
+    pub(super) fn is_plain_sh(&self) -> bool {
+        self.env.is_sh && self.system.has_plain_sh()
+    }
+
     fn spend(&mut self, work: usize) -> Result<(), Error> {
         *self.work += work;
         if *self.work > super::limits::WORK { Err(Error::OutOfFuel) } else { Ok(()) }
@@ -160,7 +171,7 @@ impl<'a> Expander<'a> {
                     self.parameter(name, modifier.as_deref(), treatment, &mut out)?
                 }
                 PieceKind::Substitution(list) => {
-                    let output = self.once(&|_| Err(Error::Suspended(list.clone())))?.unwrap_or_default();
+                    let output = self.output_of(list)?;
                     self.push(&mut out, output.trim_end_matches('\n'), treatment)?;
                 }
                 PieceKind::Arithmetic(word) => {
@@ -197,10 +208,7 @@ impl<'a> Expander<'a> {
 
     /// Expands the words of a command.
     pub(crate) fn arguments(&mut self, words: &[Word]) -> Result<Vec<String>, Error> {
-        let declares = matches!(
-            words.first().and_then(Word::literal),
-            Some("export" | "local" | "readonly" | "declare" | "typeset")
-        );
+        let declares = is_declaration(words);
         let mut out = Vec::new();
         for word in words {
             for word in braces::expand(word)?.as_deref().unwrap_or(std::slice::from_ref(word)) {
@@ -238,15 +246,18 @@ impl<'a> Expander<'a> {
 
     /// Performs an assignment and returns the new value.
     pub(crate) fn assign(&mut self, assignment: &Assignment) -> Result<String, Error> {
-        let (mut segments, new) = (Segments::new(), self.segments(&assignment.value, Treatment::Literal, true)?);
+        let Value::Single(element) = &assignment.value else { return self.assign_array(assignment) };
+        let new = self.segments(&element.word, Treatment::Literal, true)?;
+        let name = self.reference(&assignment.name, element.subscript.as_ref())?;
+        let mut segments = Segments::new();
         if assignment.append
-            && let Some(old) = self.value(&assignment.name)?
+            && let Some(old) = self.value(&name)?
         {
             self.push(&mut segments, &old, Treatment::Quoted)?;
         }
         segments.extend(new);
         let value: String = segments.into_iter().map(|(text, _)| text).collect();
-        self.once(&|this| this.set(&assignment.name, &value).map(|()| None))?;
+        self.once(&|this| this.set(&name, &value).map(|()| None))?;
         Ok(value)
     }
 
@@ -263,9 +274,6 @@ impl<'a> Expander<'a> {
     }
 
     pub(super) fn evaluate(&mut self, text: &str) -> Result<i64, Error> {
-        if text.contains('[') {
-            return Err(Error::NotModelled(format!("$(({text}))")));
-        }
         self.spend(32 * text.len())?;
         let value = self.once(&|this| match arithmetic::evaluate_with(text, this) {
             Ok(value) => Ok(Some(value.to_string().into())),
@@ -289,7 +297,10 @@ impl<'a> Expander<'a> {
             }
             Condition::Not(inner) => Ok(!self.condition(inner, words)?),
             Condition::Unary(operator, operand) => {
-                let operand = self.string(&words[*operand])?;
+                let mut operand = self.string(&words[*operand])?;
+                if operator == "-v" {
+                    operand = self.resolve(&operand)?;
+                }
                 let holds = self.once(&|this| {
                     let holds = condition::unary(operator.as_bytes()[1].into(), &operand, this.env, this.system);
                     Ok(holds.ok_or_else(|| not_modelled(operator))?.then(Arc::default))

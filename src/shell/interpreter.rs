@@ -4,6 +4,7 @@
 //! Subshells, pipeline stages and background jobs are processes, which take turns in a fixed order.
 
 mod aliases;
+mod arrays;
 mod builtins;
 mod control;
 mod failure;
@@ -114,6 +115,7 @@ pub(crate) struct Shell {
     interactive: bool,
     /// The source offset of the top-level pipeline that started last.
     position: Option<usize>,
+    had_syntax_error: bool,
     spent: Fuel,
     iteration_limit: u32,
 }
@@ -197,7 +199,13 @@ impl Shell {
         while self.processes.pop_if(|process| process.state == State::Free).is_some() {}
         let main = &self.processes[MAIN];
         if main.frames.is_empty() && main.state != State::Pending {
-            Effect::Done(main.env.status)
+            let status = main.env.status;
+            // An owner that refuses `&` cannot run anything between two lines.
+            if self.grammar.no_background.is_some() && self.processes[1..].iter().any(Process::is_alive) {
+                self.abort(status);
+                return Effect::Notice(t!(shell_jobs_killed));
+            }
+            Effect::Done(status)
         } else {
             Effect::Blocked
         }
@@ -266,6 +274,17 @@ impl Shell {
         self.processes.iter().flat_map(|process| &process.frames).any(|frame| matches!(frame, Frame::Loop { .. }))
     }
 
+    /// Whether the condition of a `while` or `until` loop is being evaluated.
+    pub(crate) fn is_in_loop_test(&self) -> bool {
+        let mut frames = self.processes.iter().flat_map(|process| &process.frames);
+        frames.any(|frame| matches!(frame, Frame::Loop { stage: control::Stage::Test, .. }))
+    }
+
+    /// Whether a script has been rejected for its syntax.
+    pub(crate) fn had_syntax_error(&self) -> bool {
+        self.had_syntax_error
+    }
+
     /// The environment of the main process.
     pub(crate) fn environment(&self) -> &Environment {
         &self.processes[MAIN].env
@@ -323,7 +342,14 @@ impl Shell {
     /// Parses a script, or reports why it cannot.
     fn parse(&mut self, source: &str) -> Option<Arc<List>> {
         self.spent.work += source.len().min(limits::SCRIPT_BYTES) * super::environment::TREE_BYTES;
-        super::parse(source, self.grammar).map_err(|error| self.refuse(2, error.render(source).trim_end().into())).ok()
+        let mut parsed = super::parse(source, self.grammar);
+        // A script that waits for its own jobs needs bash's `&`, `wait` and `kill`, instead of the owner's commands.
+        let waits_for_jobs = || source.starts_with("#!") && source.contains("$!") && source.contains("wait ");
+        if parsed.is_err() && self.grammar.no_background.is_some() && waits_for_jobs() {
+            parsed = super::parse(source, Grammar::default());
+        }
+        self.had_syntax_error |= parsed.is_err();
+        parsed.map_err(|error| self.refuse(2, error.render(source).trim_end().into())).ok()
     }
 }
 
@@ -355,6 +381,7 @@ impl Machine<'_> {
             return false;
         }
         self.system.select_machine(self.shell.env().machine);
+        self.system.select_user(self.shell.env().is_root);
         if self.run_pending_trap() {
             return true;
         }

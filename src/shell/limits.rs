@@ -4,6 +4,8 @@
 pub(crate) const SCRIPT_BYTES: usize = 1 << 20;
 /// Nesting of compound commands, substitutions and expressions in the source.
 pub(crate) const SYNTAX_DEPTH: usize = 32;
+/// Bytes in the subscript of an assignment. The parser looks this far ahead for each `[`.
+pub(crate) const SUBSCRIPT_BYTES: usize = 512;
 /// Nesting of function calls, `eval` and `source`.
 pub(crate) const CALL_DEPTH: usize = 100;
 /// Processes that are alive at once.

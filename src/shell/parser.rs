@@ -2,13 +2,17 @@
 //!
 //! The whole text is parsed before any of it runs, so a syntax error changes nothing.
 
+mod assignment;
 mod compound;
 mod dollar;
+mod unsupported;
 mod words;
 
 use super::limits::{SCRIPT_BYTES, SYNTAX_DEPTH};
-use super::syntax::{Assignment, Chain, Command, Kind, List, Mode, Piece, PieceKind, Pipeline, Redirect, Word};
-use super::text::name_length;
+use super::socket::TCP_PREFIX;
+use super::syntax::{
+    Chain, Command, Kind, List, Mode, Piece, PieceKind, Pipeline, Redirect, Value, Word, is_declaration,
+};
 use super::{ShellError, Span};
 use std::sync::Arc;
 
@@ -22,11 +26,15 @@ pub(crate) struct Grammar {
     pub raw_line: Option<RawLine>,
     /// Rejects `&` with this advice.
     pub no_background: Option<&'static str>,
+    /// Accepts syntax that bash has and this shell lacks. It is reported only if its command runs, and syntax errors after
+    /// it are still found.
+    pub defers_unsupported: bool,
 }
 
 impl PartialEq for Grammar {
     fn eq(&self, other: &Self) -> bool {
         (self.raw_line.is_some(), self.no_background) == (other.raw_line.is_some(), other.no_background)
+            && self.defers_unsupported == other.defers_unsupported
     }
 }
 
@@ -50,6 +58,10 @@ struct Parser<'a> {
     grammar: Grammar,
     depth: usize,
     in_substitution: bool,
+    /// Bash accepts patterns such as `@(a|b)` only in `[[..]]`, or after `shopt -s extglob`.
+    has_extended_globs: bool,
+    /// The first unsupported syntax in the current command.
+    unsupported: Option<Arc<str>>,
 }
 
 const CLOSERS: &[&str] = &["then", "else", "elif", "fi", "do", "done", "esac", "}"];
@@ -63,7 +75,17 @@ pub(crate) fn parse(source: &str, grammar: Grammar) -> Parsed<Arc<List>> {
     if let Some(at) = source.find('\0') {
         return Err(ShellError::new(Span::new(at, at + 1), "a command cannot contain a NUL character"));
     }
-    Parser { source, pos: 0, here_documents: None, grammar, depth: 0, in_substitution: false }.list(End::Input, &[])
+    Parser {
+        source,
+        pos: 0,
+        here_documents: None,
+        grammar,
+        depth: 0,
+        in_substitution: false,
+        has_extended_globs: source.contains("extglob"),
+        unsupported: None,
+    }
+    .list(End::Input, &[])
 }
 
 fn ends_with_ampersand(chain: &Chain) -> bool {
@@ -105,14 +127,6 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    fn not_modelled(&self, length: usize, help: &str) -> ShellError {
-        ShellError::new(self.ahead(length), format!("`{}` is not modelled", &self.rest()[..length])).help(help)
-    }
-
-    fn no_arrays(&self) -> ShellError {
-        ShellError::new(self.here(), "arrays are not modelled").help("use a space-separated list, or `set -- WORDS`")
-    }
-
     fn expected(&self, what: &str) -> ShellError {
         let error = |message: &str| ShellError::new(self.here(), message);
         match self.peek() {
@@ -140,7 +154,7 @@ impl<'a> Parser<'a> {
             && command.redirects[0].mode == Mode::Read
         {
             let words = vec![Word::of(PieceKind::Text("cat".into()), open)];
-            list = compound::list_of(vec![Command { words, ..Command::clone(command) }], list.span);
+            list = List::of(vec![Command { words, ..Command::clone(command) }], list.span);
         }
         self.in_substitution = outer;
         self.depth -= 1;
@@ -155,7 +169,9 @@ impl<'a> Parser<'a> {
         let start = self.pos;
         let mut items = Vec::new();
         let closed = |this: &Self| {
-            this.at_end(end) || closers.contains(&this.bare_word()) || (closers == ["esac"] && this.starts_with(";;"))
+            this.at_end(end)
+                || closers.contains(&this.bare_word())
+                || (closers == ["esac"] && (this.starts_with(";;") || this.starts_with(";&")))
         };
         loop {
             self.skip_blanks();
@@ -166,10 +182,6 @@ impl<'a> Parser<'a> {
             }
             let mut chain = Chain { starts_line, ..self.chain(end)? };
             match self.peek() {
-                _ if self.starts_with(";&") || self.starts_with(";;&") => {
-                    let length = if self.starts_with(";&") { 2 } else { 3 };
-                    return Err(self.not_modelled(length, "end each branch of `case` with `;;`"));
-                }
                 _ if closed(self) => {}
                 _ if self.starts_with(";;") => {
                     return Err(
@@ -227,10 +239,13 @@ impl<'a> Parser<'a> {
         }
         let start = self.pos;
         loop {
+            let outer = self.unsupported.take();
+            self.coprocess()?;
             let mut command = match self.compound(end)? {
                 Some(command) => command,
                 None => self.simple(end, after)?,
             };
+            command.unsupported = std::mem::replace(&mut self.unsupported, outer);
             pipeline.span = Span::new(start, command.span.end);
             self.skip_blanks();
             let span = self.here();
@@ -271,9 +286,6 @@ impl<'a> Parser<'a> {
 
     fn simple(&mut self, end: End, after: Option<Span>) -> Parsed<Command> {
         let word = self.bare_word();
-        if matches!(word, "select" | "coproc") {
-            return Err(self.not_modelled(word.len(), "use for, while, until, if or case"));
-        }
         if CLOSERS.contains(&word) {
             return Err(ShellError::new(self.ahead(word.len()), format!("unexpected `{word}`"))
                 .help("for NAME in WORDS; do ..; done, while ..; do ..; done, if ..; then ..; fi"));
@@ -288,11 +300,14 @@ impl<'a> Parser<'a> {
                 && let Some(assignment) = self.assignment(end)?
             {
                 command.assignments.push(assignment);
+            } else if is_declaration(&command.words)
+                && self.at_array()
+                && let Some(array) = self.assignment(end)?
+            {
+                command.words.push(Word::of(PieceKind::Text(array.name.clone()), array.span));
+                command.declared_arrays.push(array);
             } else {
                 command.words.push(self.word(end)?);
-            }
-            if self.peek() == Some(b'(') && self.source[..self.pos].ends_with('=') {
-                return Err(self.no_arrays());
             }
             command.span.end = self.pos;
             self.skip_blanks();
@@ -300,6 +315,12 @@ impl<'a> Parser<'a> {
         let text = &self.source[command.span.start..command.span.end];
         if text.is_empty() {
             return Err(self.missing_command(end, after));
+        }
+        let mut values = command.assignments.iter().map(|assignment| &assignment.value);
+        if !command.words.is_empty()
+            && !values.all(|value| matches!(value, Value::Single(it) if it.subscript.is_none()))
+        {
+            self.not_modelled(command.span, "assign the array in a command of its own")?;
         }
         let lines: Vec<&str> = text.split("\\\n").flat_map(str::lines).map(str::trim).collect();
         Ok(Command { text: lines.join(" ").into(), ..command })
@@ -317,24 +338,13 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn assignment(&mut self, end: End) -> Parsed<Option<Assignment>> {
-        let (name, rest) = self.rest().split_at(name_length(self.rest()));
-        if !name.is_empty() && rest.starts_with('[') && self.bare_word().contains("]=") {
-            return Err(self.no_arrays());
-        }
-        let append = rest.starts_with("+=");
-        if name.is_empty() || !(append || rest.starts_with('=')) {
+    fn redirect(&mut self, end: End) -> Parsed<Option<Redirect>> {
+        const OPERATORS: [&str; 11] = ["&>>", "&>", "<<<", "<<", "<>", ">>", ">&", "<&", ">|", ">", "<"];
+        if self.at_process_substitution() {
             return Ok(None);
         }
         let start = self.pos;
-        self.pos += name.len() + 1 + usize::from(append);
-        let value = self.word(end)?;
-        Ok(Some(Assignment { name: name.to_owned(), value, append, span: self.since(start) }))
-    }
-
-    fn redirect(&mut self, end: End) -> Parsed<Option<Redirect>> {
-        const OPERATORS: [&str; 13] = ["&>>", "&>", "<<<", "<<", "<(", ">(", "<>", ">>", ">&", "<&", ">|", ">", "<"];
-        let start = self.pos;
+        self.named_descriptor()?;
         let (digits, rest) = self.rest().split_at(self.rest().bytes().take_while(u8::is_ascii_digit).count());
         let Some(operator) = OPERATORS.into_iter().find(|operator| rest.starts_with(operator)) else { return Ok(None) };
         let both = operator.starts_with('&');
@@ -342,31 +352,31 @@ impl<'a> Parser<'a> {
             return Ok(None);
         }
         if digits.len() > 1 {
-            return Err(self.not_modelled(digits.len() + operator.len(), "use a file descriptor from 0 to 9"));
+            self.not_modelled(self.ahead(digits.len() + operator.len()), "use a file descriptor from 0 to 9")?;
         }
         let fd = digits.parse().unwrap_or(usize::from(!operator.starts_with('<')));
         self.pos += digits.len();
         let mode = match operator {
-            "<(" | ">(" => return Err(self.not_modelled(2, "redirect the output to a file first: COMMAND > FILE")),
-            "<>" => return Err(self.not_modelled(2, "write > FILE or < FILE")),
             "<<" => {
                 let (target, span) = self.here_document(end)?;
                 return Ok(Some(Redirect { fd, mode: Mode::Here, target, span }));
             }
             "<<<" => Mode::Here,
-            "<" => Mode::Read,
+            "<" | "<>" => Mode::Read,
             ">&" | "<&" => Mode::Duplicate,
             _ => Mode::Write { append: operator.ends_with(">>"), both },
         };
+        let operator_span = self.ahead(operator.len());
         self.pos += operator.len();
         self.skip_blanks();
-        if self.starts_with("<(") || self.starts_with(">(") {
-            return self.redirect(end);
-        }
         if !self.at_word(end) {
             return Err(ShellError::new(self.here(), format!("expected a file name after `{operator}`")));
         }
         let mut target = self.word(end)?;
+        // A socket is open in both directions, whatever the operator.
+        if operator == "<>" && !target.display().starts_with(TCP_PREFIX) {
+            self.not_modelled(operator_span, "write > FILE or < FILE")?;
+        }
         if mode == Mode::Here {
             target.pieces.push(Piece { kind: PieceKind::Text("\n".into()), quoted: true, span: self.ahead(0) });
         }

@@ -11,6 +11,15 @@ pub(crate) struct List {
 }
 
 impl List {
+    /// Commands that run one after the other.
+    pub(super) fn of(commands: Vec<Command>, span: Span) -> Arc<Self> {
+        let chain = |command| {
+            let pipeline = Pipeline { commands: vec![Arc::new(command)], span, ..Pipeline::default() };
+            Arc::new(Chain { pipelines: vec![Arc::new(pipeline)], span, ..Chain::default() })
+        };
+        Arc::new(Self { items: commands.into_iter().map(chain).collect(), span })
+    }
+
     /// The commands of its own pipelines, without nested ones.
     pub(crate) fn top_level(&self) -> impl Iterator<Item = &Command> {
         self.items.iter().flat_map(|chain| &chain.pipelines).flat_map(|pipeline| &pipeline.commands).map(|c| &**c)
@@ -50,7 +59,11 @@ pub(crate) struct Command {
     pub assignments: Vec<Assignment>,
     /// The arguments, the list of a `for`, the subject of a `case`, or the operands of `((..))` and `[[..]]`.
     pub words: Vec<Word>,
+    /// The arguments of `declare` and its relatives that have the form `NAME=(..)`. `words` has only their names.
+    pub declared_arrays: Vec<Assignment>,
     pub redirects: Vec<Redirect>,
+    /// Syntax in it that is not modelled. See [`Grammar::defers_unsupported`](super::Grammar::defers_unsupported).
+    pub unsupported: Option<Arc<str>>,
     /// The source of a simple command or a raw line, on one line.
     pub text: Arc<str>,
     pub span: Span,
@@ -89,7 +102,7 @@ impl Command {
 
     /// The command substitutions in its words and assignments.
     pub(crate) fn substitutions(&self) -> Vec<&List> {
-        let values = self.assignments.iter().map(|assignment| &assignment.value);
+        let values = self.assignments.iter().chain(&self.declared_arrays).flat_map(Assignment::words);
         self.words.iter().chain(values).flat_map(Word::substitutions).collect()
     }
 }
@@ -139,10 +152,40 @@ pub(crate) enum Condition {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Assignment {
     pub name: String,
-    pub value: Word,
+    pub value: Value,
     /// `NAME+=VALUE`
     pub append: bool,
     pub span: Span,
+}
+
+impl Assignment {
+    /// Its subscripts and values.
+    pub(crate) fn words(&self) -> impl Iterator<Item = &Word> {
+        let elements = match &self.value {
+            Value::Single(element) => std::slice::from_ref(element),
+            Value::Array(elements) => elements.as_slice(),
+        };
+        elements.iter().flat_map(|element| element.subscript.iter().chain([&element.word]))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Value {
+    /// `NAME=WORD` or `NAME[SUBSCRIPT]=WORD`
+    Single(Element),
+    /// `NAME=(WORD [SUBSCRIPT]=WORD ..)`
+    Array(Vec<Element>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Element {
+    pub subscript: Option<Word>,
+    pub word: Word,
+}
+
+/// Whether a command takes assignments as its arguments.
+pub(super) fn is_declaration(words: &[Word]) -> bool {
+    matches!(words.first().and_then(Word::literal), Some("export" | "local" | "readonly" | "declare" | "typeset"))
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -193,7 +236,7 @@ impl Word {
             match &piece.kind {
                 PieceKind::Text(_) | PieceKind::Parameter(_, None) => {}
                 PieceKind::Parameter(_, Some(modifier)) => {
-                    lists.extend(modifier.operands.iter().flat_map(Self::substitutions));
+                    lists.extend(modifier.words().flat_map(Self::substitutions));
                 }
                 PieceKind::Substitution(list) => lists.push(&**list),
                 PieceKind::Arithmetic(word) => lists.extend(word.substitutions()),
@@ -230,12 +273,19 @@ pub(crate) enum PieceKind {
     Arithmetic(Arc<Word>),
 }
 
-/// The operator in `${..}` and its operands.
+/// The subscript, the operator and the operands in `${..}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Modifier {
-    /// As written, such as `:-` or `##`; [`LENGTH`] for `${#NAME}` and `!` for `${!NAME}`.
+    /// As written, such as `:-` or `##`; [`LENGTH`] for `${#NAME}` and `!` for `${!NAME}`. Empty if there is none.
     pub operator: &'static str,
     pub operands: Vec<Word>,
+    pub subscript: Option<Word>,
+}
+
+impl Modifier {
+    pub(crate) fn words(&self) -> impl Iterator<Item = &Word> {
+        self.subscript.iter().chain(&self.operands)
+    }
 }
 
 pub(crate) const LENGTH: &str = "length";

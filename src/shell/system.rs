@@ -122,6 +122,11 @@ pub(crate) trait System {
         false
     }
 
+    /// Whether `sh` is known to be dash or BusyBox, and not bash.
+    fn has_plain_sh(&self) -> bool {
+        false
+    }
+
     /// Whether the owner runs this use of a built-in itself.
     fn overrides_builtin(&self, _argv: &[String]) -> bool {
         false
@@ -129,6 +134,14 @@ pub(crate) trait System {
 
     /// Directs the following calls to [`Environment::machine`](super::Environment::machine).
     fn select_machine(&mut self, _machine: u16) {}
+
+    /// Tells the following calls the value of [`Environment::is_root`](super::Environment::is_root).
+    fn select_user(&mut self, _is_root: bool) {}
+
+    /// The output of `hostname -I`, without the newline.
+    fn all_addresses(&self) -> String {
+        self.addresses()
+    }
 
     /// Whether to use the result of a filter that succeeds only on the wording of release 0.1.0.
     fn accept_legacy_match(&mut self) -> bool {

@@ -66,6 +66,23 @@ pub(super) fn is_name(text: &str) -> bool {
     !text.is_empty() && name_length(text) == text.len()
 }
 
+/// The text after a leading `[..]`, or all of it if it has none.
+pub(super) fn skip_subscript(text: &str) -> &str {
+    if !text.starts_with('[') {
+        return text;
+    }
+    let mut depth = 0;
+    for (at, byte) in
+        text.bytes().take(super::limits::SUBSCRIPT_BYTES).enumerate().take_while(|(_, byte)| *byte != b'\n')
+    {
+        depth += i32::from(byte == b'[') - i32::from(byte == b']');
+        if depth == 0 {
+            return &text[at + 1..];
+        }
+    }
+    text
+}
+
 /// Splits off the leading decimal digits.
 pub(super) fn split_digits(text: &str) -> (&str, &str) {
     text.split_at(text.bytes().take_while(u8::is_ascii_digit).count())

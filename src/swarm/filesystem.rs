@@ -20,12 +20,14 @@ const STANDARD_PATHS: &str = "/ /bin /boot /dev /etc /etc/alternatives /etc/apt 
     /usr/share/ca-certificates /usr/share/doc /usr/share/zoneinfo /usr/share/zoneinfo/UTC /usr/src /var /var/backups /var/cache \
     /var/lib /var/lib/containerd /var/lib/docker /var/lib/docker/containers /var/lib/docker/swarm /var/lib/docker/volumes \
     /var/lib/systemd /var/lock /var/log /var/log/journal /var/log/syslog /var/mail /var/opt /var/run /var/run/docker \
-    /var/run/docker.sock /var/spool /var/spool/cron /var/tmp";
+    /var/run/docker.sock /var/spool /var/spool/cron /var/tmp /etc/apt/apt.conf.d /etc/apt/keyrings \
+    /etc/apt/sources.list.d /etc/apt/trusted.gpg.d /etc/modules-load.d /etc/profile.d /etc/sysctl.d /etc/yum.repos.d \
+    /usr/share/keyrings /etc/apt/sources.list /etc/ssh/sshd_config";
 
 /// The standard paths that are files, although they have no extension.
 const STANDARD_FILES: &str = "/etc/environment /etc/fstab /etc/group /etc/hostname /etc/hosts /etc/localtime /etc/machine-id \
     /etc/os-release /etc/passwd /etc/profile /etc/shadow /etc/shells /etc/timezone /usr/bin/docker /usr/lib/os-release \
-    /usr/share/zoneinfo/UTC /var/log/syslog";
+    /usr/share/zoneinfo/UTC /var/log/syslog /etc/ssh/sshd_config";
 
 /// A host's disk: the standard paths, plus the files written by users and containers. Volumes are directories on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,12 +42,14 @@ impl HostFileSystem {
             || STANDARD_PATHS.split_whitespace().any(|standard| standard == path)
     }
 
-    /// Whether a directory exists. A standard path counts as a directory unless it has a dot or is a known file.
+    /// Whether a directory exists. A standard path counts as a directory unless it is a known file or has an extension
+    /// other than `.d`.
     pub fn has_folder(&self, path: &str) -> bool {
         let path = normalize_path(path);
         // Everything under the kernel's virtual file systems is assumed to exist.
         let is_virtual = ["/dev/", "/proc/", "/sys/"].iter().any(|folder| dir_prefix(&path).starts_with(folder));
-        let is_file = path.contains('.') || STANDARD_FILES.split_whitespace().any(|file| file == path);
+        let is_file =
+            (path.contains('.') && !path.ends_with(".d")) || STANDARD_FILES.split_whitespace().any(|file| file == path);
         let standard = !is_file && STANDARD_PATHS.split_whitespace().any(|standard| standard == path);
         is_virtual || standard || self.0.has_folder(&path)
     }

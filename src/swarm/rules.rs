@@ -26,7 +26,8 @@ pub(crate) struct Rules {
     pub removed_managers_are_refused: bool,
     /// `docker-compose` and `docker-machine stop` run. Earlier releases only printed a notice.
     pub tutorial_commands_run: bool,
-    /// `hostnamectl`, `scp`, `share` and `vagrant` run.
+    /// `hostnamectl`, `scp`, `share` and `vagrant` run, and so do the provisioning steps `su`, `sudo -u`, `sshpass`,
+    /// `sysctl` and the installation of utilities.
     pub project_commands_run: bool,
     /// A task whose program exits at once stays Running until the daemon has torn its container down.
     pub exits_take_time: bool,

@@ -161,8 +161,8 @@ fn attempt(command: &SimpleCommand, expander: &mut Expander<'_>) -> Result<Expan
         });
     }
     for set in &command.assignments {
-        let assignment =
-            full::Assignment { name: set.name.clone(), value: full_word(&set.value)?, append: false, span: set.span };
+        let value = full::Value::Single(full::Element { subscript: None, word: full_word(&set.value)? });
+        let assignment = full::Assignment { name: set.name.clone(), value, append: false, span: set.span };
         expanded.assignments.push((set.name.clone(), expander.assign(&assignment)?));
     }
     Ok(expanded)

@@ -150,7 +150,7 @@ impl Session {
     /// Reads a file, and fails now if it could not be saved later.
     fn read_for_editing(&mut self, id: TerminalId, path: &str) -> Result<Option<Arc<[u8]>>, Text> {
         let host = self.terminals[id.0].host;
-        let system = HostSystem { session: self, terminal: id, host };
+        let system = HostSystem { session: self, terminal: id, host, is_root: false };
         let folder = parent_dir(path);
         match system.metadata(path) {
             Some(metadata) if metadata.is_dir => Err(t!(editor_is_folder)),
@@ -193,7 +193,7 @@ impl Session {
     }
 
     fn write_edit(&mut self, id: TerminalId, request: &EditRequest, content: &[u8]) -> Result<(), Text> {
-        let mut system = HostSystem { session: self, terminal: id, host: request.host };
+        let mut system = HostSystem { session: self, terminal: id, host: request.host, is_root: false };
         system.write(&request.path, content, false).map_err(|reason| reason.as_str().into())
     }
 

@@ -1,16 +1,24 @@
 //! A simulated host as the shell sees it: its disk, its identity and its programs.
 
+use crate::i18n::t;
 use crate::net::HostId;
+use crate::session::admin::{reads_key, system_file};
 use crate::session::files::USER_ID;
 use crate::session::hint::not_simulated_hint;
 use crate::session::machine::selected_machine;
 use crate::session::{HOME, Session, TerminalId, host_programs};
-use crate::shell::{self, Environment, Lookup, Metadata, NOT_FOUND, System, Transcript};
+use crate::shell::{self, Account, Environment, Lookup, Metadata, NOT_FOUND, System, Transcript};
 use crate::swarm::api::time;
 use crate::swarm::daemon::tree::{Entry, File, Permissions};
 use std::sync::Arc;
 
 pub(in crate::session) const USER: &str = "lab";
+
+/// Users and groups with their IDs. `vagrant` is another name of the lab's user.
+const ACCOUNTS: [(&str, u32); 4] = [("root", 0), (USER, USER_ID), ("vagrant", USER_ID), ("docker", 999)];
+
+/// The address that VirtualBox gives the first interface of every machine.
+const VAGRANT_NAT_ADDRESS: &str = "10.0.2.15";
 
 /// System files on every host that `Paths` would mistake for directories, because their names have no extension.
 const SYSTEM_FILES: &[&str] = &[
@@ -80,11 +88,12 @@ pub(super) struct HostSystem<'a> {
     pub session: &'a mut Session,
     pub terminal: TerminalId,
     pub host: HostId,
+    pub is_root: bool,
 }
 
 /// A host's files as the shell of a terminal sees them.
 pub(in crate::session) fn host_system(session: &mut Session, terminal: TerminalId, host: HostId) -> impl System {
-    HostSystem { session, terminal, host }
+    HostSystem { session, terminal, host, is_root: false }
 }
 
 impl HostSystem<'_> {
@@ -143,6 +152,7 @@ impl System for HostSystem<'_> {
         }
         self.session
             .read_host_file(self.host, path)
+            .or_else(|| system_file(path).map(|text| text.as_bytes().into()))
             .ok_or_else(|| self.metadata(path).map_or(NOT_FOUND, |_| NO_CONTENTS).to_owned())
     }
 
@@ -160,6 +170,14 @@ impl System for HostSystem<'_> {
     fn write(&mut self, path: &str, content: &[u8], append: bool) -> Result<(), String> {
         if self.is_swarm_state(path) {
             return Err(self.swarm_state_error());
+        }
+        if system_file(path).is_some() {
+            self.session.world.env.assume(t!(tools_system_file_ignored, path));
+            let old = if append { self.read(path)? } else { Arc::default() };
+            return self.session.store_file(self.terminal, self.host, path, false, &[&old[..], content].concat());
+        }
+        if path.starts_with("/etc/profile.d/") {
+            self.session.world.env.assume(t!(tools_system_file_ignored, path));
         }
         if is_system_file(path) {
             return Err(NO_CONTENTS.into());
@@ -203,7 +221,27 @@ impl System for HostSystem<'_> {
     }
 
     fn user(&self) -> (String, u32) {
-        (USER.into(), USER_ID)
+        if self.is_root { ("root".into(), 0) } else { (USER.into(), USER_ID) }
+    }
+
+    fn select_user(&mut self, is_root: bool) {
+        self.is_root = is_root;
+    }
+
+    fn account_name(&self, _kind: Account, id: u32) -> Option<String> {
+        ACCOUNTS.iter().find(|(_, known)| *known == id).map(|(name, _)| (*name).to_owned())
+    }
+
+    fn account_id(&mut self, _kind: Account, name: &str) -> Option<u32> {
+        ACCOUNTS.iter().find(|(known, _)| *known == name).map(|(_, id)| *id)
+    }
+
+    fn all_addresses(&self) -> String {
+        let world = &self.session.world;
+        if world.host(self.host).is_vagrant_machine(&world.env) {
+            return format!("{VAGRANT_NAT_ADDRESS} {}", self.addresses());
+        }
+        self.addresses()
     }
 
     fn now(&self) -> i64 {
@@ -224,6 +262,10 @@ impl System for HostSystem<'_> {
         match super::program_name(&argv[0]) {
             "docker" => Lookup::External { reads_stdin: docker_reads_stdin(argv) },
             "nc" => Lookup::External { reads_stdin: !argv.iter().any(|arg| arg.starts_with('-') && arg.contains('z')) },
+            "apt-key" | "gpg" => {
+                let words: Vec<&str> = argv.iter().map(String::as_str).collect();
+                Lookup::External { reads_stdin: reads_key(&words) }
+            }
             "date" if argv.len() == 1 => Lookup::External { reads_stdin: false },
             name if shell::provides(name) => Lookup::Default,
             name if host_programs().any(|program| program == name) || not_simulated_hint(name, false).is_some() => {

@@ -10,6 +10,7 @@ pub(crate) const LAB: Grammar = Grammar {
     no_background: Some(
         "separate commands with `;` or a newline; `docker service create --detach` returns immediately",
     ),
+    defers_unsupported: false,
 };
 
 /// Parses one or more lines.

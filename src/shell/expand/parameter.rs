@@ -1,6 +1,7 @@
 //! Parameter expansion: `$NAME`, the special parameters and the operators of `${..}`.
 
 use super::{Error, Expander, Segments, Treatment};
+use crate::shell::environment::split_subscript;
 use crate::shell::limits::EXPANDED_BYTES;
 use crate::shell::syntax::{LENGTH, Modifier, Word};
 use crate::shell::text::is_name;
@@ -9,6 +10,11 @@ use std::sync::Arc;
 
 const SECOND: i64 = 1_000_000_000;
 
+/// Whether a reference names a variable or an element, and not a special parameter.
+fn is_variable(reference: &str) -> bool {
+    is_name(reference) || split_subscript(reference).is_some()
+}
+
 impl Expander<'_> {
     /// The journalled value of a parameter.
     pub(super) fn value(&mut self, name: &str) -> Result<Option<Arc<str>>, Error> {
@@ -16,6 +22,9 @@ impl Expander<'_> {
     }
 
     pub(super) fn lookup(&mut self, name: &str) -> Result<Option<Arc<str>>, Error> {
+        if let Some((name, subscript)) = split_subscript(name) {
+            return self.element(name, subscript);
+        }
         let env = &*self.env;
         let stored = env.variable(name).and_then(|variable| variable.value);
         let text = match name {
@@ -39,8 +48,10 @@ impl Expander<'_> {
             "EPOCHSECONDS" => self.system.format_time(self.system.now(), "%s"),
             "OSTYPE" => "linux-gnu".to_owned(),
             "_" | "BASH" | "BASHPID" | "BASH_COMMAND" | "BASH_REMATCH" | "BASH_SOURCE" | "BASH_SUBSHELL"
-            | "BASH_VERSION" | "EPOCHREALTIME" | "FUNCNAME" | "GROUPS" | "HOSTTYPE" | "LINENO" | "PIPESTATUS"
-            | "PPID" | "SHELLOPTS" | "SHLVL" | "SRANDOM" => return Err(Error::NotModelled(format!("${name}"))),
+            | "BASH_VERSINFO" | "BASH_VERSION" | "EPOCHREALTIME" | "FUNCNAME" | "GROUPS" | "HOSTTYPE" | "LINENO"
+            | "PIPESTATUS" | "PPID" | "SHELLOPTS" | "SHLVL" | "SRANDOM" => {
+                return Err(Error::NotModelled(format!("${name}")));
+            }
             _ => {
                 return Ok(match name.parse::<usize>() {
                     Ok(0) => Some(env.name.clone()),
@@ -55,7 +66,7 @@ impl Expander<'_> {
     /// Applies `set -u`.
     pub(super) fn required(&self, name: &str, value: Option<Arc<str>>) -> Result<Arc<str>, Error> {
         if value.is_none() && self.env.options.nounset {
-            let name = if is_name(name) { name.to_owned() } else { format!("${name}") };
+            let name = if is_variable(name) { name.to_owned() } else { format!("${name}") };
             return Err(Error::Unset(name, "unbound variable".into()));
         }
         Ok(value.unwrap_or_default())
@@ -69,6 +80,14 @@ impl Expander<'_> {
         out: &mut Segments,
     ) -> Result<(), Error> {
         let (operator, operands) = modifier.map_or(("", &[][..]), |modifier| (modifier.operator, &modifier.operands));
+        let reference = self.reference(name, modifier.and_then(|modifier| modifier.subscript.as_ref()))?;
+        let name = reference.as_str();
+        let array = split_subscript(name).filter(|(_, subscript)| matches!(*subscript, "@" | "*"));
+        if let Some(array) = array
+            && !operator.ends_with(['-', '=', '?', '+'])
+        {
+            return self.whole_array(array, operator, operands, treatment, out);
+        }
         let value = self.value(name)?;
         self.spend(value.as_deref().map_or(0, str::len))?;
         if let action @ ("-" | "=" | "?" | "+") = operator.trim_start_matches(':') {
@@ -79,8 +98,9 @@ impl Expander<'_> {
                     out.extend(self.segments(&operands[0], treatment, false)?);
                     Ok(())
                 }
+                ("+", true) if value.is_none() && name.ends_with("[@]") => Ok(()),
                 ("+", true) => self.push(out, "", treatment),
-                ("=", true) if is_name(name) => {
+                ("=", true) if is_variable(name) => {
                     let value = self.string(&operands[0])?;
                     self.once(&|this| this.set(name, &value).map(|()| None))?;
                     self.push(out, &value, treatment)
@@ -101,8 +121,9 @@ impl Expander<'_> {
         let value = self.required(name, value)?;
         let text = match operator {
             LENGTH => value.chars().count().to_string(),
-            "!" if is_name(&value) || value.parse::<usize>().is_ok() => {
-                return self.parameter(&value, None, treatment, out);
+            "!" if is_variable(&value) || value.parse::<usize>().is_ok() => {
+                let target = self.resolve(&value)?;
+                return self.parameter(&target, None, treatment, out);
             }
             "!" => return Err(Error::Invalid(name.to_owned(), "invalid indirect expansion".into())),
             _ if operator.is_empty() || unset => return self.push(out, &value, treatment),
@@ -110,6 +131,14 @@ impl Expander<'_> {
                 let range = self.slice(value.chars().count(), operands)?;
                 value.chars().take(range.end).skip(range.start).collect()
             }
+            _ => self.transform(&value, operator, operands)?,
+        };
+        self.push(out, &text, treatment)
+    }
+
+    /// Applies an operator that changes the case, or removes or replaces a pattern.
+    fn transform(&mut self, value: &str, operator: &str, operands: &[Word]) -> Result<String, Error> {
+        Ok(match operator {
             "^" | "^^" | "," | ",," => {
                 let length =
                     if operator.len() == 2 { value.len() } else { value.chars().next().map_or(0, char::len_utf8) };
@@ -120,12 +149,24 @@ impl Expander<'_> {
             "#" | "##" | "%" | "%%" => {
                 let suffix = operator.starts_with('%');
                 let length =
-                    self.pattern(&operands[0])?.affix(&value, suffix, operator.len() == 2, self.work)?.unwrap_or(0);
+                    self.pattern(&operands[0])?.affix(value, suffix, operator.len() == 2, self.work)?.unwrap_or(0);
                 (if suffix { &value[..value.len() - length] } else { &value[length..] }).to_owned()
             }
-            _ => self.replace(&value, operator, operands)?,
-        };
-        self.push(out, &text, treatment)
+            _ => self.replace(value, operator, operands)?,
+        })
+    }
+
+    pub(super) fn transform_each(
+        &mut self,
+        values: &[String],
+        operator: &str,
+        operands: &[Word],
+    ) -> Result<Vec<String>, Error> {
+        // The operands are expanded for each value, which would repeat their commands.
+        if operands.iter().any(|operand| !operand.substitutions().is_empty()) {
+            return Err(Error::NotModelled(format!("${{@{operator}$(...)}}")));
+        }
+        values.iter().map(|value| self.transform(value, operator, operands)).collect()
     }
 
     /// Expands `$@` and `$*`.
@@ -146,8 +187,20 @@ impl Expander<'_> {
                 values.insert(0, self.env.name.to_string());
                 values = values[self.slice(values.len(), operands)?].to_vec();
             }
-            _ => return Err(Error::NotModelled(format!("${{{name}{operator}...}}"))),
+            "!" => return Err(Error::NotModelled(format!("${{!{name}}}"))),
+            _ => values = self.transform_each(&values, operator, operands)?,
         }
+        self.push_list(&values, name, treatment, out)
+    }
+
+    /// Adds values as separate fields if `name` is `@`, or joined if it is `*`.
+    pub(super) fn push_list(
+        &mut self,
+        values: &[String],
+        name: &str,
+        treatment: Treatment,
+        out: &mut Segments,
+    ) -> Result<(), Error> {
         let separator: String = if name == "*" { self.env.ifs().chars().take(1).collect() } else { " ".into() };
         if name == "*" && (treatment == Treatment::Quoted || !separator.is_empty()) {
             return self.push(out, &values.join(&separator), treatment);

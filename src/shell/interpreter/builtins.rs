@@ -2,43 +2,50 @@
 
 use super::control::Stage;
 use super::{Frame, Invocation, Machine, Search};
+use crate::i18n::t;
 use crate::shell::expand::Error;
 use crate::shell::tools::{Failure, Options, Outcome, fail, not_modelled};
 use crate::shell::{NOT_FOUND, Stream, absolute};
 
 pub(super) const NAMES: &[&str] = &[
-    ":", ".", "alias", "break", "cd", "command", "continue", "declare", "eval", "exec", "exit", "export", "getopts",
-    "kill", "let", "local", "read", "readonly", "return", "set", "shift", "source", "trap", "type", "typeset",
-    "unalias", "unset", "wait",
+    ":",
+    ".",
+    "alias",
+    "break",
+    "cd",
+    "command",
+    "continue",
+    "declare",
+    "eval",
+    "exec",
+    "exit",
+    "export",
+    "getopts",
+    "kill",
+    "let",
+    "local",
+    "mapfile",
+    "read",
+    "readarray",
+    "readonly",
+    "return",
+    "set",
+    "shift",
+    "source",
+    "trap",
+    "type",
+    "typeset",
+    "unalias",
+    "unset",
+    "wait",
 ];
 
 /// Tools that a real shell has built in, so that every machine has them.
 const TOOLS: &[&str] = &["echo", "[", "true", "false", "printf", "test", "pwd"];
 
 pub(super) const NOT_MODELLED: &[&str] = &[
-    "bg",
-    "bind",
-    "builtin",
-    "caller",
-    "compgen",
-    "complete",
-    "dirs",
-    "disown",
-    "enable",
-    "fc",
-    "fg",
-    "hash",
-    "history",
-    "jobs",
-    "logout",
-    "mapfile",
-    "popd",
-    "pushd",
-    "readarray",
-    "shopt",
-    "times",
-    "ulimit",
-    "umask",
+    "bg", "bind", "builtin", "caller", "compgen", "complete", "dirs", "disown", "enable", "fc", "fg", "hash",
+    "history", "jobs", "logout", "popd", "pushd", "shopt", "times", "ulimit", "umask",
 ];
 
 pub(super) fn is_builtin(name: &str) -> bool {
@@ -105,7 +112,7 @@ impl Machine<'_> {
                 }
             }
             "command" | "type" => {
-                let options = Options::leading(name, args, if name == "type" { "t" } else { "v" })?;
+                let options = Options::leading(name, args, if name == "type" { "t p P" } else { "v" })?;
                 if name == "command" && !options.has('v') {
                     self.push(Invocation::frame(&options.operands, Search::NoFunctions));
                 } else {
@@ -129,6 +136,10 @@ impl Machine<'_> {
             "wait" => self.wait(args)?,
             "set" => self.set(args)?,
             "unset" => self.unset(args)?,
+            "mapfile" | "readarray" => self.mapfile(name, args)?,
+            "ulimit" | "umask" if args.last().is_some_and(|value| !value.starts_with('-')) => {
+                self.refuse(0, t!(shell_setting_ignored, command = name));
+            }
             "read" => self.read(args)?,
             "export" | "readonly" | "local" | "declare" | "typeset" => self.declare(name, args)?,
             _ => return not_modelled(name),
@@ -159,6 +170,9 @@ impl Machine<'_> {
             Ok(source) if self.may_call() => {
                 let given = rest.iter().map(|word| (*word).to_owned()).collect();
                 let arguments = (!rest.is_empty()).then(|| std::mem::replace(&mut self.env().arguments, given));
+                let outer = self.env().variable("BASH_SOURCE");
+                self.push(Frame::Assigned(vec![("BASH_SOURCE".into(), outer)]));
+                self.env().set_source(path);
                 self.push(Frame::Call { arguments, locals: None });
                 self.load(&source);
             }
@@ -171,6 +185,15 @@ impl Machine<'_> {
     /// `command -v` and `type`.
     fn describe(&mut self, name: &str, options: &Options<'_>) -> Outcome {
         let path = self.path_of(name);
+        if options.has('p') || options.has('P') {
+            let is_shadowed = !options.has('P') && (is_builtin(name) || self.env().function(name).is_some());
+            match path {
+                _ if is_shadowed => {}
+                Some(path) => self.print(Stream::Out, &(path + "\n")),
+                None => self.set_status(1),
+            }
+            return Ok(());
+        }
         let (kind, short, long) = match &path {
             _ if self.env().function(name).is_some() => ("function", name, "a function"),
             _ if is_builtin(name) => ("builtin", name, "a shell builtin"),

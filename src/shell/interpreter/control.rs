@@ -5,9 +5,10 @@ use super::io::{Descriptor, Pipe};
 use super::programs::{Invocation, Reading, Search};
 use super::{MAIN, Machine, Shell, State, jobs};
 use crate::i18n::t;
-use crate::shell::environment::Variable;
+use crate::shell::environment::{ArrayLiteral, Variable};
 use crate::shell::expand::{Error, Expander, Journal};
 use crate::shell::limits::CALL_DEPTH;
+use crate::shell::socket::Target;
 use crate::shell::syntax::{Chain, Command, Kind, List, Pipeline};
 use crate::shell::{Effect, Stream, quote};
 use std::sync::Arc;
@@ -66,6 +67,8 @@ pub(super) enum Frame {
         arguments: Option<Arc<[String]>>,
         locals: Option<Shadowed>,
     },
+    /// Assigns the arrays of a `declare` or `local` that has succeeded.
+    Declared(Vec<ArrayLiteral>),
     Invoke(Invocation),
     /// A command that needs more input.
     Reading(Invocation, Reading),
@@ -316,6 +319,7 @@ impl Machine<'_> {
                 self.push(Frame::list(body));
             }
             Frame::Redirected(_) | Frame::Assigned(_) | Frame::Call { .. } => self.leave(frame),
+            Frame::Declared(arrays) => self.initialize_arrays(&arrays),
             Frame::Invoke(invocation) => self.invoke(&invocation, Reading::default()),
             Frame::Reading(invocation, reading) => self.invoke(&invocation, reading),
             Frame::Sleeping(argv) => self.system.command_finished(&argv, status, &Default::default()),
@@ -443,6 +447,12 @@ impl Machine<'_> {
 
     /// Expands a command and starts it.
     fn execute(&mut self, command: &Arc<Command>, expansion: &mut Expansion) -> Result<(), Error> {
+        if let Some(syntax) = &command.unsupported {
+            return Err(Error::NotModelled(syntax.to_string()));
+        }
+        if self.rejects_arrays(command) {
+            return Ok(());
+        }
         if !matches!(command.kind, Kind::Simple) && !expansion.redirected {
             let targets = targets(&mut self.expander(&mut expansion.journal), command)?;
             if !self.redirect(&command.redirects, &targets) {
@@ -503,6 +513,7 @@ impl Machine<'_> {
     fn execute_simple(&mut self, command: &Command, expansion: &mut Expansion) -> Result<(), Error> {
         let mut expander = self.expander(&mut expansion.journal);
         let argv = expander.arguments(&command.words)?;
+        let arrays = super::arrays::declared(&mut expander, command, &argv)?;
         let targets = targets(&mut expander, command)?;
         let mut values = Vec::new();
         for (index, assignment) in command.assignments.iter().enumerate() {
@@ -529,6 +540,9 @@ impl Machine<'_> {
         if argv == ["exec"] {
             self.process().saved.truncate(saved);
         }
+        if !arrays.is_empty() {
+            self.push(Frame::Declared(arrays));
+        }
         if !argv.is_empty() {
             self.resume(Frame::Invoke(Invocation {
                 argv: argv.into(),
@@ -542,8 +556,8 @@ impl Machine<'_> {
     }
 }
 
-fn targets(expander: &mut Expander<'_>, command: &Command) -> Result<Vec<String>, Error> {
-    command.redirects.iter().map(|redirect| expander.target(redirect)).collect()
+fn targets(expander: &mut Expander<'_>, command: &Command) -> Result<Vec<Target>, Error> {
+    command.redirects.iter().map(|redirect| Target::of(redirect, expander)).collect()
 }
 
 /// Whether a command only passes on the status of commands inside it, which `set -e` has already seen.

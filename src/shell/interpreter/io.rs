@@ -3,6 +3,7 @@
 use super::{Frame, Machine, Shell, State, jobs};
 use crate::i18n::{Text, t};
 use crate::shell::limits::{BUFFER_BYTES, TOOL_BYTES};
+use crate::shell::socket::{TCP_PREFIX, Target};
 use crate::shell::syntax::{Mode, Redirect};
 use crate::shell::text::{decode, encode};
 use crate::shell::tools::{random_bytes, read_file, write_file};
@@ -29,6 +30,8 @@ pub(super) enum Descriptor {
         name: Arc<str>,
         append: bool,
     },
+    /// A connection through `/dev/tcp`.
+    Socket,
     Reader(usize),
     Writer(usize),
 }
@@ -100,6 +103,10 @@ impl Shell {
                 self.effects.push_back(Effect::Output { stream, text: lossy(text), message })
             }
             file @ Descriptor::File { .. } => self.unwritten.push((index, file, text.to_owned())),
+            // A port check sends at most an empty line.
+            Descriptor::Socket if !text.trim().is_empty() => {
+                self.effects.push_back(Effect::Notice(t!(shell_socket_data)));
+            }
             Descriptor::Writer(pipe) => {
                 if self.buffered() + text.len() > BUFFER_BYTES {
                     self.effects.push_back(Effect::Notice(t!(
@@ -122,6 +129,11 @@ impl Shell {
         self.processes
             .get(pid.0 as usize)
             .is_some_and(|process| matches!(process.descriptors[1], Descriptor::Terminal(_)))
+    }
+
+    /// Whether another command or a substitution reads the output of a process.
+    pub(crate) fn writes_to_pipe(&self, pid: Pid) -> bool {
+        matches!(self.processes[pid.0 as usize].descriptors[1], Descriptor::Writer(_))
     }
 
     fn buffered(&self) -> usize {
@@ -304,17 +316,29 @@ impl Machine<'_> {
     }
 
     /// Applies redirections until the frame that this pushes ends. Returns false after reporting an error.
-    pub(super) fn redirect(&mut self, redirects: &[Redirect], targets: &[String]) -> bool {
+    pub(super) fn redirect(&mut self, redirects: &[Redirect], targets: &[Target]) -> bool {
         if !redirects.is_empty() {
             self.begin_redirections();
         }
         for (redirect, target) in redirects.iter().zip(targets) {
+            let target = match target {
+                Target::Word(word) => word,
+                Target::Socket => {
+                    self.replace_descriptor(redirect.fd, Descriptor::Socket);
+                    continue;
+                }
+                Target::Failed(messages) => {
+                    messages.iter().for_each(|message| self.print(Stream::Err, &format!("bash: {message}\n")));
+                    self.set_status(1);
+                    return false;
+                }
+            };
             let is_descriptor = target == "-" || target.parse::<usize>().is_ok();
             let mode = match redirect.mode {
                 Mode::Duplicate if redirect.fd == 1 && !is_descriptor => Mode::Write { append: false, both: true },
                 mode => mode,
             };
-            if mode != Mode::Here && (target.starts_with("/dev/tcp/") || target.starts_with("/dev/udp/")) {
+            if mode != Mode::Here && target.starts_with("/dev/udp/") {
                 self.not_modelled(&target[..8]);
                 return false;
             }
@@ -353,6 +377,7 @@ impl Machine<'_> {
             (_, "/dev/stderr") => return self.duplicate("2"),
             (_, "/proc/1/fd/1") if self.env().process_id == 1 => return Ok(Descriptor::Terminal(Stream::Out)),
             (_, "/proc/1/fd/2") if self.env().process_id == 1 => return Ok(Descriptor::Terminal(Stream::Err)),
+            (_, path) if path.starts_with(TCP_PREFIX) => return Err(NOT_FOUND.into()),
             (_, "/dev/tty") => return Ok(Descriptor::Terminal(Stream::Out)),
             (_, path) if path.starts_with("/dev/fd/") => return self.duplicate(&path[8..]),
             (Mode::Read, _) => match Source::device(&path) {

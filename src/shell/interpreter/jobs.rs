@@ -52,7 +52,7 @@ impl Process {
         }
     }
 
-    fn is_alive(&self) -> bool {
+    pub(super) fn is_alive(&self) -> bool {
         matches!(self.state, State::Ready | State::Pending)
     }
 }

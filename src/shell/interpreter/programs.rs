@@ -4,6 +4,7 @@ use super::io::{CHUNK, Descriptor, Source};
 use super::{Frame, MAIN, Machine, Shell, builtins, jobs};
 use crate::i18n::t;
 use crate::shell::limits::TOOL_BYTES;
+use crate::shell::socket::CONNECT;
 use crate::shell::text::{encode, file_name};
 use crate::shell::tools::{self, Context, Failure, Options, Outcome, Tool, fail, not_modelled, read_file};
 use crate::shell::{Effect, Exec, Lookup, NOT_FOUND, Stream, Transcript, absolute, lossy, quote};
@@ -75,10 +76,16 @@ impl Machine<'_> {
             }
             return;
         }
+        if self.process().descriptors[0] == Descriptor::Socket
+            && ![":", "echo", "exec", "printf", "true"].contains(&name)
+        {
+            return self.refuse(2, t!(shell_socket_data));
+        }
         let is_builtin = *search != Search::Programs && builtins::is_builtin(name);
         let program = match is_builtin {
             true if self.system.overrides_builtin(argv) => Some(Program::External { reads_stdin: false }),
             true => Some(Program::Provided),
+            false if name == CONNECT => Some(Program::External { reads_stdin: false }),
             false => self.find_program(argv),
         };
         let (plain, current, depth) = (file_name(name), self.current, self.process().frames.len());
@@ -164,7 +171,7 @@ impl Machine<'_> {
         replaces
     }
 
-    fn take_all_input(&mut self) -> Result<String, Failure> {
+    pub(super) fn take_all_input(&mut self) -> Result<String, Failure> {
         let (text, true) = self.input() else { return Err(Failure::Starved { all: true }) };
         let text = text.to_owned();
         self.consume(text.len());
@@ -324,7 +331,11 @@ impl Machine<'_> {
             Ok(source) if source.contains('\0') => return not_modelled(path),
             Ok(source) => {
                 self.spent.work += source.len();
-                let line = source.split('\n').next().and_then(|line| line.strip_prefix("#!")).unwrap_or("sh");
+                let line = match source.split('\n').next().and_then(|line| line.strip_prefix("#!")) {
+                    Some(line) => line,
+                    None if !self.env().is_sh && self.path_of("bash").is_some() => "bash",
+                    None => "sh",
+                };
                 let words: Vec<&str> = line.split([' ', '\t']).filter(|word| !word.is_empty()).collect();
                 if line.ends_with('\r') {
                     self.fail(
@@ -353,7 +364,10 @@ impl Machine<'_> {
                 ((*script).to_owned(), *rest.first().unwrap_or(&program), rest.get(1..).unwrap_or_default())
             }
             [path, rest @ ..] if !flags.contains('s') => match self.read_script(path) {
-                Ok(source) => (source, *path, rest),
+                Ok(source) => {
+                    env.set_source(path);
+                    (source, *path, rest)
+                }
                 Err(why) => {
                     return self
                         .flavor
@@ -367,6 +381,7 @@ impl Machine<'_> {
             _ => (self.take_all_input()?, program, operands),
         };
         (env.name, env.arguments) = (name.into(), arguments.iter().map(|word| (*word).to_owned()).collect());
+        env.is_sh = file_name(program) != "bash";
         env.change_dir(&self.env().dir);
         if self.current != MAIN {
             env.process_id = (jobs::FIRST_ID + self.current) as u32;

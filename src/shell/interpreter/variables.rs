@@ -3,7 +3,7 @@
 use super::io::Descriptor;
 use super::{Frame, Machine};
 use crate::i18n::t;
-use crate::shell::environment::{self, Variable};
+use crate::shell::environment::{self, Variable, split_subscript};
 use crate::shell::expand::Error;
 use crate::shell::text::is_name;
 use crate::shell::tools::{Failure, Options, Outcome, fail, not_modelled};
@@ -56,6 +56,11 @@ impl Machine<'_> {
     pub(super) fn unset(&mut self, args: &[&str]) -> Outcome {
         let options = Options::leading("unset", args, "f v")?;
         for name in &options.operands {
+            if split_subscript(name).is_some() {
+                let removed = self.unset_element(name);
+                self.accept(removed);
+                continue;
+            }
             match self.env().variable(name).filter(|_| !options.has('f')) {
                 Some(variable) if variable.readonly => {
                     return fail(1, format!("{name}: cannot unset: readonly variable"));
@@ -69,7 +74,7 @@ impl Machine<'_> {
     }
 
     pub(super) fn declare(&mut self, command: &str, args: &[&str]) -> Outcome {
-        let options = Options::leading(command, args, if command == "export" { "n p" } else { "g r x" })?;
+        let options = Options::leading(command, args, if command == "export" { "n p" } else { "a A g r x" })?;
         if options.operands.is_empty() && command != "export" {
             return not_modelled(format!("{command} -p"));
         } else if options.operands.is_empty() {
@@ -88,12 +93,22 @@ impl Machine<'_> {
         for word in &options.operands {
             let (target, value) = word.split_once('=').map_or((*word, None), |(name, value)| (name, Some(value)));
             let name = target.strip_suffix('+').unwrap_or(target);
+            if split_subscript(name).is_some()
+                || (options.has('a') && value.is_some_and(|value| value.starts_with('(')))
+            {
+                return not_modelled(format!("{command} {word}"));
+            }
             if !is_name(name) {
                 self.fail(1, &format!("{command}: `{word}': not a valid identifier"));
                 continue;
             }
             if let Some(scope) = scope {
                 self.make_local(name, scope);
+            }
+            if options.has('A') {
+                self.env().mark_associative(name);
+                self.not_modelled("declare -A");
+                continue;
             }
             let env = self.env();
             let prefix = env.get(name).filter(|_| name != target).unwrap_or_default().to_owned();
@@ -104,6 +119,9 @@ impl Machine<'_> {
             }
             let mut variable = self.env().variable(name).unwrap_or_default();
             variable.exported = (variable.exported || command == "export" || options.has('x')) && !options.has('n');
+            if options.has('a') {
+                variable.array.get_or_insert_default();
+            }
             variable.readonly |= command == "readonly" || options.has('r');
             self.env().replace(name, Some(variable));
         }
@@ -134,8 +152,8 @@ impl Machine<'_> {
     }
 
     pub(super) fn read(&mut self, args: &[&str]) -> Outcome {
-        let options = Options::leading("read", args, "r s p: d:")?;
-        if let Some(name) = options.operands.iter().find(|name| !is_name(name)) {
+        let options = Options::leading("read", args, "r s a: p: d:")?;
+        if let Some(name) = options.operands.iter().copied().chain(options.value('a')).find(|name| !is_name(name)) {
             return fail(1, format!("`{name}': not a valid identifier"));
         }
         if self.interactive && self.process().descriptors[0] == Descriptor::Keyboard {
@@ -162,9 +180,17 @@ impl Machine<'_> {
         }
         self.consume(length);
         self.set_status((!delimited).into());
+        if let Some(name) = options.value('a') {
+            let fields = split_line(&line, self.env().ifs(), usize::MAX);
+            let assigned = self.env().set_array(name, fields);
+            self.accept(assigned);
+            return Ok(());
+        }
         let (names, ifs) =
             if options.operands.is_empty() { (&["REPLY"][..], "") } else { (&options.operands[..], self.env().ifs()) };
-        for (name, value) in names.iter().zip(split_line(&line, ifs, names.len())) {
+        let mut fields = split_line(&line, ifs, names.len());
+        fields.resize(names.len(), String::new());
+        for (name, value) in names.iter().zip(fields) {
             let assigned = self.env().set(name, &value);
             if !self.accept(assigned) {
                 break;
@@ -174,7 +200,7 @@ impl Machine<'_> {
     }
 }
 
-/// Splits a line into `count` fields, of which the last takes the remainder.
+/// Splits a line into at most `count` fields, of which the last takes the remainder.
 fn split_line(line: &[(char, bool)], ifs: &str, count: usize) -> Vec<String> {
     let separates = |(c, escaped): &(char, bool)| !escaped && ifs.contains(*c);
     let is_space = |item: &&(char, bool)| separates(item) && item.0.is_ascii_whitespace();
@@ -182,6 +208,9 @@ fn split_line(line: &[(char, bool)], ifs: &str, count: usize) -> Vec<String> {
     let skip_space = |at: usize| at + line[at..].iter().take_while(is_space).count();
     let (mut fields, mut start) = (Vec::new(), skip_space(0));
     for index in 1..=count {
+        if start == line.len() {
+            break;
+        }
         let end = start + line[start..].iter().take_while(|item| !separates(item)).count();
         let gap = skip_space(end);
         let next = skip_space(gap + usize::from(line.get(gap).is_some_and(separates)));

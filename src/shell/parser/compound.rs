@@ -1,20 +1,13 @@
 //! The grammar of compound commands and function definitions.
 
 use super::dollar::Quoting;
+use super::unsupported::USE_OTHER_COMPOUND;
 use super::{End, Parsed, Parser};
 use crate::shell::condition::{is_binary, is_unary};
-use crate::shell::syntax::{Chain, Command, Condition, Kind, List, PieceKind, Pipeline, Word};
+use crate::shell::syntax::{Command, Condition, Kind, List, PieceKind, Word};
 use crate::shell::text::is_name;
 use crate::shell::{ShellError, Span};
 use std::sync::Arc;
-
-pub(super) fn list_of(commands: Vec<Command>, span: Span) -> Arc<List> {
-    let chain = |command| {
-        let pipeline = Pipeline { commands: vec![Arc::new(command)], span, ..Pipeline::default() };
-        Arc::new(Chain { pipelines: vec![Arc::new(pipeline)], span, ..Chain::default() })
-    };
-    Arc::new(List { items: commands.into_iter().map(chain).collect(), span })
-}
 
 impl Parser<'_> {
     /// Whether `NAME()` is at the cursor.
@@ -29,7 +22,7 @@ impl Parser<'_> {
     /// Parses the compound command at the cursor, if there is one.
     pub(super) fn compound(&mut self, end: End) -> Parsed<Option<Command>> {
         let keyword = match self.bare_word() {
-            word @ ("for" | "while" | "until" | "if" | "{" | "case" | "[[" | "function") => word,
+            word @ ("for" | "select" | "while" | "until" | "if" | "{" | "case" | "[[" | "function") => word,
             _ if self.starts_with("((") => "((",
             _ if self.starts_with("(") => "(",
             _ if self.at_function() => "",
@@ -54,12 +47,18 @@ impl Parser<'_> {
                 Kind::Arithmetic
             }
             "[[" => {
+                let outer = std::mem::replace(&mut self.has_extended_globs, true);
                 let condition = self.conditions(end, "||", &mut words)?;
+                self.has_extended_globs = outer;
                 self.close(open, "]]")?;
                 Kind::Conditional(condition)
             }
             "if" => self.if_clause(end, open)?,
             "for" => self.for_clause(end, open, &mut words)?,
+            "select" => {
+                self.not_modelled(open, USE_OTHER_COMPOUND)?;
+                self.for_clause(end, open, &mut words)?
+            }
             "case" => self.case_clause(end, open, &mut words)?,
             "while" | "until" => {
                 let test = self.block(end, open, &["do"])?.0;
@@ -136,6 +135,11 @@ impl Parser<'_> {
     fn loop_body(&mut self, end: End, open: Span) -> Parsed<Arc<List>> {
         self.skip_blanks();
         self.eat(";");
+        self.skip_lines();
+        if self.bare_word() == "{" {
+            self.pos += 1;
+            return Ok(self.block(end, open, &["}"])?.0);
+        }
         self.keyword(end, open, "do")?;
         Ok(self.block(end, open, &["done"])?.0)
     }
@@ -153,9 +157,9 @@ impl Parser<'_> {
         let (mut init, test, step) = (part(";")?, part(";")?, part("))")?);
         // An initial value of zero must not trigger `set -e`.
         init.words[0].pieces.extend(Word::of(PieceKind::Text(",1".into()), span).pieces);
-        let (test, step) = (list_of(vec![test], span), Some(list_of(vec![step], span)));
+        let (test, step) = (List::of(vec![test], span), Some(List::of(vec![step], span)));
         let kind = Kind::Loop { until: false, test, step, body: self.loop_body(end, span)? };
-        Ok(Kind::Group(list_of(vec![init, Command { kind, span, ..Command::default() }], span)))
+        Ok(Kind::Group(List::of(vec![init, Command { kind, span, ..Command::default() }], span)))
     }
 
     fn case_clause(&mut self, end: End, open: Span, words: &mut Vec<Word>) -> Parsed<Kind> {
@@ -177,7 +181,12 @@ impl Parser<'_> {
                 return Err(self.expected("`)` after the pattern"));
             }
             arms.push((patterns, self.list(end, &["esac"])?));
-            self.eat(";;");
+            if let Some(operator) = [";;&", ";&"].into_iter().find(|operator| self.starts_with(operator)) {
+                self.not_modelled(self.ahead(operator.len()), "end each branch of `case` with `;;`")?;
+                self.eat(operator);
+            } else {
+                self.eat(";;");
+            }
         }
     }
 

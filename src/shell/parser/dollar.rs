@@ -3,7 +3,7 @@
 use super::words::Pieces;
 use super::{End, Parsed, Parser};
 use crate::shell::syntax::{LENGTH, Modifier, PieceKind, Word};
-use crate::shell::text::{Escapes, name_length, unescape, until_unescaped};
+use crate::shell::text::{Escapes, is_name, name_length, unescape, until_unescaped};
 use crate::shell::{ShellError, Span};
 use std::sync::Arc;
 
@@ -16,6 +16,8 @@ pub(super) enum Quoting {
     Arithmetic,
     /// Like `Unquoted`, and parentheses nest.
     Regex,
+    /// Like `Double`, and square brackets nest.
+    Subscript,
 }
 
 /// Longer operators precede their prefixes.
@@ -23,11 +25,15 @@ const OPERATORS: [&str; 21] = [
     ":-", ":=", ":?", ":+", "-", "=", "?", "+", "##", "#", "%%", "%", "//", "/#", "/%", "/", "^^", "^", ",,", ",", ":",
 ];
 
+const SEE_FORMS: &str = "see `swarmlab docs shell` for the supported forms";
+
 impl Parser<'_> {
     pub(super) fn dollar(&mut self, pieces: &mut Pieces, quoted: bool) -> Parsed<()> {
         let start = self.pos;
         if self.starts_with("$[") {
-            return Err(self.not_modelled(2, "write $((...)), or escape the `$`"));
+            self.not_modelled(self.ahead(2), "write $((...)), or escape the `$`")?;
+            self.pos += 1;
+            return self.subscript().map(drop);
         }
         self.pos += 1;
         let kind = if self.eat("((") {
@@ -83,9 +89,7 @@ impl Parser<'_> {
             _ => None,
         };
         let name = self.parameter_name(usize::MAX).ok_or_else(|| self.expected("a variable name after `${`"))?;
-        if self.starts_with("[") {
-            return Err(self.no_arrays());
-        }
+        let subscript = if is_name(&name) { self.subscript()? } else { None };
         operator = operator.or_else(|| OPERATORS.into_iter().find(|operator| self.eat(operator)));
         let mut operands = Vec::new();
         match operator {
@@ -93,7 +97,7 @@ impl Parser<'_> {
             Some(first @ (":" | "/" | "//" | "/#" | "/%")) => {
                 let quoting = if first == ":" { Quoting::Arithmetic } else { Quoting::Unquoted };
                 if first == "//" && self.starts_with("/") {
-                    return Err(self.not_modelled(1, "escape a slash in the pattern: \\/"));
+                    self.not_modelled(self.here(), "escape a slash in the pattern: \\/")?;
                 }
                 operands.push(self.operand(&[first.as_bytes()[0], b'}'], quoting)?);
                 if self.eat(&first[..1]) {
@@ -106,17 +110,26 @@ impl Parser<'_> {
             }
         }
         if self.peek().is_some_and(|byte| byte != b'}') {
-            return Err(ShellError::new(open.to(self.here()), "this form of ${...} is not modelled")
-                .help("see `swarmlab docs shell` for the supported forms"));
+            let span = open.to(self.here());
+            if !self.starts_with("@") && !self.starts_with("~") && matches!(operator, None | Some(LENGTH)) {
+                return Err(ShellError::new(span, "bad substitution").help(SEE_FORMS));
+            }
+            self.defer(ShellError::new(span, "this form of ${...} is not modelled").help(SEE_FORMS))?;
+            self.operand(b"}", Quoting::Double)?;
         }
         self.close(open, "}")?;
-        Ok(PieceKind::Parameter(name, operator.map(|operator| Arc::new(Modifier { operator, operands }))))
+        if operator.is_none() && subscript.is_none() {
+            return Ok(PieceKind::Parameter(name, None));
+        }
+        let modifier = Modifier { operator: operator.unwrap_or_default(), operands, subscript };
+        Ok(PieceKind::Parameter(name, Some(Arc::new(modifier))))
     }
 
     /// Parses a word that may contain blanks, up to one of the bytes in `stop`.
     pub(super) fn operand(&mut self, stop: &[u8], quoting: Quoting) -> Parsed<Word> {
         let (start, mut pieces, mut parentheses) = (self.pos, Pieces::default(), 0_usize);
-        let quoted = matches!(quoting, Quoting::Double | Quoting::Arithmetic);
+        let quoted = matches!(quoting, Quoting::Double | Quoting::Arithmetic | Quoting::Subscript);
+        let [open, close] = if quoting == Quoting::Subscript { *b"[]" } else { *b"()" };
         self.descend(self.here())?;
         while let Some(byte) = self.peek().filter(|byte| parentheses > 0 || !stop.contains(byte)) {
             match byte {
@@ -127,9 +140,9 @@ impl Parser<'_> {
                 b'$' => self.dollar(&mut pieces, quoted)?,
                 b'`' => self.backtick(&mut pieces, quoted)?,
                 _ => {
-                    if matches!(quoting, Quoting::Arithmetic | Quoting::Regex) {
+                    if matches!(quoting, Quoting::Arithmetic | Quoting::Regex | Quoting::Subscript) {
                         parentheses =
-                            (parentheses + usize::from(byte == b'(')).saturating_sub(usize::from(byte == b')'));
+                            (parentheses + usize::from(byte == open)).saturating_sub(usize::from(byte == close));
                     }
                     let span = self.here();
                     pieces.text(self.take_char(), quoted, span);

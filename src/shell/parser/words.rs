@@ -2,6 +2,7 @@
 
 use super::{End, Parser};
 use crate::shell::syntax::{Piece, PieceKind, Word};
+use crate::shell::text::until_unescaped;
 use crate::shell::{ShellError, Span};
 
 /// Whether a byte ends an unquoted word.
@@ -105,7 +106,7 @@ impl<'a> Parser<'a> {
 
     /// Whether a word begins at the cursor.
     pub(super) fn at_word(&self, end: End) -> bool {
-        !self.at_end(end) && self.peek().is_some_and(|byte| !ends_word(byte))
+        !self.at_end(end) && self.peek().is_some_and(|byte| !ends_word(byte) || self.at_process_substitution())
     }
 
     /// One word; the cursor must be at its first character.
@@ -113,10 +114,10 @@ impl<'a> Parser<'a> {
         let start = self.pos;
         let mut pieces = Pieces::default();
         while let Some(byte) = self.peek() {
-            if ends_word(byte) || self.at_end(end) {
-                break;
-            }
             match byte {
+                b'<' | b'>' if self.at_process_substitution() => self.process_substitution()?,
+                b'(' if self.at_extended_glob() => self.extended_glob()?,
+                _ if ends_word(byte) || self.at_end(end) => break,
                 b'\'' => self.single_quoted(&mut pieces)?,
                 b'"' => self.double_quoted(&mut pieces)?,
                 b'\\' => self.backslash(&mut pieces)?,
@@ -265,8 +266,13 @@ impl<'a> Parser<'a> {
             let next = inside.as_bytes().get(at + 1).copied().unwrap_or(b'`');
             if b"`$\\".contains(&next) {
                 let at = start + 1 + at;
-                return Err(ShellError::new(Span::new(at, at + 2), "unsupported backslash escape inside backticks")
-                    .help("use $(...), which can be nested"));
+                self.defer(
+                    ShellError::new(Span::new(at, at + 2), "unsupported backslash escape inside backticks")
+                        .help("use $(...), which can be nested"),
+                )?;
+                self.pos += 1;
+                self.pos += until_unescaped(self.rest(), '`').map_or(self.rest().len(), |(text, _)| text.len());
+                return self.close(open, "`");
             }
         }
         self.pos += 1;

@@ -44,8 +44,10 @@ fn create_dir(context: &mut Context<'_>, name: &str, may_exist: bool) -> Result<
 }
 
 pub(super) fn mkdir(context: &mut Context<'_>, args: &[&str]) -> Outcome {
-    let options = context.options(args, "p=parents v=verbose")?;
+    let options = context.options(args, "p=parents v=verbose m:mode")?;
+    let mode = options.value('m').map(parse_mode).transpose()?;
     for name in options.required()? {
+        let is_new = !context.is_dir(name);
         let parents = name.match_indices('/').filter(|(at, _)| options.has('p') && *at > 0).map(|(at, _)| &name[..at]);
         let result = parents.chain([*name]).try_for_each(|dir| {
             let announce = options.has('v') && !context.is_dir(dir);
@@ -54,6 +56,67 @@ pub(super) fn mkdir(context: &mut Context<'_>, args: &[&str]) -> Outcome {
             Ok(())
         });
         context.check("create directory", name, result);
+        if is_new && let Some(mode) = mode {
+            set_mode(context, name, mode);
+        }
+    }
+    Ok(())
+}
+
+fn parse_mode(text: &str) -> Result<u32, super::Failure> {
+    changed_mode(text, 0o777).map_or_else(|| fail(1, format!("invalid mode '{text}'")), Ok)
+}
+
+/// Sets the mode of a file, unless its creation has failed.
+fn set_mode(context: &mut Context<'_>, name: &str, mode: u32) {
+    if context.metadata(name).is_some_and(|file| file.mode != mode) {
+        let path = context.path(name);
+        let result = context.system.set_mode(&path, mode);
+        context.check("change permissions of", name, result);
+    }
+}
+
+pub(super) fn install(context: &mut Context<'_>, args: &[&str]) -> Outcome {
+    let options = context.options(args, "d=directory m:mode")?;
+    let mode = parse_mode(options.value('m').unwrap_or("755"))?;
+    let operands = options.required()?;
+    if options.has('d') {
+        for name in operands {
+            mkdir(context, &["-p", "--", name])?;
+            set_mode(context, name, mode);
+        }
+        return Ok(());
+    }
+    let [sources @ .., target] = operands else { return Ok(()) };
+    copy(context, &[&["--"][..], operands].concat())?;
+    for source in sources {
+        let name = if context.is_dir(target) { file_name(source) } else { "" };
+        let path = absolute(&context.path(target), name);
+        set_mode(context, &path, mode);
+    }
+    Ok(())
+}
+
+/// `realpath` and `readlink -f`. There are no symbolic links, so both only normalise a path.
+pub(super) fn realpath(context: &mut Context<'_>, args: &[&str]) -> Outcome {
+    let is_readlink = context.name == "readlink";
+    let options = context.options(args, if is_readlink { "f=canonicalize e m" } else { "e m s" })?;
+    if is_readlink && !options.any("fem") {
+        return not_modelled("readlink");
+    }
+    for name in options.required()? {
+        let path = context.path(name);
+        let parent = absolute(&path, "..");
+        // Programs are not modelled as files.
+        let is_program = crate::shell::DEFAULT_PATH.split(':').any(|dir| dir == parent);
+        let needed = if options.has('e') { &path } else { &parent };
+        if !name.is_empty() && (options.has('m') || is_program || context.metadata(needed).is_some()) {
+            context.line(&path)?;
+        } else if is_readlink {
+            context.status = 1;
+        } else {
+            context.warn(1, &format!("{name}: {NOT_FOUND}"));
+        }
     }
     Ok(())
 }

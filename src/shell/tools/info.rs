@@ -38,7 +38,10 @@ pub(super) fn date(context: &mut Context<'_>, args: &[&str]) -> Outcome {
 
 pub(super) fn hostname(context: &mut Context<'_>, args: &[&str]) -> Outcome {
     let options = flags(context, args, "i=ip-address I=all-ip-addresses s=short f=fqdn")?;
-    let text = if options.any("iI") { context.system.addresses() } else { context.system.hostname() };
+    if options.has('I') {
+        return context.line(&context.system.all_addresses());
+    }
+    let text = if options.has('i') { context.system.addresses() } else { context.system.hostname() };
     context.line(text.split('.').next().filter(|_| options.has('s')).unwrap_or(&text))
 }
 

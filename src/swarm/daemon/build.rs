@@ -10,7 +10,7 @@ use super::image::local::Image;
 use super::image::schema::health_durations;
 use super::image::{Contents, DEFAULT_COMMAND, ImageBehaviour};
 use super::registry::hash;
-use super::tree::{Entry, File, Tree, normalize_path};
+use super::tree::{Entry, File, Tree, normalize_path, parent_dir};
 use crate::engine::{Duration, Time, limits::MAX_DURATION};
 use crate::i18n::{Text, t};
 use crate::swarm::api::distribution::Build;
@@ -176,6 +176,14 @@ impl Builder<'_> {
                 source_stage.is_some() || source.contains(['*', '?', '[', ':']) || normalize_path(source) == "/";
             if entries.is_empty() && !optional {
                 return Err(format!("failed to compute cache key: {:?}: not found", normalize_path(source)));
+            }
+            // A wildcard may match nothing, but the directory before it must exist (moby/buildkit#2933).
+            if entries.is_empty() && source_stage.is_none() && !opaque {
+                let path = normalize_path(source);
+                let folder = path.find(['*', '?', '[']).map_or("/", |wildcard| parent_dir(&path[..=wildcard]));
+                if folder != "/" && !from.has_folder(folder) {
+                    return Err(format!("lstat {folder}: no such file or directory"));
+                }
             }
             if opaque || (entries.is_empty() && source_stage.is_some()) {
                 stage.contents.skipped_run = true;

@@ -17,6 +17,7 @@ mod nginx;
 mod process;
 pub(super) mod programs;
 mod ps;
+mod stand_in;
 mod start;
 
 #[doc(hidden)]

@@ -7,6 +7,7 @@ use super::options::Options;
 use super::programs::connect_error;
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::shell::socket::UNKNOWN_HOST;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
 
@@ -95,4 +96,20 @@ pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result
         }
     }
     Ok(result.after(timeout.filter(|_| udp).unwrap_or(took)))
+}
+
+/// Connects as `nc -z` does, for the shell's [`CONNECT`](crate::shell::socket::CONNECT).
+pub(super) fn open_socket(client: &Client<'_>, args: &[&str]) -> CommandOutput {
+    let [host, port] = args else { return usage() };
+    let Ok(port) = port.parse::<u16>() else { return CommandOutput::success("Invalid argument") };
+    let Answer::Addresses(found) = client.resolve(host) else { return CommandOutput::success(UNKNOWN_HOST) };
+    let message = HttpRequest { method: TCP, path: String::new(), agent: "-" };
+    let (outcome, took, _) = client.request((found[0], port), None::<Duration>.into(), None, message);
+    // glibc words these two differently from musl.
+    let error = match &outcome {
+        Outcome::NoRoute => "No route to host",
+        Outcome::GaveUp | Outcome::TimedOut => "Connection timed out",
+        other => connect_error(other).unwrap_or_default(),
+    };
+    CommandOutput::success(error).after(took)
 }

@@ -40,6 +40,7 @@ pub(crate) fn run(client: &Client<'_>, name: &str, args: &[&str], input: &str) -
         "getent" => getent(client, args),
         "ping" => super::ping::ping(client, args).unwrap_or_else(|error| error),
         "nc" => super::nc::connect(client, args, input).unwrap_or_else(|error| error),
+        crate::shell::socket::CONNECT => super::nc::open_socket(client, args),
         "wget" => wget(client, args).unwrap_or_else(|error| error),
         "curl" => super::curl::curl(client, args),
         _ => return None,

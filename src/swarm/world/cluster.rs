@@ -76,8 +76,25 @@ impl Host {
                     env.kernel.origin().landmark,
                 ));
             }
-            SwarmRequest::Init(init) => self.swarm_init(request_id, init, env),
-            SwarmRequest::Join(join) => self.swarm_join(request_id, join, env),
+            SwarmRequest::Init(init) => {
+                if init.advertise_addr.is_empty() && !init.force_new_cluster && self.is_vagrant_machine(env) {
+                    env.assume(crate::i18n::t!(assume_vagrant_interface));
+                }
+                let mut init = init.clone();
+                self.map_vagrant_interfaces(
+                    [&mut init.advertise_addr, &mut init.listen_addr, &mut init.data_path_addr],
+                    env,
+                );
+                self.swarm_init(request_id, &init, env);
+            }
+            SwarmRequest::Join(join) => {
+                let mut join = join.clone();
+                self.map_vagrant_interfaces(
+                    [&mut join.advertise_addr, &mut join.listen_addr, &mut join.data_path_addr],
+                    env,
+                );
+                self.swarm_join(request_id, &join, env);
+            }
             SwarmRequest::Unlock { key } => self.swarm_unlock(request_id, key, env),
             SwarmRequest::Leave { force } => self.swarm_leave(request_id, force, env),
             SwarmRequest::RemoveNetwork(name) => self.network_remove(request_id, name, env),

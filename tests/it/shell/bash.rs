@@ -102,9 +102,11 @@ fn unsupported_features_are_reported_despite_redirection() {
         "declare -i n",
         "echo $LINENO",
         "[ a -nt b ]",
-        "eval 'a=(1 2)'",
+        "declare -A m=([a.b]=1)",
+        "declare -A m; m[a]=1",
+        "echo ${PIPESTATUS[0]}",
         "eval 'cat <(true)'",
-        ": > /dev/tcp/h2/80",
+        ": > /dev/udp/h2/80",
     ] {
         let mut prompt = Prompt::new(0);
         assert_eq!(prompt.run(&format!("{{ {script}; }} 2>/dev/null")), (String::new(), 2), "{script}");
@@ -126,6 +128,7 @@ fn runaway_scripts_stop_at_a_named_limit() {
     for (script, limit) in [
         ("a=x; while true; do a=$a$a; done", "2097152 bytes"),
         ("a=x; for i in $(seq 19); do a=$a$a; done; for i in $(seq 20000); do export v$i=$a; done", "16777216 bytes"),
+        ("a=x; for i in $(seq 19); do a=$a$a; done; while :; do b+=(\"$a\"); done", "16777216 bytes"),
         ("while ((1)); do a=; done", "20000 iterations"),
         ("f() { f; f; }; f", "100 levels"),
         ("f() { f | f; }; f", "100 processes"),

@@ -4,6 +4,7 @@ mod admin;
 mod compose;
 mod files;
 mod jq;
+mod start_up;
 mod walkthroughs;
 
 use crate::support::cluster::TestCluster;

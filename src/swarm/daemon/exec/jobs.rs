@@ -451,6 +451,9 @@ impl<'a> Step<'a, '_> {
             || (last && !programs::is_tool(&container.contents, program)))
         {
             self.progress.assumptions.push(t!(container_success_assumed, image, program));
+            if self.process.shell.writes_to_pipe(exec.pid) {
+                self.record_unsupported(super::stand_in::Fidelity::MissingOutput);
+            }
             return Err(CommandOutput::default());
         }
         let rules = self.machine.files.cx.engine.rules;

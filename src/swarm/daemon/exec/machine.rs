@@ -246,6 +246,10 @@ impl System for Machine<'_> {
         self.accounts().complete
     }
 
+    fn has_plain_sh(&self) -> bool {
+        matches!(self.files.cx.container.contents.base.as_str(), "alpine" | "buildpack" | "busybox" | "debian")
+    }
+
     fn hostname(&self) -> String {
         self.files.cx.container.hostname()
     }

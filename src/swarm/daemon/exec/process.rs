@@ -9,11 +9,12 @@ use super::files::{FileChanges, Files};
 use super::jobs::{Job, Work};
 use super::machine::Machine;
 use super::programs::is_shell;
+use super::stand_in::{Fidelity, StartUp};
 use super::start;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::shell::limits::ITERATIONS;
-use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream};
+use crate::shell::{Disposition, Effect, Environment, Flavor, Grammar, Pid, Shell, Stream};
 use crate::swarm::api::{ExecRequest, ExecResult, ShellState};
 use crate::swarm::daemon::engine::RunningExec;
 use crate::swarm::daemon::engine::output::Repeat;
@@ -102,6 +103,7 @@ pub(crate) struct Process {
     pub read_placeholder: bool,
     /// Whether it is suspended in a busy loop until an external event occurs.
     spinning: bool,
+    pub(super) start_up: StartUp,
     cycle: Detector,
     /// When the rate limit will have recovered completely.
     limit_recovers_at: Time,
@@ -110,6 +112,7 @@ pub(crate) struct Process {
 impl Process {
     pub fn new(environment: Environment, role: Role) -> Self {
         let mut shell = Shell::new(Flavor::Busybox, environment);
+        shell.set_grammar(Grammar { defers_unsupported: role == Role::Main, ..Grammar::default() });
         if role != Role::Main {
             shell.set_process_id(EXEC_PID);
         }
@@ -123,6 +126,7 @@ impl Process {
             unmodelled: false,
             read_placeholder: false,
             spinning: false,
+            start_up: StartUp::default(),
             cycle: Detector::default(),
             limit_recovers_at: Time::ZERO,
         }
@@ -248,6 +252,7 @@ impl Step<'_, '_> {
         self.refuel(SLICE);
         self.receive_responses();
         loop {
+            self.recover_from_endless_wait();
             match self.process.shell.run(&mut self.machine) {
                 Effect::Output { stream, text, .. } => self.progress.print(stream == Stream::Err, text),
                 Effect::Notice(text) => self.notice(text),
@@ -289,7 +294,7 @@ impl Step<'_, '_> {
                     }
                 }
                 Effect::Done(status) => {
-                    if status != 0 && self.recover_from_unknown_file() {
+                    if self.recover_from_exit(status) {
                         continue;
                     }
                     // Background jobs outlive a command under `docker exec`.
@@ -300,26 +305,6 @@ impl Step<'_, '_> {
                 }
             }
         }
-    }
-
-    /// Reports a failure on a file that the real image may have. A task's start-up script is then assumed to have started
-    /// the image's server; returns whether that happened.
-    fn recover_from_unknown_file(&mut self) -> bool {
-        let Some(path) = self.machine.unknown_path.take() else { return false };
-        let (container, image) = (self.container(), self.image());
-        let wrote_stderr = self.progress.output.iter().any(|(stderr, _)| *stderr);
-        let service =
-            container.task().is_some_and(|task| task.job_iteration.is_none()) && !container.behaviour.is_shell();
-        if self.exec.role != Role::Main || !service || !wrote_stderr {
-            self.progress.assumptions.push(t!(container_file_assumed_missing, image, path));
-            return false;
-        }
-        self.progress.assumptions.push(t!(container_script_assumed, image, path));
-        self.progress.server = Some((self.exec.request.command.clone(), true));
-        self.process.jobs.clear();
-        self.process.shell = Shell::new(Flavor::Busybox, Environment::default());
-        self.process.shell.start_command(&["sleep".into(), "infinity".into()]);
-        true
     }
 
     fn refuel(&mut self, iterations: u32) {
@@ -361,6 +346,7 @@ impl Step<'_, '_> {
     fn deliver_signal(&mut self) -> bool {
         let Some(index) = self.process.signals.iter().position(|(at, _)| *at <= self.now) else { return false };
         let (_, signal) = self.process.signals.remove(index);
+        self.process.start_up.was_signalled = true;
         self.machine.volatile.set(true);
         if signal == SIGINT && self.interrupt_ping() {
             return true;
@@ -381,7 +367,10 @@ impl Step<'_, '_> {
     pub fn notice(&mut self, text: Text) {
         let line = text.to_string();
         // Syntax errors and limits arrive here too, and are real failures.
-        self.process.unmodelled |= line.contains("not modelled");
+        if line.contains("not modelled") {
+            self.process.unmodelled = true;
+            self.record_unsupported(Fidelity::SkippedCommand);
+        }
         let line = line.trim_end().trim_start_matches(NOTICE);
         self.progress.print(true, format!("{NOTICE}{line}\n"));
         if self.exec.role == Role::Main || self.exec.request.detach {

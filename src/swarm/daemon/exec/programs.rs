@@ -9,7 +9,7 @@ use crate::swarm::daemon::official::PATH;
 use crate::swarm::daemon::tree::{Tree, normalize_path};
 
 /// Programs that look up names and open connections.
-pub(super) const CLIENTS: [&str; 5] = ["curl", "getent", "nc", "nslookup", "wget"];
+pub(super) const CLIENTS: [&str; 6] = ["curl", "getent", "nc", "nslookup", "wget", shell::socket::CONNECT];
 /// The remaining programs that this module provides in addition to the shell's built-ins.
 const OTHERS: [&str; 6] = ["envsubst", "ip", "pgrep", "pidof", "ping", "ps"];
 

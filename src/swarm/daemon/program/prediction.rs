@@ -277,6 +277,10 @@ impl System for DryRun<'_> {
         self.mark_dependent(Ok(()))
     }
 
+    fn has_plain_sh(&self) -> bool {
+        self.mark_dependent(false)
+    }
+
     fn hostname(&self) -> String {
         self.mark_dependent(HOSTNAME.into())
     }

@@ -16,6 +16,29 @@ pub(super) struct AddressFlags<'a> {
 }
 
 impl Host {
+    /// The names that Vagrant's boxes give the interface of a private network.
+    pub(crate) const VAGRANT_INTERFACES: [&'static str; 2] = ["eth1", "enp0s8"];
+
+    /// Whether it stands for a Vagrant machine on a private network, whose first interface would be for NAT.
+    pub(crate) fn is_vagrant_machine(&self, env: &Env) -> bool {
+        env.rules.project_commands_run && env.net.interface(self.id).configured && self.engine.paths.has("/vagrant")
+    }
+
+    /// Replaces the name of Vagrant's private interface in address flags with that of the host's only interface.
+    pub(super) fn map_vagrant_interfaces(&self, flags: [&mut String; 3], env: &mut Env) {
+        if !self.is_vagrant_machine(env) {
+            return;
+        }
+        for flag in flags {
+            let length = flag.find(':').unwrap_or(flag.len());
+            if &flag[..length] == "eth0" {
+                env.assume(t!(assume_vagrant_interface));
+            } else if Self::VAGRANT_INTERFACES.contains(&&flag[..length]) {
+                flag.replace_range(..length, "eth0");
+            }
+        }
+    }
+
     /// Replaces the configuration of `eth0`.
     pub(in crate::swarm) fn set_interface(&mut self, mut interface: Interface, env: &mut Env) {
         self.interface = interface.addresses.first().map_or(self.interface, |(address, _)| *address);

@@ -31,3 +31,18 @@ fn generated_scripts_match_bash() {
         assert_eq!(prompt.run(&script), bash(&script), "seed {seed}:\n{script}\n{}", prompt.stderr);
     }
 }
+
+#[test]
+fn arrays_match_bash_on_a_host_and_in_a_container() {
+    let mut fresh = Prompt::new(0);
+    assert_eq!(fresh.run("docker run -d --name box debian sleep 1d").1, 0);
+    for line in include_str!("arrays.txt").lines() {
+        let script = format!("p() {{ printf '<%s>' $# \"$@\"; echo; }}\n{}", line.replace('⏎', "\n"));
+        let expected = bash(&script);
+        let in_container = format!("docker exec -w /tmp box bash -c '{}'", script.replace('\'', r"'\''"));
+        for command in [script, in_container] {
+            let mut prompt = fresh.clone();
+            assert_eq!(prompt.run(&command), expected, "{command}\n{}", prompt.stderr);
+        }
+    }
+}

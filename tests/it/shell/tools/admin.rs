@@ -9,7 +9,7 @@ fn systemctl_stops_and_starts_the_daemon() {
     fails(lab, "sudo systemctl stop docker && docker ps", 1, "docker.sock");
     fails(lab, "systemctl status docker", 3, "");
     run(lab, "sudo service docker start && docker ps && systemctl restart docker.service && docker ps");
-    for line in ["systemctl disable docker", "systemctl restart ssh", "systemctl"] {
+    for line in ["systemctl disable docker", "systemctl stop ssh", "systemctl"] {
         fails(lab, line, 2, "not modelled");
     }
 }
@@ -85,4 +85,55 @@ fn sudo_resets_the_environment() {
         assert_eq!(run(lab, &format!("{sudo} docker info -f '{{{{.Name}}}}'")).trim(), host, "{sudo}");
     }
     assert_eq!(run(lab, "echo a | sudo tee f > /dev/null; cat /tmp/f; ssh w1 sudo hostname"), "a\nw1\n");
+}
+
+#[test]
+fn the_steps_of_provisioning_scripts_succeed() {
+    let lab = &mut TestCluster::swarm(1, 1, 0);
+    assert!(run(lab, include_str!("../../../cases/field/provision-script.lab")).ends_with("bookworm\nprovisioned\n"));
+    run(lab, "set -o pipefail; key=https://download.docker.com/linux/debian/gpg");
+    for line in [
+        "curl -fsSL $key | sudo gpg --batch --yes --dearmor -o /usr/share/keyrings/d.gpg && test -s /usr/share/keyrings/d.gpg",
+        "wget -qO- $key | gpg --dearmor | sudo tee /etc/apt/trusted.gpg.d/d.gpg",
+        "test $(. /etc/os-release && echo $VERSION_CODENAME) = $(lsb_release --codename --short)",
+        "apt remove $(dpkg --get-selections docker.io runc | cut -f1) && apt-get autoremove -y",
+        "apt-get -o Acquire::Retries=3 install docker-ce=$(apt-cache madison docker-ce | awk '{print $3}') vim",
+        "mkdir -m 0700 -p a/b && install -dm 750 c && test \"$(stat -c %a a/b c | xargs)\" = '700 750'",
+        "curl -L https://github.com/docker/compose/releases/download/v2/x -o dc && install dc c && c/dc version",
+        "sed -i 's/ no/ yes/' /etc/ssh/sshd_config && service ssh restart && chown vagrant:docker c",
+        "echo '10.0.0.1 a' >> /etc/hosts && grep localhost /etc/hosts && sysctl -w vm.max_map_count=262144",
+    ] {
+        run(lab, line);
+    }
+    for note in ["vim", "/etc/hosts", "sysctl"] {
+        assert!(assumed(lab, note), "{note}");
+    }
+    fails(lab, "true | apt-key add -", 2, "no valid OpenPGP data");
+    fails(lab, "apt-get install docker-cee", 100, "docker-cee");
+    fails(lab, "gpg --gen-key", 2, "not modelled");
+}
+
+#[test]
+fn commands_run_as_other_users() {
+    let lab = &mut TestCluster::swarm(1, 1, 1);
+    for (line, output) in [
+        ("sudo bash -c 'echo $EUID $(whoami) $SUDO_USER'; id -u", "0 root lab\n1000\n"),
+        ("sudo sudo -H -u vagrant id -u; sudo -E id -u", "1000\n0\n"),
+        ("cd /tmp; sudo su - vagrant -c pwd; su -c pwd", "/home/lab\n/tmp\n"),
+        ("echo whoami | sudo -i; echo hostname | newgrp docker; sg docker -c 'echo a'", "root\nm1\na\n"),
+        ("sshpass -p secret ssh vagrant@w1 hostname", "w1\n"),
+    ] {
+        assert_eq!(run(lab, line), output, "{line}");
+    }
+    fails(lab, "sudo -u", 1, "usage");
+    fails(lab, "su -c 'exit 3'", 3, "");
+}
+
+#[test]
+fn a_vagrant_machine_has_its_address_on_the_second_interface() {
+    let script = "docker swarm init --advertise-addr eth1 || mkdir /vagrant; hostname -I; \
+        ip -4 -o addr show enp0s8 | awk '{print $2, $4}'; \
+        docker swarm init --advertise-addr eth1:2377 > /dev/null; docker info -f '{{.Swarm.NodeAddr}}'";
+    let output = run_program(&["shell", "--hosts", "a=192.168.56.10", "-c", script]);
+    assert_eq!(output.stdout, "10.0.2.15 192.168.56.10\nenp0s8 192.168.56.10/24\n192.168.56.10\n", "{}", output.stderr);
 }
