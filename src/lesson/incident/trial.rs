@@ -11,6 +11,9 @@ use crate::session::Session;
 /// How long an incident must last without a repair.
 const NEGLECT: Duration = Duration::from_minutes(10);
 
+/// How long the aftermath of a repair may hide the next cause. A new leader, for example, knows of no Ready node at first.
+const AFTERMATH: Duration = Duration::from_minutes(1);
+
 /// The result of verifying one incident.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -50,9 +53,13 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
     if incident.symptoms(&session).is_empty() {
         problems.push(format!("the symptoms disappear by themselves within {NEGLECT}"));
     }
-    for cause in &incident.causes {
+    for (repaired, cause) in incident.causes.iter().enumerate() {
         let evidence = cause.evidence.join("; ");
-        let (_, output) = run_line(&mut session, terminal, &evidence);
+        let mut output = run_line(&mut session, terminal, &evidence).1;
+        if repaired > 0 && !output.contains(&cause.shows) {
+            wait(&mut session, AFTERMATH);
+            output = run_line(&mut session, terminal, &evidence).1;
+        }
         if !output.contains(&cause.shows) {
             problems.push(format!("`{evidence}` does not show {:?}:\n{}", cause.shows, output.trim_end()));
         }
