@@ -85,6 +85,34 @@ pub enum Action {
     Quit,
 }
 
+impl Action {
+    /// Whether it neither shows the actual state nor rewinds.
+    pub(super) fn is_allowed_in_incident(self) -> bool {
+        use Action::{
+            Back, Faster, Help, Mouse, NextPane, Pause, Picture, Prompt, Quit, Redraw, Slower, Suspend, Zoom,
+        };
+        matches!(
+            self,
+            NextPane
+                | Zoom(_)
+                | Back
+                | Prompt
+                | Help
+                | Pause
+                | Slower
+                | Faster
+                | Mouse
+                | Picture
+                | Redraw
+                | Suspend
+                | Quit
+        )
+    }
+}
+
+/// The key of the traffic switch. [`Action`] is released, so the keymap cannot hold it.
+pub(super) const TRAFFIC_KEY: &str = "T";
+
 /// A section of the key help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
@@ -213,7 +241,7 @@ pub fn documentation(messages: &Messages) -> String {
         out += &format!("| `{keys}` | {} | {} |\n", (binding.about)(messages), names.join(" "));
     }
     let about = messages.render(&crate::i18n::t!(live_key_traffic));
-    out + &format!("| `{}` | {about} | None; binding this key to an action overrides it |\n", super::traffic::KEY)
+    out + &format!("| `{}` | {about} | None; binding this key to an action overrides it |\n", TRAFFIC_KEY)
 }
 
 /// A user's key bindings.

@@ -4,40 +4,45 @@
 //! deterministic.
 
 mod controls;
+mod detail;
+mod dialogs;
+mod editing;
+pub(super) mod graphical;
 mod hints;
+mod narration;
 mod presenting;
 mod restriction;
 mod saving;
 mod screen;
 mod selection;
 pub(super) mod teaching;
+mod traffic;
 mod travel;
 mod typing;
 
 use super::branch::ComparedBranch;
-use super::captions::Captions;
 use super::config::Config;
-use super::editor::Editor;
 use super::filter::Filter;
 use super::history::EventHistory;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::keymap::{self, Action, Keymap};
+use super::layout;
 use super::messages::Messages;
 use super::pane::console::pager::Scrolled;
 use super::pane::console::{Console, EditResult};
+use super::pane::editor::Editor;
+use super::pane::popup::Popup;
 use super::pane::views::ViewPane;
-use super::policy_picker::Picker;
-use super::popup::Popup;
 use super::scheduling::Scheduling;
 use super::snapshot::ClusterSnapshot;
 use super::theme::Theme;
 use super::view::{SCHEDULER, TIME, ViewContext};
-use super::{layout, traffic};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::{Stop, TerminalId, Timeline, localized_greeting};
 use controls::Clock;
+use narration::Captions;
 use ratatui::layout::Rect;
 
 /// A request to the front end that owns the real terminal.
@@ -139,7 +144,6 @@ impl Lab {
             clock: Clock::new(running),
             suggests_faults: false,
             status_message: None,
-
             is_graphical: false,
             files: Vec::new(),
             mouse: config.mouse,
@@ -361,7 +365,7 @@ impl Lab {
         }
         match self.keymap.action(key) {
             Some(action) => self.act(action),
-            None if keymap::name(key).as_deref() == Some(traffic::KEY) => self.switch_traffic(),
+            None if keymap::name(key).as_deref() == Some(keymap::TRAFFIC_KEY) => self.switch_traffic(),
             // Ctrl-C interrupts a command and shows how to quit, and quits if pressed again.
             None if keymap::name(key).as_deref() == Some("ctrl-c") => {
                 if previous_flash.as_deref() == Some(self.labels.how_to_leave) {
@@ -434,7 +438,7 @@ impl Lab {
                 // The instruction returns with the prompt.
                 self.zoomed &= self.lesson.is_none();
             }
-            Action::Help => self.popup = Some(Popup::Help(0)),
+            Action::Help => self.open_help(),
             Action::Pause => {
                 self.clock.running = self.speed() == 0;
                 self.clock.run_for_command = false;
@@ -454,7 +458,7 @@ impl Lab {
             Action::Go => self.go_to_selected(),
             Action::Undo => self.undo(),
             Action::Fork => self.fork(),
-            Action::Compare if self.views.current == SCHEDULER => self.popup = Some(Popup::Policy(Picker::new(self))),
+            Action::Compare if self.views.current == SCHEDULER => self.open_policy_picker(1),
             Action::Compare => self.compare(),
             Action::Mark => self.mark(),
             Action::Cause => self.seek_cause(),

@@ -1,9 +1,13 @@
 //! The panes of the screen. Each has its own state, keys and drawing, and states the [rows](super::layout::Rows) that
 //! it needs. None of them knows the [`Lab`](super::Lab).
 
+pub(super) mod captions;
 pub(super) mod console;
+pub(super) mod editor;
 pub(super) mod footer;
+pub(super) mod header;
 pub(super) mod lesson;
+pub(super) mod popup;
 pub(super) mod slide;
 pub(super) mod timeline;
 pub(super) mod views;

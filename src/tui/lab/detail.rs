@@ -1,31 +1,20 @@
 //! The details dialog of a selected item: its state, then its causes, including any scheduling decision.
 
-use super::canvas::Subject;
-use super::events::sentence;
-use super::lab::Lab;
-use super::view::{SCHEDULER, without_digest};
-use crate::engine::{Duration, EventId};
+use crate::engine::EventId;
 use crate::i18n::t;
 use crate::observe::entries;
 use crate::observe::why::event::{causes, direct_effects};
 use crate::swarm::world::World;
+use crate::tui::canvas::Subject;
+use crate::tui::events::sentence;
+use crate::tui::lab::Lab;
+use crate::tui::view::{SCHEDULER, without_digest};
 
 /// Maximum number of causes, and of effects, shown for an event.
 const MAX_STEPS: usize = 12;
 
 /// Number of later events searched for indirect effects.
 const CANDIDATES: usize = 200;
-
-/// Formats a duration, truncated to a readable precision.
-pub fn round(span: Duration) -> String {
-    let micros = span.as_nanos() / 1_000;
-    let step = match micros.abs() {
-        0..10_000 => 10,
-        10_000..1_000_000 => 1_000,
-        _ => 10_000,
-    };
-    Duration::from_micros(micros / step * step).to_string()
-}
 
 /// Describes an event with its causes and effects.
 fn event_details(lab: &Lab, event: EventId) -> String {
@@ -157,7 +146,7 @@ fn link_details(lab: &Lab, world: &World, a: &str, b: &str) -> String {
 
 impl Lab {
     /// The full text of an item's details dialog.
-    pub(super) fn detail(&mut self, subject: &Subject, events: bool) -> String {
+    pub(in crate::tui) fn detail(&mut self, subject: &Subject, events: bool) -> String {
         match subject {
             Subject::Event(number) => return event_details(self, *number),
             Subject::Entry(index) => {

@@ -2,14 +2,14 @@
 //!
 //! The format of the results follows the web page, and is not stable.
 
-use super::editor::EditorView;
-use super::input::{KeyCode, KeyEvent, KeyModifiers};
-use super::keymap::{self, Action};
-use super::lab::{Focus, Lab, TerminalAction};
-use super::layout::SMALLEST;
-use super::line::LineBuffer;
-use super::popup::Popup;
 use crate::lesson::Panel;
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::keymap::{self, Action};
+use crate::tui::lab::{Focus, Lab, TerminalAction};
+use crate::tui::layout::SMALLEST;
+use crate::tui::line::LineBuffer;
+use crate::tui::pane::editor::EditorView;
+use crate::tui::pane::popup::Popup;
 use serde::{Deserialize, Serialize};
 
 /// The keys of the line editor. Other keys would be commands of the terminal UI.

@@ -5,11 +5,10 @@ use super::{Focus, Lab};
 use crate::i18n::{Text, t};
 use crate::lesson::Phase;
 use crate::session::Pace;
-use crate::tui::keymap::Action;
+use crate::tui::keymap::{Action, TRAFFIC_KEY};
 use crate::tui::layout::Layout;
 use crate::tui::pane::footer::{Footer, Hint};
 use crate::tui::theme::StyleRole;
-use crate::tui::traffic;
 use crate::tui::view::{CLUSTER, SCHEDULER, TIME};
 
 impl Lab {
@@ -108,10 +107,8 @@ impl Lab {
             && !self.timeline.is_past()
             && let Some(switch) = self.traffic_switch()
         {
-            hints.push(Hint {
-                key: traffic::KEY.to_owned(),
-                action: self.labels.render(&switch.label()).to_lowercase(),
-            });
+            hints
+                .push(Hint { key: TRAFFIC_KEY.to_owned(), action: self.labels.render(&switch.label()).to_lowercase() });
         }
         hints
     }

@@ -1,40 +1,23 @@
-//! The description of a scenario and the caption of its current step, shown above the view during playback.
+//! Follows a scenario's run, to tell which of its steps is being played.
 
-use super::canvas::Canvas;
-use super::lab::Lab;
-use super::popup::wrap_line;
-use super::table::{below, indented};
-use super::theme::StyleRole;
-use crate::engine::{Duration, Time};
+use super::Lab;
 use crate::i18n::t;
 use crate::scenario::Scenario;
 use crate::scenario::presentation::{Slide, step_terminals};
 use crate::session::{Entry, Input, TerminalId};
-use ratatui::layout::Rect;
+use crate::tui::pane::captions::CaptionPane;
 use std::sync::Arc;
 
-/// On a short screen, the description is shown only for this long.
-const INTRODUCTION: Duration = Duration::from_secs(10);
-
-/// From this height of the view, the description is always shown.
-const TALL: u16 = 20;
-
-/// The rows that captions leave to the view.
-const MIN_VIEW_ROWS: u16 = 6;
-
-/// The rows that the view asks for on behalf of the captions.
-pub(super) const USUAL_ROWS: u16 = 2;
-
 #[derive(Debug)]
-pub(super) struct Captions {
-    pub(super) about: String,
+pub(in crate::tui) struct Captions {
+    pub(in crate::tui) about: String,
     /// What a drill has found in this run. Unlike the description, it stays on the screen.
     finding: Option<String>,
     /// The inputs of the scenario's run, to tell them from what the user types later.
     inputs: Arc<Vec<Entry>>,
     /// The caption of each step in the order in which they start, with the step's terminal.
     steps: Vec<(TerminalId, String)>,
-    pub(super) slides: Vec<Slide>,
+    pub(in crate::tui) slides: Vec<Slide>,
 }
 
 impl Lab {
@@ -59,12 +42,12 @@ impl Lab {
     }
 
     /// The finding, unless the user has changed the run.
-    pub(super) fn finding(&self) -> Option<&str> {
+    pub(in crate::tui) fn finding(&self) -> Option<&str> {
         self.captions().and(self.captions.as_ref()?.finding.as_deref())
     }
 
     /// Whether the viewed run is the scenario's. It no longer is once the user has typed something.
-    pub(super) fn is_scenario_run(&self) -> bool {
+    pub(in crate::tui) fn is_scenario_run(&self) -> bool {
         let (Some(captions), inputs) = (&self.captions, self.timeline.session().inputs()) else { return false };
         let last = inputs.iter().rposition(|entry| matches!(entry.input, Input::Typed { .. }));
         let is_whole = self.timeline.present().inputs().len() >= captions.inputs.len();
@@ -72,7 +55,7 @@ impl Lab {
     }
 
     /// The scenario's description, and the caption of its step at the viewed time. A presentation has only its sentence.
-    pub(super) fn captions(&self) -> Option<(&str, Option<String>)> {
+    pub(in crate::tui) fn captions(&self) -> Option<(&str, Option<String>)> {
         let (captions, session) = (self.captions.as_ref().filter(|_| self.is_scenario_run())?, self.timeline.session());
         if let Some(slide) = self.slide() {
             return Some(("", Some(slide.caption).filter(|caption| !caption.is_empty())));
@@ -83,30 +66,13 @@ impl Lab {
         });
         Some((&captions.about, step))
     }
-}
 
-/// Draws the captions, if any, and returns the area left for the view.
-pub(super) fn draw(lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
-    let Some((description, step)) = lab.captions().filter(|_| !lab.shows_slide()) else { return area };
-    let width = usize::from(area.width.saturating_sub(2));
-    let mut step = step.map_or_else(Vec::new, |step| wrap_line(&step, width));
-    step.truncate(2);
-    let room = usize::from(area.height.saturating_sub(MIN_VIEW_ROWS)).max(1);
-    let has_time = area.height >= TALL || lab.timeline.now() < Time::ZERO + INTRODUCTION;
-    let (text, role) = match lab.finding() {
-        Some(text) => (lab.labels.render(&t!(picture_finding, text)), StyleRole::Waiting),
-        None => (if has_time { description } else { "" }.to_owned(), StyleRole::Plain),
-    };
-    let mut about = if text.is_empty() { Vec::new() } else { wrap_line(&text, width) };
-    if about.len() + step.len() > room {
-        about.truncate(room.saturating_sub(step.len()).max(usize::from(lab.finding().is_some())));
-        about.last_mut().into_iter().for_each(|line| *line += canvas.theme.glyphs.more);
+    /// The captions above the view. A slide has its own.
+    pub(super) fn caption_pane(&self) -> Option<CaptionPane<'_>> {
+        if self.shows_slide() {
+            return None;
+        }
+        let (description, step) = self.captions()?;
+        Some(CaptionPane { description, finding: self.finding(), step, now: self.timeline.now() })
     }
-    let lines = about.iter().map(|line| (line, role)).chain(step.iter().map(|line| (line, StyleRole::Key)));
-    let mut rows = 0;
-    for (line, role) in lines.take(room) {
-        canvas.row(indented(area), rows, &[(line, role)]);
-        rows += 1;
-    }
-    below(area, rows)
 }

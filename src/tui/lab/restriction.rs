@@ -12,26 +12,7 @@ impl Lab {
 
     /// Whether an action would show hidden state or rewind.
     pub(in crate::tui) fn refuses(&self, action: Action) -> bool {
-        use Action::{
-            Back, Faster, Help, Mouse, NextPane, Pause, Picture, Prompt, Quit, Redraw, Slower, Suspend, Zoom,
-        };
-        let is_harmless = matches!(
-            action,
-            NextPane
-                | Zoom(_)
-                | Back
-                | Prompt
-                | Help
-                | Pause
-                | Slower
-                | Faster
-                | Mouse
-                | Picture
-                | Redraw
-                | Suspend
-                | Quit
-        );
-        self.is_restricted() && !is_harmless
+        self.is_restricted() && !action.is_allowed_in_incident()
     }
 
     /// Explains why an action is refused. Returns whether it is.

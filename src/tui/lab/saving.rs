@@ -4,7 +4,7 @@ use crate::i18n::Text;
 use crate::tui::canvas::Canvas;
 use crate::tui::lab::Lab;
 use crate::tui::layout::SMALLEST;
-use crate::tui::popup::wrap_line;
+use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 

@@ -5,11 +5,13 @@ use crate::i18n::{Text, t};
 use crate::tui::canvas::{Canvas, DrawResult};
 use crate::tui::keymap::Action;
 use crate::tui::layout::{self, Content, Layout, Needs, Rows};
+use crate::tui::pane::header::{Header, banner::Banner};
 use crate::tui::pane::slide::SlideView;
-use crate::tui::pane::{console, timeline};
+use crate::tui::pane::{captions, console, editor, timeline};
 use crate::tui::table::{below, indented};
+use crate::tui::text::wrap_line;
+use crate::tui::theme::StyleRole;
 use crate::tui::view::{self, CLUSTER, SCHEDULER, TIME, VIEWS, compare, scheduler};
-use crate::tui::{bars, captions, editor, popup};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -23,6 +25,29 @@ impl Lab {
             is_focused: self.focus == Focus::Prompt,
             is_busy: self.is_command_running(),
             in_lesson: self.lesson.is_some(),
+        }
+    }
+
+    /// Whether the student has a challenge to solve, so that the banner must not give its cause away.
+    pub(in crate::tui) fn hides_cause(&self) -> bool {
+        self.lesson().is_some_and(|presenter| presenter.guide.flow.is_in_challenge())
+    }
+
+    pub(super) fn header(&self) -> Header<'_> {
+        // An incident is repeated by its seed.
+        let shows_seed = self.lesson().is_none_or(|presenter| presenter.is_incident());
+        let banner = || Banner {
+            labels: self.labels,
+            assessments: self.view_context().assessments(),
+            is_crowded: self.lesson.is_some() || self.scheduling.comparison.is_some(),
+            hides_cause: self.hides_cause(),
+        };
+        Header {
+            labels: self.labels,
+            view: self.views.current,
+            seed: shows_seed.then(|| self.timeline.recording().start.seed.to_string()),
+            filter: self.filter.as_ref().map(|filter| filter.text.as_str()),
+            banner: (!self.is_restricted()).then(banner),
         }
     }
 
@@ -48,7 +73,7 @@ impl Lab {
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
         let is_crowded = self.shows_rerun() && self.focus == Focus::View && screen.height < layout::TALL_HEIGHT;
         let needs = Needs {
-            header: 1 + self.banner_rows(screen),
+            header: self.header().rows(screen),
             content,
             console,
             view: self.view_rows(screen),
@@ -109,16 +134,18 @@ impl Lab {
         canvas.locale = self.labels.locale();
         canvas.reveal_keys = self.reveal_keys();
         let Some(layout) = self.layout(screen) else {
-            bars::too_small(self, &mut canvas, screen);
+            draw_too_small(&mut canvas, screen);
             return canvas.drawn();
         };
-        bars::tabs(self, &mut canvas, layout.header);
+        self.header().draw(&mut canvas, layout.header);
         match &self.editor {
             Some(open) => self.draw_editor(open, &mut canvas, self.above_warning(screen), layout.header.height),
             None => self.draw_panes(&mut canvas, &layout),
         }
         self.draw_warning(&mut canvas, screen);
-        popup::draw(self, &mut canvas, screen);
+        if let Some(popup) = &self.popup {
+            popup.draw(&self.popup_context(), &mut canvas, screen);
+        }
         canvas.drawn()
     }
 
@@ -133,7 +160,7 @@ impl Lab {
             area.width -= width;
             lesson.pane.draw(&lesson.presenter, canvas, Rect { x: area.right(), width, ..area });
         }
-        editor::draw(self, open, canvas, area);
+        open.draw(self.save_warning.is_none(), canvas, area);
     }
 
     fn draw_panes(&self, canvas: &mut Canvas<'_>, layout: &Layout) {
@@ -144,7 +171,7 @@ impl Lab {
             lesson.pane.draw(&lesson.presenter, canvas, layout.instruction);
         }
         if !layout.view.is_empty() && !self.is_restricted() {
-            let area = captions::draw(self, canvas, layout.view);
+            let area = self.caption_pane().map_or(layout.view, |pane| pane.draw(canvas, layout.view));
             match &self.compared {
                 Some(other) if self.views.current != TIME => {
                     compare::draw(&cx, other, self.views.current, canvas, area)
@@ -169,5 +196,13 @@ impl Lab {
         self.catch_up();
         self.changed = false;
         self.draw(buffer)
+    }
+}
+
+/// Reports that the terminal is too small.
+fn draw_too_small(canvas: &mut Canvas<'_>, area: Rect) {
+    let text = t!(ui_too_small, width = area.width, height = area.height).render(canvas.locale);
+    for (row, line) in (0..area.height).zip(wrap_line(&text, usize::from(area.width))) {
+        canvas.row(area, row, &[(&line, StyleRole::Plain)]);
     }
 }

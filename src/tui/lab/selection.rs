@@ -1,13 +1,12 @@
 //! Selecting items by arrow keys, search and mouse, and actions on the selection.
 
 use crate::i18n::t;
-use crate::tui::bars::tab_labels;
 use crate::tui::canvas::{Direction, DrawResult, Subject, nearest_item};
 use crate::tui::export;
 use crate::tui::input::{MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::Action;
 use crate::tui::lab::{Focus, Lab};
-use crate::tui::popup::Popup;
+use crate::tui::pane::popup::{Popup, TextDialog};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 
@@ -64,7 +63,7 @@ impl Lab {
             Subject::Request(number) => self.labels.render(&t!(ui_request_title, number)),
             named => named.name(),
         };
-        self.popup = Some(Popup::Text { title, text, first: 0, subject: explained });
+        self.popup = Some(Popup::Text(TextDialog::new(title, text, explained)));
     }
 
     /// Copies the selected task's id, or any other item's name.
@@ -118,7 +117,7 @@ impl Lab {
                     return;
                 }
                 let Some(areas) = self.layout(self.size) else { return };
-                if let Some(view) = tab_labels(self, areas.header).iter().position(|(_, tab)| tab.contains(at)) {
+                if let Some(view) = self.header().tabs(areas.header).iter().position(|(_, tab)| tab.contains(at)) {
                     self.act(Action::View(view));
                     return;
                 }

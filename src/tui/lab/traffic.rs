@@ -1,19 +1,16 @@
 //! The traffic switch of a service, and the swarm that is already under traffic when it opens.
 
-use super::canvas::Subject;
-use super::lab::{Lab, TerminalAction};
-use super::pane::console::Menu;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::scenario::first_minute::{self, Suggestion};
 use crate::session::TrafficSwitch;
-
-/// The key of the traffic switch. [`Action`](super::keymap::Action) is released, so the keymap cannot hold it.
-pub(super) const KEY: &str = "T";
+use crate::tui::canvas::Subject;
+use crate::tui::lab::{Lab, TerminalAction};
+use crate::tui::pane::console::Menu;
 
 impl Lab {
     /// The switch of the selected service or task, or else of the first service that has one.
-    pub(super) fn traffic_switch(&self) -> Option<TrafficSwitch> {
+    pub(in crate::tui) fn traffic_switch(&self) -> Option<TrafficSwitch> {
         let session = Some(self.timeline.session()).filter(|_| !self.is_restricted())?;
         match self.views.selected() {
             Some(Subject::Service(name)) => session.traffic_switch(name),
@@ -25,7 +22,7 @@ impl Lab {
         }
     }
 
-    pub(super) fn switch_traffic(&mut self) -> TerminalAction {
+    pub(in crate::tui) fn switch_traffic(&mut self) -> TerminalAction {
         let Some(switch) = self.traffic_switch() else {
             let message = if self.is_restricted() { t!(restricted_views) } else { t!(live_no_port) };
             self.say(self.labels.render(&message));
@@ -50,12 +47,12 @@ impl Lab {
     }
 
     /// What to break, if the lab began with [`Self::start_first_minute`].
-    pub(super) fn suggestions(&self) -> impl Iterator<Item = Suggestion> {
+    pub(in crate::tui) fn suggestions(&self) -> impl Iterator<Item = Suggestion> {
         first_minute::suggestions().into_iter().filter(|_| self.suggests_faults)
     }
 
     /// Offers the suggestions and their repairs at an empty prompt. Returns whether it did.
-    pub(super) fn offer_suggestions(&mut self) -> bool {
+    pub(in crate::tui) fn offer_suggestions(&mut self) -> bool {
         let entries = |Suggestion { title, command, repair }| {
             [(command, title), (repair, t!(first_minute_repair))]
                 .map(|(line, text)| (line.to_owned(), self.labels.render(&text)))

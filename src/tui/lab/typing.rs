@@ -9,7 +9,7 @@ use crate::session::{EnterOutcome, JournalItem, Session, Stop, TerminalId, Trave
 use crate::tui::lab::{Focus, Lab, TerminalAction};
 use crate::tui::pane::console::Menu;
 use crate::tui::pane::console::pager::Pager;
-use crate::tui::popup::Popup;
+use crate::tui::pane::popup::Popup;
 
 /// Virtual-time limit for a read-only command that runs in the past.
 const PAST_COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);

@@ -2,22 +2,19 @@
 
 mod draw;
 mod encoding;
-mod pane;
+mod view;
 
-use super::input::{KeyCode, KeyEvent, KeyModifiers};
-use super::keymap::latin;
-use super::lab::{Focus, Lab};
-use super::popup::Popup;
-use super::search::matches;
 use crate::i18n::{Text, t};
 use crate::session::{EditRequest, FileCheck, MAX_EDIT_BYTES, Session};
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::keymap::latin;
+use crate::tui::search::matches;
 use encoding::Encoding;
 use ratatui::style::Style;
 use ratatui_textarea::{CursorMove, TextArea, WrapMode};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-pub(super) use draw::draw;
-pub(super) use pane::EditorView;
+pub(in crate::tui) use view::EditorView;
 
 /// The widget counts screen rows in 16 bits, and long lines take several.
 const MAX_LINES: usize = 20_000;
@@ -38,17 +35,19 @@ enum Question {
 }
 
 /// What a key asks of the lab.
-enum Request {
+pub(in crate::tui) enum Request {
     Save { then_exit: bool },
     Exit,
     Help,
 }
 
-pub(super) struct Editor {
+pub(in crate::tui) struct Editor {
     file: Arc<EditRequest>,
+    /// The host and the path.
+    title: String,
     /// The number of session inputs when the file was opened, which identifies this use of the editor.
     opened_at: usize,
-    /// The widget is not `Sync`, and [`Lab`] must be.
+    /// The widget is not `Sync`, and [`Lab`](crate::tui::Lab) must be.
     area: Mutex<TextArea<'static>>,
     encoding: Encoding,
     /// The content when it was last checked.
@@ -84,7 +83,7 @@ fn jump(area: &mut TextArea<'_>, row: usize, column: usize) {
 }
 
 impl Editor {
-    fn open(file: Arc<EditRequest>, session: &Session) -> Result<Self, Text> {
+    pub fn open(file: Arc<EditRequest>, session: &Session) -> Result<Self, Text> {
         let content = file.content.as_deref().unwrap_or_default().to_vec();
         let (encoding, lines) = Encoding::decode(&content);
         if lines.len() > MAX_LINES {
@@ -97,6 +96,7 @@ impl Editor {
         let mut area = text_area(&file, lines);
         jump(&mut area, file.line.saturating_sub(1), 0);
         Ok(Self {
+            title: format!("{}:{}", session.world().env.name(file.host), file.path),
             opened_at: session.inputs().len(),
             area: Mutex::new(area),
             encoding,
@@ -122,12 +122,28 @@ impl Editor {
         Some(if !is_lab_saved && message == t!(editor_saved, file) { t!(store_editor_unsaved, file) } else { message })
     }
 
-    fn is_modified(&self) -> bool {
+    /// Whether this request opened the editor.
+    pub fn edits(&self, file: &Arc<EditRequest>) -> bool {
+        Arc::ptr_eq(&self.file, file)
+    }
+
+    /// Passes the content to `write`, and shows the result. Returns whether the file was saved.
+    pub fn save(&mut self, write: impl FnOnce(&[u8]) -> Result<(), String>) -> bool {
+        if let Err(reason) = write(&self.content) {
+            self.message = Some(t!(editor_not_saved, reason));
+            return false;
+        }
+        self.saved.clone_from(&self.content);
+        self.message = Some(t!(editor_saved, file = self.file.name()));
+        true
+    }
+
+    pub fn is_modified(&self) -> bool {
         self.content != self.saved
     }
 
     /// Checks the text again if it has changed.
-    fn update(&mut self, session: &Session) {
+    pub fn update(&mut self, session: &Session) {
         let content = self.encoding.encode(self.area().lines());
         if content != self.content {
             (self.check, self.content) = (self.file.check(session, &content), content);
@@ -135,7 +151,7 @@ impl Editor {
     }
 
     /// Inserts text at the cursor, or into the open question.
-    fn insert(&mut self, text: &str) {
+    pub fn insert(&mut self, text: &str) {
         let text = text.replace("\r\n", "\n").replace('\r', "\n");
         let text = text.replace(|letter: char| letter.is_control() && !matches!(letter, '\n' | '\t'), "");
         match &mut self.question {
@@ -155,8 +171,16 @@ impl Editor {
         }
     }
 
-    /// Handles a key. `page` is the number of visible rows.
-    fn key(&mut self, key: &KeyEvent, page: u16) -> Option<Request> {
+    /// Whether a key would be inserted as text.
+    pub fn is_text(&self, key: &KeyEvent) -> bool {
+        self.question.is_none()
+            && matches!(key.code, KeyCode::Char(_) | KeyCode::Enter | KeyCode::Tab)
+            && !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT)
+    }
+
+    /// Handles a key on a screen of this height.
+    pub fn key(&mut self, key: &KeyEvent, height: u16) -> Option<Request> {
+        let page = height.saturating_sub(draw::CHROME_ROWS).max(1);
         self.message = None;
         let collecting = std::mem::take(&mut self.collecting);
         let (control, alt) = (key.modifiers.contains(KeyModifiers::CONTROL), key.modifiers.contains(KeyModifiers::ALT));
@@ -287,92 +311,5 @@ impl Editor {
         }
         self.clipboard += &line;
         self.collecting = true;
-    }
-}
-
-impl Lab {
-    /// Whether the editor holds text that has not been saved.
-    pub(crate) fn has_unsaved_text(&self) -> bool {
-        self.editor.as_ref().is_some_and(|editor| editor.is_modified())
-    }
-
-    /// Opens or closes the pane to match the session.
-    pub(super) fn sync_editor(&mut self) {
-        let request = self.timeline.edit_request(self.terminal);
-        let Some(file) = request else { return self.editor = None };
-        if self.editor.as_ref().is_some_and(|editor| Arc::ptr_eq(&editor.file, &file)) {
-            return;
-        }
-        (self.editor, self.focus, self.changed) = (None, Focus::Prompt, true);
-        match Editor::open(file, self.timeline.present()) {
-            Ok(editor) => self.editor = Some(Box::new(editor)),
-            Err(reason) => self.timeline.supply_input(self.terminal, Err(self.labels.render(&reason))),
-        }
-    }
-
-    /// Inserts pasted text if the editor is open. Returns whether it is.
-    pub(super) fn paste_into_editor(&mut self, text: &str) -> bool {
-        let Some(editor) = &mut self.editor else { return false };
-        editor.insert(text);
-        editor.update(self.timeline.present());
-        true
-    }
-
-    pub(super) fn handle_editor_key(&mut self, key: &KeyEvent) {
-        let Some(editor) = &mut self.editor else { return };
-        let request = editor.key(key, self.size.height.saturating_sub(draw::CHROME_ROWS).max(1));
-        editor.update(self.timeline.present());
-        self.serve_editor(request);
-    }
-
-    /// Whether the editor would take a key as text, which is all that a paste without a paste event consists of.
-    pub(super) fn is_editor_text(&self, key: &KeyEvent) -> bool {
-        let key = super::input::without_altgr(key);
-        self.popup.is_none()
-            && self.editor.as_ref().is_some_and(|editor| editor.question.is_none())
-            && matches!(key.code, KeyCode::Char(_) | KeyCode::Enter | KeyCode::Tab)
-            && !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT)
-    }
-
-    /// Handles keys that [are text](Self::is_editor_text), and checks the file once.
-    pub(super) fn type_into_editor(&mut self, keys: &[KeyEvent]) {
-        let Some(editor) = &mut self.editor else { return };
-        for key in keys {
-            editor.key(&super::input::without_altgr(key), 1);
-        }
-        editor.update(self.timeline.present());
-        self.changed = true;
-        self.serve_editor(None);
-    }
-
-    fn serve_editor(&mut self, request: Option<Request>) {
-        let Some(editor) = &mut self.editor else { return };
-        let exit = match request {
-            None => false,
-            Some(Request::Exit) => true,
-            Some(Request::Help) => {
-                let task = self.lesson_text().map(|task| format!("{task}\n\n")).unwrap_or_default();
-                let (title, keys) = (self.labels.render(&t!(editor_help_title)), self.labels.render(&t!(editor_help)));
-                self.popup = Some(Popup::Text { title, text: task + &keys, first: 0, subject: None });
-                false
-            }
-            Some(Request::Save { then_exit }) => match self.timeline.save_edit(self.terminal, &editor.content) {
-                Ok(()) => {
-                    editor.saved.clone_from(&editor.content);
-                    editor.message = Some(t!(editor_saved, file = editor.file.name()));
-                    then_exit
-                }
-                Err(reason) => {
-                    editor.message = Some(t!(editor_not_saved, reason));
-                    false
-                }
-            },
-        };
-        if exit {
-            self.timeline.close_editor(self.terminal);
-            self.catch_up();
-            self.run_type_ahead();
-        }
-        self.update_lesson();
     }
 }

@@ -1,12 +1,15 @@
 //! The footer: the state of the clock, and the few keys that matter now.
 
-use crate::tui::bars;
 use crate::tui::canvas::{Canvas, columns};
+use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
 /// The columns between two items.
 const GAP: u16 = 2;
+
+/// Maximum height of a status message, in rows.
+const MAX_MESSAGE_ROWS: u16 = 4;
 
 /// A key and what it does.
 pub(in crate::tui) struct Hint {
@@ -41,7 +44,7 @@ impl Footer<'_> {
             if columns(text) < room {
                 canvas.text(x + GAP, area.y, area.right(), text, StyleRole::Strong);
             } else {
-                bars::message(canvas, area, text, StyleRole::Strong);
+                message(canvas, area, text, StyleRole::Strong);
             }
             return;
         }
@@ -60,5 +63,16 @@ impl Footer<'_> {
             x = canvas.text(x + GAP, area.y, area.right(), key, StyleRole::Key);
             x = canvas.text(x + 1, area.y, area.right(), action, StyleRole::Quiet);
         }
+    }
+}
+
+/// Draws a message on the last row, growing upwards if it wraps.
+pub(super) fn message(canvas: &mut Canvas<'_>, area: Rect, text: &str, style: StyleRole) {
+    let lines = wrap_line(text, usize::from(area.width.saturating_sub(2)));
+    let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(MAX_MESSAGE_ROWS).min(area.bottom());
+    let rect = Rect { y: area.bottom() - rows, height: rows, ..area };
+    canvas.clear(rect);
+    for (row, line) in (0..rows).zip(&lines) {
+        canvas.row(rect, row, &[(" ", StyleRole::Plain), (line, style)]);
     }
 }

@@ -2,9 +2,9 @@
 
 use super::{VIEWS, ViewContext};
 use crate::i18n::t;
-use crate::tui::banner::{draw_verdicts, swarm_count};
 use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::Canvas;
+use crate::tui::pane::header::banner::{draw_verdicts, swarm_count};
 use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::table::{Columns, below, indented, row};
 use crate::tui::theme::StyleRole;

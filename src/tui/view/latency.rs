@@ -4,8 +4,8 @@ use super::ViewContext;
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::tui::canvas::Canvas;
-use crate::tui::detail::round;
 use crate::tui::table::{below, indented};
+use crate::tui::text::round;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 

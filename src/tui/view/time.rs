@@ -8,8 +8,8 @@ use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::events::{Kind, sentence};
 use crate::tui::history::HistoryEntry;
 use crate::tui::pane::timeline;
-use crate::tui::popup::wrap_line;
 use crate::tui::table::{below, indented, row};
+use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
@@ -192,7 +192,7 @@ fn draw_causes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         for effect in effects {
             let text = describe(effect.event).map_or_else(String::new, |(text, _)| text);
             let delay = effect.at - entry.at;
-            lines.push((format!("+{} {text}", super::super::detail::round(delay)), StyleRole::Plain));
+            lines.push((format!("+{} {text}", super::super::text::round(delay)), StyleRole::Plain));
         }
     }
     let wrap = |(line, style): (String, StyleRole)| {

@@ -107,3 +107,19 @@ fn check_fails_unless_the_evidence_is_visible() {
         assert_eq!(output.status.code(), Some(status), "{evidence}: {}", String::from_utf8_lossy(&output.stderr));
     }
 }
+
+#[test]
+fn a_short_screen_reaches_the_end_of_the_help_and_counts_hidden_entries() {
+    let mut ui = lesson("orchestration", (40, 12));
+    ui.press("?");
+    assert!(ui.screen().contains(" more"), "{}", ui.screen());
+    ui.press(&["pagedown"; 20].join(" "));
+    let end = ui.screen();
+    assert!(end.contains("save") && !end.contains(" more"), "{end}");
+    ui.press("up");
+    assert!(ui.screen().contains("1 more"), "{}", ui.screen());
+
+    let mut lab = swarm();
+    lab.act(swarmlab::tui::keymap::Action::Faults);
+    shows(&mut lab, (40, 12), &["10 more"]);
+}

@@ -112,7 +112,7 @@ impl Scrollback {
                 && line > first_line
                 && !row[column].is_empty()
             {
-                let error = crate::tui::popup::wrap_line(&format!("  ERROR: {}", row[column]), width);
+                let error = crate::tui::text::wrap_line(&format!("  ERROR: {}", row[column]), width);
                 self.rows.extend(error.into_iter().map(|text| Row { text, line, table: None }));
             }
         }

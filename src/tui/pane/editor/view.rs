@@ -1,9 +1,8 @@
 //! The editor for a graphical front end, which edits the text itself and sends all of it.
 
-use super::{Editor, MAX_LINES, Request};
+use super::{Editor, MAX_LINES};
 use crate::i18n::{Locale, t};
-use crate::session::{FileCheck, MAX_EDIT_BYTES};
-use crate::tui::lab::Lab;
+use crate::session::{FileCheck, MAX_EDIT_BYTES, Session};
 use serde::Serialize;
 
 #[derive(Serialize)]
@@ -29,6 +28,21 @@ enum Check<'a> {
 }
 
 impl Editor {
+    /// Returns false, and keeps the old text, if the new one exceeds a limit.
+    pub fn replace_text(&mut self, text: &str, session: &Session) -> bool {
+        let lines: Vec<String> = text.split('\n').map(String::from).collect();
+        let too_large = self.encoding.encode(&lines).len() > MAX_EDIT_BYTES;
+        let limit = too_large.then(|| t!(editor_too_large, limit = MAX_EDIT_BYTES));
+        let limit = limit.or_else(|| (lines.len() > MAX_LINES).then(|| t!(editor_too_many_lines, limit = MAX_LINES)));
+        self.message = limit.map(|reason| t!(editor_not_saved, reason));
+        self.question = None;
+        if self.message.is_none() {
+            *self.area() = super::text_area(&self.file, lines);
+            self.update(session);
+        }
+        self.message.is_none()
+    }
+
     pub(in crate::tui) fn view(&self, locale: Locale, is_lab_saved: bool) -> EditorView<'_> {
         let text = self.area().lines().join("\n");
         EditorView {
@@ -46,32 +60,5 @@ impl Editor {
                 FileCheck::Failed { line, message } => Check::Failed { line: *line, message },
             },
         }
-    }
-}
-
-impl Lab {
-    /// Returns false, and keeps the old text, if the new one exceeds a limit.
-    pub(in crate::tui) fn replace_edited_text(&mut self, text: &str) -> bool {
-        let Some(editor) = &mut self.editor else { return false };
-        let lines: Vec<String> = text.split('\n').map(String::from).collect();
-        let too_large = editor.encoding.encode(&lines).len() > MAX_EDIT_BYTES;
-        let limit = too_large.then(|| t!(editor_too_large, limit = MAX_EDIT_BYTES));
-        let limit = limit.or_else(|| (lines.len() > MAX_LINES).then(|| t!(editor_too_many_lines, limit = MAX_LINES)));
-        (editor.message, editor.question) = (limit.map(|reason| t!(editor_not_saved, reason)), None);
-        if editor.message.is_none() {
-            *editor.area() = super::text_area(&editor.file, lines);
-            editor.update(self.timeline.present());
-        }
-        editor.message.is_none()
-    }
-
-    pub(in crate::tui) fn save_edited_text(&mut self, text: &str, then_exit: bool) {
-        if self.replace_edited_text(text) {
-            self.serve_editor(Some(Request::Save { then_exit }));
-        }
-    }
-
-    pub(in crate::tui) fn close_editor(&mut self) {
-        self.serve_editor(Some(Request::Exit));
     }
 }

@@ -1,16 +1,16 @@
 //! The banner that every view shows: each swarm's two verdicts, and the main cause if there is room for it.
 
-use super::canvas::{Canvas, columns, fitting};
-use super::lab::Lab;
-use super::layout::TALL_HEIGHT;
-use super::messages::Messages;
-use super::popup::wrap_line;
-use super::table::{indented, row};
-use super::theme::{StyleRole, Theme};
 use crate::i18n::{Text, t};
 use crate::observe::assessment::{Assessment, Level, Tone, Verdict};
+use crate::tui::canvas::{Canvas, columns, fitting};
+use crate::tui::layout::TALL_HEIGHT;
+use crate::tui::messages::Messages;
+use crate::tui::table::{indented, row};
+use crate::tui::text::wrap_line;
+use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 /// From this height of the terminal, the banner may have several rows unless a lesson or a rerun needs them.
 const NORMAL_HEIGHT: u16 = 24;
@@ -57,7 +57,7 @@ fn fitted(labels: &Messages, [services, control_plane]: [&Verdict; 2], width: u1
 }
 
 /// Draws both verdicts in a row. A bad one is in reverse video, which also stands out without colour.
-pub(super) fn draw_verdicts(labels: &Messages, assessment: &Assessment, canvas: &mut Canvas<'_>, line: Rect) {
+pub(in crate::tui) fn draw_verdicts(labels: &Messages, assessment: &Assessment, canvas: &mut Canvas<'_>, line: Rect) {
     let verdicts = assessment.verdicts();
     let mut x = line.x;
     for (verdict, text) in verdicts.into_iter().zip(fitted(labels, verdicts, line.width)) {
@@ -72,7 +72,7 @@ pub(super) fn draw_verdicts(labels: &Messages, assessment: &Assessment, canvas: 
 }
 
 /// The number of swarms, unless there is exactly one.
-pub(super) fn swarm_count(labels: &Messages, assessments: &[Assessment]) -> (String, StyleRole) {
+pub(in crate::tui) fn swarm_count(labels: &Messages, assessments: &[Assessment]) -> (String, StyleRole) {
     match assessments.len() {
         0 => (labels.render(&t!(ui_no_swarm)), StyleRole::Quiet),
         1 => (String::new(), StyleRole::Plain),
@@ -80,23 +80,18 @@ pub(super) fn swarm_count(labels: &Messages, assessments: &[Assessment]) -> (Str
     }
 }
 
-/// Draws the number of swarms on the right of the top line, and the seed if it fits. Returns the first column used.
-pub(super) fn draw_summary(lab: &Lab, canvas: &mut Canvas<'_>, line: Rect, seed: &str) -> u16 {
-    let (text, style) = swarm_count(lab.labels, &lab.view_context().assessments());
-    let seed = if columns(&text) + columns(seed) <= line.width { seed } else { "" };
-    let end = canvas.text_right(line.right(), line.y, line.x, seed, StyleRole::Quiet);
-    canvas.text_right(end, line.y, line.x, &text, style)
+pub(in crate::tui) struct Banner {
+    pub labels: &'static Messages,
+    pub assessments: Arc<[Assessment]>,
+    /// A lesson or a rerun needs the rows of a short screen.
+    pub is_crowded: bool,
+    pub hides_cause: bool,
 }
 
-impl Lab {
-    /// The height of the banner. It is zero in an incident, where even its presence would be a clue.
-    pub(super) fn banner_rows(&self, screen: Rect) -> u16 {
-        if self.is_restricted() {
-            return 0;
-        }
-        let is_crowded = self.lesson.is_some() || self.scheduling.comparison.is_some();
-        let has_room = screen.height >= TALL_HEIGHT || (screen.height >= NORMAL_HEIGHT && !is_crowded);
-        match &self.view_context().assessments()[..] {
+impl Banner {
+    pub fn rows(&self, screen: Rect) -> u16 {
+        let has_room = screen.height >= TALL_HEIGHT || (screen.height >= NORMAL_HEIGHT && !self.is_crowded);
+        match &self.assessments[..] {
             [] => 0,
             _ if !has_room => 1,
             [only] => {
@@ -107,14 +102,9 @@ impl Lab {
         }
     }
 
-    /// Whether the student has a challenge to solve, so that the banner must not give its cause away.
-    pub(super) fn hides_cause(&self) -> bool {
-        self.lesson().is_some_and(|presenter| presenter.guide.flow.is_in_challenge())
-    }
-
     /// As many whole sentences of the main cause as fit in `limit` rows.
     fn cause_rows(&self, assessment: &Assessment, width: u16, limit: u16) -> Vec<String> {
-        if assessment.level < Level::AtRisk || self.hides_cause() {
+        if assessment.level < Level::AtRisk || self.hides_cause {
             return Vec::new();
         }
         let cause = self.labels.render(&assessment.cause().unwrap_or_default());
@@ -122,23 +112,25 @@ impl Lab {
         let mut wrapped = ends.map(|end| wrap_line(&cause[..end], usize::from(width.saturating_sub(2)).max(1)));
         wrapped.find(|rows| rows.len() <= usize::from(limit)).unwrap_or_default()
     }
-}
 
-pub(super) fn draw(lab: &Lab, assessments: &[Assessment], canvas: &mut Canvas<'_>, area: Rect) {
-    let mut shown: Vec<&Assessment> = assessments.iter().collect();
-    shown.sort_by_key(|each| Reverse(each.services.tone.max(each.control_plane.tone)));
-    for (number, assessment) in (0..area.height).zip(shown) {
-        let mut line = indented(row(area, number));
-        if assessments.len() > 1 {
-            let title = format!("{}  ", lab.labels.render(&assessment.name));
-            let x = canvas.row(line, 0, &[(&title, StyleRole::Strong)]);
-            line = Rect { x, width: line.right().saturating_sub(x), ..line };
+    pub fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
+        let assessments = &self.assessments[..];
+        let mut shown: Vec<&Assessment> = assessments.iter().collect();
+        shown.sort_by_key(|each| Reverse(each.services.tone.max(each.control_plane.tone)));
+        for (number, assessment) in (0..area.height).zip(shown) {
+            let mut line = indented(row(area, number));
+            if assessments.len() > 1 {
+                let title = format!("{}  ", self.labels.render(&assessment.name));
+                let x = canvas.row(line, 0, &[(&title, StyleRole::Strong)]);
+                line = Rect { x, width: line.right().saturating_sub(x), ..line };
+            }
+            draw_verdicts(self.labels, assessment, canvas, line);
         }
-        draw_verdicts(lab.labels, assessment, canvas, line);
-    }
-    if let [only] = assessments {
-        for (number, text) in (1..area.height).zip(lab.cause_rows(only, area.width, area.height.saturating_sub(1))) {
-            canvas.row(indented(area), number, &[(&text, StyleRole::Plain)]);
+        if let [only] = assessments {
+            for (number, text) in (1..area.height).zip(self.cause_rows(only, area.width, area.height.saturating_sub(1)))
+            {
+                canvas.row(indented(area), number, &[(&text, StyleRole::Plain)]);
+            }
         }
     }
 }

@@ -1,11 +1,16 @@
 //! The fault menu. Each entry is shown as a shell command, so that students learn the syntax.
 
-use super::canvas::Subject;
-use super::lab::Lab;
+use super::{Context, Request, centred_pane, draw_keys};
 use crate::observe::Container;
+use crate::tui::canvas::{Canvas, Direction, Subject};
+use crate::tui::input::KeyEvent;
+use crate::tui::keymap::Action;
+use crate::tui::text::wrap_line;
+use crate::tui::theme::{StyleRole, Theme};
+use ratatui::layout::Rect;
 
 /// Command templates, in the same order as their descriptions in `Messages::fault_about`.
-pub const FAULTS: [&str; 16] = [
+const FAULTS: [&str; 16] = [
     "kill HOST",
     "boot HOST",
     "kill HOST daemon",
@@ -26,9 +31,10 @@ pub const FAULTS: [&str; 16] = [
 
 /// Fills in the templates for the selection, or else for the leader. An entry is `None` if it needs a task or another
 /// host and there is none.
-pub fn lines(lab: &Lab) -> Vec<Option<String>> {
-    let (snapshot, hosts) = (&lab.snapshot, &lab.snapshot.hosts);
-    let selected = lab.views.selected();
+fn lines(cx: &Context<'_>) -> Vec<Option<String>> {
+    let snapshot = cx.snapshot;
+    let hosts = &snapshot.hosts;
+    let selected = cx.selected;
     let tasks = snapshot.tasks.as_deref();
     let task_named = |id: &str| tasks.and_then(|tasks| tasks.iter().find(|task| &*task.id == id));
     let host = match selected {
@@ -71,4 +77,53 @@ pub fn lines(lab: &Lab) -> Vec<Option<String>> {
         Some(line.replace("HOST", host).replace("TASK", task.as_deref().unwrap_or_default()))
     };
     FAULTS.iter().map(line).collect()
+}
+
+pub(super) fn key(cx: &Context<'_>, chosen: &mut usize, key: &KeyEvent) -> Option<Request> {
+    let last = FAULTS.len() - 1;
+    *chosen = match cx.keymap.action(key) {
+        Some(Action::Move(Direction::Up | Direction::Left)) => chosen.saturating_sub(1),
+        Some(Action::Move(Direction::First)) => 0,
+        Some(Action::Move(Direction::Last)) => last,
+        Some(Action::Move(_)) => (*chosen + 1).min(last),
+        Some(Action::Open) => {
+            let about = cx.labels.fault_about[*chosen];
+            let line = lines(cx).swap_remove(*chosen);
+            return Some(line.map_or(Request::Close, |line| Request::Suggest { line, about }));
+        }
+        _ => return Some(Request::Close),
+    };
+    None
+}
+
+/// Minimum width for showing descriptions beside the commands. Otherwise only the selected one is shown, below the
+/// list.
+const MIN_DESCRIPTION_WIDTH: u16 = 44;
+
+pub(super) fn draw(cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect, chosen: usize) {
+    let lines = lines(cx);
+    let widest = lines.iter().flatten().map(|line| line.chars().count()).max().unwrap_or(0).min(34);
+    let widest = u16::try_from(widest).unwrap_or(0);
+    let beside = area.width >= widest + MIN_DESCRIPTION_WIDTH;
+    let below = if beside { 0 } else { 2 };
+    let inside = centred_pane(canvas, area, cx.labels.faults, 86, lines.len() + 2 + usize::from(below));
+    let height = usize::from(inside.height.saturating_sub(2 + below));
+    let first = (chosen + 1).saturating_sub(height);
+    for (row, number) in (0..).zip(first..lines.len().min(first + height)) {
+        let line = lines[number].as_deref().unwrap_or(canvas.theme.glyphs.none);
+        let rect = Rect { y: inside.y + row, height: 1, ..inside };
+        let end = if beside { rect.x + 1 + widest } else { rect.right() };
+        canvas.text(rect.x + 1, rect.y, end, line, StyleRole::Strong);
+        canvas.text(end + 2, rect.y, rect.right(), cx.labels.fault_about[number], StyleRole::Plain);
+        if number == chosen {
+            canvas.restyle(rect, Theme::selected());
+            canvas.set_cursor(rect.x, rect.y);
+        }
+    }
+    let last = inside.height.saturating_sub(1);
+    let description = wrap_line(cx.labels.fault_about[chosen], usize::from(inside.width.saturating_sub(2)));
+    for (row, line) in (last.saturating_sub(below)..last).zip(&description) {
+        canvas.row(inside, row, &[(" ", StyleRole::Plain), (line, StyleRole::Plain)]);
+    }
+    draw_keys(canvas, inside, lines.len().saturating_sub(height), cx.labels.faults_keys);
 }

@@ -1,14 +1,15 @@
 //! The dialog that picks or edits the policy of a rerun. Each entry is shown as a lab command, so that students learn
 //! the syntax.
 
-use super::canvas::{Canvas, columns};
-use super::input::{KeyCode, KeyEvent, KeyModifiers};
-use super::lab::Lab;
-use super::line::LineBuffer;
-use super::popup::{Popup, centred_pane, wrap_line};
-use super::table::{below, indented, row};
-use super::theme::{StyleRole, Theme};
+use super::{Context, Request, centred_pane, draw_keys};
 use crate::i18n::{Text, t};
+use crate::session::shell::ShellError;
+use crate::tui::canvas::{Canvas, columns};
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::line::LineBuffer;
+use crate::tui::table::{below, indented, row};
+use crate::tui::text::wrap_line;
+use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
 
 /// Rows below the list: a gap, the command line, the description or error, and the keys.
@@ -20,23 +21,13 @@ pub struct Picker {
     chosen: usize,
     /// 0 for A and 1 for B.
     side: usize,
-    pub(super) line: LineBuffer,
+    pub(in crate::tui) line: LineBuffer,
     error: Option<String>,
 }
 
 impl Picker {
-    pub(super) fn new(lab: &Lab) -> Self {
-        Self::for_side(lab, 1)
-    }
-
-    fn for_side(lab: &Lab, side: usize) -> Self {
-        let mut entries = lab.policy_choices();
-        let line = match &lab.scheduling.comparison {
-            Some(comparison) => comparison.line(side).unwrap_or_default(),
-            None if side == 0 => "",
-            None if lab.timeline.session().world().env.strategy().name() == "swarm" => "policy binpack",
-            None => "policy swarm",
-        };
+    /// Opens the dialog for a side, with `line` chosen.
+    pub fn new(mut entries: Vec<(String, Text)>, side: usize, line: &str) -> Self {
         let chosen = entries.iter().position(|(entry, _)| entry == line).unwrap_or_else(|| {
             entries.push((line.to_owned(), t!(scheduler_picker_score)));
             entries.len() - 1
@@ -49,22 +40,20 @@ impl Picker {
         self.line = self.entries[self.chosen].0.as_str().into();
     }
 
-    /// Handles a key, and keeps the dialog open unless the key closes it.
-    pub(super) fn key(mut self, lab: &mut Lab, key: &KeyEvent) {
+    /// Shows why the line was refused, with the cursor at the mistake.
+    pub fn refuse(&mut self, error: ShellError) {
+        if self.line.text().is_char_boundary(error.span.start) {
+            self.line.move_to(error.span.start);
+        }
+        self.error = Some([error.message].into_iter().chain(error.help).collect::<Vec<_>>().join("; "));
+    }
+
+    pub(super) fn key(&mut self, key: &KeyEvent) -> Option<Request> {
         self.error = None;
         match (key.code, key.modifiers == KeyModifiers::CONTROL) {
-            (KeyCode::Esc, _) | (KeyCode::Char('c'), true) => return,
-            (KeyCode::Tab | KeyCode::BackTab, _) => self = Self::for_side(lab, 1 - self.side),
-            (KeyCode::Enter, _) => match lab.compare_policies(self.side, self.line.text()) {
-                Ok(()) if lab.scheduling.comparison.is_none() => return,
-                Ok(()) => return lab.say(lab.labels.render(&t!(scheduler_rerun_started))),
-                Err(error) => {
-                    if self.line.text().is_char_boundary(error.span.start) {
-                        self.line.move_to(error.span.start);
-                    }
-                    self.error = Some([error.message].into_iter().chain(error.help).collect::<Vec<_>>().join("; "));
-                }
-            },
+            (KeyCode::Esc, _) | (KeyCode::Char('c'), true) => return Some(Request::Close),
+            (KeyCode::Tab | KeyCode::BackTab, _) => return Some(Request::PickFor(1 - self.side)),
+            (KeyCode::Enter, _) => return Some(Request::Rerun { side: self.side, line: self.line.text().to_owned() }),
             (KeyCode::Up, _) => self.step(self.entries.len() - 1),
             (KeyCode::Down, _) => self.step(1),
             (KeyCode::Left, _) => self.line.move_to(self.line.left()),
@@ -78,17 +67,18 @@ impl Picker {
             (KeyCode::Char(letter), false) => self.line.insert_char(letter),
             _ => {}
         }
-        lab.popup = Some(Popup::Policy(self));
+        None
     }
 
-    pub(super) fn draw(&self, lab: &Lab, canvas: &mut Canvas<'_>, area: Rect) {
+    pub(super) fn draw(&self, cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         let title =
-            lab.labels.render(&t!(scheduler_picker_title, side = ["A", "B"][self.side], other = ["B", "A"][self.side]));
-        let inside = indented(centred_pane(canvas, area, &title, 66, self.entries.len() + usize::from(FOOTER)));
+            cx.labels.render(&t!(scheduler_picker_title, side = ["A", "B"][self.side], other = ["B", "A"][self.side]));
+        let pane = centred_pane(canvas, area, &title, 66, self.entries.len() + usize::from(FOOTER));
+        let inside = indented(pane);
         let height = inside.height.saturating_sub(FOOTER);
         let first = (self.chosen + 1).saturating_sub(height.into());
         for (y, (index, (line, _))) in (0..height).zip(self.entries.iter().enumerate().skip(first)) {
-            let as_typed = line.is_empty().then(|| lab.labels.render(&t!(comparison_as_typed)));
+            let as_typed = line.is_empty().then(|| cx.labels.render(&t!(comparison_as_typed)));
             canvas.row(inside, y, &[(as_typed.as_ref().unwrap_or(line), StyleRole::Plain)]);
             if index == self.chosen {
                 canvas.restyle(row(inside, y), Theme::selected());
@@ -104,13 +94,14 @@ impl Picker {
         let (text, role) = match (&self.error, &self.entries[self.chosen]) {
             (Some(error), _) => (error.clone(), StyleRole::Bad),
             (None, (line, description)) if line == self.line.text() => {
-                (lab.labels.render(description), StyleRole::Plain)
+                (cx.labels.render(description), StyleRole::Plain)
             }
-            (None, _) => (lab.labels.render(&t!(scheduler_picker_score)), StyleRole::Plain),
+            (None, _) => (cx.labels.render(&t!(scheduler_picker_score)), StyleRole::Plain),
         };
         for (y, line) in (1..FOOTER - 2).zip(wrap_line(&text, footer.width.into())) {
             canvas.row(footer, y, &[(&line, role)]);
         }
-        canvas.row(footer, FOOTER - 2, &[(&lab.labels.render(&t!(scheduler_picker_keys)), StyleRole::Quiet)]);
+        let hidden = self.entries.len().saturating_sub(height.into());
+        draw_keys(canvas, pane, hidden, &cx.labels.render(&t!(scheduler_picker_keys)));
     }
 }

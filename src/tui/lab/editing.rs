@@ -1,0 +1,100 @@
+//! Connects the editor pane to the session, which saves and checks the file.
+
+use super::{Focus, Lab};
+use crate::i18n::t;
+use crate::tui::input::{KeyEvent, without_altgr};
+use crate::tui::pane::editor::{Editor, Request};
+use crate::tui::pane::popup::{Popup, TextDialog};
+
+impl Lab {
+    /// Whether the editor holds text that has not been saved.
+    pub(crate) fn has_unsaved_text(&self) -> bool {
+        self.editor.as_ref().is_some_and(|editor| editor.is_modified())
+    }
+
+    /// Opens or closes the pane to match the session.
+    pub(in crate::tui) fn sync_editor(&mut self) {
+        let request = self.timeline.edit_request(self.terminal);
+        let Some(file) = request else { return self.editor = None };
+        if self.editor.as_ref().is_some_and(|editor| editor.edits(&file)) {
+            return;
+        }
+        self.editor = None;
+        self.focus = Focus::Prompt;
+        self.changed = true;
+        match Editor::open(file, self.timeline.present()) {
+            Ok(editor) => self.editor = Some(Box::new(editor)),
+            Err(reason) => self.timeline.supply_input(self.terminal, Err(self.labels.render(&reason))),
+        }
+    }
+
+    /// Inserts pasted text if the editor is open. Returns whether it is.
+    pub(in crate::tui) fn paste_into_editor(&mut self, text: &str) -> bool {
+        let Some(editor) = &mut self.editor else { return false };
+        editor.insert(text);
+        editor.update(self.timeline.present());
+        true
+    }
+
+    pub(in crate::tui) fn handle_editor_key(&mut self, key: &KeyEvent) {
+        let Some(editor) = &mut self.editor else { return };
+        let request = editor.key(key, self.size.height);
+        editor.update(self.timeline.present());
+        self.serve_editor(request);
+    }
+
+    /// Whether the editor would take a key as text, which is all that a paste without a paste event consists of.
+    pub(in crate::tui) fn is_editor_text(&self, key: &KeyEvent) -> bool {
+        self.popup.is_none() && self.editor.as_ref().is_some_and(|editor| editor.is_text(&without_altgr(key)))
+    }
+
+    /// Handles keys that [are text](Self::is_editor_text), and checks the file once.
+    pub(in crate::tui) fn type_into_editor(&mut self, keys: &[KeyEvent]) {
+        let Some(editor) = &mut self.editor else { return };
+        for key in keys {
+            editor.key(&without_altgr(key), self.size.height);
+        }
+        editor.update(self.timeline.present());
+        self.changed = true;
+        self.serve_editor(None);
+    }
+
+    fn serve_editor(&mut self, request: Option<Request>) {
+        let Some(editor) = &mut self.editor else { return };
+        let exit = match request {
+            None => false,
+            Some(Request::Exit) => true,
+            Some(Request::Help) => {
+                let task = self.lesson_text().map(|task| format!("{task}\n\n")).unwrap_or_default();
+                let title = self.labels.render(&t!(editor_help_title));
+                let keys = self.labels.render(&t!(editor_help));
+                self.popup = Some(Popup::Text(TextDialog::new(title, task + &keys, None)));
+                false
+            }
+            Some(Request::Save { then_exit }) => {
+                editor.save(|content| self.timeline.save_edit(self.terminal, content)) && then_exit
+            }
+        };
+        if exit {
+            self.timeline.close_editor(self.terminal);
+            self.catch_up();
+            self.run_type_ahead();
+        }
+        self.update_lesson();
+    }
+
+    /// Returns false, and keeps the old text, if the new one exceeds a limit.
+    pub(in crate::tui) fn replace_edited_text(&mut self, text: &str) -> bool {
+        self.editor.as_mut().is_some_and(|editor| editor.replace_text(text, self.timeline.present()))
+    }
+
+    pub(in crate::tui) fn save_edited_text(&mut self, text: &str, then_exit: bool) {
+        if self.replace_edited_text(text) {
+            self.serve_editor(Some(Request::Save { then_exit }));
+        }
+    }
+
+    pub(in crate::tui) fn close_editor(&mut self) {
+        self.serve_editor(Some(Request::Exit));
+    }
+}
