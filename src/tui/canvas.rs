@@ -306,7 +306,9 @@ impl<'a> Canvas<'a> {
     /// Says what a view hides and how to see it, in at most `width` columns.
     pub(super) fn hidden_note(&self, names: &str, width: u16) -> String {
         let note = |names: &str| t!(screen_hidden, names, keys = self.reveal_keys.clone()).render(self.locale);
-        fitting([note(names), note(self.theme.glyphs.more), format!("+ {names}")], width)
+        let more = self.theme.glyphs.more;
+        let first = names.split(", ").next().unwrap_or_default();
+        fitting([note(names), note(&format!("{first}{more}")), note(more), format!("+ {names}")], width)
     }
 
     /// Writes a note on the right of a pane's bottom border.

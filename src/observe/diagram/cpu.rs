@@ -17,6 +17,9 @@ const SATURATED: i64 = 90;
 pub(crate) struct Meter {
     pub percent: i64,
     pub saturated: bool,
+    /// The percentage is of a container's limit, so the host may be idle.
+    #[serde(skip)]
+    pub is_of_limit: bool,
     /// The percentage, and whether it is of a container's limit or of the host.
     pub text: String,
 }
@@ -50,6 +53,11 @@ impl Inventory<'_> {
             Some(percent) if percent > of_host => (percent, t!(picture_cpu_of_limit, percent)),
             _ => (of_host, t!(picture_cpu_of_host, percent = of_host)),
         };
-        Some(Meter { percent, saturated: percent >= SATURATED, text: self.render(&text) })
+        Some(Meter {
+            percent,
+            saturated: percent >= SATURATED,
+            is_of_limit: percent > of_host,
+            text: self.render(&text),
+        })
     }
 }

@@ -27,8 +27,8 @@ use std::ops::Deref;
 const WIDE: u16 = 120;
 /// Minimum height of the event list.
 const MIN_EVENT_ROWS: u16 = 6;
-/// The rows that notices leave to the hosts and services.
-const MIN_BODY_ROWS: u16 = 6;
+/// The rows that notices leave to the hosts and services, unless those need fewer.
+const MIN_BODY_ROWS: usize = 6;
 /// The minimum size of a swarm's outline: that of a host box, with a table of one service below it.
 const MIN_OUTLINE: (u16, u16) = (boxes::USUAL_WIDTH + 2, 8);
 /// The width that the hosts outside a swarm get beside its outline.
@@ -126,7 +126,10 @@ pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool) -> Optio
         true => notices + lines * box_rows + 1 + services.min(2),
         false => (hosts.div_ceil((width / compact::USUAL_LINE_WIDTH).max(1).into()) + 2).clamp(6, 8),
     };
-    Some(Rows::new(least, notices + lines * (box_rows - 1 + tasks) + services + 3))
+    let has_tasks = |(host, placed): (&observe::Host, &Vec<usize>)| !placed.is_empty() || containers(host) > 0;
+    let in_use: Vec<bool> = snapshot.hosts.iter().zip(snapshot.placed.iter()).map(has_tasks).collect();
+    let used_lines = in_use.chunks(hosts.div_ceil(lines).max(1)).filter(|line| line.contains(&true)).count().max(1);
+    Some(Rows::new(least, notices + lines * (box_rows - 1) + used_lines * tasks + services + 3))
 }
 
 /// Draws the Cluster view.
@@ -155,7 +158,8 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let area = Rect { width: area.width - events_width, ..area };
     let mut events = Rect { x: area.right(), width: events_width, ..area };
     let mut notices = overlay::notices(&all, canvas.theme, area);
-    let room = usize::from(area.height.saturating_sub(MIN_BODY_ROWS));
+    let host_rows = hosts.len().div_ceil((area.width / compact::USUAL_LINE_WIDTH).max(1).into());
+    let room = usize::from(area.height).saturating_sub(MIN_BODY_ROWS.min(host_rows + 1 + services.len().max(1)));
     if notices.len() > room {
         notices.truncate(room);
         if let [_, .., last] = &mut notices[..] {

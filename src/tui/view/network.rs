@@ -55,7 +55,8 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     });
     let requests = Section::new(labels.requests, traces.len(), |canvas, area| draw_requests(cx, canvas, area, &traces));
     let mut sections = vec![path, Some(requests)];
-    let mut others = vec![Some(links(cx, canvas.theme.glyphs)), dns(cx), responses(cx, &traces)];
+    let dns_width = if right.is_empty() { left.width } else { right.width };
+    let mut others = vec![Some(links(cx, canvas.theme.glyphs)), dns(cx, dns_width), responses(cx, &traces)];
     if right.is_empty() {
         sections.append(&mut others);
     }
@@ -297,7 +298,7 @@ fn is_address(text: &str) -> bool {
 }
 
 /// The DNS answers seen from inside a container.
-fn dns<'a>(cx: &'a ViewContext<'_>) -> Option<Section<'a>> {
+fn dns<'a>(cx: &'a ViewContext<'_>, width: u16) -> Option<Section<'a>> {
     let labels = cx.words;
     let reported = cx.picture.services.iter().flat_map(|services| services.iter()).map(|service| &service.name);
     // Names resolve while their containers run, even without a leader.
@@ -307,8 +308,14 @@ fn dns<'a>(cx: &'a ViewContext<'_>) -> Option<Section<'a>> {
     let client = dns_client(cx, &queries)?;
     let title = labels.render(&t!(ui_dns_from, task = client.task, node = client.node));
     let found = reach::resolve_on(cx.world, &client.node, &client.task, &queries).unwrap_or_default();
-    let rows: Vec<Vec<String>> =
-        queries.into_iter().zip(&found).map(|(name, found)| vec![name, found.to_string()]).collect();
+    let name_width = queries.iter().map(String::len).max().unwrap_or(0);
+    let answer_width = usize::from(width).saturating_sub(name_width + 5).max("255.255.255.255".len());
+    let mut rows: Vec<Vec<String>> = Vec::new();
+    for (mut name, answer) in queries.into_iter().zip(&found) {
+        for line in wrap_line(&answer.to_string(), answer_width) {
+            rows.push(vec![std::mem::take(&mut name), line]);
+        }
+    }
     let columns = Columns::of(&[""; 2], rows.iter().map(Vec::as_slice));
     Some(Section::new(labels.names, rows.len(), move |canvas, area| {
         let inside = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], false));

@@ -11,7 +11,7 @@ use crate::raft::{MemberId, NONE, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::RaftMember;
-use crate::tui::canvas::{Canvas, Subject};
+use crate::tui::canvas::{Canvas, Subject, columns};
 use crate::tui::layout::Rows;
 use crate::tui::messages::Messages;
 use crate::tui::table::{Columns, below, indented, row};
@@ -154,7 +154,14 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         // The last row takes all remaining text, so that it ends in an ellipsis.
         let tail = lines.split_off(lines.len().min(usize::from(rest.height)).saturating_sub(1)).join(" ");
         for line in lines.iter().chain([&tail]) {
-            canvas.row(indented(rest), 0, &[(line, style)]);
+            let end = canvas.row(indented(rest), 0, &[(line, style)]);
+            if rest.height == 1 {
+                // No row is left for the log, or for a note about it.
+                let note = canvas.hidden_note(cx.words.log, area.width);
+                if end + 2 + columns(&note) < rest.right() {
+                    canvas.text_right(rest.right() - 1, rest.y, end, &note, StyleRole::Quiet);
+                }
+            }
             rest = below(rest, 1);
         }
     }

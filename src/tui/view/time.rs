@@ -112,9 +112,16 @@ fn draw_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     });
 }
 
+/// The events up to the viewed time with their indices, newest first. Typed lines are left to the console.
+fn recent_events<'a>(cx: &'a ViewContext<'_>) -> impl Iterator<Item = (usize, &'a HistoryEntry)> {
+    let history = cx.chronicle;
+    let entries = (0..history.until(cx.timeline.now())).rev().filter_map(|index| Some((index, history.shown(index)?)));
+    entries.filter(|(_, entry)| entry.kind != Kind::Typed)
+}
+
 /// Whether another view has events to show. A lesson has its own account of what happens.
 pub(super) fn has_recent_events(cx: &ViewContext<'_>) -> bool {
-    !cx.timeline.is_in_lesson() && cx.chronicle.until(cx.timeline.now()) > 0
+    !cx.timeline.is_in_lesson() && recent_events(cx).next().is_some()
 }
 
 /// Draws the latest events in full, for another view.
@@ -124,15 +131,16 @@ pub(super) fn draw_recent_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, 
     }
     let labels = cx.words;
     let mut inside = canvas.pane(area, &[(labels.events, StyleRole::Plain)], cx.focused);
-    let time = |at: Time| format!("{}s", (at - Time::ZERO).as_secs());
-    let indent = time(cx.timeline.now()).len().max(3) as u16 + 3;
-    let total = cx.chronicle.until(cx.timeline.now());
+    let time = |at: Time| timeline::format_seconds((at - Time::ZERO).as_secs());
+    let indent = "10m10s".len().max(time(cx.timeline.now()).len()) as u16 + 3;
+    let mut earlier = 0;
     let mut free = usize::from(inside.height);
     let mut shown = Vec::new();
-    for entry in (0..total).rev().filter_map(|index| cx.chronicle.shown(index)) {
+    for (index, entry) in recent_events(cx) {
         let text = sentence(cx.timeline.present().world(), entry.event, labels).map(|(text, _)| text);
         let lines = wrap_line(text.as_deref().unwrap_or(labels.forgotten), inside.width.saturating_sub(indent).into());
         if lines.len() > free && !shown.is_empty() {
+            earlier = index + 1;
             break;
         }
         free = free.saturating_sub(lines.len());
@@ -141,7 +149,7 @@ pub(super) fn draw_recent_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, 
     for (entry, lines) in shown.iter().rev() {
         let timestamp = format!("{:>1$} ", time(entry.at), usize::from(indent) - 3);
         canvas.row(inside, 0, &[(&timestamp, StyleRole::Quiet), mark(canvas, entry.kind)]);
-        let style = if matches!(entry.kind, Kind::Fault | Kind::Typed) { StyleRole::Strong } else { StyleRole::Plain };
+        let style = if entry.kind == Kind::Fault { StyleRole::Strong } else { StyleRole::Plain };
         let text = Rect { x: inside.x + indent, width: inside.width.saturating_sub(indent), ..inside };
         let text = canvas.fit_list(text, lines.len());
         for (number, line) in (0..text.height).zip(lines) {
@@ -150,8 +158,8 @@ pub(super) fn draw_recent_events(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, 
         canvas.subject(row(inside, 0), Subject::Event(entry.event));
         inside = below(inside, lines.len() as u16);
     }
-    if shown.len() < total {
-        canvas.footnote(area, &labels.render(&t!(screen_earlier_events, count = total - shown.len())));
+    if earlier > 0 {
+        canvas.footnote(area, &labels.render(&t!(screen_earlier_events, count = earlier)));
     }
 }
 

@@ -165,11 +165,19 @@ fn task_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cell: &Cell) {
         Some(version) => vec![version],
         None => Vec::new(),
     };
-    let image = details.is_empty().then(|| (format!(" {image}"), StyleRole::Quiet));
-    let mut variants: Vec<Spans> =
-        details.iter().cloned().chain(image).map(|detail| vec![state.clone(), detail]).collect();
-    // A version says more than "running", and a reason more than "failed".
-    if cell.is_healthy() || !cell.chip.reasons.is_empty() {
+    let mut variants: Vec<Spans> = Vec::new();
+    if details.is_empty() && cell.is_healthy() {
+        variants.push(vec![state.clone(), (format!(" {image}"), StyleRole::Quiet)]);
+    }
+    for detail in &details {
+        variants.push(vec![state.clone(), detail.clone()]);
+        // A version says more than "running".
+        if cell.is_healthy() {
+            variants.push(vec![detail.clone()]);
+        }
+    }
+    // A reason says more than "failed".
+    if !cell.chip.reasons.is_empty() {
         variants.extend(details.into_iter().map(|detail| vec![detail]));
     }
     variants.push(vec![state.clone()]);

@@ -9,6 +9,7 @@ use crate::swarm::object::{Availability, NodeState, TaskState};
 use crate::tui::canvas::{Canvas, Subject, fitting};
 use crate::tui::table::row;
 use crate::tui::theme::{StyleRole, Theme};
+use crate::tui::view::without_digest;
 use ratatui::layout::Rect;
 use std::collections::{BTreeMap, BTreeSet};
 use unicode_width::UnicodeWidthStr;
@@ -149,7 +150,10 @@ fn words<'a>(cx: &Panel<'_>, theme: Theme, cells: &'a [Cell], label: Label, with
         if with_notes {
             notes.extend(match cell.chip.service.is_empty() {
                 true => Some((format!(" ({})", cx.words.render(&t!(ui_unmanaged))), StyleRole::Quiet)),
-                false => cell.version(cx),
+                false => cell.version(cx).map(|(version, style)| match version.strip_prefix(':') {
+                    Some(_) if label == Label::Full => (format!(" {}", without_digest(&cell.chip.image)), style),
+                    _ => (version, style),
+                }),
             });
         }
         if !cell.is_healthy() {

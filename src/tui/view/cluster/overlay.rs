@@ -74,7 +74,8 @@ pub(super) fn meter(cx: &Panel<'_>, theme: Theme, host: &Host, room: u16) -> Opt
     let filled = (meter.percent * BAR + 50) / 100;
     let bar: String = (0..BAR).map(|cell| theme.glyphs.bar[usize::from(cell >= filled)]).collect();
     let text = &meter.text;
-    let variants = [format!("CPU {bar} {text}"), format!("CPU {text}"), format!("CPU {}%", meter.percent)];
+    let shortest = if meter.is_of_limit { text.clone() } else { format!("CPU {}%", meter.percent) };
+    let variants = [format!("CPU {bar} {text}"), format!("CPU {text}"), shortest];
     Some((fitting(variants, room), if meter.saturated { StyleRole::Bad } else { StyleRole::Quiet }))
 }
 

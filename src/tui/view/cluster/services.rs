@@ -24,7 +24,7 @@ const UPDATE: usize = 6;
 const GAP: u16 = 2;
 
 /// The columns in which a shortened image or update is still of use.
-const MIN_SHORTENED_WIDTH: u16 = 10;
+const MIN_SHORTENED_WIDTH: u16 = 8;
 
 /// Whether the panel's hosts are in a swarm, but none with a leader.
 fn lacks_leader(cx: &Panel<'_>) -> bool {
@@ -124,7 +124,8 @@ fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<
             // The tag is the part of an image name that an update changes.
             let text = match usize::from(columns(cell).saturating_sub(widths[column])) {
                 excess @ 1.. if column == IMAGE => {
-                    canvas.theme.glyphs.more.chars().chain(cell.chars().skip(excess + 1)).collect()
+                    let end: String = cell.chars().skip(excess + 1).collect();
+                    format!("{}{}", canvas.theme.glyphs.more, &end[end.find('/').unwrap_or(0)..])
                 }
                 _ => (*cell).to_owned(),
             };
