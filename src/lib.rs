@@ -11,7 +11,8 @@
 //! lab.spawn("load http://m1:8080/ rate=10/s for=2m")?;
 //!
 //! lab.run("kill w1")?;
-//! lab.eventually("services['web'].live == 5", "1m")?;
+//! let replaced = "tasks.filter(t, t.service == 'web' && t.state == 'running' && t.node != 'w1').size() == 5";
+//! lab.eventually(replaced, "1m")?;
 //! lab.run("wait 1m")?;
 //! lab.check("requests.success_rate > 0.8")?;
 //! assert_eq!(lab.warnings(), [""; 0]); // no check passed by mistake
