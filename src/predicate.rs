@@ -20,6 +20,7 @@
 
 mod check;
 mod claims;
+mod comparison;
 mod evaluate;
 mod explain;
 mod groups;
@@ -46,6 +47,7 @@ use syntax::Scope;
 #[doc(hidden)]
 pub use self::UnmetCondition as Lack;
 pub(crate) use claims::Claim;
+pub(crate) use comparison::{Comparator, Comparison, Loads, Operands};
 pub use lack::{Relation, UnmetCondition};
 #[cfg(test)]
 pub(crate) use lint::fixed_values;

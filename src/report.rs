@@ -2,6 +2,7 @@
 //!
 //! Output of simulated programs is always escaped before it reaches the terminal.
 
+mod checks;
 pub mod ci;
 pub mod compare;
 mod html;

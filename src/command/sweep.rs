@@ -76,6 +76,10 @@ fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Jou
     };
     let (seeds, mut resumed) = (args.seeds.of_shard(args.shard), 0);
     while let Some(trial) = seeds.get(resumed).and_then(|seed| journal.take(summary.digest(), *seed)) {
+        // The journal may be from a sweep that began with another seed.
+        if !trial.is_reusable(plan.strict && trial.seed == args.seeds.first) {
+            break;
+        }
         if let Some(folder) = folder_for(&trial).filter(|folder| !artifacts::has_seed(folder, plan, trial.seed)) {
             artifacts::write_seed(folder, plan, overrides, trial.seed)?;
         }

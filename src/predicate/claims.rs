@@ -91,7 +91,7 @@ fn measured(node: &Node) -> Option<(Claim, bool)> {
     }
 }
 
-fn negated(operator: Operator) -> Option<Operator> {
+pub(super) fn negated(operator: Operator) -> Option<Operator> {
     Some(match operator {
         Operator::Equal => Operator::NotEqual,
         Operator::NotEqual => Operator::Equal,
@@ -104,7 +104,7 @@ fn negated(operator: Operator) -> Option<Operator> {
 }
 
 /// The operator with its operands exchanged.
-fn mirrored(operator: Operator) -> Operator {
+pub(super) fn mirrored(operator: Operator) -> Operator {
     match operator {
         Operator::Less => Operator::Greater,
         Operator::LessOrEqual => Operator::GreaterOrEqual,

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::comparison::{self, Comparison};
 use super::groups::{Index, operand};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
 use super::value::{Key, Value, arithmetic, double, lookup, objects};
@@ -45,6 +46,8 @@ pub(super) struct Evaluator<'a> {
     inputs: Option<Inputs<'a>>,
     root_cache: BTreeMap<Root, Result<Value>>,
     pub(super) locals: Vec<Value>,
+    /// The comparisons whose operands are recorded.
+    pub(super) comparisons: &'a mut [Comparison],
     steps: u64,
     /// The evaluator for the state at the start of the lesson step.
     step_start: Option<Box<Evaluator<'a>>>,
@@ -255,6 +258,9 @@ impl<'a> Evaluator<'a> {
             }
             Kind::Binary(operator, a, b) => {
                 let (a, b) = (self.value(a)?, self.value(b)?);
+                if !self.comparisons.is_empty() {
+                    comparison::record(self.comparisons, node, &a, &b);
+                }
                 self.binary(*operator, &a, &b)
             }
             Kind::List(nodes) => {

@@ -73,7 +73,7 @@ fn explain_clause(node: &Node, source: &str, view: &dyn View) -> String {
 }
 
 /// Whether a node is a literal, whose source text already shows its value.
-fn is_literal(node: &Node) -> bool {
+pub(super) fn is_literal(node: &Node) -> bool {
     match &node.kind {
         Kind::Literal(_) => true,
         Kind::Negate(a) => is_literal(a),

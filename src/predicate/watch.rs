@@ -2,6 +2,7 @@
 //!
 //! It relies on the view's change counters, so a watcher must follow a single run forwards in time.
 
+use super::comparison::{Comparison, record_skipped};
 use super::evaluate::Evaluator;
 use super::groups::Index;
 use super::vacuity::Vacuity;
@@ -44,6 +45,19 @@ impl Watcher {
         )
     }
 
+    /// Evaluates the condition even if nothing has changed, and records the operands of its `comparisons`.
+    pub(crate) fn evaluate(&mut self, view: &dyn View, comparisons: &mut [Comparison]) -> Verdict {
+        comparisons.iter_mut().for_each(|comparison| comparison.operands = None);
+        let mut evaluator = Evaluator::indexed(view, &mut self.index);
+        evaluator.comparisons = comparisons;
+        let verdict = evaluator.verdict(&self.condition.tree);
+        if verdict == Verdict::False {
+            record_skipped(&mut evaluator, &self.condition.tree);
+        }
+        self.last = Some(verdict.clone());
+        verdict
+    }
+
     /// Describes the missing data if the condition, which must currently be true, holds only vacuously.
     ///
     /// With `absence`, a claim that nothing in the cluster matches also counts when the cluster has nothing to match.
@@ -71,7 +85,8 @@ impl Watcher {
             + world.map_or(0, |world| world.env.requests().servers.revision())
     }
 
-    fn changed(&mut self, view: &dyn View) -> bool {
+    /// Whether an input has changed since the last call. If so, the cached verdict is stale until [`Self::evaluate`].
+    pub(crate) fn changed(&mut self, view: &dyn View) -> bool {
         let requests = self.traffic_stamp(view);
         let mut changed = self.requests.replace(requests) != Some(requests);
         for (root, seen) in &mut self.stamps {

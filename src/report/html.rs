@@ -45,7 +45,7 @@ fn verdict(status: Status) -> Value {
     json!({"class": class, "text": label(status)})
 }
 
-fn check_verdict(check: &CheckResult) -> Value {
+pub(super) fn check_verdict(check: &CheckResult) -> Value {
     match check.status {
         Status::Skipped if check.is_warning => json!({"class": "warn", "text": check.label()}),
         status => verdict(status),
@@ -62,10 +62,6 @@ fn table(head: &[&str], rows: Vec<Value>) -> Value {
 
 fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
     let checks = summary.checks();
-    let row = |check: &CheckResult| {
-        let separator = if check.message.is_empty() { "" } else { ": " };
-        json!([check_verdict(check), format!("{}{separator}{}", check.name, check.message)])
-    };
     let problems = checks.iter().filter(|check| check.is_problem()).map(problem);
     let measures = summary.measure_rows().into_iter();
     let measures = match summary.is_sweep {
@@ -78,7 +74,9 @@ fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
         "name": summary.name(), "about": summary.subject.about, "file": summary.subject.file,
         "set": summary.subject.set, "scope": summary.scope(), "verdict": verdict(summary.status()),
         "totals": summary.is_sweep.then(|| summary.totals()),
-        "checks": table(&["result", "check"], checks.iter().map(row).collect()),
+        "checks": summary.checks_html(),
+        "missing_evidence": summary.missing_evidence(),
+        "fixed_ties": summary.fixed_ties(),
         "problems": problems.collect::<Value>(),
         "assumptions": summary.assumptions(),
         "shrunk": summary.shrunk,

@@ -2,13 +2,14 @@
 //!
 //! A summary does not refer to the scenario, so that shards can be merged on a machine that lacks the file.
 
+use super::checks::Bounded;
 use super::sweep::SeedSelection;
 use super::text::hanging_indent;
 use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
 use crate::scenario::sweep::{Distribution, Ending, Finding, Seeds, Trial, check_names, diagnose, digest_of};
-use crate::scenario::{Override, Plan, SweepRule};
+use crate::scenario::{Measured, Observations, Override, Plan, SweepRule, Ties};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,6 +26,11 @@ pub(super) struct Subject {
     pub(super) digest: String,
     /// The name and line of each check of a run.
     pub(super) checks: Vec<(String, Option<usize>)>,
+    /// One for each expectation. Shards of earlier releases have none.
+    #[serde(default)]
+    pub(super) bounded: Vec<Bounded>,
+    /// `None` in shards of earlier releases.
+    pub(super) shuffled_ties: Option<bool>,
     pub(super) measures: Vec<String>,
     pub(super) values: Vec<String>,
     pub(super) rules: Vec<SweepRule>,
@@ -109,6 +115,8 @@ impl Summary {
             set: overrides.iter().map(ToString::to_string).collect(),
             digest: digest_of(plan),
             checks: check_names(plan).into_iter().map(|name| (name, lines.next())).collect(),
+            bounded: plan.expectations.iter().map(Bounded::of).collect(),
+            shuffled_ties: Some(plan.ties == Ties::Shuffled),
             measures: plan.measures.iter().map(|measure| measure.name.clone()).collect(),
             values: plan.values.iter().map(|value| value.name.clone()).collect(),
             rules: plan.sweep_rules(),
@@ -288,17 +296,37 @@ impl Summary {
     pub(super) fn checks(&self) -> Vec<CheckResult> {
         let mut checks: Vec<_> = (0..self.subject.checks.len()).map(|index| self.check(index)).collect();
         checks.extend(self.sweep_checks());
-        let (done, wanted) = (self.trials.len(), self.selection.seeds.of_shard(self.selection.shard).len());
-        if done < wanted {
-            let status = if self.failing().next().is_some() { Status::Skipped } else { Status::Error };
-            let (name, message) = ("remaining seeds".to_owned(), format!("stopped after {done} of {wanted} seeds"));
-            checks.push(CheckResult::new(name, None, status, message, String::new()));
-        }
+        checks.extend(self.remaining_seeds());
         checks.extend(self.warnings().checks());
         checks
     }
 
-    fn check(&self, index: usize) -> CheckResult {
+    /// The pseudo-check that reports an incomplete sweep.
+    pub(super) fn remaining_seeds(&self) -> Option<CheckResult> {
+        let done = self.trials.len();
+        let wanted = self.selection.seeds.of_shard(self.selection.shard).len();
+        if done >= wanted {
+            return None;
+        }
+        let status = if self.failing().next().is_some() { Status::Skipped } else { Status::Error };
+        let message = format!("stopped after {done} of {wanted} seeds");
+        Some(CheckResult::new("remaining seeds".into(), None, status, message, String::new()))
+    }
+
+    /// The note of a sweep whose seeds all break ties in the same order.
+    pub(super) fn fixed_ties(&self) -> Option<&'static str> {
+        let is_fixed = self.is_sweep && self.subject.shuffled_ties == Some(false);
+        is_fixed.then_some(
+            "Ties are broken in a fixed order. To try Swarm's random orders, sweep with --set ties=shuffled.",
+        )
+    }
+
+    /// What thresholds and `sometimes` expectations are checked against.
+    pub(super) fn runs(&self) -> Vec<(&[Measured], &Observations)> {
+        self.trials.iter().map(|trial| (trial.measured.as_slice(), &trial.observations)).collect()
+    }
+
+    pub(super) fn check(&self, index: usize) -> CheckResult {
         let (name, line) = self.subject.checks[index].clone();
         for (failed, status, verdict) in [(true, Status::Failure, "failed"), (false, Status::Error, "inconclusive")] {
             let mut found = self.trials.iter().filter_map(|trial| {
@@ -319,7 +347,7 @@ impl Summary {
 
     /// Thresholds and `sometimes` expectations. They are skipped unless every seed of the sweep is present.
     pub(super) fn sweep_checks(&self) -> Vec<CheckResult> {
-        let runs: Vec<_> = self.trials.iter().map(|trial| (trial.measured.as_slice(), &trial.observations)).collect();
+        let runs = self.runs();
         let skipped = match self.selection.shard {
             _ if !self.is_sweep => Some("only `swarmlab sweep` checks this"),
             _ if runs.len() as u64 == self.selection.seeds.count() => None,

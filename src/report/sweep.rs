@@ -1,11 +1,12 @@
 //! The text report of a sweep: verdicts, distributions, and how to reproduce the first failure.
 
-mod json;
+pub(super) mod json;
 
 #[doc(hidden)]
 pub use self::SeedSelection as Asked;
 use super::summary::{CheckResult, Summary, command};
 use super::text::{assumptions, escaped, hanging_indent, rounded};
+use crate::markup::junit::Status;
 use crate::scenario::Scenario;
 use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial, percentile};
 use serde_json::Value;
@@ -59,13 +60,12 @@ impl Summary {
     /// The text report of a sweep.
     pub fn to_text(&self) -> String {
         let mut out = format!("{}, {}\n  {}\n", escaped(self.name()), self.scope(), self.totals());
+        out.extend(self.fixed_ties().map(|note| hanging_indent("  ", note)));
+        out += &self.checks_text();
         out += &table(&MEASURE_COLUMNS, self.measure_rows());
         out += &table(&FAULT_COLUMNS, self.fault_rows());
         out += &table(&MOMENT_COLUMNS, self.moment_rows());
-        if !self.subject.rules.is_empty() {
-            out.push('\n');
-            out.extend(self.sweep_checks().iter().map(CheckResult::to_text));
-        }
+        out += &self.unmet_rules_text();
         let failing: Vec<&Trial> = self.failing().collect();
         out += &match failing.is_empty() {
             true => self.seeds_text("inconclusive", &self.ending_in(Ending::Unknown).collect::<Vec<_>>()),
@@ -78,6 +78,14 @@ impl Summary {
             }
         }
         out + &self.warnings().to_text() + &assumptions(&self.assumptions())
+    }
+
+    /// Why each threshold or `sometimes` expectation did not pass, after a blank line; empty if all passed.
+    fn unmet_rules_text(&self) -> String {
+        let checks = self.sweep_checks();
+        let unmet: String =
+            checks.iter().filter(|check| check.status != Status::Passed).map(CheckResult::to_text).collect();
+        if unmet.is_empty() { unmet } else { format!("\n{unmet}") }
     }
 
     /// Only the warnings, and the checks that failed or were inconclusive; empty if there are none.

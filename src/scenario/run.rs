@@ -4,11 +4,12 @@
 
 mod arrivals;
 mod audit;
-mod control;
+pub(crate) mod control;
 pub(crate) mod doubts;
 pub(crate) mod evidence;
 mod execution;
 pub(crate) mod ledger;
+pub(crate) mod margins;
 mod rehearsal;
 mod runner;
 
@@ -117,6 +118,11 @@ pub struct Observations {
     pub values: Vec<Option<f64>>,
     /// Whether each of [`Plan::sometimes`] was reached.
     pub reached: Vec<bool>,
+    /// How close the checks came to failing. `None` in stored results that predate margins.
+    pub(crate) margins: Option<margins::Margins>,
+    /// `None` unless this is the run that strict mode repeats as the negative control.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) control: Option<control::Control>,
     /// How often each configured kind of fault fired. A fault whose command failed, such as a crash on a host without
     /// tasks, is not counted.
     pub faults: BTreeMap<String, u64>,

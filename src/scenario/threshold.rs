@@ -2,11 +2,12 @@
 
 use super::problem::Problem;
 use super::read::{File, Table};
+use super::run::margins::RequestCount;
 use super::value::rounded;
 use super::{Measure, Measured, Observations, Plan, ValueMeasure};
 use crate::engine::Duration;
 use crate::observe::nearest;
-use crate::predicate::Claim;
+use crate::predicate::{Claim, Comparator};
 use serde::{Deserialize, Serialize};
 use toml::de::DeValue;
 
@@ -23,8 +24,8 @@ pub struct Threshold {
     pub line: usize,
     /// An index into [`Plan::values`] if `numeric` is set, otherwise into the durations.
     pub(super) measure: usize,
-    pub(super) numeric: bool,
-    statistic: String,
+    pub(crate) numeric: bool,
+    pub(crate) statistic: String,
     /// Durations are in seconds.
     at_least: Option<f64>,
     at_most: Option<f64>,
@@ -122,21 +123,55 @@ impl Threshold {
         self.at_most
     }
 
-    pub(super) fn check(&self, runs: &Runs) -> SweepCheck {
-        let mut samples: Vec<f64> =
-            runs.iter().filter_map(|(durations, observations)| self.sample(durations, observations)).collect();
+    pub(crate) fn bounds(&self) -> Vec<(Comparator, f64)> {
+        let limits = [(Comparator::AtLeast, self.at_least), (Comparator::AtMost, self.at_most)];
+        limits.into_iter().filter_map(|(comparator, limit)| Some((comparator, limit?))).collect()
+    }
+
+    fn samples(&self, runs: &Runs) -> Vec<f64> {
+        runs.iter().filter_map(|(durations, observations)| self.sample(durations, observations)).collect()
+    }
+
+    /// The statistic, unless no run has a value.
+    pub(crate) fn observed(&self, runs: &Runs) -> Option<f64> {
+        let mut samples = self.samples(runs);
         samples.sort_by(f64::total_cmp);
-        let observed = Statistic::parse(&self.statistic).and_then(|statistic| statistic.of(&samples));
+        Statistic::parse(&self.statistic)?.of(&samples)
+    }
+
+    /// The index of the first run that gave the `observed` statistic. A mean has none.
+    pub(crate) fn source(&self, runs: &Runs, observed: f64) -> Option<usize> {
+        match Statistic::parse(&self.statistic)? {
+            Statistic::Mean => None,
+            Statistic::Quantile(_) => {
+                runs.iter().position(|(durations, observations)| self.sample(durations, observations) == Some(observed))
+            }
+        }
+    }
+
+    /// The requests behind its measure in one run.
+    pub(crate) fn requests(&self, observations: &Observations) -> Option<RequestCount> {
+        let margins = observations.margins.as_ref()?;
+        let counts = if self.numeric { &margins.values } else { &margins.measures };
+        *counts.get(self.measure)?
+    }
+
+    /// Describes the runs in which its measure has no finite value.
+    pub(crate) fn gaps(&self, runs: &Runs) -> Vec<String> {
+        let samples = self.samples(runs);
+        let unfinished = samples.iter().filter(|sample| sample.is_infinite()).count();
+        let counts = [(unfinished, "did not finish"), (runs.len() - samples.len(), "has no value")];
+        let gaps = counts.into_iter().filter(|(count, _)| *count > 0);
+        gaps.map(|(count, problem)| format!("the measure {problem} in {count} of {} runs", runs.len())).collect()
+    }
+
+    pub(super) fn check(&self, runs: &Runs) -> SweepCheck {
+        let observed = self.observed(runs);
         let mut detail = match observed {
             Some(value) => format!("{} is {}, expected {}", self.statistic, self.format(value), self.limits()),
             None => "nothing to check".into(),
         };
-        let unfinished = samples.iter().filter(|sample| sample.is_infinite()).count();
-        for (count, problem) in [(unfinished, "did not finish"), (runs.len() - samples.len(), "has no value")] {
-            if count > 0 {
-                detail += &format!("; the measure {problem} in {count} of {} runs", runs.len());
-            }
-        }
+        detail.extend(self.gaps(runs).iter().map(|gap| format!("; {gap}")));
         let allowed = self.at_least.unwrap_or(f64::NEG_INFINITY)..=self.at_most.unwrap_or(f64::INFINITY);
         let passed = observed.map(|value| allowed.contains(&value));
         SweepCheck { name: self.name.clone(), line: Some(self.line), passed, detail }

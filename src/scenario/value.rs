@@ -4,6 +4,7 @@ use super::expect::report_parse_error;
 use super::measure::period;
 use super::problem::Problem;
 use super::read::{File, Table};
+use super::run::margins::RequestCounter;
 use crate::engine::{Duration, Time};
 use crate::observe::View;
 use crate::predicate::Quantity;
@@ -67,6 +68,7 @@ pub(super) struct Sampler {
     integral: f64,
     /// Whether it reads `requests`, and no request had completed by its last instant.
     pub(super) lacks_requests: bool,
+    pub(super) requests: RequestCounter,
     known_for: Duration,
 }
 
@@ -81,6 +83,7 @@ impl Sampler {
             range: (f64::INFINITY, f64::NEG_INFINITY),
             integral: 0.0,
             lacks_requests: false,
+            requests: RequestCounter::of(measure.quantity.expression()),
             known_for: Duration::ZERO,
         }
     }
@@ -93,6 +96,7 @@ impl Sampler {
                 self.count_until(now);
             }
             self.current = self.quantity.value(view).map(|value| (value, now));
+            self.requests.count(view);
             self.lacks_requests =
                 self.quantity.reads_requests() && view.requests(None).is_none_or(|stats| stats.total == 0);
         }

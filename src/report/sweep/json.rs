@@ -16,7 +16,7 @@ fn quantiles(at: &dyn Fn(u32) -> Value) -> Value {
     QUANTILES.into_iter().map(|(name, percent)| (name, at(percent))).collect()
 }
 
-fn verdict(status: Status) -> &'static str {
+pub(in crate::report) fn verdict(status: Status) -> &'static str {
     match status {
         Status::Passed => "held",
         Status::Failure => "failed",
@@ -38,6 +38,8 @@ impl Summary {
     pub fn to_json(&self) -> Value {
         let mut json = self.results_json();
         json["digest"] = self.digest().into();
+        json["ties"] = self.subject.shuffled_ties.map(|shuffled| if shuffled { "shuffled" } else { "natural" }).into();
+        json["checks"] = self.checks_json();
         if self.selection.shard.is_some() {
             json["merge"] = json!({"subject": self.subject});
             json["merge"]["trials"] = self.trials.iter().map(Trial::encode).collect();

@@ -4,7 +4,34 @@ use super::{Execution, Options, Outcome};
 use crate::engine::Time;
 use crate::predicate::Claim;
 use crate::scenario::warning::{Warning, WarningKind};
-use crate::scenario::{EndCondition, ExpectationOutcome, Measured, Plan, When};
+use crate::scenario::{EndCondition, ExpectationOutcome, Measured, Plan, Threshold, When};
+use serde::{Deserialize, Serialize};
+
+/// The result of the negative control.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Control {
+    Ran(Detections),
+    Skipped(SkipReason),
+}
+
+/// Why the negative control has no result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum SkipReason {
+    Accepted,
+    SeedDidNotPass,
+    NoHealthCheck,
+    StoppedEarly,
+}
+
+/// For each check of a run, whether it failed, was inconclusive or had no data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Detections {
+    /// The expectations, then the output checks.
+    pub(crate) checks: Vec<bool>,
+    pub(crate) thresholds: Vec<bool>,
+}
 
 /// A check that claims that the application works.
 struct HealthCheck<'a> {
@@ -17,19 +44,30 @@ impl Plan {
     ///
     /// The outage begins with the run's first fault, or at the start if it has none.
     pub(crate) fn add_negative_control(&self, outcome: &mut Outcome) {
-        if !self.strict || self.accepted.contains(&WarningKind::UndetectedOutage) || !self.passes(outcome) {
-            return;
+        if self.strict {
+            let control = self.run_control(outcome).map_or_else(Control::Skipped, Control::Ran);
+            outcome.observations.control = Some(control);
+        }
+    }
+
+    fn run_control(&self, outcome: &mut Outcome) -> Result<Detections, SkipReason> {
+        if self.accepted.contains(&WarningKind::UndetectedOutage) {
+            return Err(SkipReason::Accepted);
+        }
+        if !self.passes(outcome) || outcome.observations.warnings.iter().flatten().next().is_some() {
+            return Err(SkipReason::SeedDidNotPass);
         }
         let from = outcome.first_fault.unwrap_or(Time::ZERO);
         let checks = self.health_checks(outcome, from);
-        let Some(first) = checks.first().filter(|_| outcome.observations.warnings.iter().flatten().next().is_none())
-        else {
-            return;
-        };
+        let first = checks.first().ok_or(SkipReason::NoHealthCheck)?;
         let mut execution = Execution::new(self, &Options::of_sweep(outcome.seed));
         execution.run_until(from, &mut |_| {});
         execution.destroy_application();
-        if self.passes(&execution.finish(&mut |_| {})) {
+        let control = execution.finish(&mut |_| {});
+        if control.broken.is_some() {
+            return Err(SkipReason::StoppedEarly);
+        }
+        if self.passes(&control) {
             let names: Vec<String> = checks.iter().map(|check| format!("\n{}", check.name)).collect();
             let error =
                 format!("with every container stopped for good at {from}, all checks still pass:{}", names.concat());
@@ -37,15 +75,32 @@ impl Plan {
                 Warning { kind: WarningKind::UndetectedOutage, line: first.line, count: 1, at: from.nanos(), error };
             outcome.observations.warnings.get_or_insert_default().push(warning);
         }
+        Ok(self.detections(&control))
+    }
+
+    fn detections(&self, outcome: &Outcome) -> Detections {
+        let lacks_data = |line: Option<usize>| {
+            let mut warnings = outcome.observations.warnings.iter().flatten();
+            warnings.any(|warning| warning.kind == WarningKind::NoData && warning.line == line)
+        };
+        let expectations = outcome.judgements.iter().enumerate().map(|(index, judgement)| {
+            *judgement != ExpectationOutcome::Held || lacks_data(self.lines.expectations.get(index).copied())
+        });
+        let outputs = outcome.outputs.iter().map(|mismatches| !mismatches.is_empty());
+        let run = [(&outcome.measured[..], &outcome.observations)];
+        let detects = |it: &Threshold| it.check(&run).passed != Some(true) || lacks_data(Some(it.line));
+        Detections {
+            checks: expectations.chain(outputs).collect(),
+            thresholds: self.thresholds.iter().map(detects).collect(),
+        }
     }
 
     /// Whether every check passes, with data, if this run is the whole sweep.
     fn passes(&self, outcome: &Outcome) -> bool {
-        let run = [(&outcome.measured[..], &outcome.observations)];
+        let Detections { checks, thresholds } = self.detections(outcome);
         outcome.broken.is_none()
-            && outcome.judgements.iter().all(|judgement| *judgement == ExpectationOutcome::Held)
-            && outcome.outputs.iter().all(Vec::is_empty)
-            && self.thresholds.iter().all(|threshold| threshold.check(&run).passed == Some(true))
+            && !checks.contains(&true)
+            && !thresholds.contains(&true)
             && outcome.observations.warnings.iter().flatten().all(|warning| warning.kind != WarningKind::NoData)
     }
 

@@ -93,7 +93,10 @@ impl<'a> Execution<'a> {
             faults_fired: fired.values().sum(),
             complete: broken.is_none(),
         });
+        let first_fault = first_fault(&review.disturbances).map(|fault| fault.at);
         let observations = Observations {
+            margins: Some(runner.finish_margins(&held_at, first_fault)),
+            control: None,
             warnings: Some(warnings),
             assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions()].concat(),
             values: runner.values(&session),
@@ -105,7 +108,6 @@ impl<'a> Execution<'a> {
             moments,
         };
         let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
-        let first_fault = first_fault(&review.disturbances).map(|fault| fault.at);
         let services_stayed_defined = first_fault.is_some_and(|at| review.ledger.services_stayed_defined(at, &session));
         let (seed, Runner { printed, quiet, .. }) = (session.world().env.seed.0, runner);
         Outcome {

@@ -8,6 +8,7 @@ use super::audit::{Audit, Finished, StepAudit};
 use super::doubts::{self, Doubt, Relapse};
 use super::evidence::{Evidence, Review};
 use super::ledger::Ledger;
+use super::margins::{MarginTracker, Margins, RequestCounter};
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::predicate::Watcher;
@@ -42,6 +43,9 @@ pub(super) struct Runner<'a> {
     judges: Vec<Judge>,
     /// Indexed by expectation.
     evidence: Vec<Evidence>,
+    margins: Vec<MarginTracker>,
+    /// The number of commands that had completed at the last [`Self::mark_requests`].
+    marked_commands: usize,
     /// The number of expectations without `sometimes`.
     required: usize,
     ledger: Ledger,
@@ -74,6 +78,7 @@ struct TrackedMeasure {
     end: Option<Watcher>,
     /// The data on which the verdicts of `end` were based.
     evidence: Evidence,
+    requests: RequestCounter,
     /// The index of the expectation that ends the measure.
     follows: Option<usize>,
     within: Option<Duration>,
@@ -111,6 +116,10 @@ impl<'a> Runner<'a> {
                 EndCondition::Holds(condition) => Evidence::new(condition, None),
                 _ => Evidence::default(),
             },
+            requests: match &measure.until {
+                EndCondition::Holds(condition) => RequestCounter::of(condition),
+                _ => RequestCounter::default(),
+            },
             within: measure.within,
             gauge: Gauge::new(measure.clone()),
         };
@@ -126,6 +135,8 @@ impl<'a> Runner<'a> {
             audit: Audit::new(plan, origins),
             arrivals: Arrivals::new(plan, seed, steps.len()),
             evidence: judges.iter().zip(expectations.clone()).map(evidence).collect(),
+            margins: expectations.clone().map(MarginTracker::new).collect(),
+            marked_commands: 0,
             required: plan.expectations.len(),
             ledger: Ledger::default(),
             schedule: timed.map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
@@ -215,6 +226,9 @@ impl<'a> Runner<'a> {
                     self.update_checks(session, next_stop);
                 }
                 self.ledger.follow(session);
+                if self.marked_commands != session.done() {
+                    self.mark_requests(session);
+                }
                 if self.active.iter().any(|active| session.has_output_or_is_idle(active.audit.terminal))
                     || self.senders.keys().any(|terminal| session.has_output(*terminal))
                     || session.needs_front_end()
@@ -280,7 +294,17 @@ impl<'a> Runner<'a> {
         }
     }
 
+    /// Notes the request counts at an instant at which a command can start: with its step, or when another one ends.
+    fn mark_requests(&mut self, session: &Session) {
+        let view = WorldView(session.world());
+        self.marked_commands = session.done();
+        self.margins.iter_mut().for_each(|margin| margin.mark(&view));
+        self.gauges.iter_mut().for_each(|tracked| tracked.requests.mark(&view));
+        self.samplers.iter_mut().for_each(|sampler| sampler.requests.mark(&view));
+    }
+
     fn start_step(&mut self, session: &mut Session, step: usize, number: usize) {
+        self.mark_requests(session);
         let definition = &self.steps[step];
         let terminal = match self.terminals[step] {
             Some(terminal) => terminal,
@@ -320,11 +344,11 @@ impl<'a> Runner<'a> {
             }
             if judge.settled().is_some() {
                 evidence.follow_relapse(watcher, &view);
+                self.margins[index].follow_failure(watcher, &view);
                 continue;
             }
             // A verdict stays valid until the next one, so skip conditions whose inputs are unchanged.
-            let (verdict, true) = watcher.judge(&view) else { continue };
-            let verdict = verdict.clone();
+            let Some(verdict) = self.margins[index].evaluate(watcher, &view) else { continue };
             evidence.observe(&verdict, watcher, &view);
             judge.observe(now, &verdict, || watcher.condition().explain(&view));
             if judge.held_at() == Some(from) && index < self.required {
@@ -360,6 +384,7 @@ impl<'a> Runner<'a> {
                 let verdict = verdict.clone();
                 if changed && side == Side::End {
                     tracked.evidence.observe(&verdict, watcher, &view);
+                    tracked.requests.count(&view);
                 }
                 if !tracked.gauge.observe(now, &verdict) {
                     if tracked.gauge.finish().took() == Some(Duration::ZERO) {
@@ -528,6 +553,19 @@ impl<'a> Runner<'a> {
             }
         }
         self.gauges.iter().map(|tracked| tracked.gauge.finish()).collect()
+    }
+
+    /// How close each check came to failing. It must be called before [`Self::values`].
+    pub(super) fn finish_margins(&mut self, held_at: &[Option<Time>], first_fault: Option<Time>) -> Margins {
+        let trackers = self.margins.iter_mut().zip(held_at).take(self.required);
+        let expectations: Vec<_> = trackers.map(|(tracker, held_at)| tracker.finish(*held_at, first_fault)).collect();
+        let requests = |tracked: &TrackedMeasure| match tracked.follows {
+            Some(index) => expectations.get(index)?.requests,
+            None => tracked.requests.finish(first_fault),
+        };
+        let measures = self.gauges.iter().map(requests).collect();
+        let values = self.samplers.iter().map(|sampler| sampler.requests.finish(first_fault)).collect();
+        Margins { expectations, measures, values }
     }
 
     /// The result of each numeric measure.

@@ -80,6 +80,13 @@ impl Trial {
         Self::of(plan, &outcome)
     }
 
+    /// Whether a stored result has what a new run would give: margins, and the negative control exactly if it is due.
+    #[cfg(feature = "native")]
+    pub(crate) fn is_reusable(&self, needs_control: bool) -> bool {
+        let Observations { margins, control, .. } = &self.observations;
+        self.ending == Ending::Panicked || margins.is_some() && control.is_some() == needs_control
+    }
+
     /// Summarises a finished run.
     pub fn of(plan: &Plan, outcome: &Outcome) -> Self {
         let mut trial = Self { observations: outcome.observations.clone(), ..Self::of_run(plan, outcome) };

@@ -2,6 +2,7 @@
 
 mod aimed_chaos;
 mod availability;
+mod check_table;
 pub(crate) mod determinism;
 mod false_passes;
 mod incremental;

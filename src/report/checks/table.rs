@@ -1,0 +1,208 @@
+//! Renders the evidence for each check as text, as an HTML table and as JSON.
+
+use super::{CheckRow, Unit, Worst};
+use crate::engine::Duration;
+use crate::markup::{self, junit::Status};
+use crate::predicate::Operands;
+use crate::report::html::check_verdict;
+use crate::report::summary::Summary;
+use crate::report::sweep::{json::verdict, number};
+use crate::report::text::{escaped, hanging_indent, rounded};
+use crate::scenario::run::control::{Control, SkipReason};
+use serde_json::{Value, json};
+
+/// The columns besides a check's result and name. Those that are empty in every row are left out.
+const COLUMNS: [&str; 6] = ["worst", "bound", "seed", "requests", "after fault", "detects outage"];
+
+/// A line of the table: a check, or one of its parts.
+struct Line<'a> {
+    /// `None` for a part.
+    check: Option<&'a CheckRow>,
+    label: String,
+    cells: [String; COLUMNS.len()],
+}
+
+fn duration(seconds: f64) -> String {
+    if seconds.is_infinite() {
+        return "never".into();
+    }
+    // A damaged shard can hold any number, and rounding it must not overflow.
+    let nanos = ((seconds * 1e9).round() as i64).clamp(0, i64::MAX / 2);
+    rounded(Duration::from_nanos(nanos))
+}
+
+impl Worst {
+    fn label(&self) -> String {
+        let role = if self.term.is_alternative { ", one alternative" } else { "" };
+        format!("{}{role}", self.term.expression)
+    }
+
+    fn value_text(&self) -> String {
+        let Operands { value, bound } = self.operands;
+        match self.unit {
+            Unit::Seconds => duration(value),
+            Unit::Seeds if value == 1.0 => "1 seed".into(),
+            Unit::Seeds => format!("{value} seeds"),
+            // Rounding must not hide on which side of the bound the value is.
+            Unit::Number if number(value) == number(bound) => value.to_string(),
+            Unit::Number => number(value),
+        }
+    }
+
+    fn bound_text(&self) -> String {
+        let bound = match self.unit {
+            Unit::Seconds => duration(self.operands.bound),
+            Unit::Number | Unit::Seeds => self.operands.bound.to_string(),
+        };
+        format!("{} {bound}", self.term.comparator.symbol())
+    }
+
+    fn to_json(&self) -> Value {
+        json!({
+            "expression": self.term.expression,
+            "worst": self.operands.value.is_finite().then_some(self.operands.value),
+            "operator": self.term.comparator.symbol(),
+            "bound": self.operands.bound,
+            "unit": self.unit,
+            "alternative": self.term.is_alternative,
+            "seed": self.seed,
+            "requests": self.requests.map(|count| count.total),
+            "requests_after_fault": self.requests.and_then(|count| count.after_fault),
+        })
+    }
+}
+
+fn cells(worst: Option<&Worst>, detects_outage: Option<bool>) -> [String; COLUMNS.len()] {
+    let requests = worst.and_then(|worst| worst.requests);
+    let cells = [
+        worst.map(Worst::value_text),
+        worst.map(Worst::bound_text),
+        worst.and_then(|worst| worst.seed).map(|seed| seed.to_string()),
+        requests.map(|count| count.total.to_string()),
+        requests.and_then(|count| count.after_fault).map(|count| count.to_string()),
+        detects_outage.map(|detects| if detects { "yes" } else { "no" }.to_owned()),
+    ];
+    cells.map(Option::unwrap_or_default)
+}
+
+impl CheckRow {
+    fn lines(&self) -> Vec<Line<'_>> {
+        let mut label = self.result.name.clone();
+        if self.held_at_once {
+            label += " (held at once in every seed)";
+        }
+        // The message of any other result names the gaps, and is printed too.
+        if self.result.status == Status::Passed {
+            label.extend(self.gaps.iter().map(|gap| format!(" ({gap})")));
+        }
+        if self.has_parts
+            && let [only] = &self.values[..]
+        {
+            label += &format!(" ({})", only.label());
+        }
+        if self.values.len() <= 1 {
+            return vec![Line { check: Some(self), label, cells: cells(self.values.first(), self.detects_outage) }];
+        }
+        let mut lines = vec![Line { check: Some(self), label, cells: cells(None, self.detects_outage) }];
+        for worst in &self.values {
+            lines.push(Line { check: None, label: worst.label(), cells: cells(Some(worst), None) });
+        }
+        lines
+    }
+}
+
+fn used_columns(lines: &[Line<'_>]) -> Vec<usize> {
+    (0..COLUMNS.len()).filter(|column| lines.iter().any(|line| !line.cells[*column].is_empty())).collect()
+}
+
+impl Summary {
+    /// A blank line and the table; nothing if the scenario has no checks. Names come last, because they can be long.
+    pub(in crate::report) fn checks_text(&self) -> String {
+        let rows = self.check_rows();
+        if rows.is_empty() {
+            return String::new();
+        }
+        let lines: Vec<Line<'_>> = rows.iter().flat_map(CheckRow::lines).collect();
+        let width = |column: usize| {
+            lines.iter().map(|line| line.cells[column].chars().count()).fold(COLUMNS[column].len(), usize::max)
+        };
+        let columns: Vec<(usize, usize)> =
+            used_columns(&lines).into_iter().map(|column| (column, width(column))).collect();
+        let render = |result: &str, cells: &[String], label: &str| {
+            let cells: Vec<String> =
+                columns.iter().map(|&(column, width)| format!("  {:>width$}", cells[column])).collect();
+            format!("  {result:<7}{}  {}\n", cells.concat(), escaped(label).replace('\n', " "))
+        };
+        let mut out = format!("\n{}", render("result", &COLUMNS.map(str::to_owned), "check"));
+        for line in &lines {
+            out += &match line.check {
+                Some(check) => render(check.result.label(), &line.cells, &line.label),
+                None => render("", &line.cells, &format!("  {}", line.label)),
+            };
+        }
+        out.extend(self.missing_evidence().map(|note| hanging_indent("  ", &note)));
+        out
+    }
+
+    /// The table, followed by rows for the model's invariants, an incomplete sweep and the warnings.
+    pub(in crate::report) fn checks_html(&self) -> Value {
+        let mut rows = self.check_rows();
+        let invariants = self.subject.checks.len().checked_sub(1).map(|index| self.check(index));
+        rows.extend(
+            invariants.into_iter().chain(self.remaining_seeds()).chain(self.warnings().checks()).map(CheckRow::new),
+        );
+        let lines: Vec<Line<'_>> = rows.iter().flat_map(CheckRow::lines).collect();
+        let columns = used_columns(&lines);
+        let render = |line: &Line<'_>| {
+            let mut cells = match line.check.map(|check| &check.result) {
+                Some(result) if result.status == Status::Passed => vec![check_verdict(result), json!(line.label)],
+                Some(result) => vec![check_verdict(result), json!(format!("{}: {}", line.label, result.message))],
+                None => vec![json!(""), json!({"class": "part", "text": line.label})],
+            };
+            cells.extend(columns.iter().map(|column| json!(line.cells[*column])));
+            Value::Array(cells)
+        };
+        let head = ["result", "check"].into_iter().chain(columns.iter().map(|column| COLUMNS[*column]));
+        markup::table(head.map(str::to_owned).collect(), lines.iter().map(render).collect())
+    }
+
+    pub(in crate::report) fn checks_json(&self) -> Value {
+        let has_margins = self.has_margins();
+        let render = |row: &CheckRow| {
+            let is_recorded = has_margins || !row.values.is_empty();
+            json!({
+                "name": row.result.name,
+                "line": row.result.line,
+                "verdict": verdict(row.result.status),
+                "values": is_recorded.then(|| row.values.iter().map(Worst::to_json).collect::<Value>()),
+                "held_at_once": is_recorded.then_some(row.held_at_once),
+                "detects_outage": row.detects_outage,
+            })
+        };
+        self.check_rows().iter().map(render).collect()
+    }
+
+    /// Says why the table lacks values, or the result of the negative control in strict mode.
+    pub(in crate::report) fn missing_evidence(&self) -> Option<String> {
+        if !self.has_margins() {
+            return Some(
+                "These results do not record the worst values of expectations; run the sweep again to see them.".into(),
+            );
+        }
+        if !self.subject.strict {
+            return None;
+        }
+        let first = self.trials.first()?;
+        let reason = match &first.observations.control {
+            Some(Control::Ran(_)) => return None,
+            Some(Control::Skipped(SkipReason::Accepted)) => "the scenario accepts undetected_outage".into(),
+            Some(Control::Skipped(SkipReason::NoHealthCheck)) => "no check claims that the application works".into(),
+            Some(Control::Skipped(SkipReason::StoppedEarly)) => "its run stopped early".into(),
+            Some(Control::Skipped(SkipReason::SeedDidNotPass)) => {
+                format!("seed {} does not pass on its own", first.seed)
+            }
+            None => format!("it needs a complete run of seed {} in strict mode", self.selection.seeds.first),
+        };
+        Some(format!("The negative control was skipped: {reason}."))
+    }
+}
