@@ -90,3 +90,10 @@ fn the_partition_shows_the_uncommitted_entry_and_the_election() {
     assert!(stops[3].0.contains("won the election"), "{}", stops[3].0);
     assert!(stops[4].0.contains("[1 Cluster]") && stops[4].1["logs"].is_null());
 }
+
+#[test]
+fn a_committed_entry_stays_committed_on_a_manager_that_is_off() {
+    let mut ui = Ui::open(json!({ "scenario": { "name": "demo-quorum-loss" } }), "en", (110, 32));
+    let stops: Vec<(String, Value)> = (0..3).map(|_| next(&mut ui)).collect();
+    assert_eq!(stops[2].0.matches(" .2.").count(), 1, "{}", stops[2].0);
+}

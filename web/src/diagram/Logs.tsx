@@ -5,9 +5,6 @@ import { t } from "../messages";
 import "./logs.css";
 
 export function Logs({ logs: { indexes, managers } }: { logs: RaftLogs }) {
-  // An entry is committed even if this manager has not learnt that, or has not saved it before losing power.
-  const isCommitted = (column: number, term: number) =>
-    managers.some(({ entries }) => entries[column]?.[0] === term && entries[column][1]);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
     <section class="raft-logs" aria-label={t("logs")} tabIndex={0}>
@@ -27,7 +24,7 @@ export function Logs({ logs: { indexes, managers } }: { logs: RaftLogs }) {
             <tr key={row}>
               <th scope="row">{name}</th>
               {entries.map((entry, column) => (
-                <Entry key={indexes[column]} entry={entry && [entry[0], isCommitted(column, entry[0])]} />
+                <Entry key={indexes[column]} entry={entry} />
               ))}
             </tr>
           ))}

@@ -34,6 +34,18 @@ fn holders(members: &[MemberRow<'_>], index: u64, term: Option<u64>) -> usize {
     states.filter(|(own, state)| Some(*own) == term || *state == EntryState::Compacted).count()
 }
 
+/// The term and state of a manager's entry. The commit index on a stopped manager's disk lags, so the others decide
+/// whether its entry is committed.
+fn shown_entry(members: &[MemberRow<'_>], member: &MemberRow<'_>, index: u64) -> Option<(u64, EntryState)> {
+    let (term, state) = entry_state(member.log_holder()?, index)?;
+    if state != EntryState::Written || member.manager().is_some() {
+        return Some((term, state));
+    }
+    let mut copies = members.iter().filter_map(|other| entry_state(other.log_holder()?, index));
+    let is_committed = copies.any(|(own, state)| own == term && state != EntryState::Written);
+    Some((term, if is_committed { EntryState::Committed } else { state }))
+}
+
 /// The entries that a graphical front end shows of each log.
 const SHOWN_ENTRIES: u64 = 8;
 
@@ -62,7 +74,7 @@ impl RaftLogs {
         let indexes: Vec<u64> = (end.saturating_sub(SHOWN_ENTRIES) + 1..=end).collect();
         let log = |member: &MemberRow<'_>| {
             let entry = |index: &u64| {
-                let (term, state) = entry_state(member.log_holder()?, *index)?;
+                let (term, state) = shown_entry(&members, member, *index)?;
                 Some((term, state != EntryState::Written))
             };
             ManagerLog { name: member.name.to_string(), entries: indexes.iter().map(entry).collect() }
@@ -137,7 +149,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         let x = canvas.text(rect.x, rect.y, rect.x + indent, mark, style);
         canvas.text(x + 1, rect.y, rect.x + indent, &member.name, StyleRole::Plain);
         for index in first..=end {
-            let (text, style) = match member.log_holder().and_then(|host| entry_state(host, index)) {
+            let (text, style) = match shown_entry(members, member, index) {
                 Some((term, EntryState::Applied)) => (format!("[{term}]"), StyleRole::Good),
                 Some((term, EntryState::Committed)) => (format!("({term})"), StyleRole::Busy),
                 Some((term, EntryState::Written)) => (format!(".{term}."), StyleRole::Waiting),
