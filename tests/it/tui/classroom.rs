@@ -123,3 +123,12 @@ fn a_short_screen_reaches_the_end_of_the_help_and_counts_hidden_entries() {
     lab.act(swarmlab::tui::keymap::Action::Faults);
     shows(&mut lab, (40, 12), &["10 more"]);
 }
+
+#[test]
+fn a_lost_quorum_is_not_blamed_for_a_broken_release() {
+    let mut lab = swarm();
+    run(&mut lab, "docker service create -d --name web -p 8080:80 --constraint node.role==worker nginx", 10);
+    run(&mut lab, "docker service update -d --image redis:7 web", 30);
+    run(&mut lab, "kill m2; kill m3", 40);
+    shows(&mut lab, (120, 35), &["not serving", "no quorum", "6379"]);
+}

@@ -76,6 +76,11 @@ pub(super) struct Entry {
 }
 
 impl Entry {
+    /// A lost quorum stops changes, but no request.
+    fn is_quorum_loss(&self) -> bool {
+        matches!(self.topic, Topic::Quorum) && self.level == Level::Down
+    }
+
     fn new(subject: &str, topic: Topic, finding: Finding) -> Self {
         let level = finding.level.unwrap_or(match (finding.severity, topic) {
             (_, Topic::Command) | (Severity::Note | Severity::Status, _) => Level::Healthy,
@@ -142,7 +147,8 @@ impl Assessment {
     pub(super) fn new(cx: &Context<'_>) -> Self {
         let mut entries = entries(cx);
         let statuses = serving::statuses(cx);
-        if cx.edition == Edition::Current && entries.iter().all(|entry| entry.level == Level::Healthy) {
+        let is_unexplained = entries.iter().all(|entry| entry.level == Level::Healthy || entry.is_quorum_loss());
+        if cx.edition == Edition::Current && is_unexplained {
             entries.extend(statuses.iter().filter_map(|status| unnoticed_failure(cx, status)));
         }
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
@@ -182,6 +188,14 @@ impl Assessment {
         worst.min_by_key(|entry| entry.rank()).map(|entry| &entry.finding)
     }
 
+    /// Why no request is served while the quorum is lost. The quorum alone would read as the reason.
+    fn failure_without_quorum(&self) -> Option<&Finding> {
+        if self.services.tone != Tone::Bad || !self.entries.iter().any(Entry::is_quorum_loss) {
+            return None;
+        }
+        self.entries.iter().find(|entry| matches!(entry.topic, Topic::Request)).map(|entry| &entry.finding)
+    }
+
     /// What makes the swarm less than healthy, or that nothing does.
     pub(crate) fn sentence(&self) -> Text {
         self.worst().map_or_else(|| t!(assessment_no_fault), Finding::summary)
@@ -189,7 +203,7 @@ impl Assessment {
 
     /// The main cause, for a banner. It leaves the count of replicas to the table of services.
     pub(crate) fn cause(&self) -> Option<Text> {
-        let finding = self.worst()?;
+        let finding = self.failure_without_quorum().or_else(|| self.worst())?;
         Some(match (message_id(&finding.cause), argument(&finding.cause, "service")) {
             ("cause_converging", Some(service)) => t!(verdict_tasks_changing, service),
             ("cause_short_of_tasks", Some(service)) => t!(verdict_tasks_missing, service),
