@@ -225,8 +225,11 @@ fn either_side_takes_any_policy_and_is_named_after_it() {
     assert!(ui.screen().contains("A spread") && ui.screen().contains("B binpack"), "{}", ui.screen());
     assert_eq!(labels(&mut ui), ["spread", "binpack"]);
     let sides = ui.picture()["comparison"]["sides"].take();
-    let cpu =
-        |side: usize| sides[side]["reservations"].as_array().unwrap().iter().map(|it| it["cpu"].as_u64().unwrap());
+    // The managers are drained.
+    let cpu = |side: usize| {
+        let nodes = sides[side]["reservations"].as_array().unwrap().iter();
+        nodes.filter(|it| it["node"].as_str().unwrap().starts_with('w')).map(|it| it["cpu"].as_u64().unwrap())
+    };
     assert!(cpu(0).all(|percent| percent > 0) && cpu(1).any(|percent| percent == 0));
     let fullest = sides[1]["reservations"].as_array().unwrap().iter().max_by_key(|it| it["cpu"].as_u64()).unwrap();
     ui.enter(&format!("kill {}", fullest["node"].as_str().unwrap()));

@@ -141,10 +141,10 @@ fn tasks_have_their_service_colour_and_show_tags_during_an_update() {
     assert_ne!(colour(&mut lab, "api.1"), web);
     press(&mut lab, "esc");
     shows(&mut lab, NORMAL, &["╔═ m2 manager", "┌─ w1 worker"]);
-    assert!(!shows(&mut lab, SMALL, &["m2 manager", "w1 "]).contains("web.1:"));
+    assert!(!shows(&mut lab, SMALL, &["m2 manager", "w1 "]).contains("web.1 nginx"));
     run(&mut lab, "docker service update -d --image nginx:1.27 --update-delay 1m web", 20);
     let text = shows(&mut lab, SMALL, &[]);
-    let tagged = |tag: &str| (1..=6).filter(|slot| text.contains(&format!("web.{slot}:{tag}"))).count();
+    let tagged = |tag: &str| (1..=6).filter(|slot| text.contains(&format!("web.{slot} nginx:{tag}"))).count();
     assert_eq!((tagged("1.25"), tagged("1.27")), (5, 1), "{text}");
 }
 

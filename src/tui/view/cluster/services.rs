@@ -125,7 +125,7 @@ fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<
             let text = match usize::from(columns(cell).saturating_sub(widths[column])) {
                 excess @ 1.. if column == IMAGE => {
                     let end: String = cell.chars().skip(excess + 1).collect();
-                    format!("{}{}", canvas.theme.glyphs.more, &end[end.find('/').unwrap_or(0)..])
+                    format!("{}{}", canvas.theme.glyphs.more, &end[end.find(['/', ':']).unwrap_or(0)..])
                 }
                 _ => (*cell).to_owned(),
             };
