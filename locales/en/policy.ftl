@@ -14,6 +14,7 @@ policy_help_details =
     { $policies }
     SCORE is a CEL expression: a number, or a list of up to 3 numbers compared in
     order. The highest score wins, and a node whose score fails ranks last.
+    It can use min(A, B, ...), max(A, B, ...), abs(A) and these fields:
       node.cpu, node.memory                    capacity, in millicores and MiB
       node.cpu_reserved, node.memory_reserved  reserved before this task
       node.cpu_used                            millicores used in the last second
@@ -21,9 +22,12 @@ policy_help_details =
       node.generic_reserved.KIND               reserved before this task
       node.tasks                               tasks of all services
       node.replicas, node.zone_replicas        this service on the node, in its zone
+      node.services["NAME"]                    tasks of that service, or 0
+      node.tasks_with_label["KEY=VALUE"]       tasks of services with that label
       node.failures                            this service, in the last 5 minutes
       node.name, node.role, node.labels        as in `docker node inspect`
       node.zone                                the label `zone`, or ""
+      task.labels                              the service's labels
       task.service, task.cpu, task.memory      service name and reservations
     To prefer the most free CPU: policy roomy = node.cpu - node.cpu_reserved
 

@@ -14,6 +14,7 @@ policy_help_details =
     { $policies }
     SCORE — выражение CEL: число или список до 3 чисел, сравниваемых по порядку.
     Выбирается узел с наибольшей оценкой; узел с ошибкой в оценке идёт последним.
+    Доступны min(A, B, ...), max(A, B, ...), abs(A) и следующие поля:
       node.cpu, node.memory                    ёмкость в миллиядрах и МиБ
       node.cpu_reserved, node.memory_reserved  зарезервировано до этой задачи
       node.cpu_used                            занято миллиядер за последнюю секунду
@@ -21,9 +22,12 @@ policy_help_details =
       node.generic_reserved.KIND               зарезервировано до этой задачи
       node.tasks                               задачи всех сервисов
       node.replicas, node.zone_replicas        реплики сервиса на узле и в его зоне
+      node.services["NAME"]                    задачи указанного сервиса или 0
+      node.tasks_with_label["KEY=VALUE"]       задачи сервисов с этой меткой
       node.failures                            сбои сервиса за последние 5 минут
       node.name, node.role, node.labels        как в `docker node inspect`
       node.zone                                метка `zone` или ""
+      task.labels                              метки сервиса
       task.service, task.cpu, task.memory      имя сервиса и резерв задачи
     Больше всего свободных CPU: policy roomy = node.cpu - node.cpu_reserved
 

@@ -6,7 +6,7 @@ use cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operat
 use regex::RegexBuilder;
 
 use super::syntax::{FUNCTIONS, Function, FunctionDoc, Kind, Macro, Node, Operator, Range, STEP_FUNCTIONS};
-use super::syntax::{Scope, first_world_access, macro_named, operator};
+use super::syntax::{SCORE_FUNCTIONS, Scope, first_world_access, macro_named, operator};
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
@@ -461,8 +461,12 @@ impl Checker<'_> {
 
     fn function(&mut self, node: &IdedExpr, span: Range, call: &CallExpr) -> Checked {
         let name = call.func_name.as_str();
-        let step: &[FunctionDoc] = if self.scope == Scope::Lesson { STEP_FUNCTIONS } else { &[] };
-        let Some(doc) = FUNCTIONS.iter().chain(step).find(|doc| doc.name == name) else {
+        let extra: &[FunctionDoc] = match self.scope {
+            Scope::Lesson => STEP_FUNCTIONS,
+            Scope::Score => SCORE_FUNCTIONS,
+            Scope::Prompt | Scope::Scenario => &[],
+        };
+        let Some(doc) = FUNCTIONS.iter().chain(extra).find(|doc| doc.name == name) else {
             let message = match STEP_FUNCTIONS.iter().any(|doc| doc.name == name) {
                 true => format!("`{name}` is only available in lesson steps"),
                 false if matches!(name, "bytes" | "duration" | "timestamp" | "type") => {
@@ -472,6 +476,9 @@ impl Checker<'_> {
                         message,
                         Some("`swarmlab docs conditions` lists the supported subset".into()),
                     ));
+                }
+                false if SCORE_FUNCTIONS.iter().any(|doc| doc.name == name) => {
+                    return Err(error_at(span, format!("`{name}` is only available in scheduling policies"), None));
                 }
                 false => format!("unknown function `{name}`"),
             };
@@ -485,7 +492,7 @@ impl Checker<'_> {
             } else if self.source[span.0..].starts_with(name) {
                 at = (span.0, span.0 + name.len());
             }
-            return Err(error_at(at, message, did_you_mean(name, FUNCTIONS.iter().chain(step).map(|doc| doc.name))));
+            return Err(error_at(at, message, did_you_mean(name, FUNCTIONS.iter().chain(extra).map(|doc| doc.name))));
         };
         let form = || Some(format!("use {}", doc.form));
         let mut args = Vec::new();
@@ -506,7 +513,11 @@ impl Checker<'_> {
         }
         let text = |ty: &Type| matches!(ty, Type::Text | Type::Any);
         let all_text = |types: &[Type]| types.iter().all(text);
+        let all_numbers = types.iter().all(|ty| matches!(ty, Type::Number | Type::Any));
         let (function, fits, result_type) = match name {
+            "min" => (Function::Min, !method && types.len() >= 2 && all_numbers, Type::Number),
+            "max" => (Function::Max, !method && types.len() >= 2 && all_numbers, Type::Number),
+            "abs" => (Function::Abs, !method && types.len() == 1 && all_numbers, Type::Number),
             "size" => {
                 let sized = |ty: &Type| !matches!(ty, Type::Bool | Type::Number | Type::Null | Type::Object(_));
                 (Function::Size, types.len() == 1 && types.iter().all(sized), Type::Number)

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::comparison::{self, Comparison};
 use super::groups::{Index, operand};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
-use super::value::{Key, Value, arithmetic, double, lookup, objects};
+use super::value::{Key, Value, absolute, arithmetic, double, extreme, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, resources, traffic};
 use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView, live};
 use crate::swarm::world::load::RequestStats;
@@ -439,6 +439,9 @@ impl<'a> Evaluator<'a> {
             Function::Contains => Value::Bool(text(0)?.contains(&**text(1)?)),
             Function::StartsWith => Value::Bool(text(0)?.starts_with(&**text(1)?)),
             Function::EndsWith => Value::Bool(text(0)?.ends_with(&**text(1)?)),
+            Function::Min => extreme(args, std::cmp::Ordering::Less)?,
+            Function::Max => extreme(args, std::cmp::Ordering::Greater)?,
+            Function::Abs => absolute(first)?,
             Function::Dyn => first.clone(),
             Function::Bool => Value::Bool(match first {
                 Value::Bool(b) => *b,

@@ -10,6 +10,7 @@ use crate::observe::Kind::{Double, Int, IntOrNull, Labels, Text};
 use crate::observe::{self, Field, Object};
 use crate::swarm::object::Generic;
 use crate::swarm::scheduler::{MAX_SCORE_TERMS, ScoreInput, Scorer};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// `help policy` describes the fields, in each language.
@@ -17,7 +18,8 @@ const fn field(name: &'static str, kind: observe::Kind) -> Field {
     Field { name, kind, about: "" }
 }
 
-/// The type of amounts by kind of generic resource. It is the only one that the checker leaves to [`check_parts`].
+/// The type of amounts by kind of generic resource, and of task counts by key. The checker leaves it to
+/// [`check_parts`].
 const BY_KIND: observe::Kind = IntOrNull;
 
 static NODE: Object = Object {
@@ -38,12 +40,20 @@ static NODE: Object = Object {
         field("replicas", Int),
         field("zone_replicas", Int),
         field("failures", Int),
+        field("services", BY_KIND),
+        field("tasks_with_label", BY_KIND),
     ],
 };
 
 static TASK: Object = Object {
     name: "task",
-    fields: &[field("service", Text), field("cpu", Double), field("memory", Double), field("generic", BY_KIND)],
+    fields: &[
+        field("service", Text),
+        field("labels", Labels),
+        field("cpu", Double),
+        field("memory", Double),
+        field("generic", BY_KIND),
+    ],
 };
 
 /// The variables, by their positions.
@@ -77,11 +87,61 @@ fn read(object: &str, field: &str, input: &ScoreInput<'_>) -> Value {
         ("node", "replicas") => Value::Int(input.replicas.into()),
         ("node", "zone_replicas") => Value::Int(input.zone_replicas.into()),
         ("node", "failures") => Value::Int(input.failures.into()),
+        ("node", "services" | "tasks_with_label") => {
+            let counts = task_counts(field, input).into_iter();
+            Value::Map(Arc::new(counts.map(|(key, count)| (Key::Text(key.into()), Value::Int(count))).collect()))
+        }
+        ("task", "labels") => {
+            let labels = input.service.into_iter().flat_map(|service| service.spec.api.labels.iter());
+            Value::Labels(Arc::new(labels.map(|(key, value)| (key.as_str().into(), value.as_str().into())).collect()))
+        }
         ("task", "service") => Value::Text(task.service_name.clone()),
         ("task", "cpu") => millicores(task.spec.reserved.nano_cpus),
         ("task", "memory") => mebibytes(task.spec.reserved.memory_bytes),
         _ => Value::Null,
     }
+}
+
+/// The node's tasks by service name, or by service label as both `KEY` and `KEY=VALUE`, like Docker's label filter.
+fn task_counts(field: &str, input: &ScoreInput<'_>) -> BTreeMap<String, i64> {
+    let mut counts = BTreeMap::new();
+    for (service, tasks) in input.services() {
+        let mut add = |key: String| *counts.entry(key).or_insert(0) += i64::from(tasks);
+        if field == "services" {
+            add(service.spec.name.to_string());
+            continue;
+        }
+        for (key, value) in &service.spec.api.labels {
+            add(key.clone());
+            add(format!("{key}={value}"));
+        }
+    }
+    counts
+}
+
+/// The name of the field, if `node` is `node.services` or `node.tasks_with_label`.
+fn counts_access(node: &Node) -> Option<&str> {
+    field_access(node).map(|(_, field)| field).filter(|field| matches!(*field, "services" | "tasks_with_label"))
+}
+
+fn reads_counts(node: &Node) -> bool {
+    let mut found = counts_access(node).is_some();
+    visit_children(node, &mut |child| found |= reads_counts(child));
+    found
+}
+
+/// One entry of [`task_counts`], which is 0 if it is absent. A key that is not a string is left to the evaluator, which
+/// reports the error.
+fn count_of(node: &Node, input: &ScoreInput<'_>) -> Option<Value> {
+    let (Kind::Field(of, _) | Kind::Index(of, _)) = &node.kind else { return None };
+    let field = counts_access(of)?;
+    let key = match &node.kind {
+        Kind::Index(_, index) => evaluate::with_inputs(index, &|part| input_of(part, input)).ok()?,
+        Kind::Field(_, key) => Value::Text(key.clone()),
+        _ => return None,
+    };
+    let Value::Text(key) = key else { return None };
+    Some(Value::Int(task_counts(field, input).get(&*key).copied().unwrap_or(0)))
 }
 
 /// The variable and field that a node such as `node.cpu` reads.
@@ -116,6 +176,9 @@ fn input_of(node: &Node, input: &ScoreInput<'_>) -> Option<Value> {
             _ => input.task.spec.generic.iter().filter(|it| it.kind == *kind).map(|request| request.amount).sum(),
         };
         return Some(Value::Double(units as f64));
+    }
+    if let Some(count) = count_of(node, input) {
+        return Some(count);
     }
     // A variable as a whole, as in `has(node.cpu)`.
     let Kind::Local(variable) = node.kind else { return None };
@@ -171,6 +234,14 @@ fn check_parts(node: &Node, kinds: &mut Vec<Arc<str>>) -> Result<bool, Condition
         let help = Some(format!("use {0}.{field}.gpu or {0}.{field}[\"NVIDIA-GPU\"]", object.name));
         return Err(ConditionError { span: node.span, message: format!("`{field}` needs the kind of resource"), help });
     }
+    // A key that fails is evaluated twice, so nested keys would take exponential time.
+    if let Kind::Index(of, key) = &node.kind
+        && counts_access(of).is_some()
+        && reads_counts(key)
+    {
+        let help = Some("use a name or a label, as in node.services[task.labels.near]".into());
+        return Err(ConditionError { span: key.span, message: "this key cannot depend on a task count".into(), help });
+    }
     if let Kind::Macro { .. } = node.kind {
         let help = Some("test for a label with has(node.labels.KEY)".into());
         return Err(ConditionError {
@@ -202,6 +273,10 @@ impl Scorer for Score {
 
     fn reads_cpu_use(&self) -> bool {
         self.source.contains("cpu_used")
+    }
+
+    fn reads_neighbours(&self) -> bool {
+        self.source.contains("services") || self.source.contains("tasks_with_label")
     }
 
     fn generic_kinds(&self) -> &[Arc<str>] {

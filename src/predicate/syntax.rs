@@ -105,6 +105,9 @@ pub(super) enum Function {
     Uint,
     Double,
     String,
+    Min,
+    Max,
+    Abs,
     Spread,
     /// The field `live` of the service with this name.
     Live,
@@ -125,7 +128,10 @@ impl Function {
     /// Whether the result depends only on the arguments.
     pub(super) fn is_pure(self) -> bool {
         use Function::*;
-        matches!(self, Size | Contains | StartsWith | EndsWith | Bool | Dyn | Int | Uint | Double | String)
+        matches!(
+            self,
+            Size | Contains | StartsWith | EndsWith | Bool | Dyn | Int | Uint | Double | String | Min | Max | Abs
+        )
     }
 }
 
@@ -226,6 +232,13 @@ pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
         "kept(ITEMS, EXCEPT)",
         "the rule behind a step's `keep` and `changes`, each given as one comma-separated string",
     ),
+];
+
+/// Additional functions that are available only in scheduling policies.
+pub(super) const SCORE_FUNCTIONS: &[FunctionDoc] = &[
+    doc("min", "min(A, B, ...) with two or more numbers", "the smallest number"),
+    doc("max", "max(A, B, ...) with two or more numbers", "the largest number"),
+    doc("abs", "abs(NUMBER)", "the absolute value"),
 ];
 
 /// The functions as a table in Markdown.

@@ -269,3 +269,24 @@ pub(super) fn double(value: &Value) -> f64 {
         _ => f64::NAN,
     }
 }
+
+/// The smallest number for `Less`, and the largest for `Greater`. It is a double if any of them is, so that a later
+/// division does not truncate for some inputs only.
+pub(super) fn extreme(numbers: &[Value], wanted: Ordering) -> Result<Value, String> {
+    if let Some(other) = numbers.iter().find(|number| double(number).is_nan()) {
+        return Err(format!("{} is not a number", other.display()));
+    }
+    let best = numbers.iter().reduce(|best, next| if next.order(best) == Some(wanted) { next } else { best });
+    let best = best.ok_or("an argument is missing")?;
+    let has_double = numbers.iter().any(|number| matches!(number, Value::Double(_)));
+    Ok(if has_double { Value::Double(double(best)) } else { best.clone() })
+}
+
+pub(super) fn absolute(number: &Value) -> Result<Value, String> {
+    match number {
+        Value::Int(n) => n.checked_abs().map(Value::Int).ok_or_else(|| "integer overflow".to_owned()),
+        Value::Uint(n) => Ok(Value::Uint(*n)),
+        Value::Double(n) => Ok(Value::Double(n.abs())),
+        other => Err(format!("{} is not a number", other.display())),
+    }
+}

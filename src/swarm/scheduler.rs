@@ -20,6 +20,7 @@ mod moves;
 #[cfg(any(test, feature = "mutants"))]
 mod mutant;
 mod natural;
+mod neighbours;
 mod node_info;
 mod placement;
 mod policy;
@@ -408,7 +409,7 @@ impl Scheduler {
     ) -> Placement<'a, 'b, 's> {
         Placement {
             pipeline: self.pipeline_for(first.clone()),
-            ranking: Ranking::new(&self.strategy, first, &self.mirror, tx.now()),
+            ranking: Ranking::new(&self.strategy, first, &self.mirror, &tx.state().services, tx.now()),
             score_errors: &mut self.score_errors,
             mirror: &mut self.mirror,
             tx,

@@ -93,7 +93,7 @@ impl Scheduler {
         now: Time,
     ) -> BTreeMap<NodeKey, Result<String, String>> {
         let mirror = self.with_placements(placed, state).mirror;
-        let ranking = Ranking::new(&self.strategy, task, &mirror, now);
+        let ranking = Ranking::new(&self.strategy, task, &mirror, &state.services, now);
         let score = |&key: &NodeKey| Some((key, ranking.score(mirror.nodes.get(key)?, mirror.load(task.service, key))));
         mirror.order.iter().filter_map(score).collect()
     }
@@ -139,7 +139,7 @@ impl Scheduler {
     ) -> Vec<NodeVerdict> {
         let pipeline = self.pipeline_for(task.clone());
         let counts = self.mirror.service_counts(task.service);
-        let ranking = Ranking::new(&self.strategy, task, &self.mirror, now);
+        let ranking = Ranking::new(&self.strategy, task, &self.mirror, &state.services, now);
         let mut ranks: Vec<Rank> = Vec::new();
         let mut verdicts = Vec::new();
         for info in self.mirror.order.iter().filter_map(|&key| self.mirror.nodes.get(key)) {

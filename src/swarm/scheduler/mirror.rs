@@ -133,6 +133,11 @@ impl Mirror {
         self.counts.get(service).map_or(&[], |row| row)
     }
 
+    /// The services that have active tasks on a node.
+    pub(super) fn placed_services(&self) -> impl Iterator<Item = ServiceKey> {
+        self.counts.iter().map(|(key, _)| key)
+    }
+
     /// The nodes that have active tasks of a service, with their counts.
     pub(super) fn replicas(&self, service: ServiceKey) -> impl Iterator<Item = (&Node, u32)> {
         self.row(service).iter().filter_map(|&(node, count)| Some((&*self.nodes.get(node)?.node, count)))

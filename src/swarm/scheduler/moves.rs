@@ -2,6 +2,7 @@
 
 use super::Scheduler;
 use super::mirror::Mirror;
+use super::neighbours::Services;
 use super::policy::Rank;
 use super::ranking::{Ranking, ScoreErrors};
 use crate::engine::Time;
@@ -22,14 +23,20 @@ pub(crate) struct MovePlanner<'a> {
     settled: Mirror,
     /// The nodes while stopping tasks still hold their resources. Filters use this.
     occupied: Mirror,
+    services: Services,
     now: Time,
 }
 
 impl<'a> MovePlanner<'a> {
     pub(crate) fn new(scheduler: &'a mut Scheduler, state: &State, now: Time) -> Self {
         let nominated = std::mem::take(&mut scheduler.nominated);
-        let mut planner =
-            Self { settled: scheduler.mirror.clone(), occupied: scheduler.mirror.clone(), scheduler, now };
+        let mut planner = Self {
+            settled: scheduler.mirror.clone(),
+            occupied: scheduler.mirror.clone(),
+            services: state.services.clone(),
+            scheduler,
+            now,
+        };
         for task in state.tasks.values() {
             if task.desired > TaskState::Complete {
                 planner.settled.release(task);
@@ -66,7 +73,7 @@ impl<'a> MovePlanner<'a> {
     fn cheapest(&mut self, task: &Arc<Task>, nodes: &[NodeKey]) -> Option<(Cost, NodeKey)> {
         self.settled.release(task);
         let mirror = &self.settled;
-        let ranking = Ranking::new(&self.scheduler.strategy, task, mirror, self.now);
+        let ranking = Ranking::new(&self.scheduler.strategy, task, mirror, &self.services, self.now);
         let mut replicas = BTreeMap::new();
         if !task.spec.preferences.is_empty() {
             for (node, count) in mirror.replicas(task.service) {

@@ -4,11 +4,12 @@
 //! <https://github.com/kubernetes/kubernetes>, with equal weights for CPU and memory.
 
 use super::mirror::Mirror;
+use super::neighbours::{Neighbours, Services};
 use super::node_info::NodeInfo;
 use super::policy::{FULL, Load, Policy, Rank, weight};
 use super::strategy::{MAX_SCORE_TERMS, ScoreInput, Scorer, Strategy};
 use crate::engine::Time;
-use crate::swarm::object::{Generic, Node, NodeKey, Task};
+use crate::swarm::object::{Generic, Node, NodeKey, Service, Task};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -33,6 +34,9 @@ pub(crate) struct ScoreErrors {
 pub(super) struct Ranking {
     pub(super) strategy: Strategy,
     task: Arc<Task>,
+    /// Set only for a user-defined score.
+    service: Option<Arc<Service>>,
+    neighbours: Neighbours,
     now: Time,
     /// Active tasks of the service by zone, if the policy reads them.
     zones: BTreeMap<String, u32>,
@@ -41,12 +45,25 @@ pub(super) struct Ranking {
 }
 
 impl Ranking {
-    pub(super) fn new(strategy: &Strategy, task: &Arc<Task>, mirror: &Mirror, now: Time) -> Self {
+    pub(super) fn new(strategy: &Strategy, task: &Arc<Task>, mirror: &Mirror, services: &Services, now: Time) -> Self {
         let kinds = if let Strategy::Custom { scorer, .. } = strategy { scorer.generic_kinds() } else { &[] };
         let is_offered = |kind| mirror.nodes.values().any(|it| Generic::total(&it.node.description.generic, kind) > 0);
         let unknown_kind = kinds.iter().find(|kind| !is_offered(kind)).cloned();
-        let mut ranking =
-            Self { strategy: strategy.clone(), task: task.clone(), now, zones: BTreeMap::new(), unknown_kind };
+        let mut ranking = Self {
+            strategy: strategy.clone(),
+            task: task.clone(),
+            service: None,
+            neighbours: Neighbours::default(),
+            now,
+            zones: BTreeMap::new(),
+            unknown_kind,
+        };
+        if let Strategy::Custom { scorer, .. } = strategy {
+            ranking.service = services.get(task.service).cloned();
+            if scorer.reads_neighbours() {
+                ranking.neighbours = Neighbours::of(task.service, mirror, services);
+            }
+        }
         if strategy.reads_zone_replicas() {
             mirror.replicas(task.service).for_each(|(node, count)| ranking.add_replicas(node, count));
         }
@@ -132,7 +149,9 @@ impl Ranking {
         scorer.score(&ScoreInput {
             cpu_used: cpu_used.unwrap_or(0),
             task: &self.task,
+            service: self.service.as_deref(),
             node: &info.node,
+            neighbours: self.neighbours.on(info.node.key),
             reserved: info.reserved,
             generic_reserved: &info.generic,
             tasks: load.active,

@@ -5,7 +5,7 @@
 use super::Policy;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::swarm::object::{Generic, Node, Resources, Task};
+use crate::swarm::object::{Generic, Node, Resources, Service, Task};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
@@ -39,6 +39,9 @@ pub(crate) trait Scorer: Debug + Send + Sync + RefUnwindSafe {
 
     fn reads_cpu_use(&self) -> bool;
 
+    /// Whether it may read the other services on a node.
+    fn reads_neighbours(&self) -> bool;
+
     /// The kinds of generic resource that it reads.
     fn generic_kinds(&self) -> &[Arc<str>];
 
@@ -52,7 +55,11 @@ pub(crate) const MAX_SCORE_TERMS: usize = 3;
 /// What a score can read. Counts and reservations exclude the task that is being placed.
 pub(crate) struct ScoreInput<'a> {
     pub(crate) task: &'a Task,
+    /// The task's service, unless it has been removed.
+    pub(crate) service: Option<&'a Service>,
     pub(crate) node: &'a Node,
+    /// The other services on the node with their numbers of tasks, if the score reads them.
+    pub(crate) neighbours: &'a [(Arc<Service>, u32)],
     pub(crate) reserved: Resources,
     pub(crate) generic_reserved: &'a [Generic],
     pub(crate) cpu_used: i64,
@@ -63,6 +70,13 @@ pub(crate) struct ScoreInput<'a> {
 }
 
 impl ScoreInput<'_> {
+    /// Every service that has tasks on the node, with their number.
+    pub(crate) fn services(&self) -> impl Iterator<Item = (&Service, u32)> {
+        let own = self.service.map(|service| (service, self.replicas));
+        let others = self.neighbours.iter().map(|(service, tasks)| (&**service, *tasks));
+        others.chain(own).filter(|(_, tasks)| *tasks > 0)
+    }
+
     pub(crate) fn zone(&self) -> &str {
         super::ranking::zone(self.node)
     }

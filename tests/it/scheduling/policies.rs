@@ -1,5 +1,6 @@
 //! Scheduling policies and user-defined scores, tested at the prompt.
 
+mod affinity;
 mod rebalancing;
 mod view;
 
