@@ -1,21 +1,23 @@
 //! Reports of a comparison: bar charts and curves for the terminal and in HTML, and the data as JSON and CSV.
 
+mod answer;
 mod chart;
 mod curves;
 mod data;
+mod terminal;
 
 pub use data::{csv, from_json, json};
+pub use terminal::text;
 
 use super::warnings::WarningReport;
-use crate::i18n::{Locale, aligned};
+use crate::i18n::Locale;
 use crate::markup;
-use crate::scenario::compare::{Column, Comparison, Estimate, Metric, Sample, Summary, Verdict};
-use chart::{Chart, difference, number, value, variant_name};
+use crate::scenario::compare::{Column, Comparison, Estimate, Metric, Sample, Verdict};
+use answer::Answer;
+use chart::{Chart, Evidence, difference, value, variant_name};
 use curves::Curves;
 use serde_json::Value;
 
-const BAR_COLUMNS: f64 = 12.0;
-const PARTIAL_BLOCKS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
 /// With fewer seeds, intervals of skewed metrics are noticeably too narrow.
 const ADVISED_SEEDS: usize = 30;
 
@@ -85,12 +87,15 @@ pub fn caveats(comparison: &Comparison) -> Vec<String> {
     caveats
 }
 
-/// How to read the charts, and how far to trust them.
-fn notes(comparison: &Comparison, charts: &[Chart]) -> Vec<String> {
+/// How to read the charts.
+fn legend(comparison: &Comparison, charts: &[Chart]) -> Vec<String> {
     let mut notes = vec![
         format!("Differences are from {}, paired by seed. ± is a 95 % confidence interval.", baseline(comparison)),
         "\"noise\" means that the interval includes zero: these seeds show no difference.".into(),
     ];
+    if charts.iter().any(|chart| chart.count(Evidence::Unconfirmed) > 0) {
+        notes.push("\"unconfirmed\" may be noise too, given the number of seeds and of metrics compared.".into());
+    }
     let rows = || charts.iter().flat_map(|chart| &chart.rows);
     if rows().any(|row| row.lower_bounds > 0) {
         notes.push("≥ marks a lower bound: requests failed, or tasks, jobs or checks were unfinished.".into());
@@ -98,6 +103,12 @@ fn notes(comparison: &Comparison, charts: &[Chart]) -> Vec<String> {
     if rows().any(|row| row.verdict == Some(Verdict::Incomplete)) {
         notes.push("\"incomplete\" means that missing values or lower bounds could change the verdict.".into());
     }
+    notes
+}
+
+/// How far to trust the answer.
+fn cautions(comparison: &Comparison) -> Vec<String> {
+    let mut notes = Vec::new();
     let (counted, wanted) = (comparison.samples().count(), comparison.seeds.of_shard(comparison.shard).len());
     if counted < wanted {
         notes.push(format!("Only {counted} of {wanted} seeds ran to the end; the others are left out."));
@@ -110,45 +121,6 @@ fn notes(comparison: &Comparison, charts: &[Chart]) -> Vec<String> {
         notes.push(format!("Use at least {ADVISED_SEEDS} seeds for reliable intervals."));
     }
     notes
-}
-
-fn bar(chart: &Chart, row: &Summary) -> String {
-    let share = row.value.map_or(0.0, |value| value.mean) / chart.largest(|value| value.mean.abs());
-    let eighths = (share * BAR_COLUMNS * 8.0).round() as usize;
-    "█".repeat(eighths / 8) + PARTIAL_BLOCKS[eighths % 8]
-}
-
-/// The report for a terminal: a chart of each column in which the variants differ.
-pub fn text(comparison: &Comparison) -> String {
-    let (charts, names) = (Chart::all(comparison), variant_names(comparison));
-    let differing = || charts.iter().filter(|chart| chart.differs());
-    let mut cells = Vec::new();
-    for chart in differing() {
-        for (name, row) in names.iter().zip(&chart.rows) {
-            let bar = comparison.grid.axes.is_empty().then(|| bar(chart, row));
-            let numbers = [value(row), difference(row), chart.verdict(row)];
-            cells.push([format!("  {name}")].into_iter().chain(bar).chain(numbers).collect());
-        }
-    }
-    // All charts share their column widths.
-    let table = aligned(&cells);
-    let mut lines = table.split_inclusive('\n');
-    let mut out = format!("{}\n{}\n", title(comparison), notes(comparison, &charts).join("\n"));
-    for chart in differing() {
-        out += &format!("\n{}\n", chart.label());
-        out.extend(Curves::of(chart).and_then(|curves| curves.to_text()).map(|plot| plot + "\n"));
-        out.extend(lines.by_ref().take(chart.rows.len()));
-    }
-    let mut rest = Vec::new();
-    for chart in charts.iter().filter(|chart| !chart.differs()) {
-        let value = chart.shared_value().map_or_else(|| "not applicable".into(), number);
-        rest.push(vec![format!("  {}", chart.label()), value]);
-    }
-    if !rest.is_empty() {
-        let variant = if comparison.grid.axes.is_empty() { "policy" } else { "combination" };
-        out += &format!("\nThe same for every {variant}\n{}", aligned(&rest));
-    }
-    out + &warnings_text(comparison)
 }
 
 /// The far end of an estimate's interval from zero.
@@ -171,29 +143,33 @@ fn chart_context(chart: &Chart, names: &[String]) -> Value {
             "name": name, "value": value(row), "difference": difference(row), "verdict": chart.verdict(row),
             "bar": row.value.map(|value| marks(value, (0.0, largest))),
             "point": row.difference.map(|difference| marks(difference, (-widest, widest))),
-            "significant": matches!(row.verdict, Some(Verdict::Lower | Verdict::Higher)),
+            "significant": chart.evidence(row) == Evidence::Clear,
             "partial": row.missing > 0,
         })
     });
     let anchor = match chart.column {
         Column::Metric(metric) => metric.key().to_owned(),
         Column::Measure(index) => format!("measure-{}", index + 1),
+        Column::Workload(index, wait) => format!("workload-{}-{}", index + 1, wait.key()),
     };
     serde_json::json!({
         "key": anchor, "label": chart.label(), "definition": chart.definition(),
         "applies": chart.applies(), "differs": chart.differs(), "rows": rows.collect::<Value>(),
+        "unfolded": chart.is_unfolded(), "workload": matches!(chart.column, Column::Workload(..)),
         "curves": Curves::of(chart).map(|curves| curves.to_context()),
     })
 }
 
-/// A self-contained page with an overview table and the charts.
+/// A self-contained page with the answer, an overview table and the charts.
 pub fn html(comparison: &Comparison) -> String {
     let policies =
         comparison.policies.iter().map(|policy| Value::from([policy.name.clone(), policy.commands.join("; ")]));
     let (charts, names) = (Chart::all(comparison), variant_names(comparison));
     let warnings = with_warnings(comparison, |warnings| warnings.checks());
     let context = serde_json::json!({
-        "notes": notes(comparison, &charts),
+        "answer": Answer::of(comparison, &charts),
+        "cautions": cautions(comparison),
+        "legend": legend(comparison, &charts),
         "warnings": warnings.iter().map(super::html::problem).collect::<Value>(),
         "baseline": baseline(comparison),
         "variant": if comparison.grid.axes.is_empty() { "Policy" } else { "Combination" },

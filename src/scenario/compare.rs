@@ -17,7 +17,7 @@ pub use grid::{Axis, Grid};
 pub(crate) use meter::Meter;
 pub(crate) use metric::Metric;
 pub use sample::Sample;
-pub(crate) use sample::{Column, OwnMeasure, Reading};
+pub(crate) use sample::{Column, OwnMeasure, Reading, Wait};
 pub(crate) use statistics::{Estimate, Verdict};
 pub(crate) use summary::Summary;
 
@@ -27,7 +27,7 @@ use super::{Override, Plan, Ties, Warning};
 use crate::observe::nearest;
 use crate::session::shell::{self, ShellError};
 use crate::swarm::world::World;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A scheduling policy to compare, with its rebalancer if it has one.
 #[derive(Clone, Debug)]
@@ -93,6 +93,19 @@ fn metrics_of(plans: &[Plan]) -> &'static [Metric] {
     if has_generic { &Metric::ALL } else { &Metric::ALL[..Metric::WITHOUT_GENERIC] }
 }
 
+/// The workloads by which waits are split. They are numbered if their names repeat or differ between the plans.
+fn workloads_of(plans: &[Plan]) -> Vec<String> {
+    let names = plans.first().map(|plan| plan.workload.names()).unwrap_or_default();
+    if names.len() < 2 || plans.iter().any(|plan| plan.workload.names().len() != names.len()) {
+        return Vec::new();
+    }
+    let are_unique = BTreeSet::from_iter(names).len() == names.len();
+    if are_unique && plans.iter().all(|plan| plan.workload.names() == names) {
+        return names.to_vec();
+    }
+    (1..=names.len()).map(|number| number.to_string()).collect()
+}
+
 /// Rounds to six decimals, which survive a round trip through JSON exactly. Adding zero removes the sign of `-0`.
 pub(crate) fn rounded(value: f64) -> f64 {
     (value * 1e6).round() / 1e6 + 0.0
@@ -113,6 +126,8 @@ pub struct Comparison {
     /// The first of [`Metric::ALL`]: those that apply to the cluster, and that the release of stored results had.
     pub(crate) metrics: &'static [Metric],
     pub(crate) measures: Vec<OwnMeasure>,
+    /// The workloads by which waits are split.
+    pub(crate) workloads: Vec<String>,
     /// The columns that get a chart. If there are none, all do.
     pub(crate) charted: Vec<Column>,
     /// By seed: one sample per variant, or why the seed is left out. The policy changes fastest.
@@ -136,6 +151,7 @@ impl Comparison {
             grid: Grid::default(),
             metrics: metrics_of(std::slice::from_ref(plan)),
             measures: OwnMeasure::all(plan),
+            workloads: workloads_of(std::slice::from_ref(plan)),
             charted: Vec::new(),
             results: BTreeMap::new(),
         }
@@ -160,6 +176,7 @@ impl Comparison {
             self.digest = digest(&inputs.iter().map(String::as_str).collect::<Vec<_>>());
         }
         (self.grid, self.metrics) = (grid, metrics_of(plans));
+        self.workloads = workloads_of(plans);
         Ok(())
     }
 
@@ -169,9 +186,10 @@ impl Comparison {
     ///
     /// Fails if a key is unknown.
     pub fn chart_only(&mut self, keys: &[String]) -> Result<(), String> {
-        let names = || self.columns().map(|column| self.name(column));
+        let known: Vec<String> = self.columns().map(|column| self.name(column)).collect();
+        let names = || known.iter().map(String::as_str);
         let find = |key: &String| {
-            let named = || self.columns().find(|column| self.name(*column) == key);
+            let named = || self.columns().find(|column| self.name(*column) == *key);
             self.column(key).or_else(named).ok_or_else(|| match nearest(key, names()) {
                 Some(near) => format!("unknown metric `{key}`; did you mean `{near}`?"),
                 None => format!("unknown metric `{key}`; expected one of: {}", names().collect::<Vec<_>>().join(", ")),
@@ -190,6 +208,11 @@ impl Comparison {
     /// Adds the results of another shard of the same comparison.
     pub fn merge(&mut self, other: Self) {
         self.shard = None;
+        if self.workloads != other.workloads {
+            // Shards of earlier releases lack the split.
+            self.workloads.clear();
+            self.charted.retain(|column| !matches!(column, Column::Workload(..)));
+        }
         self.results.extend(other.results);
     }
 
@@ -275,16 +298,19 @@ impl Comparison {
         if self.series() > 1 { variant - variant % self.series() } else { 0 }
     }
 
-    /// The metrics, then the scenario's measures.
+    /// The metrics, the scenario's measures, then the waits of its workloads.
     pub(crate) fn columns(&self) -> impl Iterator<Item = Column> {
-        self.metrics.iter().copied().map(Column::Metric).chain((0..self.measures.len()).map(Column::Measure))
+        let measures = (0..self.measures.len()).map(Column::Measure);
+        let waits = (0..self.workloads.len()).flat_map(|index| Wait::ALL.map(|wait| Column::Workload(index, wait)));
+        self.metrics.iter().copied().map(Column::Metric).chain(measures).chain(waits)
     }
 
     /// The JSON key, which a metric and a measure may share.
-    pub(crate) fn name(&self, column: Column) -> &str {
+    pub(crate) fn name(&self, column: Column) -> String {
         match column {
-            Column::Metric(metric) => metric.key(),
-            Column::Measure(index) => &self.measures[index].name,
+            Column::Metric(metric) => metric.key().to_owned(),
+            Column::Measure(index) => self.measures[index].name.clone(),
+            Column::Workload(index, wait) => format!("workload.{}.{}", self.workloads[index], wait.key()),
         }
     }
 

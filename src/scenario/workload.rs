@@ -7,6 +7,7 @@ mod distribution;
 mod feed;
 mod generator;
 pub(super) mod hosts;
+mod membership;
 mod resample;
 mod sheet;
 mod trace;
@@ -158,6 +159,8 @@ struct Section {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Workload {
     sections: Vec<Section>,
+    /// What reports call each section.
+    names: Vec<String>,
 }
 
 impl Workload {
@@ -182,9 +185,13 @@ pub(super) fn client_host(scenario: &Scenario) -> &str {
 pub(super) fn read(file: &File, top: &Table, duration: Duration, read: ReadFile) -> Workload {
     top.plan_only("workload");
     let (mut sections, mut commands) = (Vec::<Section>::new(), 0_i64);
+    let mut names = Vec::new();
     for table in top.tables("workload") {
         let span = table.span;
         let section = section(file, &table, duration, read);
+        if section.is_some() {
+            names.push(membership::name(&table));
+        }
         table.done();
         let Some(section) = section else { continue };
         commands = commands.saturating_add(section.source.expected_commands(section.window));
@@ -200,7 +207,7 @@ pub(super) fn read(file: &File, top: &Table, duration: Duration, read: ReadFile)
         }
         sections.push(section);
     }
-    Workload { sections }
+    Workload { sections, names }
 }
 
 fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Option<Section> {

@@ -36,7 +36,7 @@ test("spread and binpack lose different numbers of tasks to the same fault", asy
 
   await paused(page);
   await run(page, "wait 1m");
-  const lost = page.getByRole("row", { name: /^Most tasks lost at once/ });
+  const lost = page.getByRole("row", { name: /^Max tasks lost per node/ });
   await expect(lost).toBeInViewport({ ratio: 1 });
   const [spread = 0, binpack = 0] = (await lost.getByRole("cell").allInnerTexts()).map(Number);
   expect(spread).toBeGreaterThan(0);

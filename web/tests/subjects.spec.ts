@@ -83,7 +83,7 @@ for (const viewport of [
     await prompt(page).focus();
     await run(page, "wait 4s");
     await keepScreenshot(page, "after");
-    const lost = page.getByRole("row", { name: /^Most tasks lost at once/ }).getByRole("cell");
+    const lost = page.getByRole("row", { name: /^Max tasks lost per node/ }).getByRole("cell");
     const [swarm = 0, binpack = 0] = (await lost.allInnerTexts()).map(Number);
     expect(swarm).toBeGreaterThan(0);
     expect(binpack).toBeGreaterThan(swarm);

@@ -1,6 +1,35 @@
 //! One column of a comparison for all variants, with the texts that every report shows for it.
 
-use crate::scenario::compare::{Column, Comparison, Estimate, Summary, Verdict};
+use crate::scenario::compare::{Column, Comparison, Estimate, Summary, Verdict, Wait};
+
+/// With fewer seeds, pure noise has the same sign in all of them more than 5 % of the time. If it also has the same
+/// size, as a count can, the interval has no width.
+pub(super) const MIN_SEEDS: usize = 6;
+/// The accepted probability that noise gives a report any clear difference.
+const SIGNIFICANCE: f64 = 0.05;
+/// The relative size below which a difference is folded.
+const MIN_SIZE: f64 = 0.01;
+/// The scheduler's batching alone delays a task for up to about a second.
+const MIN_QUEUE_SECONDS: f64 = 2.0;
+
+/// How well a difference from the baseline is established.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Evidence {
+    /// The verdict is neither `lower` nor `higher`.
+    Absent,
+    /// Its own interval excludes zero, but among this many differences or with so few seeds, noise can do that.
+    Unconfirmed,
+    /// It would be clear, but is below [`MIN_SIZE`].
+    Small,
+    /// It is significant after the Bonferroni correction.
+    Clear,
+}
+
+/// Whether a task of any workload had to wait for room.
+fn has_queue(comparison: &Comparison) -> bool {
+    let mut waits = comparison.runs().flat_map(|run| &run.workloads);
+    waits.any(|waits| waits[Wait::Longest as usize].value > Some(MIN_QUEUE_SECONDS))
+}
 
 pub(super) struct Chart<'a> {
     pub(super) comparison: &'a Comparison,
@@ -9,26 +38,82 @@ pub(super) struct Chart<'a> {
     pub(super) rows: Vec<Summary>,
     /// The number of seeds in the comparison. A metric may apply to fewer.
     seeds: usize,
+    /// The number of differences in all columns, charted or not, so that choosing a metric cannot make it clear.
+    tests: usize,
 }
 
 impl<'a> Chart<'a> {
-    /// The charts that were asked for, or else the scenario's measures followed by the metrics.
+    /// The charts that were asked for, or else the scenario's measures, the metrics and the waits of the workloads.
     pub(super) fn all(comparison: &'a Comparison) -> Vec<Self> {
         let mut columns = comparison.charted.clone();
         if columns.is_empty() {
-            columns.extend(comparison.columns());
-            columns.rotate_right(comparison.measures.len());
+            let has_queue = has_queue(comparison);
+            columns.extend(comparison.columns().filter(|column| has_queue || !matches!(column, Column::Workload(..))));
+            columns.sort_by_key(|column| !matches!(column, Column::Measure(_)));
         }
         let seeds = comparison.samples().count();
+        let differences = comparison.columns().flat_map(|it| comparison.summarise(it)).filter_map(|row| row.difference);
+        let tests = differences.filter(|difference| difference.verdict() != Verdict::Identical).count();
         columns
             .into_iter()
-            .map(|column| Self { comparison, column, rows: comparison.summarise(column), seeds })
+            .map(|column| Self { comparison, column, rows: comparison.summarise(column), seeds, tests })
             .collect()
+    }
+
+    /// Whether the user named it, with `--metric` or as a measure.
+    pub(super) fn is_requested(&self) -> bool {
+        !self.comparison.charted.is_empty() || matches!(self.column, Column::Measure(_))
+    }
+
+    pub(super) fn baseline(&self, row: &Summary) -> &Summary {
+        &self.rows[self.comparison.baseline(row.variant)]
+    }
+
+    /// A row's difference as a share of the larger of its mean and its baseline's.
+    pub(super) fn relative_size(&self, row: &Summary) -> f64 {
+        let size = |estimate: Option<Estimate>| estimate.map_or(0.0, |estimate| estimate.mean.abs());
+        size(row.difference) / size(row.value).max(size(self.baseline(row).value)).max(f64::MIN_POSITIVE)
+    }
+
+    pub(super) fn evidence(&self, row: &Summary) -> Evidence {
+        let (Some(Verdict::Lower | Verdict::Higher), Some(difference)) = (row.verdict, row.difference) else {
+            return Evidence::Absent;
+        };
+        if difference.count < MIN_SEEDS || difference.p_value() * self.tests as f64 > SIGNIFICANCE {
+            Evidence::Unconfirmed
+        } else if self.relative_size(row) < MIN_SIZE && !self.is_requested() {
+            Evidence::Small
+        } else {
+            Evidence::Clear
+        }
+    }
+
+    pub(super) fn count(&self, evidence: Evidence) -> usize {
+        self.rows.iter().filter(|row| self.evidence(row) == evidence).count()
+    }
+
+    /// Whether the report shows it in full. With too few seeds for any clear difference, unconfirmed ones are shown.
+    pub(super) fn is_unfolded(&self) -> bool {
+        let wanted = if self.seeds < MIN_SEEDS { Evidence::Unconfirmed } else { Evidence::Clear };
+        self.differs() && (self.is_requested() || self.count(wanted) > 0 || self.has_slope())
+    }
+
+    /// Whether one of several curves leaves the interval of its first point. Verdicts compare only the curves with each
+    /// other, so they miss an effect of the first varied key that all curves share.
+    fn has_slope(&self) -> bool {
+        let series = self.comparison.series();
+        series > 1
+            && self.rows.iter().any(|row| {
+                let (Some(own), Some(first)) = (row.value, self.rows[row.variant % series].value) else { return false };
+                let margins = own.margin.unwrap_or(0.0) + first.margin.unwrap_or(0.0);
+                (own.mean - first.mean).abs() > margins.max(MIN_SIZE * first.mean.abs())
+            })
     }
 
     pub(super) fn label(&self) -> String {
         match self.column {
             Column::Metric(metric) => metric.label().to_string(),
+            Column::Workload(index, wait) => format!("{} of {}, s", wait.label(), self.comparison.workloads[index]),
             Column::Measure(index) => {
                 let measure = &self.comparison.measures[index];
                 format!("{}{}", measure.name, if measure.duration { ", s" } else { "" })
@@ -39,6 +124,8 @@ impl<'a> Chart<'a> {
     pub(super) fn definition(&self) -> &'static str {
         match self.column {
             Column::Metric(metric) => metric.definition(),
+            Column::Workload(_, Wait::Mean) => "Mean time that a task of this workload waits for a node.",
+            Column::Workload(_, Wait::Longest) => "The longest wait for a node among this workload's tasks in a run.",
             Column::Measure(_) => "A [[measure]] of the scenario.",
         }
     }
@@ -65,6 +152,15 @@ impl<'a> Chart<'a> {
         self.rows.iter().filter_map(|row| row.value).map(size).fold(f64::MIN_POSITIVE, f64::max)
     }
 
+    pub(super) fn qualified_verdict(&self, row: &Summary) -> String {
+        let verdict = row.verdict.map_or("", Verdict::key);
+        match self.evidence(row) {
+            Evidence::Unconfirmed => format!("{verdict} (unconfirmed)"),
+            Evidence::Small => format!("{verdict} (under 1 %)"),
+            Evidence::Absent | Evidence::Clear => verdict.to_owned(),
+        }
+    }
+
     /// The verdict, and how many runs could not contribute an exact value.
     pub(super) fn verdict(&self, row: &Summary) -> String {
         let seeds = self.seeds;
@@ -74,7 +170,7 @@ impl<'a> Chart<'a> {
             Some(estimate) if estimate.count < seeds => format!("(n={})", estimate.count),
             _ => String::new(),
         };
-        format!("{} {remark}", row.verdict.map_or("", Verdict::key)).trim().to_owned()
+        format!("{} {remark}", self.qualified_verdict(row)).trim().to_owned()
     }
 }
 
@@ -104,6 +200,11 @@ pub(super) fn number(estimate: Estimate) -> String {
 pub(super) fn value(row: &Summary) -> String {
     let bound = if row.lower_bounds > 0 { "≥" } else { "" };
     row.value.map_or_else(|| "-".into(), |value| format!("{bound}{}", number(value)))
+}
+
+/// The [`value`] without its interval.
+pub(super) fn mean(row: &Summary) -> String {
+    value(&Summary { value: row.value.map(|value| Estimate { margin: None, ..value }), ..*row })
 }
 
 pub(super) fn difference(row: &Summary) -> String {

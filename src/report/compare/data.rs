@@ -1,7 +1,9 @@
 //! A comparison as JSON and CSV.
 
 use crate::report::tables::{text_cell, to_csv};
-use crate::scenario::compare::{Axis, Candidate, Column, Comparison, Estimate, Grid, Metric, Sample, Summary, rounded};
+use crate::scenario::compare::{
+    Axis, Candidate, Column, Comparison, Estimate, Grid, Metric, Reading, Sample, Summary, Wait, rounded,
+};
 use crate::scenario::sweep::{Seeds, Shard};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -14,6 +16,12 @@ fn by_metric(comparison: &Comparison, value: &dyn Fn(Column) -> Value) -> Value 
 /// An object with an entry for each of the scenario's measures.
 fn by_measure(comparison: &Comparison, value: &dyn Fn(Column) -> Value) -> Value {
     (0..comparison.measures.len()).map(Column::Measure).map(|column| (comparison.name(column), value(column))).collect()
+}
+
+/// An object with an entry for each workload, which has one for each statistic of its waits.
+fn by_workload(comparison: &Comparison, value: &dyn Fn(Column) -> Value) -> Value {
+    let waits = |index| Value::from_iter(Wait::ALL.map(|wait| (wait.key(), value(Column::Workload(index, wait)))));
+    comparison.workloads.iter().enumerate().map(|(index, name)| (name.as_str(), waits(index))).collect()
 }
 
 fn estimate(estimate: Estimate) -> Value {
@@ -56,6 +64,7 @@ pub fn json(comparison: &Comparison) -> Value {
                 "measures": each(&|run| by_measure(comparison, &|column| run.reading(column).value.into())),
                 "incomplete": each(&|run| incomplete(comparison, run).into()),
                 "fingerprints": each(&|run| json!(run.fingerprint)),
+                "workloads": each(&|run| by_workload(comparison, &|column| run.reading(column).value.into())),
             })
         }
         Err(error) => json!({"seed": seed, "error": error}),
@@ -81,10 +90,12 @@ pub fn json(comparison: &Comparison) -> Value {
         "vary": comparison.grid.axes,
         "variants": (0..comparison.variants()).map(variant).collect::<Value>(),
         "charts": comparison.charted.iter().map(|column| comparison.key(*column)).collect::<Value>(),
+        "workloads": by_workload(comparison, &summaries),
+        "workload_list": comparison.workloads,
     })
 }
 
-/// A list that results from release 993ca13 lack.
+/// A list that results from earlier releases lack.
 fn optional_list<'a, T: Deserialize<'a>>(json: &'a Value) -> Option<Vec<T>> {
     Option::<Vec<T>>::deserialize(json).ok().map(Option::unwrap_or_default)
 }
@@ -111,6 +122,7 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
             _ => &Metric::ALL,
         },
         measures: optional_list(&json["measure_list"])?,
+        workloads: optional_list(&json["workload_list"])?,
         charted: Vec::new(),
         results: Default::default(),
     };
@@ -143,6 +155,14 @@ fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Optio
         reading.value = number("values", metric.key())?;
         reading.is_incomplete = incomplete.contains(&metric.key());
     }
+    for (index, name) in comparison.workloads.iter().enumerate() {
+        let reading = |wait: Wait| {
+            let value = Option::<f64>::deserialize(field("workloads").get(name)?.get(wait.key())?).ok()?;
+            let key = comparison.key(Column::Workload(index, wait));
+            Some(Reading { value, is_incomplete: incomplete.contains(&key.as_str()) })
+        };
+        sample.workloads.push([reading(Wait::Mean)?, reading(Wait::Longest)?]);
+    }
     Some(sample)
 }
 
@@ -150,19 +170,23 @@ fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Optio
 pub fn csv(comparison: &Comparison) -> String {
     const INCOMPLETE: &str = "incomplete";
     let mut header = vec!["seed".to_owned(), "policy".to_owned()];
-    header.extend(comparison.columns().map(|column| comparison.key(column)));
+    // The workloads come last, so that the columns of earlier releases keep their positions.
+    let (waits, columns): (Vec<_>, Vec<_>) = comparison.columns().partition(|it| matches!(it, Column::Workload(..)));
+    header.extend(columns.iter().map(|column| comparison.key(*column)));
     header.push(INCOMPLETE.into());
     for Axis { key, .. } in &comparison.grid.axes {
         header.push(if header.contains(key) { format!("vary.{key}") } else { text_cell(key) });
     }
+    header.extend(waits.iter().map(|column| comparison.key(*column)));
     let mut rows = vec![header];
     for (seed, samples) in comparison.samples() {
         for (variant, sample) in (0..comparison.variants()).zip(samples) {
             let value = |column| sample.reading(column).value.map_or_else(String::new, |value| value.to_string());
             let mut row = vec![seed.to_string(), text_cell(comparison.policy(variant))];
-            row.extend(comparison.columns().map(value));
+            row.extend(columns.iter().copied().map(value));
             row.push(incomplete(comparison, sample).join(";"));
             row.extend(comparison.grid.settings(comparison.point(variant)).map(|(_, value)| text_cell(value)));
+            row.extend(waits.iter().copied().map(value));
             rows.push(row);
         }
     }

@@ -4,7 +4,7 @@
 
 use super::meter::{ratio, seconds};
 use super::placement::{is_replica, is_wanted};
-use super::{Metric, Reading};
+use super::{Metric, Reading, Wait};
 use crate::engine::Time;
 use crate::observe::WorldView;
 use crate::swarm::object::{Mode, ServiceKey, Task, TaskKey, TaskState};
@@ -17,7 +17,7 @@ use std::sync::Arc;
 const PRECISION: f64 = 1.01;
 
 /// The lengths of some periods, in seconds.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Periods {
     finished: Vec<f64>,
     /// Periods that were cut short, with their lengths until then.
@@ -32,6 +32,11 @@ impl Periods {
     fn mean(&self) -> Reading {
         let sum = self.finished.iter().chain(&self.unfinished).sum();
         Reading { value: ratio(sum, self.len() as f64), is_incomplete: !self.unfinished.is_empty() }
+    }
+
+    fn add(&mut self, length: f64, is_finished: bool) {
+        let lengths = if is_finished { &mut self.finished } else { &mut self.unfinished };
+        lengths.push(length);
     }
 
     /// By nearest rank.
@@ -58,9 +63,12 @@ pub(super) struct Lifecycles {
     last_change: Option<u64>,
     /// The leader's store. The last one is kept while there is no leader.
     store: Arc<State>,
-    /// The tasks that wait for a node, with their times of creation.
-    pending: BTreeMap<TaskKey, Time>,
+    /// The tasks that wait for a node, with their times of creation and their workloads.
+    pending: BTreeMap<TaskKey, (Time, Option<usize>)>,
     waits: Periods,
+    /// An index into `workload_waits` for each service name.
+    membership: BTreeMap<String, usize>,
+    workload_waits: Vec<Periods>,
     /// The replicas that have a node.
     placed: BTreeSet<TaskKey>,
     replica_seconds: f64,
@@ -70,6 +78,11 @@ pub(super) struct Lifecycles {
 }
 
 impl Lifecycles {
+    /// Also keeps the waits of each workload apart.
+    pub(super) fn by_workload(workloads: usize, membership: BTreeMap<String, usize>) -> Self {
+        Self { membership, workload_waits: vec![Periods::default(); workloads], ..Self::default() }
+    }
+
     /// Must be called after every event.
     pub(super) fn observe(&mut self, world: &World) {
         if self.last_change.replace(world.env.changes.belief) == Some(world.env.changes.belief) {
@@ -111,15 +124,16 @@ impl Lifecycles {
 
     fn on_task(&mut self, key: TaskKey, old: Option<&Task>, new: Option<&Task>, now: Time) {
         let live = new.filter(|task| is_wanted(task) && !task.status.state.is_terminal());
-        if old.is_none() && live.is_some() {
-            self.pending.insert(key, now);
+        if old.is_none()
+            && let Some(task) = live
+        {
+            self.pending.insert(key, (now, self.membership.get(&*task.service_name).copied()));
         }
         let has_node = live.is_some_and(|task| task.status.state >= TaskState::Assigned);
         if (has_node || live.is_none())
-            && let Some(since) = self.pending.remove(&key)
+            && let Some((since, workload)) = self.pending.remove(&key)
         {
-            let waits = if has_node { &mut self.waits.finished } else { &mut self.waits.unfinished };
-            waits.push(seconds(now - since));
+            self.add_wait(workload, seconds(now - since), has_node);
         }
         if has_node && live.is_some_and(|task| is_replica(task, &self.store)) {
             self.placed.insert(key);
@@ -130,6 +144,18 @@ impl Lifecycles {
         if let (None, Some(task)) = (old.filter(is_complete), new.filter(is_complete)) {
             self.on_completion(task, now);
         }
+    }
+
+    fn add_wait(&mut self, workload: Option<usize>, length: f64, is_finished: bool) {
+        self.waits.add(length, is_finished);
+        if let Some(workload) = workload {
+            self.workload_waits[workload].add(length, is_finished);
+        }
+    }
+
+    /// The readings of each workload, in the order of [`Wait::ALL`]. Call [`Self::finish`] first.
+    pub(super) fn workload_waits(&self) -> impl Iterator<Item = [Reading; Wait::ALL.len()]> {
+        self.workload_waits.iter().map(|waits| [waits.mean(), waits.percentile(100)])
     }
 
     fn on_completion(&mut self, task: &Task, now: Time) {
@@ -148,9 +174,11 @@ impl Lifecycles {
         }
     }
 
-    pub(super) fn finish(mut self, now: Time) -> [(Metric, Reading); 8] {
+    pub(super) fn finish(&mut self, now: Time) -> [(Metric, Reading); 8] {
         self.count_replicas(now);
-        self.waits.unfinished.extend(self.pending.values().map(|since| seconds(now - *since)));
+        for (since, workload) in std::mem::take(&mut self.pending).into_values() {
+            self.add_wait(workload, seconds(now - since), false);
+        }
         self.jobs.unfinished.extend(self.running_jobs.values().map(|job| seconds(now - job.since)));
         let unfinished = |periods: &Periods| (periods.len() > 0).then_some(periods.unfinished.len() as f64).into();
         [

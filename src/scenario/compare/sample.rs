@@ -3,6 +3,7 @@
 use super::lifecycle::Lifecycles;
 use super::meter::seconds;
 use super::{Meter, Metric, rounded};
+use crate::engine::Seed;
 use crate::scenario::run::Options;
 use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Outcome, Plan, Warning};
 use crate::swarm::world::World;
@@ -14,6 +15,33 @@ pub(crate) enum Column {
     Metric(Metric),
     /// The index of one of the scenario's [`OwnMeasure`]s.
     Measure(usize),
+    /// The pending time of the workload with this index.
+    Workload(usize, Wait),
+}
+
+/// A statistic of the times that the tasks of one workload wait for a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Wait {
+    Mean,
+    Longest,
+}
+
+impl Wait {
+    pub(crate) const ALL: [Self; 2] = [Self::Mean, Self::Longest];
+
+    pub(crate) fn key(self) -> &'static str {
+        match self {
+            Self::Mean => "pending_seconds",
+            Self::Longest => "pending_max_seconds",
+        }
+    }
+
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::Mean => "Pending time",
+            Self::Longest => "Longest pending time",
+        }
+    }
 }
 
 /// A `[[measure]]` of the scenario.
@@ -46,6 +74,12 @@ pub(crate) struct Reading {
     pub(crate) is_incomplete: bool,
 }
 
+impl Reading {
+    fn rounded(self) -> Self {
+        Self { value: self.value.map(rounded), ..self }
+    }
+}
+
 impl From<Option<f64>> for Reading {
     fn from(value: Option<f64>) -> Self {
         Self { value, is_incomplete: false }
@@ -59,6 +93,8 @@ pub struct Sample {
     pub(crate) metrics: [Reading; Metric::ALL.len()],
     /// The values of the scenario's [`OwnMeasure`]s.
     pub(crate) measures: Vec<Option<f64>>,
+    /// Empty unless the scenario has several workloads.
+    pub(crate) workloads: Vec<[Reading; Wait::ALL.len()]>,
     /// `None` in results from release 993ca13, as is the fingerprint.
     pub(crate) warnings: Option<Vec<Warning>>,
     pub(crate) fingerprint: Option<String>,
@@ -73,6 +109,9 @@ impl Sample {
     pub(crate) fn reading(&self, column: Column) -> Reading {
         match column {
             Column::Metric(metric) => self.metrics[metric as usize],
+            Column::Workload(index, wait) => {
+                self.workloads.get(index).map(|waits| waits[wait as usize]).unwrap_or_default()
+            }
             Column::Measure(index) => {
                 let value = self.measures.get(index).copied().flatten();
                 Reading { value, is_incomplete: value.is_none() }
@@ -82,7 +121,11 @@ impl Sample {
 
     /// Runs a plan. Fails with the limit or the invariant that stopped it early.
     pub(super) fn take(plan: &Plan, seed: u64, observer: &mut dyn FnMut(&World)) -> Result<Self, String> {
-        let (mut meter, mut lifecycles) = (Meter::default(), Lifecycles::default());
+        let mut meter = Meter::default();
+        let mut lifecycles = match plan.workload.names().len() {
+            0 | 1 => Lifecycles::default(),
+            count => Lifecycles::by_workload(count, plan.workload.membership(Seed(seed))),
+        };
         let run = plan.run_observed(&Options::of_sweep(seed), &mut |session| {
             meter.observe(session.world());
             lifecycles.observe(session.world());
@@ -108,8 +151,9 @@ impl Sample {
             .chain(latencies.map(|(metric, permille)| (metric, latency(world, permille))))
             .chain(checks(&run));
         for (metric, reading) in readings {
-            sample.metrics[metric as usize] = Reading { value: reading.value.map(rounded), ..reading };
+            sample.metrics[metric as usize] = reading.rounded();
         }
+        sample.workloads = lifecycles.workload_waits().map(|waits| waits.map(Reading::rounded)).collect();
         // The wait of a task that was removed without a node is a lower bound too.
         let has_unplaced = sample.metrics[Metric::UnplacedTasks as usize].value.is_some_and(|count| count > 0.0);
         sample.metrics[Metric::PendingTime as usize].is_incomplete |= has_unplaced;

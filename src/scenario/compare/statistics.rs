@@ -11,6 +11,22 @@ fn t_quantile(degrees_of_freedom: usize) -> f64 {
     })
 }
 
+/// The probability that a t-distributed variable is further from zero than `t`. With whole degrees of freedom, the
+/// distribution function is a finite series in the cosine of `atan(t / sqrt(freedom))`.
+fn t_tails(t: f64, freedom: usize) -> f64 {
+    let angle = (t.abs() / (freedom as f64).sqrt()).atan();
+    let cosine = angle.cos();
+    let is_odd = freedom % 2 == 1;
+    let mut term = if is_odd { cosine } else { 1.0 };
+    let mut sum = 0.0;
+    for power in (freedom % 2..freedom - 1).step_by(2) {
+        sum += term;
+        term *= cosine * cosine * (power + 1) as f64 / (power + 2) as f64;
+    }
+    let series = angle.sin() * sum;
+    1.0 - if is_odd { (angle + series) * std::f64::consts::FRAC_2_PI } else { series }
+}
+
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Estimate {
     pub(crate) count: usize,
@@ -60,6 +76,16 @@ impl Estimate {
         self.margin.map(|margin| (self.mean - margin, self.mean + margin))
     }
 
+    /// The p-value of a two-sided t-test against a mean of zero.
+    pub(crate) fn p_value(self) -> f64 {
+        match self.margin {
+            Some(margin) if self.mean != 0.0 => {
+                t_tails(self.mean / margin * t_quantile(self.count - 1), self.count - 1)
+            }
+            _ => 1.0,
+        }
+    }
+
     /// Interprets the samples as paired differences.
     pub(crate) fn verdict(self) -> Verdict {
         match self.interval() {
@@ -83,6 +109,7 @@ mod tests {
     fn quantiles_match_the_t_table() {
         for (freedom, expected) in [(1, 12.7062), (10, 2.2281), (30, 2.0423), (120, 1.9799)] {
             assert!((t_quantile(freedom) - expected).abs() < 1e-4, "{freedom}");
+            assert!((t_tails(expected, freedom) - 0.05).abs() < 1e-4, "{freedom}");
         }
     }
 

@@ -1,5 +1,6 @@
 //! Workloads, the metrics of a scheduling policy, and `swarmlab compare`.
 
+mod answer;
 mod command;
 mod experiments;
 mod full;
