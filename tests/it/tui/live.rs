@@ -231,8 +231,9 @@ fn either_side_takes_any_policy_and_is_named_after_it() {
         nodes.filter(|it| it["node"].as_str().unwrap().starts_with('w')).map(|it| it["cpu"].as_u64().unwrap())
     };
     assert!(cpu(0).all(|percent| percent > 0) && cpu(1).any(|percent| percent == 0));
-    let fullest = sides[1]["reservations"].as_array().unwrap().iter().max_by_key(|it| it["cpu"].as_u64()).unwrap();
-    ui.enter(&format!("kill {}", fullest["node"].as_str().unwrap()));
+    let hosts = sides[1]["cluster"]["hosts"].as_array().unwrap();
+    let fullest = hosts.iter().max_by_key(|it| it["taskCount"].as_u64()).unwrap();
+    ui.enter(&format!("kill {}", fullest["name"].as_str().unwrap()));
     ui.watch(60);
     let metrics = ui.picture()["comparison"]["metrics"].take();
     let lost = metrics.as_array().unwrap().iter().find(|row| row[0].as_str().unwrap().contains("lost")).unwrap();
