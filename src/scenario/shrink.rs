@@ -20,6 +20,8 @@ use std::fmt;
 pub const MAX_RUNS: usize = 5_000;
 /// The idle seconds to try before the first fault and after the last command.
 const MARGINS: [i64; 4] = [1, 10, 30, 120];
+/// The most faults that are moved to other hosts together.
+const MAX_RETARGETED: usize = 3;
 
 /// The size of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -120,6 +122,9 @@ impl Search<'_> {
             let previous = self.best.clone();
             self.shorten();
             self.remove_actions(Role::Fault, None);
+            if self.original.plan.has_aimed_chaos() {
+                self.retarget_last_faults();
+            }
             self.shorten();
             let Some(circumstances) = self.oracle.circumstances(&self.best, &self.symptom) else { return };
             self.remove_actions(Role::Other, Some(&circumstances));
@@ -171,6 +176,26 @@ impl Search<'_> {
             candidate.chosen.retain(|index| chunk.binary_search(index).is_err());
             self.adopt(candidate, required)
         });
+    }
+
+    /// Aimed faults follow tasks and leaders around, so the earlier ones often only move those to the hosts that the last
+    /// ones hit. This tries the last few faults alone, against other hosts.
+    fn retarget_last_faults(&mut self) {
+        let original = self.original;
+        let mut faults: Vec<usize> = self.best.chosen.iter().copied().collect();
+        faults.retain(|index| original.actions[*index].is_random);
+        for kept in (1..faults.len()).take(MAX_RETARGETED) {
+            let dropped = &faults[..faults.len() - kept];
+            let mut shorter = self.best.clone();
+            shorter.chosen.retain(|index| !dropped.contains(index));
+            for swap in original.possible_swaps(&shorter) {
+                let mut candidate = shorter.clone();
+                candidate.swaps.push(swap);
+                if self.adopt(candidate, None) {
+                    return;
+                }
+            }
+        }
     }
 
     fn remove_hosts(&mut self, required: &Circumstances) {

@@ -26,6 +26,8 @@ pub(super) struct Action {
     pub(super) at: Duration,
     pub(super) text: String,
     pub(super) role: Role,
+    /// Whether `[chaos]` generated it.
+    pub(super) is_random: bool,
     /// The parsed lab command, if the action consists of exactly one.
     pub(super) command: Option<LabCommand>,
     /// The actions that must be kept if this one is.
@@ -86,6 +88,7 @@ pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
                 at,
                 text: text.trim().into(),
                 role,
+                is_random: random.contains(&index),
                 command,
                 requires: Vec::new(),
                 effects,

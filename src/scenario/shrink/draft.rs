@@ -30,18 +30,34 @@ const REPLACED: [&str; 15] = [
     "threshold",
 ];
 
+/// The most swaps of hosts that are tried for one set of faults.
+const MAX_SWAPS: usize = 30;
+
 /// A selection from the original run.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Draft {
     /// Faults and other commands. Their recoveries and waits come with them.
     pub(super) chosen: BTreeSet<usize>,
     pub(super) removed_hosts: BTreeSet<String>,
+    /// Pairs of hosts that change places in the commands of `[chaos]`, applied in order.
+    pub(super) swaps: Vec<[String; 2]>,
     pub(super) end: Duration,
     /// Idle time that is left out.
     pub(super) cut: Range<Duration>,
 }
 
 impl Draft {
+    /// Applies the swaps to `text`, which is all or part of `action`.
+    fn retargeted(&self, action: &Action, text: &str) -> String {
+        let mut text = text.to_owned();
+        if action.is_random {
+            for pair in &self.swaps {
+                text = text.split_inclusive(' ').map(|word| swapped(word, pair)).collect();
+            }
+        }
+        text
+    }
+
     /// Converts a time of the original run.
     fn time(&self, at: Duration) -> Duration {
         let at = at.min(self.end);
@@ -69,6 +85,18 @@ pub(super) struct Original<'a> {
     /// In order of time.
     pub(super) actions: Vec<Action>,
     steps: Vec<Step>,
+}
+
+/// Replaces either host by the other in one word of a generated command, and keeps the separators after it.
+fn swapped(word: &str, [first, second]: &[String; 2]) -> String {
+    let name = word.trim_end_matches([' ', ';']);
+    if name == first.as_str() {
+        word.replacen(name, second, 1)
+    } else if name == second.as_str() {
+        word.replacen(name, first, 1)
+    } else {
+        word.to_owned()
+    }
 }
 
 fn entry(key: &str, text: &str) -> String {
@@ -102,7 +130,7 @@ impl<'a> Original<'a> {
         let (end, cut) = (self.plan.duration, Duration::ZERO..Duration::ZERO);
         let chosen =
             (0..self.actions.len()).filter(|index| matches!(self.actions[*index].role, Role::Fault | Role::Other));
-        Draft { chosen: chosen.collect(), removed_hosts: BTreeSet::new(), end, cut }
+        Draft { chosen: chosen.collect(), removed_hosts: BTreeSet::new(), swaps: Vec::new(), end, cut }
     }
 
     /// The chosen actions, the step whose output is checked, and all that those require.
@@ -150,6 +178,29 @@ impl<'a> Original<'a> {
         }
     }
 
+    /// Pairs each host that a random fault names with the other targets of the same role and labels, so that a swap gives
+    /// faults that `[chaos]` allows. Hosts that the check names keep their places.
+    pub(super) fn possible_swaps(&self, draft: &Draft) -> Vec<[String; 2]> {
+        let Some(chaos) = &self.plan.chaos else { return Vec::new() };
+        let random = self.included_actions(draft).into_iter().filter(|action| action.is_random);
+        let commands: Vec<String> = random.map(|action| draft.retargeted(action, &action.text)).collect();
+        let mut hosts: Vec<_> =
+            self.plan.cluster.hosts.iter().filter(|host| chaos.targets.contains(&host.name)).collect();
+        hosts.retain(|host| !draft.removed_hosts.contains(&host.name) && !mentions(self.checked_text(), &host.name));
+        let mut swaps = Vec::new();
+        for host in hosts.iter().filter(|host| commands.iter().any(|command| mentions(command, &host.name))) {
+            let alike = hosts
+                .iter()
+                .filter(|other| other.name != host.name && other.role == host.role && other.labels == host.labels);
+            swaps.extend(alike.map(|other| [host.name.clone(), other.name.clone()]));
+            if swaps.len() >= MAX_SWAPS {
+                swaps.truncate(MAX_SWAPS);
+                break;
+            }
+        }
+        swaps
+    }
+
     /// Groups of hosts that nothing refers to, except as members of a partition.
     pub(super) fn removable_hosts(&self, draft: &Draft) -> Vec<Vec<String>> {
         let actions = self.included_actions(draft);
@@ -157,7 +208,8 @@ impl<'a> Original<'a> {
             let uses = |action: &&Action| {
                 let lists_hosts =
                     matches!(action.command, Some(LabCommand::Verb(Verb::Partition { .. } | Verb::Heal { .. })));
-                self.steps[action.step].on == name || !lists_hosts && mentions(&action.text, name)
+                self.steps[action.step].on == name
+                    || !lists_hosts && mentions(&draft.retargeted(action, &action.text), name)
             };
             mentions(self.checked_text(), name) || actions.iter().any(uses)
         };
@@ -170,8 +222,10 @@ impl<'a> Original<'a> {
         // Fewer than three managers tolerate no fault, which would replace the original cause. Pairs keep the parity.
         let managers = hosts.clone().filter(|host| host.role == HostRole::Manager);
         let mut faults = actions.iter().filter(|action| action.role == Role::Fault);
-        let involved = faults
-            .any(|fault| fault.command.is_none() || managers.clone().any(|host| mentions(&fault.text, &host.name)));
+        let involved = faults.any(|fault| {
+            fault.command.is_none()
+                || managers.clone().any(|host| mentions(&draft.retargeted(fault, &fault.text), &host.name))
+        });
         let (size, limit) = if involved { (2, managers.count().saturating_sub(3) / 2) } else { (1, usize::MAX) };
         groups.extend(unused(true).rchunks_exact(size).take(limit).rev().map(<[String]>::to_vec));
         groups
@@ -248,7 +302,7 @@ impl<'a> Original<'a> {
                 let lines = scripts.entry((self.steps[action.step].at, action.step)).or_default();
                 let wait = std::mem::take(&mut waits[action.step]);
                 lines.extend((wait > Duration::ZERO).then(|| format!("wait {wait}")));
-                lines.push(without_hosts(action, &draft.removed_hosts));
+                lines.push(draft.retargeted(action, &without_hosts(action, draft)));
             }
         }
         let script = |(key @ (_, index), mut lines): ((Duration, usize), Vec<String>)| {
@@ -296,9 +350,10 @@ fn render_expectation(expectation: &Expectation, draft: &Draft) -> String {
 
 /// Takes removed hosts out of a `partition` or `heal`. A list that would become empty is left alone, so that the
 /// candidate is rejected as invalid.
-fn without_hosts(action: &Action, removed: &BTreeSet<String>) -> String {
+fn without_hosts(action: &Action, draft: &Draft) -> String {
+    let is_removed = |host: &str| draft.removed_hosts.contains(&draft.retargeted(action, host));
     let list = |hosts: &Vec<String>| {
-        let remaining: Vec<&str> = hosts.iter().filter(|host| !removed.contains(*host)).map(String::as_str).collect();
+        let remaining: Vec<&str> = hosts.iter().map(String::as_str).filter(|host| !is_removed(host)).collect();
         if remaining.is_empty() { hosts.join(" ") } else { remaining.join(" ") }
     };
     match &action.command {

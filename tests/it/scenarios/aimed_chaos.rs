@@ -33,6 +33,11 @@ fn parse(text: &str) -> Plan {
     Plan::parse("test.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
 }
 
+fn aimed_case(name: &str) -> Plan {
+    let text = std::fs::read_to_string(root().join(format!("tests/cases/rare/{name}.toml"))).unwrap();
+    parse(&text.replace("[chaos]", "[chaos]\ntiming = 'events'"))
+}
+
 fn seeded(seed: u64) -> Options {
     Options { seed: Some(seed), ..Options::default() }
 }
@@ -42,8 +47,7 @@ fn rare_weaknesses_fail_within_100_seeds_and_shrink_to_three_faults() {
     let all = full_run();
     let first_seeds: &[u64] = if all { &[1, 1001, 2001] } else { &[1] };
     for name in ["both-replicas", "job-twice", "leader-then-worker", "lost-rollback", "update-gap"] {
-        let text = std::fs::read_to_string(root().join(format!("tests/cases/rare/{name}.toml"))).unwrap();
-        let plan = parse(&text.replace("[chaos]", "[chaos]\ntiming = 'events'"));
+        let plan = aimed_case(name);
         for &first in first_seeds {
             let failing = (first..first + 100).find(|seed| Trial::run(&plan, *seed).ending == Ending::Failed);
             let seed = failing.unwrap_or_else(|| panic!("{name} passes 100 seeds from {first}"));
@@ -52,6 +56,16 @@ fn rare_weaknesses_fail_within_100_seeds_and_shrink_to_three_faults() {
                 assert!((1..=3).contains(&shrunk.after.faults), "{}", shrunk.text);
             }
         }
+    }
+}
+
+/// In these seeds, earlier faults move a replica to the host that a later one hits, so removal alone leaves four or five.
+#[test]
+fn shrinking_drops_faults_that_only_move_a_task() {
+    for (name, seed) in [("both-replicas", 2001), ("leader-then-worker", 1001)] {
+        let shrunk = shrink(&aimed_case(name), &seeded(seed), &|| false).unwrap();
+        assert!((2..=3).contains(&shrunk.after.faults), "{}", shrunk.text);
+        assert_eq!(Trial::run(&parse(&shrunk.text), seed).ending, Ending::Failed);
     }
 }
 
