@@ -1,6 +1,6 @@
 //! The header: the tabs of the views, the filter, the seed and the banner.
 
-pub(in crate::tui) mod banner;
+pub(crate) mod banner;
 
 use crate::tui::canvas::{Canvas, columns};
 use crate::tui::messages::Messages;
