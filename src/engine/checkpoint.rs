@@ -39,13 +39,20 @@ pub struct Checkpoints<W> {
     spacing: u64,
     entries: Vec<Checkpoint<W>>,
     weight: usize,
+    retained: fn(&W, &W) -> usize,
 }
 
 impl<W: Replay> Checkpoints<W> {
     /// Creates an empty set. Checkpoints take at most `budget` bytes in total (but the first and the last are always
     /// kept) and are at least `spacing` events apart.
     pub fn new(budget: usize, spacing: u64) -> Checkpoints<W> {
-        Checkpoints { budget, spacing: spacing.max(1), entries: Vec::new(), weight: 0 }
+        Checkpoints { budget, spacing: spacing.max(1), entries: Vec::new(), weight: 0, retained: |_, _| 0 }
+    }
+
+    /// Also charges each checkpoint `retained(checkpoint, next)` bytes, for data that was shared when it was taken and that
+    /// the next one no longer holds.
+    pub(crate) fn charging(self, retained: fn(&W, &W) -> usize) -> Self {
+        Self { retained, ..self }
     }
 
     /// Takes a checkpoint of `world` if there is none in the preceding `spacing` events.
@@ -96,7 +103,7 @@ impl<W: Replay> Checkpoints<W> {
                 i += 1;
             }
         }
-        while self.weight > self.budget {
+        while self.weight() > self.budget {
             // Evict the checkpoint with the lowest ratio of resulting gap to distance; on a tie, the oldest.
             let loss = |i: usize| {
                 (u128::from(gap(&self.entries, i)), u128::from(distance(&self.entries[i])) + u128::from(self.spacing))
@@ -168,7 +175,8 @@ impl<W: Replay> Checkpoints<W> {
 
     /// Total size in bytes.
     pub fn weight(&self) -> usize {
-        self.weight
+        let retained = self.entries.windows(2).map(|pair| (self.retained)(&pair[0].world, &pair[1].world));
+        self.weight + retained.sum::<usize>()
     }
 }
 

@@ -184,6 +184,12 @@ impl<R: Clone> Trace<R> {
         })
     }
 
+    /// The size of the chunks that are in this trace's window but have left that of a later clone.
+    pub(crate) fn bytes_dropped_by(&self, later: &Self) -> usize {
+        let window_start = later.recent.front().unwrap_or(&later.tail).first;
+        self.recent.partition_point(|chunk| chunk.first < window_start) * CHUNK * size_of::<Record<R>>()
+    }
+
     /// How many records are kept.
     pub fn len(&self) -> usize {
         self.len

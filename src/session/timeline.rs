@@ -183,7 +183,8 @@ impl Timeline {
     pub fn new(session: Session) -> Self {
         let hosts = session.world().hosts().len() as u64;
         let spacing = CHECKPOINT_SPACING + CHECKPOINT_SPACING_PER_HOST * hosts;
-        let mut checkpoints = Checkpoints::new(CHECKPOINT_BUDGET, spacing);
+        let mut checkpoints = Checkpoints::<Session>::new(CHECKPOINT_BUDGET, spacing)
+            .charging(|earlier, later| earlier.world.env.trace.bytes_dropped_by(&later.world.env.trace));
         checkpoints.offer(&session);
         let due = session.position() + spacing;
         Self {
