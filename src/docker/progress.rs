@@ -17,7 +17,6 @@ use rotation::Rotation;
 pub use rotation::trust_root;
 use screen::Screen;
 use stack::StackRemoval;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use updater::Updater;
 
@@ -256,14 +255,12 @@ impl ServiceProgress {
         &mut self,
         screen: &mut Screen,
         service: &Service,
-        tasks: &[Task],
-        nodes: &[Node],
+        tasks: &Arc<Vec<Task>>,
+        nodes: &Arc<Vec<Node>>,
         now: i64,
     ) -> Option<Result<(), String>> {
-        let active: BTreeSet<&str> =
-            nodes.iter().filter(|node| node.status.state != "down").map(|node| node.id.as_str()).collect();
         let updater = self.updater.get_or_insert_with(|| Updater::new(service));
-        self.converged = updater.update(screen, service, tasks, &active, self.rollback);
+        self.converged = updater.update(screen, service, tasks, nodes, self.rollback);
         if self.converged {
             if service.job_status.is_some() {
                 screen.message("job complete");

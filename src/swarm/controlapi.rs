@@ -11,6 +11,7 @@ mod list;
 pub mod networks;
 pub(crate) mod nodes;
 mod normalize;
+mod polled;
 mod present;
 mod references;
 pub(crate) mod services;
@@ -85,6 +86,9 @@ pub(crate) fn read(request: &ControlRequest, view: &ReadContext<'_>) -> Option<A
             None => Err(ApiError::new(500, "the cluster object is not there yet").into()),
         },
         Request::SwarmUnlockKey => Ok(Response::UnlockKey(cluster::unlock_key(state))),
+        Request::NodeList(filters) if filters.0.is_empty() => {
+            Ok(Response::Nodes(polled::nodes(view, || list::nodes(filters, view))))
+        }
         Request::NodeList(filters) => match list::check_node_filters(filters) {
             Ok(()) => Ok(Response::Nodes(Arc::new(list::nodes(filters, view)))),
             Err(error) => Err(error.into()),
@@ -102,7 +106,7 @@ pub(crate) fn read(request: &ControlRequest, view: &ReadContext<'_>) -> Option<A
             Err(error) => Err(error.into()),
         },
         Request::TaskList(filters) => match list::tasks(filters, state) {
-            Ok(tasks) => Ok(Response::Tasks(Arc::new(tasks))),
+            Ok(tasks) => Ok(Response::Tasks(tasks)),
             Err(error) => Err(error.into()),
         },
         Request::TaskInspect(id) => match find_task(state, id) {

@@ -5,8 +5,9 @@
 use super::job::{GlobalJob, ReplicatedJob};
 use super::screen::{Bar, Screen};
 use crate::docker::format::truncate_id;
-use crate::swarm::api::{Service, ServiceMode, Task};
+use crate::swarm::api::{Node, Service, ServiceMode, Task};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Weak};
 
 /// Maximum number of tasks for which individual bars are drawn.
 pub(super) const MAX_BARS: u64 = 20;
@@ -37,8 +38,9 @@ fn is_terminal(state: &str) -> bool {
     state_rank(state) > RUNNING
 }
 
-fn is_running(task: &Task) -> bool {
-    task.status.state == "running" && !is_terminal(&task.desired_state)
+/// The IDs of the nodes that are not down.
+fn active_nodes(nodes: &[Node]) -> BTreeSet<&str> {
+    nodes.iter().filter(|node| node.status.state != "down").map(|node| node.id.as_str()).collect()
 }
 
 /// Progress state of one service, kept between polls.
@@ -69,19 +71,25 @@ impl Updater {
         &mut self,
         screen: &mut Screen,
         service: &Service,
-        tasks: &[Task],
-        active: &BTreeSet<&str>,
+        tasks: &Arc<Vec<Task>>,
+        nodes: &Arc<Vec<Node>>,
         rollback: bool,
     ) -> bool {
         match self {
-            Updater::Service(updater) => match service.spec.mode {
-                ServiceMode::Replicated { replicas } => {
-                    updater.replicated(screen, replicas.unwrap_or(1), tasks, active, rollback)
+            Updater::Service(updater) => {
+                let is_replicated = matches!(service.spec.mode, ServiceMode::Replicated { .. });
+                if !updater.selection.is_of(tasks, nodes) {
+                    updater.selection = Selection::new(tasks, nodes, is_replicated);
                 }
-                _ => updater.global(screen, tasks, active, rollback),
-            },
+                match service.spec.mode {
+                    ServiceMode::Replicated { replicas } => {
+                        updater.replicated(screen, replicas.unwrap_or(1), tasks, rollback)
+                    }
+                    _ => updater.global(screen, tasks, rollback),
+                }
+            }
             Updater::ReplicatedJob(job) => job.update(screen, tasks),
-            Updater::GlobalJob(job) => job.update(screen, service, tasks, active),
+            Updater::GlobalJob(job) => job.update(screen, service, tasks, &active_nodes(nodes)),
         }
     }
 }
@@ -91,24 +99,13 @@ impl Updater {
 pub struct ServiceUpdater {
     initialized: bool,
     done: bool,
-    slots: BTreeMap<u64, u64>,
+    /// Maps the first [`MAX_BARS`] slots to 1, 2, ... in the order in which they were seen.
+    bars: BTreeMap<u64, u64>,
+    selection: Selection,
 }
 
 impl ServiceUpdater {
-    /// Maps slots to 1, 2, ... in the order in which they are first seen.
-    fn bar_index(&mut self, slot: u64) -> u64 {
-        let next = self.slots.len() as u64 + 1;
-        *self.slots.entry(slot).or_insert(next)
-    }
-
-    fn replicated(
-        &mut self,
-        screen: &mut Screen,
-        replicas: u64,
-        tasks: &[Task],
-        active: &BTreeSet<&str>,
-        rollback: bool,
-    ) -> bool {
+    fn replicated(&mut self, screen: &mut Screen, replicas: u64, tasks: &[Task], rollback: bool) -> bool {
         if !self.initialized {
             overall(screen, 0, replicas, rollback);
             if replicas <= MAX_BARS {
@@ -118,23 +115,27 @@ impl ServiceUpdater {
             }
             self.initialized = true;
         }
-        let chosen =
-            select_tasks(tasks, |task| task.slot, |task| task.node_id.is_empty() || active.contains(&*task.node_id));
-        self.done &= chosen.values().all(|task| task.status.state == "running");
-        let mut running = 0;
-        for (slot, task) in &chosen {
-            let index = self.bar_index(*slot);
-            running += u64::from(is_running(task));
-            if !self.done && replicas <= MAX_BARS && index <= replicas {
-                draw_service_task(screen, &format!("{index}/{replicas}"), task);
+        self.done &= self.selection.all_running;
+        let shown = self.selection.shown.iter().map(|position| &tasks[*position]);
+        for task in shown.clone() {
+            let next = self.bars.len() as u64 + 1;
+            if next > MAX_BARS {
+                break;
+            }
+            self.bars.entry(task.slot).or_insert(next);
+        }
+        if !self.done && replicas <= MAX_BARS {
+            for task in shown {
+                if let Some(index) = self.bars.get(&task.slot).filter(|index| **index <= replicas) {
+                    draw_service_task(screen, &format!("{index}/{replicas}"), task);
+                }
             }
         }
-        self.finish_poll(screen, running, replicas, rollback)
+        self.finish_poll(screen, replicas, rollback)
     }
 
-    fn global(&mut self, screen: &mut Screen, tasks: &[Task], active: &BTreeSet<&str>, rollback: bool) -> bool {
-        let chosen = select_tasks(tasks, |task| task.node_id.as_str(), |_| true);
-        let nodes = chosen.len() as u64;
+    fn global(&mut self, screen: &mut Screen, tasks: &[Task], rollback: bool) -> bool {
+        let nodes = self.selection.total;
         if !self.initialized {
             if nodes == 0 {
                 screen.update("overall progress", "waiting for new tasks", None);
@@ -143,20 +144,17 @@ impl ServiceUpdater {
             overall(screen, 0, nodes, rollback);
             self.initialized = true;
         }
-        self.done &= chosen.values().all(|task| task.status.state == "running");
-        let mut running = 0;
-        for (node, task) in &chosen {
-            if active.contains(node) {
-                running += u64::from(is_running(task));
-                if !self.done && nodes <= MAX_BARS {
-                    draw_service_task(screen, truncate_id(node), task);
-                }
+        self.done &= self.selection.all_running;
+        if !self.done && nodes <= MAX_BARS {
+            for task in self.selection.shown.iter().map(|position| &tasks[*position]) {
+                draw_service_task(screen, truncate_id(&task.node_id), task);
             }
         }
-        self.finish_poll(screen, running, nodes, rollback)
+        self.finish_poll(screen, nodes, rollback)
     }
 
-    fn finish_poll(&mut self, screen: &mut Screen, running: u64, desired: u64, rollback: bool) -> bool {
+    fn finish_poll(&mut self, screen: &mut Screen, desired: u64, rollback: bool) -> bool {
+        let running = self.selection.running;
         if !self.done {
             overall(screen, running, desired, rollback);
             self.done = running == desired;
@@ -165,28 +163,61 @@ impl ServiceUpdater {
     }
 }
 
-/// Selects one task per slot or node: the one with the lowest desired state, then the lowest observed state.
-fn select_tasks<'a, K: Ord>(
-    tasks: &'a [Task],
-    key: impl Fn(&'a Task) -> K,
-    allowed: impl Fn(&Task) -> bool,
-) -> BTreeMap<K, &'a Task> {
-    let mut chosen: BTreeMap<K, &Task> = BTreeMap::new();
-    let rank = |task: &Task| (state_rank(&task.desired_state), state_rank(&task.status.state));
-    for task in tasks {
-        let (desired, observed) = rank(task);
-        if desired == 0 || observed == 0 || !allowed(task) {
-            continue;
-        }
-        let key = key(task);
-        match chosen.get(&key) {
-            Some(current) if rank(current) <= (desired, observed) => {}
-            _ => {
-                chosen.insert(key, task);
+/// One task per slot or node: the one with the lowest desired state, then the lowest observed state.
+#[derive(Clone, Debug, Default)]
+struct Selection {
+    /// The lists that it was made from. Most polls return the same ones. A strong reference would force the daemon to copy a
+    /// list in order to change it; with a weak one, the changed list gets a new address.
+    tasks: Weak<Vec<Task>>,
+    nodes: Weak<Vec<Node>>,
+    total: u64,
+    all_running: bool,
+    /// The positions of the selected tasks whose node is not down, by slot or node.
+    shown: Vec<usize>,
+    /// How many of those are running and not asked to stop.
+    running: u64,
+}
+
+struct Candidate {
+    position: usize,
+    slot: u64,
+    desired: u64,
+    observed: u64,
+    is_shown: bool,
+}
+
+impl Selection {
+    fn is_of(&self, tasks: &Arc<Vec<Task>>, nodes: &Arc<Vec<Node>>) -> bool {
+        std::ptr::eq(self.tasks.as_ptr(), Arc::as_ptr(tasks)) && std::ptr::eq(self.nodes.as_ptr(), Arc::as_ptr(nodes))
+    }
+
+    fn new(tasks: &Arc<Vec<Task>>, nodes: &Arc<Vec<Node>>, is_replicated: bool) -> Self {
+        let active = active_nodes(nodes);
+        let mut candidates = Vec::with_capacity(tasks.len());
+        for (position, task) in tasks.iter().enumerate() {
+            let desired = state_rank(&task.desired_state);
+            let observed = state_rank(&task.status.state);
+            let is_shown = (is_replicated && task.node_id.is_empty()) || active.contains(&*task.node_id);
+            if desired != 0 && observed != 0 && (is_shown || !is_replicated) {
+                candidates.push(Candidate { position, slot: task.slot, desired, observed, is_shown });
             }
         }
+        let by_place = |a: &Candidate, b: &Candidate| match is_replicated {
+            true => a.slot.cmp(&b.slot),
+            false => tasks[a.position].node_id.cmp(&tasks[b.position].node_id),
+        };
+        candidates.sort_by(|a, b| by_place(a, b).then_with(|| (a.desired, a.observed).cmp(&(b.desired, b.observed))));
+        candidates.dedup_by(|a, b| by_place(a, b).is_eq());
+        let shown = candidates.iter().filter(|task| task.is_shown);
+        Self {
+            tasks: Arc::downgrade(tasks),
+            nodes: Arc::downgrade(nodes),
+            total: candidates.len() as u64,
+            all_running: candidates.iter().all(|task| task.observed == RUNNING),
+            running: shown.clone().filter(|task| task.observed == RUNNING && task.desired <= RUNNING).count() as u64,
+            shown: shown.map(|task| task.position).collect(),
+        }
     }
-    chosen
 }
 
 fn overall(screen: &mut Screen, running: u64, desired: u64, rollback: bool) {

@@ -1,6 +1,6 @@
 //! List requests and their filters (cli.md §5.2, §5.3, §9).
 
-use super::{ReadContext, nodes, present, services};
+use super::{ReadContext, nodes, polled, present, services};
 use crate::swarm::api::{self, ApiError, Filters};
 use crate::swarm::object::{Mode, Service, Task, TaskState};
 use crate::swarm::orchestrator::DirtyTest;
@@ -132,7 +132,7 @@ pub fn counts(service: &Service, state: &State) -> api::ServiceStatus {
 /// # Errors
 ///
 /// A filter is invalid or names an unknown service or node.
-pub fn tasks(filters: &Filters, state: &State) -> Result<Vec<api::Task>, ApiError> {
+pub fn tasks(filters: &Filters, state: &State) -> Result<Arc<Vec<api::Task>>, ApiError> {
     check_keys(filters, &["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"])?;
     for desired in filters.get("desired-state") {
         if !desired.is_empty() && TaskState::named(desired).is_none() {
@@ -158,23 +158,36 @@ pub fn tasks(filters: &Filters, state: &State) -> Result<Vec<api::Task>, ApiErro
             service.map_or(&task.spec.api.container_spec.labels, |service| &service.spec.api.labels),
         )
     };
-    let matches_filters = |task: &Arc<Task>| {
+    let matches_filters = |task: &Task| {
         (wanted_services.is_empty() || wanted_services.contains(&task.service))
             && (wanted_nodes.is_empty() || task.node.is_some_and(|node| wanted_nodes.contains(&node)))
             && matches_any(filters, "id", |id| task.id.text().starts_with(id))
             && matches_any(filters, "name", |name| format!("{}.{}", task.name(), task.id).starts_with(name))
             && has_labels(task)
             && matches_any(filters, "runtime", |runtime| runtime == "container")
-            && matches_any_nonempty(filters, "desired-state", |desired| desired.eq_ignore_ascii_case(task.desired.as_str()))
-            // Up to date means not dirty, so tasks of an older spec version still match after scaling.
-            && (!up_to_date
-                || state.services.get(task.service).is_some_and(|service| !DirtyTest::new(service, state).is_task_dirty(task)))
+            && matches_any_nonempty(filters, "desired-state", |desired| {
+                desired.eq_ignore_ascii_case(task.desired.as_str())
+            })
+    };
+    // Up to date means not dirty, so tasks of an older spec version still match after scaling.
+    if up_to_date
+        && let [key] = wanted_services[..]
+        && let Some(service) = state.services.get(key)
+    {
+        let mut dirty = DirtyTest::new(service, state);
+        return Ok(polled::tasks(filters, service, state, &mut |task| {
+            !dirty.is_task_dirty(task) && matches_filters(task)
+        }));
+    }
+    let is_up_to_date = |task: &Task| {
+        state.services.get(task.service).is_some_and(|service| !DirtyTest::new(service, state).is_task_dirty(task))
     };
     let all: Box<dyn Iterator<Item = &Arc<Task>>> = match wanted_services.as_slice() {
         [service] => Box::new(state.tasks_of_service(*service)),
         _ => Box::new(state.tasks.values()),
     };
-    Ok(all.filter(|task| matches_filters(task)).map(|task| present::task(task, state)).collect())
+    let matching = all.filter(|task| matches_filters(task) && (!up_to_date || is_up_to_date(task)));
+    Ok(Arc::new(matching.map(|task| present::task(task, state)).collect()))
 }
 
 /// Looks up a task by ID or unique ID prefix.

@@ -6,7 +6,7 @@ use crate::memo::Memo;
 use crate::swarm::api::{self, time::rfc3339};
 use crate::swarm::ca::{RootCa, RootId};
 use crate::swarm::object::{
-    Cluster, Generic, Meta, Node, PortConfig, Service, ServiceSpec, Task, UpdateConfig, UpdateState,
+    Cluster, Generic, Member, Meta, Node, PortConfig, Service, ServiceSpec, Task, UpdateConfig, UpdateState,
 };
 use crate::swarm::store::State;
 
@@ -29,15 +29,7 @@ pub fn node(node: &Node, view: &ReadContext<'_>) -> api::Node {
         .map(|plugin| api::Plugin { kind: plugin.kind.as_str().into(), name: plugin.name.to_string() })
         .collect();
     let state = view.state;
-    let manager_status = state.member_of_node(node.key).map(|member| {
-        let leader = member.raft == view.leader;
-        let active = leader || (view.is_reachable)(member.raft);
-        api::ManagerStatus {
-            leader,
-            reachability: if active { "reachable" } else { "unreachable" }.into(),
-            addr: (view.address)(member.host),
-        }
-    });
+    let manager_status = state.member_of_node(node.key).map(|member| manager_status(member, view));
     api::Node {
         id: node.id.text(),
         version: version(&node.meta),
@@ -76,6 +68,17 @@ pub fn node(node: &Node, view: &ReadContext<'_>) -> api::Node {
             addr: node.status.addr.to_string(),
         },
         manager_status,
+    }
+}
+
+/// How the leader sees a Raft member.
+pub(super) fn manager_status(member: &Member, view: &ReadContext<'_>) -> api::ManagerStatus {
+    let leader = member.raft == view.leader;
+    let active = leader || (view.is_reachable)(member.raft);
+    api::ManagerStatus {
+        leader,
+        reachability: if active { "reachable" } else { "unreachable" }.into(),
+        addr: (view.address)(member.host),
     }
 }
 

@@ -193,6 +193,12 @@ impl<'a, T> Iterator for Rows<'a, T> {
 }
 
 impl<K: Key, T> Table<K, Arc<T>> {
+    /// Whether the tables are unchanged clones of each other.
+    pub(crate) fn is_shared_with(&self, other: &Self) -> bool {
+        self.blocks.first.as_ref().map(Arc::as_ptr) == other.blocks.first.as_ref().map(Arc::as_ptr)
+            && self.blocks.rest.as_ref().map(Arc::as_ptr) == other.blocks.rest.as_ref().map(Arc::as_ptr)
+    }
+
     /// Reports the keys of rows that were added, replaced or removed. Parts that the tables share are skipped.
     pub(crate) fn diff(&self, old: &Self, report: &mut dyn FnMut(K)) {
         let mut diff_block = |block: usize, new: Option<&Block<Arc<T>>>, old: Option<&Block<Arc<T>>>| {
