@@ -35,7 +35,7 @@ pub(crate) use steady::SessionService;
 pub use self::{
     ElectionTimeoutRng as ElectionDraws, ManagerSummary as Outlook, ReplyTarget as ReplyTo, SwarmFailure as Broken,
 };
-use super::store::{LineageId, Proposal, State};
+use super::store::{LineageId, Proposal, Staged, State};
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use crate::raft::{
@@ -132,6 +132,8 @@ pub struct Manager {
     pub relayed: BTreeMap<HostId, HostId>,
     /// The number of forwarded sessions that it has ended.
     closed_relays: u64,
+    /// The result of the transaction that it has proposed last.
+    staged: Option<Box<Staged>>,
     pending_ready: Option<Ready<Arc<Proposal>>>,
     inbox: VecDeque<Input>,
     role: Role,
@@ -167,6 +169,7 @@ impl Manager {
             leader: None,
             relayed: BTreeMap::new(),
             closed_relays: 0,
+            staged: None,
             pending_ready: None,
             inbox: VecDeque::new(),
             role: Role::Follower,

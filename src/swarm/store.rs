@@ -20,4 +20,5 @@ pub use lineage::{Lineage, LineageId};
 pub(crate) use services::ServiceTotals;
 pub use state::{Change, Event, State};
 pub use table::{Key, Table};
+pub(crate) use transaction::Staged;
 pub use transaction::{ChangeReason, Decision, Proposal, ProposalKind, Transaction};

@@ -9,7 +9,7 @@ use super::context::{Audit, Context, Output, Trace};
 use super::{Manager, Role, member_of};
 use crate::raft::{ConfChange, ConfChangeKind, Entry, EntryKind, Snapshot};
 use crate::swarm::invariants;
-use crate::swarm::store::{Event as StoreEvent, Proposal, ProposalKind};
+use crate::swarm::store::{Event as StoreEvent, Proposal, ProposalKind, Staged, State};
 use std::sync::Arc;
 
 impl Manager {
@@ -44,26 +44,7 @@ impl Manager {
             self.state = state.clone();
             return;
         }
-        let mut state = (*self.state).clone();
-        state.index = entry.index;
-        let mut events: Vec<StoreEvent> = Vec::new();
-        match &entry.kind {
-            EntryKind::Empty => {}
-            EntryKind::ConfChange(change) => state.apply_member(change.kind, member_of(change)),
-            EntryKind::Normal(proposal) => match &proposal.kind {
-                ProposalKind::Changes(changes) => {
-                    events.reserve(changes.len());
-                    for (change, reason) in changes {
-                        let event = state.apply(change);
-                        if is_leader {
-                            // This check needs the store as it is between two changes.
-                            cx.report(invariants::check_change(&event, *reason, &state));
-                        }
-                        events.push(event);
-                    }
-                }
-            },
-        }
+        let (state, events) = self.next_state(entry, cx);
         self.state = match shared {
             Some(state) => state,
             None => {
@@ -96,6 +77,41 @@ impl Manager {
                 self.leader_committed(proposal.id, &events, cx);
             }
         }
+    }
+
+    /// The store after `entry`, and the events of its changes.
+    fn next_state(&mut self, entry: &Entry<Arc<Proposal>>, cx: &mut Context<'_>) -> (State, Vec<StoreEvent>) {
+        let changes = match &entry.kind {
+            EntryKind::Normal(proposal) => match &proposal.kind {
+                ProposalKind::Changes(changes) => changes.as_slice(),
+            },
+            EntryKind::Empty | EntryKind::ConfChange(_) => &[],
+        };
+        let is_leader = self.leader.is_some();
+        if let Some(staged) = self.staged.take()
+            && is_leader
+            && staged.is_result_of(&self.state, changes)
+        {
+            let Staged { mut state, event } = *staged;
+            state.index = entry.index;
+            cx.report(invariants::check_change(&event, changes[0].1, &state));
+            return (state, vec![event]);
+        }
+        let mut state = (*self.state).clone();
+        state.index = entry.index;
+        if let EntryKind::ConfChange(change) = &entry.kind {
+            state.apply_member(change.kind, member_of(change));
+        }
+        let mut events = Vec::with_capacity(changes.len());
+        for (change, reason) in changes {
+            let event = state.apply(change);
+            if is_leader {
+                // This check needs the store as it is between two changes.
+                cx.report(invariants::check_change(&event, *reason, &state));
+            }
+            events.push(event);
+        }
+        (state, events)
     }
 
     /// Traces a membership change. Only the leader does, so that it appears once.

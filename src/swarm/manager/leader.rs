@@ -467,7 +467,8 @@ impl Manager {
             let violation = leader.checks.check_proposal(&self.state, &tx, holder.writer(), &loops.orchestrators);
             cx.report(violation);
         }
-        let mut first_batch = tx.into_changes();
+        let (mut first_batch, staged) = tx.finish();
+        self.staged = staged;
         let mut rest: VecDeque<Vec<(Change, ChangeReason)>> = VecDeque::new();
         if first_batch.len() > MAX_BATCH_CHANGES && holder.call().is_none() && holder.writer() != Some(Writer::Setup) {
             let mut changes = first_batch.split_off(MAX_BATCH_CHANGES).into_iter().peekable();

@@ -3,7 +3,7 @@
 //! The first write makes a private copy of the state, so the writer reads its own writes. Others see them once Raft
 //! commits the proposal. An empty transaction is not proposed.
 
-use super::state::{Change, State};
+use super::state::{Change, Event, State};
 use crate::engine::Time;
 use crate::raft::Payload;
 use crate::swarm::object::policy::Policy;
@@ -116,12 +116,32 @@ pub enum ChangeReason {
     Role,
 }
 
+/// The store after a transaction with a single change, kept so that the leader need not compute it again on commit.
+#[derive(Clone, Debug)]
+pub(crate) struct Staged {
+    pub state: State,
+    pub event: Event,
+}
+
+impl Staged {
+    /// Whether `changes` are those of its transaction, and `base` is the state that the transaction began with.
+    pub(crate) fn is_result_of(&self, base: &State, changes: &[(Change, ChangeReason)]) -> bool {
+        let is_same_change = match (changes, &self.event) {
+            ([(Change::Task(task), _)], Event::Task { new: Some(new), .. }) => Arc::ptr_eq(task, new),
+            ([(Change::Service(service), _)], Event::Service { new: Some(new), .. }) => Arc::ptr_eq(service, new),
+            _ => false,
+        };
+        is_same_change && self.state.index == base.index
+    }
+}
+
 /// An open transaction.
 #[derive(Debug)]
 pub struct Transaction<'a> {
     before: &'a State,
     /// The private copy of the state, created by the first write.
     after: Option<State>,
+    last_event: Option<Event>,
     now: Time,
     wall: Time,
     version: u64,
@@ -131,7 +151,7 @@ pub struct Transaction<'a> {
 impl<'a> Transaction<'a> {
     /// Opens a transaction on `state`.
     pub fn new(state: &'a State, now: Time) -> Self {
-        Self { before: state, after: None, now, wall: now, version: state.index, changes: Vec::new() }
+        Self { before: state, after: None, last_event: None, now, wall: now, version: state.index, changes: Vec::new() }
     }
 
     /// The state with this transaction's own writes.
@@ -180,8 +200,17 @@ impl<'a> Transaction<'a> {
         self.changes
     }
 
+    /// Like [`Self::into_changes`], and also returns the resulting store if there is a single change.
+    pub(crate) fn finish(self) -> (Vec<(Change, ChangeReason)>, Option<Box<Staged>>) {
+        let staged = match (self.after, self.last_event) {
+            (Some(state), Some(event)) if self.changes.len() == 1 => Some(Box::new(Staged { state, event })),
+            _ => None,
+        };
+        (self.changes, staged)
+    }
+
     fn record(&mut self, change: Change, reason: ChangeReason) {
-        self.after.get_or_insert_with(|| self.before.clone()).apply(&change);
+        self.last_event = Some(self.after.get_or_insert_with(|| self.before.clone()).apply(&change));
         self.changes.push((change, reason));
     }
 
