@@ -3,6 +3,8 @@
 //! The grammar is that of `distribution/reference`: `[domain/]path[:tag][@digest]`. The first path component is a
 //! domain if it looks like one; otherwise the domain is Docker Hub.
 
+use crate::memo::Memo;
+
 const HUB: &str = "docker.io";
 /// The namespace of Docker Hub's official images.
 const OFFICIAL: &str = "library/";
@@ -96,6 +98,14 @@ impl Reference {
     ///
     /// Returns Docker's error for an invalid reference.
     pub fn parse(text: &str) -> Result<Reference, BadReference> {
+        thread_local! {
+            // The client, the manager and the engine each parse the image of every service.
+            static PARSED: Memo<String, Result<Reference, BadReference>> = const { Memo::new() };
+        }
+        PARSED.with(|memo| memo.parsed(text, || Self::parse_uncached(text)))
+    }
+
+    fn parse_uncached(text: &str) -> Result<Reference, BadReference> {
         if text.len() == 64 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f')) {
             return Err(BadReference::Id(text.to_owned()));
         }

@@ -11,8 +11,7 @@ use crate::swarm::api::{
 };
 
 /// Returns the canonical form of `spec`. Two specs that SwarmKit cannot tell apart become equal.
-pub(super) fn service(spec: &ServiceSpec) -> Result<ServiceSpec, ApiError> {
-    let mut spec = spec.clone();
+pub(super) fn service(mut spec: ServiceSpec) -> Result<ServiceSpec, ApiError> {
     convert(&mut spec).map_err(|message| ApiError::new(400, message))?;
     Ok(spec)
 }

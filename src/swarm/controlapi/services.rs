@@ -36,7 +36,7 @@ pub fn create(spec: &api::ServiceSpec, tx: &mut Transaction, ids: &mut Ids, seed
         spec.name = random_name(tx.state(), seed);
     }
     references::resolve_network_names(&mut spec, tx.state())?;
-    let mut spec = spec::service(&spec)?;
+    let mut spec = spec::service(spec)?;
     references::check_networks(&spec, tx.state())?;
     check_ports(&spec.task.ports, None, tx.state())?;
     references::check_ingress(&spec, tx.state())?;
@@ -80,7 +80,7 @@ pub fn update(
     let service = find(tx.state(), id)?;
     let mut spec = spec.clone();
     references::resolve_network_names(&mut spec, tx.state())?;
-    let mut spec = spec::service(&spec)?;
+    let mut spec = spec::service(spec)?;
     references::check_networks(&spec, tx.state())?;
     if spec.task.ports != service.spec.task.ports {
         check_ports(&spec.task.ports, Some(service.key), tx.state())?;

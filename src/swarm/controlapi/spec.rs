@@ -25,7 +25,7 @@ pub(super) fn invalid(text: impl AsRef<str>) -> ApiError {
 /// # Errors
 ///
 /// Docker's error for the first check that fails.
-pub fn service(spec: &api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
+pub fn service(spec: api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
     let spec = super::normalize::service(spec)?;
     let update = update_config(spec.update_config.as_ref());
     let rollback = update_config(spec.rollback_config.as_ref());

@@ -170,7 +170,8 @@ impl Launcher<'_> {
         let client = || contents.reply(argv).is_some() || contents.probe(argv, &spec.env, None).is_some();
         let script = found == ProgramLookup::Script && (is_custom || wrapper.is_none());
         if script || (is_custom && client()) || (!server && programs::is_tool(contents, basename(name))) {
-            let prediction = predict(argv, (self.environment)(), limit, self.find);
+            let prediction = PredictedRun::of_sleep(argv, &|name| is_shell_tool((self.find)(name)))
+                .or_else(|| predict(argv, (self.environment)(), limit, self.find));
             let waits = !self.piped && prediction.as_ref().is_some_and(PredictedRun::only_waits);
             program.apply_prediction(prediction.unwrap_or_default());
             return if waits { Launch::Waits } else { Launch::Script };
@@ -192,9 +193,11 @@ fn predict(
     limit: u32,
     find: &dyn Fn(&str) -> ProgramLookup,
 ) -> Option<PredictedRun> {
-    PredictedRun::predict(argv, environment, limit, &|name| {
-        matches!(find(name), ProgramLookup::Present | ProgramLookup::Unknown)
-    })
+    PredictedRun::predict(argv, environment, limit, &|name| is_shell_tool(find(name)))
+}
+
+fn is_shell_tool(found: ProgramLookup) -> bool {
+    matches!(found, ProgramLookup::Present | ProgramLookup::Unknown)
 }
 
 impl Program {

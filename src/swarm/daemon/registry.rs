@@ -16,6 +16,7 @@ use super::image::local::Image;
 use super::image::{Catalogue, ImageBehaviour, canonical, familiar, repository, without_digest, without_registry};
 use super::official;
 use crate::engine::Duration;
+use crate::memo::Memo;
 use crate::net::HostId;
 use crate::swarm::api::{Platform, Reference, Request};
 use crate::swarm::client::ClientId;
@@ -224,7 +225,10 @@ fn platforms(image: &str) -> Vec<Platform> {
 
 /// Returns the digest of a reference. It does not depend on the seed or the registry.
 pub fn digest(image: &str) -> String {
-    hash(&canonical(without_registry(without_digest(image))))
+    thread_local! {
+        static DIGESTS: Memo<String, String> = const { Memo::new() };
+    }
+    DIGESTS.with(|memo| memo.parsed(image, || hash(&canonical(without_registry(without_digest(image))))))
 }
 
 /// 64 hexadecimal digits that stand in for a SHA-256 sum.

@@ -34,6 +34,12 @@ pub(crate) fn environment(container: &Container, request: &ExecRequest) -> Envir
     Environment::new(&shell::absolute("/", dir), pairs)
 }
 
+/// The `PATH` in the [`environment`] of a container's main process.
+pub(crate) fn search_path(container: &Container) -> &str {
+    let variables = container.contents.env.iter().chain(&container.spec().env);
+    variables.rev().find_map(|pair| pair.strip_prefix("PATH=")).unwrap_or(PATH)
+}
+
 /// The error if the runtime cannot start a command: the exit status, whether the message goes to stderr, and the
 /// message.
 pub(super) fn start_error(machine: &mut Machine<'_>, request: &ExecRequest) -> Option<(i32, bool, String)> {

@@ -28,6 +28,9 @@ const QUERY_LIMIT: u32 = 100_000;
 /// How far ahead to search for the next line or change.
 const HORIZON: Duration = Duration::from_hours(1);
 
+/// A sleep of this length never ends.
+const ENDLESS_SLEEP: Duration = Duration::from_hours(24 * 365 * 30);
+
 /// A line that a program writes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OutputLine {
@@ -63,6 +66,16 @@ impl PredictedRun {
         variables.entry("HOSTNAME".into()).or_insert_with(|| HOSTNAME.into());
         let words = ["sh", "-c", script].map(str::to_owned);
         Self::predict(&words, Environment::new("/", variables), FULL_LIMIT, &|_| true)
+    }
+
+    /// What [`Self::predict`] finds for a finite `sleep N`, the command of a workload's jobs, without starting a shell.
+    pub(super) fn of_sleep(words: &[String], is_tool: &dyn Fn(&str) -> bool) -> Option<Self> {
+        let [program, time] = words else { return None };
+        if program != "sleep" || time.starts_with('-') || !is_tool(program) {
+            return None;
+        }
+        let after = shell::sleep_duration(time).filter(|after| *after < ENDLESS_SLEEP)?;
+        Some(Self { ends: Some(NaturalExit { after, code: 0 }), certain: true, ..Self::default() })
     }
 
     /// `is_tool` tells whether a name refers to the shell's own tool in the container.
@@ -203,7 +216,7 @@ impl<'a> DryRun<'a> {
                 }
                 Effect::Sleep { pid, duration } => {
                     self.slept = true;
-                    if duration < Duration::from_hours(24 * 365 * 30) {
+                    if duration < ENDLESS_SLEEP {
                         sleeps.push((duration, pid));
                     }
                 }

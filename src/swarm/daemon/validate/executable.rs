@@ -4,7 +4,7 @@ use crate::shell::absolute;
 use crate::swarm::api::ExecRequest;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::exec::programs::ProgramLookup;
-use crate::swarm::daemon::exec::{environment, is_standard_utility};
+use crate::swarm::daemon::exec::{environment, is_standard_utility, search_path};
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::official::PATH;
 use crate::swarm::daemon::program::not_found;
@@ -36,11 +36,10 @@ pub(in crate::swarm::daemon) fn verify(
     name: &str,
 ) -> Result<(), ExecError> {
     let refuse = |reason: &str| Err(ExecError::Refused(format!("exec: \"{name}\": {reason}")));
-    let environment = environment(container, &ExecRequest::default());
     let file_at = |path: &str| container.file(&container.layer, disk, path);
     let can_execute = |file: &File| container.user().can_execute(file);
     let (path, file) = if name.contains('/') {
-        let path = absolute(&environment.dir, name);
+        let path = absolute(&environment(container, &ExecRequest::default()).dir, name);
         match file_at(&path) {
             Some(file) if can_execute(&file) => (name.to_owned(), file),
             Some(_) => return refuse("permission denied"),
@@ -52,7 +51,7 @@ pub(in crate::swarm::daemon) fn verify(
             None => return Ok(()),
         }
     } else {
-        let dirs = environment.get("PATH").unwrap_or_default().split(':');
+        let dirs = search_path(container).split(':');
         // A `PATH` without any of the standard directories hides the image's utilities.
         let may_have_utilities = |dir: &str| {
             PATH.split(':').any(|standard| standard == absolute("/", dir)) || container.mount_at(dir).is_some()

@@ -80,7 +80,7 @@ impl Bench {
             ..crate::swarm::api::ServiceSpec::default()
         };
         spec.task_template.container_spec.image = "app:1".into();
-        let spec = service_spec(&spec).expect("a test writes specs well");
+        let spec = service_spec(spec).expect("a test writes specs well");
         Arc::new(Task {
             key: TaskKey(self.current_task),
             id: Id(u128::from(self.current_task)),
