@@ -25,6 +25,7 @@ mod invocation;
 mod lookup;
 mod mount;
 mod port;
+mod prepared;
 mod progress;
 mod rows;
 mod script;
@@ -41,6 +42,7 @@ pub use complete::{Completion, CompletionSet, Objects, complete};
 pub(crate) use daemon_address::{DOCKER_HOST, DaemonAddress, DialError, is_daemon_socket};
 pub use help::documentation;
 pub use http::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
+pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
 
 #[doc(hidden)]
@@ -220,8 +222,13 @@ struct ProgressState {
 }
 
 impl Client {
-    /// Starts a process. `args` excludes `docker`; `now` is virtual time in nanoseconds.
-    pub(crate) fn spawn(args: &[String], environment: Environment, now: i64) -> (Client, Vec<Action>) {
+    /// Starts a process. `args` excludes `docker`; `now` is virtual time in nanoseconds. `prepared` saves parsing `args`.
+    pub(crate) fn spawn(
+        args: &[String],
+        prepared: Option<PreparedCommand>,
+        environment: Environment,
+        now: i64,
+    ) -> (Client, Vec<Action>) {
         let mut client = Client {
             environment,
             invocation: None,
@@ -246,7 +253,7 @@ impl Client {
             let actions = client.respond(step);
             return (client, actions);
         }
-        let mut resolved = invocation::resolve(args);
+        let mut resolved = prepared.map_or_else(|| invocation::resolve(args), |command| Resolved::Run(command.0));
         match DaemonAddress::of(args, &client.environment.variables) {
             Ok(address) => client.address = address,
             Err(error) if matches!(resolved, Resolved::Run(_)) => {

@@ -69,6 +69,7 @@ pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
 #[cfg(feature = "native")]
 pub(crate) use share::VAGRANT_FOLDER;
+pub(crate) use terminal::PreparedLine;
 pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
@@ -314,8 +315,10 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(Directive::Restrict | Directive::Rules(_)) => self.start_lines(id, &Marker::PlainNote.append_to(text)),
-            _ => self.start_lines(id, text),
+            Some(Directive::Restrict | Directive::Rules(_)) => {
+                self.start_lines(id, &Marker::PlainNote.append_to(text), None)
+            }
+            _ => self.start_lines(id, text, None),
         }
     }
 
@@ -323,11 +326,16 @@ impl Session {
     pub(crate) fn type_stored_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
         self.distrust_next_line(id);
         shell::check_syntax(text)?;
-        self.start_lines(id, text);
+        self.start_lines(id, text, None);
         Ok(())
     }
 
-    fn start_lines(&mut self, id: TerminalId, text: &str) {
+    /// Like [`Self::submit`], but does not parse `text`. A replay parses it, so the two must mean the same.
+    pub(crate) fn submit_prepared(&mut self, id: TerminalId, text: &str, prepared: PreparedLine) {
+        self.start_lines(id, text, Some(prepared));
+    }
+
+    fn start_lines(&mut self, id: TerminalId, text: &str, prepared: Option<PreparedLine>) {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
         self.update_restriction(id, text);
@@ -342,7 +350,7 @@ impl Session {
                 lines.push((end, self.world.input(TraceEvent::Typed { host, line: line.into() })));
             }
         }
-        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into());
+        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared);
         if let Err(index) = self.busy.binary_search(&id) {
             self.busy.insert(index, id);
         }

@@ -64,7 +64,7 @@ impl From<Action> for Effect {
 impl Client {
     /// Starts a process. `args` excludes `docker`; `now` is virtual time in nanoseconds.
     pub fn start(args: &[String], environment: Environment, now: i64) -> (Client, Vec<Effect>) {
-        let (client, actions) = Self::spawn(args, environment, now);
+        let (client, actions) = Self::spawn(args, None, environment, now);
         (client, actions.into_iter().map(Effect::from).collect())
     }
 

@@ -7,7 +7,9 @@ use super::help;
 use super::table::{Arguments, COMMANDS, Command, GROUPS, UNMODELLED};
 use crate::i18n::{Text, t};
 use crate::memo::{MAX_TEXT_BYTES, Memo};
-use std::sync::Arc;
+use crate::swarm::api::ServiceSpec;
+use std::collections::BTreeMap;
+use std::sync::{Arc, LazyLock};
 
 /// A command with its flags and arguments.
 #[derive(Clone)]
@@ -16,6 +18,8 @@ pub struct Invocation {
     pub command: &'static Command,
     /// The parsed flags and arguments.
     pub flags: ParsedFlags,
+    /// The specification of a prepared `service create`, which takes the place of the one that the flags describe.
+    pub service: Option<Box<ServiceSpec>>,
 }
 
 impl std::fmt::Debug for Invocation {
@@ -197,10 +201,18 @@ fn resolve_in_group(group: &'static str, words: &[String]) -> Resolved {
 
 /// Looks up a command by its path or an alias.
 pub fn find(path: &str) -> Option<&'static Command> {
-    let (group, word) = path.rsplit_once(' ').unwrap_or(("", path));
-    let is_in_group =
-        |command: &Command| command.path.rsplit_once(' ').map_or("", |(command_group, _)| command_group) == group;
-    COMMANDS.iter().find(|command| command.path == path || (command.aliases.contains(&word) && is_in_group(command)))
+    static BY_PATH: LazyLock<BTreeMap<String, &'static Command>> = LazyLock::new(|| {
+        let mut by_path = BTreeMap::new();
+        for command in COMMANDS.iter() {
+            by_path.entry(command.path.to_owned()).or_insert(command);
+            let group = command.path.trim_end_matches(|letter| letter != ' ');
+            for alias in command.aliases {
+                by_path.entry(format!("{group}{alias}")).or_insert(command);
+            }
+        }
+        by_path
+    });
+    BY_PATH.get(path).copied()
 }
 
 fn parse_command(command: &'static Command, words: &[String]) -> Resolved {
@@ -226,7 +238,7 @@ fn parse_command(command: &'static Command, words: &[String]) -> Resolved {
     if let Some(name) = unmodelled_flag {
         return error(unmodelled(&format!("--{name}")) + "\n", 1);
     }
-    Resolved::Run(Arc::new(Invocation { command, flags: parsed }))
+    Resolved::Run(Arc::new(Invocation { command, flags: parsed, service: None }))
 }
 
 fn argument_count_error(expected: Arguments, count: usize) -> Option<(String, &'static str)> {

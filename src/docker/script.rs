@@ -22,7 +22,7 @@ use crate::swarm::api::query::Query;
 use crate::swarm::api::{
     Answer, AttachChunk, ContainerInspect, ContainerSummary, Events, EventsRequest, ExecRequest, ExecResult, Failure,
     File, FileKind, Filters, ImageInspect, ImageSummary, Info, LogLine, LogPart, Network, Node, Pruned, Request,
-    Response, Service, Swarm, Task, Top, Version, Volume, VolumeCreate,
+    Response, Service, ServiceSpec, Swarm, Task, Top, Version, Volume, VolumeCreate,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -161,6 +161,8 @@ pub struct Context<'a> {
     pub command: &'static Command,
     /// Flags and arguments.
     pub flags: &'a ParsedFlags,
+    /// See [`Invocation::service`].
+    pub service: Option<&'a ServiceSpec>,
     history: &'a [RecordedInput],
     next: usize,
     now: i64,
@@ -199,11 +201,12 @@ impl<'a> Context<'a> {
         started: i64,
         resumable: VecDeque<Checkpoint>,
     ) -> Context<'a> {
-        let Invocation { command, flags } = invocation;
+        let Invocation { command, flags, service } = invocation;
         Context {
             environment,
             command,
             flags,
+            service: service.as_deref(),
             history,
             next: 0,
             now: started,

@@ -3,6 +3,7 @@
 //! A workload becomes `docker` commands as the run reaches them. They depend only on the file and the seed, so every
 //! scheduling policy gets the same ones. Times in this module are whole milliseconds.
 
+mod commands;
 mod distribution;
 mod feed;
 mod generator;
@@ -75,32 +76,6 @@ impl Arrival {
     fn removal(&self) -> Option<i64> {
         self.removal.or(self.lifetime.filter(|_| self.kind == Kind::Service).map(|lifetime| self.at + lifetime))
     }
-
-    fn commands(&self, section: &Section) -> Vec<(i64, String)> {
-        let Self { name, replicas, .. } = self;
-        let mut create = format!("docker service create -d --name {name} --replicas {replicas}");
-        if self.millicores > 0 {
-            create += &format!(" --reserve-cpu {}", self.millicores as f64 / 1e3);
-        }
-        if self.mebibytes > 0 {
-            create += &format!(" --reserve-memory {}m", self.mebibytes);
-        }
-        if self.gpus > 0 {
-            create += &format!(" --generic-resource {GPU}={}", self.gpus);
-        }
-        create += &section.flags;
-        let image = self.image.as_deref().or(section.image.as_deref());
-        create += &match (self.kind, self.lifetime) {
-            (Kind::Job, Some(lifetime)) => {
-                format!(" --mode replicated-job {} sleep {}", image.unwrap_or("alpine"), lifetime as f64 / 1e3)
-            }
-            _ => format!(" {}", image.unwrap_or("nginx")),
-        };
-        let mut commands = vec![(self.at, create)];
-        commands.extend(self.scalings.iter().map(|(at, size)| (*at, format!("docker service scale -d {name}={size}"))));
-        commands.extend(self.removal().map(|at| (at, format!("docker service rm {name}"))));
-        commands
-    }
 }
 
 #[derive(Clone, Debug)]
@@ -141,6 +116,15 @@ impl Source {
     }
 }
 
+/// Extra arguments of `docker service create`.
+#[derive(Clone, Debug)]
+struct Flags {
+    words: Vec<String>,
+    /// The words, each quoted and preceded by a space.
+    quoted: String,
+    template: Option<docker::ServiceTemplate>,
+}
+
 /// One `[[workload]]` table.
 #[derive(Clone, Debug)]
 struct Section {
@@ -149,8 +133,7 @@ struct Section {
     /// The length of the period in which services arrive and scale.
     window: i64,
     image: Option<String>,
-    /// Extra arguments of `docker service create`, each quoted and preceded by a space.
-    flags: String,
+    flags: Flags,
     source: Source,
     /// What was left out of its trace.
     notes: Vec<String>,
@@ -232,9 +215,11 @@ fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Op
     Some(Section { line: table.line(), from, window, image, flags, source, notes })
 }
 
-fn flags(file: &File, table: &Table) -> String {
+fn flags(file: &File, table: &Table) -> Flags {
+    let mut words = Vec::new();
     let mut quoted = String::new();
     for flag in table.list_of_texts("flags") {
+        words.push(flag.text.clone());
         quoted += &format!(" '{}'", flag.text.replace('\'', r"'\''"));
         let error = if !flag.text.starts_with("--") || flag.text.contains(char::is_control) {
             Some(format!("expected a flag, found {:?}", flag.text))
@@ -248,7 +233,7 @@ fn flags(file: &File, table: &Table) -> String {
             file.problem(Problem::new(flag.span, message).label("invalid flag").help(help));
         }
     }
-    quoted
+    Flags { template: docker::ServiceTemplate::new(&words), words, quoted }
 }
 
 /// Whether a word starts and ends with a letter or digit, and otherwise contains only `punctuation`.

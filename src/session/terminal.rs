@@ -3,7 +3,7 @@
 use super::interpreter::login;
 use super::output::Output;
 use super::shell::ShellError;
-use crate::docker::{Client, PromptKind};
+use crate::docker::{Client, PreparedCommand, PromptKind};
 use crate::engine::{EventId, Time};
 use crate::i18n::{Text, t};
 use crate::memo::Memo;
@@ -120,6 +120,12 @@ pub(super) struct FailedCommand {
     pub stderr: String,
 }
 
+/// A line of one `docker` command, as the shell and the client would parse it.
+pub(crate) struct PreparedLine {
+    pub words: Vec<String>,
+    pub command: PreparedCommand,
+}
+
 /// Lines that were entered together.
 #[derive(Clone, Debug)]
 pub(super) struct QueuedInput {
@@ -129,6 +135,8 @@ pub(super) struct QueuedInput {
     pub list: Option<Arc<List>>,
     /// Where each line ends in the text, and its event in the trace.
     pub lines: Arc<[(usize, EventId)]>,
+    /// The command of a [`PreparedLine`], taken when its client starts.
+    pub prepared: Option<PreparedCommand>,
 }
 
 /// The state of a foreground command that spans virtual time.
@@ -271,9 +279,19 @@ impl Terminal {
     }
 
     /// Parses and queues input. `lines` holds the end offset and the trace event of each line.
-    pub(super) fn start(&mut self, index: usize, source: &str, lines: Arc<[(usize, EventId)]>) {
+    pub(super) fn start(
+        &mut self,
+        index: usize,
+        source: &str,
+        lines: Arc<[(usize, EventId)]>,
+        prepared: Option<PreparedLine>,
+    ) {
         self.failed = None;
         self.untrusted = std::mem::take(&mut self.next_untrusted) || (self.untrusted && !self.is_idle());
+        if let Some(PreparedLine { words, command }) = prepared {
+            let list = Some(List::of_words(words, source));
+            return self.inputs.push_back(QueuedInput { index, list, lines, prepared: Some(command) });
+        }
         thread_local! {
             // Every run of a sweep types the same lines.
             static PARSED: Memo<String, Result<Arc<List>, ShellError>> = const { Memo::new() };
@@ -283,12 +301,15 @@ impl Terminal {
             self.announce(error.render(source).trim_end().into());
             Arc::default()
         });
-        self.inputs.push_back(QueuedInput { index, list: Some(list), lines });
+        self.inputs.push_back(QueuedInput { index, list: Some(list), lines, prepared: None });
     }
 
     /// Copies the shell's variables. Returns whether one that the user has exported has changed.
     pub(super) fn update_variables(&mut self) -> bool {
         let env = self.shell.environment();
+        if env.has_exactly(&self.variables, &self.exported) {
+            return false;
+        }
         let variables = std::mem::replace(&mut self.variables, env.variables());
         let exported = std::mem::replace(&mut self.exported, env.exported_names());
         let defaults = login(self.host);

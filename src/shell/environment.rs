@@ -130,6 +130,20 @@ impl Environment {
         exported.map(|(name, _)| name.clone()).collect()
     }
 
+    /// Whether [`Self::variables`] and [`Self::exported_names`] would return these.
+    pub(crate) fn has_exactly(&self, variables: &BTreeMap<String, String>, exported: &BTreeSet<String>) -> bool {
+        let mut variables = variables.iter();
+        let mut exported = exported.iter();
+        for (name, variable) in self.variables.iter() {
+            let Some(value) = variable.value.as_deref() else { continue };
+            let is_listed = variables.next().is_some_and(|(key, listed)| key == name && listed == value);
+            if !is_listed || (variable.is_in_environment() && exported.next() != Some(name)) {
+                return false;
+            }
+        }
+        variables.next().is_none() && exported.next().is_none()
+    }
+
     fn values(&self, all: bool) -> BTreeMap<String, String> {
         let mut values = BTreeMap::new();
         for (name, variable) in self.variables.iter().filter(|(_, variable)| all || variable.is_in_environment()) {

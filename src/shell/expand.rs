@@ -130,11 +130,16 @@ impl<'a> Expander<'a> {
     }
 
     fn push(&mut self, out: &mut Segments, text: &str, treatment: Treatment) -> Result<(), Error> {
+        self.count_segment(text)?;
+        out.push((text.to_owned(), treatment));
+        Ok(())
+    }
+
+    fn count_segment(&mut self, text: &str) -> Result<(), Error> {
         self.bytes += text.len().max(1);
         if self.bytes > EXPANDED_BYTES {
             return Err(Error::TooLong);
         }
-        out.push((text.to_owned(), treatment));
         self.spend(64 + text.len())
     }
 
@@ -211,6 +216,15 @@ impl<'a> Expander<'a> {
         let declares = is_declaration(words);
         let mut out = Vec::new();
         for word in words {
+            if let Some(text) = word.literal()
+                && word.pieces[0].quoted
+            {
+                // The word is its own expansion, but counts towards the limits like any other.
+                self.count_segment(text)?;
+                self.spend(64 + text.len())?;
+                out.push(text.to_owned());
+                continue;
+            }
             for word in braces::expand(word)?.as_deref().unwrap_or(std::slice::from_ref(word)) {
                 if declares && assigned_name(word).is_some() {
                     out.push(self.string(word)?);

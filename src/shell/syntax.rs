@@ -20,6 +20,13 @@ impl List {
         Arc::new(Self { items: commands.into_iter().map(chain).collect(), span })
     }
 
+    /// One simple command whose words need no expansion. `text` is its source.
+    pub(crate) fn of_words(words: Vec<String>, text: &str) -> Arc<Self> {
+        let span = Span::new(0, text.len());
+        let words = words.into_iter().map(|word| Word::of(PieceKind::Text(word), span)).collect();
+        Self::of(vec![Command { words, text: text.into(), span, ..Command::default() }], span)
+    }
+
     /// The commands of its own pipelines, without nested ones.
     pub(crate) fn top_level(&self) -> impl Iterator<Item = &Command> {
         self.items.iter().flat_map(|chain| &chain.pipelines).flat_map(|pipeline| &pipeline.commands).map(|c| &**c)

@@ -11,16 +11,23 @@ use crate::swarm::api::{
     ContainerSpec, EndpointSpec, Placement, Request, ResourceRequirements, Resources, Response, RestartPolicy,
     ServiceMode, ServiceSpec, TaskSpec, UpdateConfig,
 };
+use std::borrow::Cow;
 use std::collections::VecDeque;
 
 /// Creates a service.
 pub fn create(context: &mut Context) -> Result<Finish, Stop> {
-    let mut spec = Box::new(build_spec(context)?);
-    let container = &mut spec.task_template.container_spec;
-    service_references::add_files(context, container, ["secret", "config"])?;
+    let spec = match context.service {
+        Some(spec) => Cow::Borrowed(spec),
+        None => {
+            let mut spec = build_spec(context)?;
+            service_references::add_files(context, &mut spec.task_template.container_spec, ["secret", "config"])?;
+            Cow::Owned(spec)
+        }
+    };
     super::distribution::forward_credentials(context)?;
     let query_registry = !context.flags.is_set("no-resolve-image");
-    let (id, warnings) = match context.request(&Request::ServiceCreate { spec, query_registry })?? {
+    let request = || Request::ServiceCreate { spec: Box::new(ServiceSpec::clone(&spec)), query_registry };
+    let (id, warnings) = match context.call(|| request().into())?? {
         Response::ServiceCreated { id, warnings } => (id, warnings),
         _ => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
     };
@@ -46,7 +53,8 @@ pub fn finish(context: &Context, service: &str) -> Result<Finish, Stop> {
     Ok(Finish { errors: Vec::new(), waits })
 }
 
-fn build_spec(context: &mut Context) -> Result<ServiceSpec, Stop> {
+/// The specification that the flags describe, without its secrets and configs.
+pub fn build_spec(context: &mut Context) -> Result<ServiceSpec, Stop> {
     let flags = context.flags;
     let (image, args) = match context.arguments().split_first() {
         Some((image, args)) => (image.as_str(), args.to_vec()),

@@ -4,7 +4,16 @@ use crate::engine::{Seed, Time};
 use crate::scenario::plan::Origin;
 use crate::scenario::workload::{Feed, client_host};
 use crate::scenario::{Plan, Step};
+use crate::session::PreparedLine;
 use std::collections::BTreeSet;
+
+pub(super) struct DueCommand {
+    /// Its position in [`Plan::schedule`].
+    pub(super) number: usize,
+    pub(super) origin: Origin,
+    pub(super) definition: Step,
+    pub(super) prepared: Option<PreparedLine>,
+}
 
 pub(super) struct Arrivals<'a> {
     feed: Feed<'a>,
@@ -34,12 +43,16 @@ impl<'a> Arrivals<'a> {
         self.feed.next_time().map(|at| Time::ZERO + at)
     }
 
-    /// The next command with its position in the schedule, if it is due.
-    pub(super) fn take_due(&mut self, now: Time) -> Option<(usize, Origin, Step)> {
+    /// The next command, if it is due.
+    pub(super) fn take_due(&mut self, now: Time) -> Option<DueCommand> {
         self.next_time().filter(|at| *at <= now)?;
         let command = self.feed.next()?;
         self.number += 1;
-        let step = Step::unparsed(command.at, self.host, &command.text);
-        Some((self.number - 1, Origin::Workload { line: command.line }, step))
+        Some(DueCommand {
+            number: self.number - 1,
+            origin: Origin::Workload { line: command.line },
+            definition: Step::unparsed(command.at, self.host, &command.text),
+            prepared: command.prepared(),
+        })
     }
 }

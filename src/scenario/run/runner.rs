@@ -3,7 +3,7 @@
 //! It decides when to evaluate conditions. The `judge` and `gauge` modules interpret the results.
 
 use super::Printed;
-use super::arrivals::Arrivals;
+use super::arrivals::{Arrivals, DueCommand};
 use super::audit::{Audit, Finished, StepAudit};
 use super::doubts::{self, Doubt, Relapse};
 use super::evidence::{Evidence, Review};
@@ -18,7 +18,7 @@ use crate::scenario::warning::WarningKind;
 use crate::scenario::{
     EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
 };
-use crate::session::{Session, Stop, TerminalId, Transcript};
+use crate::session::{PreparedLine, Session, Stop, TerminalId, Transcript};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -176,7 +176,7 @@ impl<'a> Runner<'a> {
         }
         for step in self.steps.len() - plan.setup.len()..self.steps.len() {
             self.schedule.remove(&(Time::ZERO, step));
-            self.start_step(session, step, step + self.arrivals.before_setup);
+            self.start_step(session, step, step + self.arrivals.before_setup, None);
         }
     }
 
@@ -256,7 +256,7 @@ impl<'a> Runner<'a> {
                 && at <= next_stop
             {
                 self.schedule.pop_first();
-                self.start_step(session, step, step);
+                self.start_step(session, step, step, None);
             }
             self.start_arrivals(session, next_stop);
             self.update_checks(session, next_stop);
@@ -282,7 +282,7 @@ impl<'a> Runner<'a> {
     }
 
     fn start_arrivals(&mut self, session: &mut Session, now: Time) {
-        while let Some((number, origin, definition)) = self.arrivals.take_due(now) {
+        while let Some(DueCommand { number, origin, definition, prepared }) = self.arrivals.take_due(now) {
             let step = self.arrivals.free_steps.pop_first().unwrap_or(self.steps.len());
             if step == self.steps.len() {
                 self.push_step(definition);
@@ -290,7 +290,7 @@ impl<'a> Runner<'a> {
                 self.steps[step] = definition;
             }
             self.audit.set_origin(step, origin);
-            self.start_step(session, step, number);
+            self.start_step(session, step, number, prepared);
         }
     }
 
@@ -303,7 +303,7 @@ impl<'a> Runner<'a> {
         self.samplers.iter_mut().for_each(|sampler| sampler.requests.mark(&view));
     }
 
-    fn start_step(&mut self, session: &mut Session, step: usize, number: usize) {
+    fn start_step(&mut self, session: &mut Session, step: usize, number: usize, prepared: Option<PreparedLine>) {
         self.mark_requests(session);
         let definition = &self.steps[step];
         let terminal = match self.terminals[step] {
@@ -319,7 +319,10 @@ impl<'a> Runner<'a> {
             session.track_loads(terminal, name);
         }
         session.distrust_next_line(terminal);
-        session.submit(terminal, &definition.run);
+        match prepared {
+            Some(prepared) => session.submit_prepared(terminal, &definition.run, prepared),
+            None => session.submit(terminal, &definition.run),
+        }
         self.senders.remove(&terminal);
         let (started, first) = (session.world().now(), self.printed.len());
         self.active.push(ActiveStep {

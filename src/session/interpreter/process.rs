@@ -119,7 +119,8 @@ impl Session {
                     clock_offset: (self.world.host(terminal.host).clock.wall(now) - now).as_nanos(),
                 };
                 let environment = Environment { terminal_width: self.terminals[id.0].stdout_width(), ..environment };
-                let (machine, actions) = Client::spawn(&args, environment, now.nanos());
+                let prepared = self.terminals[id.0].inputs.front_mut().and_then(|input| input.prepared.take());
+                let (machine, actions) = Client::spawn(&args, prepared, environment, now.nanos());
                 if let Some(process) = self.terminals[id.0].process.as_mut() {
                     *process = Process::Docker { client, machine: Box::new(machine), stdin, args: args.into() };
                 }

@@ -5,6 +5,7 @@ mod availability;
 mod check_table;
 pub(crate) mod determinism;
 mod false_passes;
+mod fast_paths;
 mod incremental;
 #[cfg(feature = "mutants")]
 mod mutants;
