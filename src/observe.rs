@@ -14,6 +14,7 @@ pub(crate) mod live;
 pub mod look;
 mod nearest;
 mod object;
+pub(crate) mod queue;
 pub mod reach;
 pub(crate) mod reservations;
 pub(crate) mod topology;

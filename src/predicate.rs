@@ -26,6 +26,7 @@ mod explain;
 mod groups;
 mod lack;
 mod lint;
+pub(crate) mod order;
 mod parse;
 mod resources;
 pub(crate) mod score;

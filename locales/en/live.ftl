@@ -32,5 +32,5 @@ live_lane_failed = fail { $percent }%
 slide_title = { $number } of { $total }
 slide_start = Presentation
 comparison_as_typed = (the session as you typed it)
-comparison_as_typed_about = Follows your own `policy` and `rebalance` commands.
+comparison_as_typed_about = Follows your own `policy`, `queue` and `rebalance` commands.
 comparison_tasks_title = Tasks under { $policy }

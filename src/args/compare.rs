@@ -54,6 +54,7 @@ pub struct CompareArgs {
 fn policy_help() -> String {
     format!(
         "POLICY is a file with a CEL score, `scenario` for the scenario's own policy, or one of:\n  {}\n\
+         Add a queue order with `+`: first-come, shortest-first, priority or queue=FILE.\n\
          Add a rebalancer with `+`, as in swarm+on-join or binpack+every=30s+budget=2.\n\
          See `swarmlab docs compare`.\n\n\
          Examples:\n  swarmlab compare workload-packing --policy swarm --policy binpack\n  \

@@ -7,11 +7,12 @@ use super::{github, scenarios};
 use crate::args::{CompareArgs, MergeArgs};
 use crate::engine::limits::LINE_BYTES;
 use crate::observe::nearest;
+use crate::predicate::ConditionError;
 use crate::report::compare as report;
 use crate::scenario::compare::{Candidate, Comparison, Grid};
 use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
 use crate::session::scheduling::scheduling_changes;
-use crate::session::scheduling::{POLICIES, score_line};
+use crate::session::scheduling::{POLICIES, named_order, order_line, score_line, unknown_order};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -157,11 +158,13 @@ fn candidates(arguments: &[String], inputs: &mut Vec<PathBuf>) -> Result<Vec<Can
 
 fn invalid_policy(argument: &str, problem: &str) -> String {
     let policy = argument.split('+').next().unwrap_or(argument);
-    format!("--policy {argument}: {problem}; use {policy}+on-join or {policy}+every=30s+budget=2")
+    format!(
+        "--policy {argument}: {problem}; use {policy}+on-join or {policy}+every=30s+budget=2, or a queue order such as {policy}+first-come"
+    )
 }
 
-/// Parses `POLICY[+OPTION...]` into a name and lab commands. The options are those of `rebalance`. A score file is
-/// added to `inputs`.
+/// Parses `POLICY[+OPTION...]` into a name and lab commands. An option is a queue order or an argument of `rebalance`.
+/// The files that it reads are added to `inputs`.
 fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Vec<String>), String> {
     // A path may contain `+` too.
     let ends = || argument.match_indices('+').map(|(at, _)| at).chain([argument.len()]);
@@ -174,7 +177,10 @@ fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Ve
         _ if POLICIES.contains(&policy) => vec![format!("policy {policy}")],
         _ if path.exists() || path.extension().is_some() => {
             inputs.push(path.to_owned());
-            vec![score_file(policy, &name)?]
+            vec![expression_file(policy, "in this score", |source| score_line(&name, source))?]
+        }
+        _ if is_built_in_order(policy) => {
+            return Err(format!("`{policy}` is a queue order; add it to a policy, as in swarm+{policy}"));
         }
         _ => {
             return Err(match nearest(policy, POLICIES) {
@@ -186,22 +192,50 @@ fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Ve
             });
         }
     };
-    if options.ends_with('+') || !options.chars().all(|c| c.is_alphanumeric() || "+-=.".contains(c)) {
+    let is_order = |option: &&str| option.starts_with("queue=") || is_built_in_order(option);
+    let (orders, rebalancer): (Vec<&str>, Vec<&str>) = options.split('+').skip(1).partition(is_order);
+    if orders.len() > 1 {
+        return Err(invalid_policy(argument, "more than one queue order"));
+    }
+    if let Some(order) = orders.first() {
+        commands.push(queue_command(order.trim_start_matches("queue="), inputs)?);
+    }
+    if options.ends_with('+') || !rebalancer.concat().chars().all(|c| c.is_alphanumeric() || "-=.".contains(c)) {
         return Err(invalid_policy(argument, "invalid rebalancer"));
     }
-    if !options.is_empty() {
-        commands.push(format!("rebalance{}", options.replace('+', " ")));
+    if !rebalancer.is_empty() {
+        commands.push(format!("rebalance {}", rebalancer.join(" ")));
     }
     Ok((format!("{name}{options}"), commands))
 }
 
-/// Reads a CEL score and returns the lab command that selects it.
-fn score_file(path: &str, name: &str) -> Result<String, String> {
+fn is_built_in_order(name: &str) -> bool {
+    named_order(name).is_some_and(|order| order.is_on())
+}
+
+/// The lab command for the name of a queue order, or for a file with a sort key, which is added to `inputs`.
+fn queue_command(order: &str, inputs: &mut Vec<PathBuf>) -> Result<String, String> {
+    if let Some(order) = named_order(order) {
+        return Ok(order.command());
+    }
+    let path = Path::new(order);
+    if !path.exists() && path.extension().is_none() {
+        return Err(unknown_order(order) + ", or a file");
+    }
+    inputs.push(path.to_owned());
+    expression_file(order, "in this sort key", |source| order_line("custom", source))
+}
+
+/// Reads a CEL expression and returns the lab command that selects it.
+fn expression_file(
+    path: &str,
+    label: &str,
+    command: impl Fn(&str) -> Result<String, ConditionError>,
+) -> Result<String, String> {
     let source =
         super::read_text(Path::new(path), LINE_BYTES as u64).map_err(|problem| format!("{path}: {problem}"))?;
-    score_line(name, &source).map_err(|error| {
-        let problem =
-            Problem { span: error.span, message: error.message, label: "in this score".into(), help: error.help };
+    command(&source).map_err(|error| {
+        let problem = Problem { span: error.span, message: error.message, label: label.into(), help: error.help };
         ScenarioErrors::of(path, &source, vec![problem]).render()
     })
 }

@@ -71,6 +71,9 @@ pub(crate) fn summary_text(world: &World) -> Text {
     if world.env.policy != Policy::default() {
         lines.push(t!(look_policy, policy = world.env.strategy().description()));
     }
+    if world.env.scheduling.queue.is_on() {
+        lines.push(world.env.scheduling.queue.description());
+    }
     if world.env.scheduling.rebalancing.is_on() {
         lines.push(world.env.scheduling.rebalancing.description());
     }

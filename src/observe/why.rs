@@ -25,6 +25,7 @@ mod nodes;
 mod path;
 mod pending;
 mod port;
+mod queue;
 mod removed;
 mod render;
 mod replaced;

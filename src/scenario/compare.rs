@@ -81,6 +81,7 @@ impl Candidate {
     fn replaces(&self, key: &str) -> bool {
         let verb = match key {
             "policy.placement" | "policy.score" => "policy ",
+            "policy.queue" => "queue ",
             "policy.rebalance" => "rebalance ",
             _ => return false,
         };

@@ -1,9 +1,9 @@
-//! Reads `[policy]`: a built-in policy or a CEL score, and the rebalancer.
+//! Reads `[policy]`: a built-in policy or a CEL score, the queue order and the rebalancer.
 
 use super::problem::Problem;
 use super::read::{File, Table};
 use super::text::SpannedText;
-use crate::session::scheduling::{POLICIES, check_name, score_line};
+use crate::session::scheduling::{POLICIES, check_name, named_order, order_line, score_line, unknown_order};
 use crate::session::shell::verb::parse_command;
 use crate::swarm::scheduler::Policy;
 
@@ -11,18 +11,19 @@ use crate::swarm::scheduler::Policy;
 pub(super) fn read(file: &File, top: &Table) -> (Policy, Vec<String>) {
     let Some(table) = top.table("policy") else { return Default::default() };
     let (name, score, rebalance) = (table.text("placement"), table.text("score"), table.text("rebalance"));
+    let queue = table.text("queue");
     let policy = name.as_ref().and_then(|name| Policy::named(&name.text));
     let placement = match (name, score) {
         (name, Some(score)) => Some(custom(name, &score)),
         (Some(name), None) => policy.is_none().then(|| built_in(name)),
         (None, None) => {
-            if !table.has("rebalance") && !table.has("score") {
+            if !table.has("rebalance") && !table.has("score") && !table.has("queue") {
                 table.missing("placement", "placement = \"spread\"");
             }
             None
         }
     };
-    let lines = placement.into_iter().chain(rebalance.as_ref().map(rebalancer));
+    let lines = placement.into_iter().chain(queue.as_ref().map(queue_order)).chain(rebalance.as_ref().map(rebalancer));
     let lines = lines.filter_map(|line| line.map_err(|problem| file.problem(problem)).ok()).collect();
     table.done();
     (policy.unwrap_or_default(), lines)
@@ -43,6 +44,21 @@ fn custom(name: Option<SpannedText>, score: &SpannedText) -> Result<String, Prob
     score_line(name.as_ref().map_or("custom", |name| &name.text), &score.text).map_err(|error| {
         let problem = Problem::new(score.range(error.span.0, error.span.1), error.message).label("in this score");
         problem.help(error.help.unwrap_or_else(|| "`swarmlab docs lab` describes scores".into()))
+    })
+}
+
+/// Reads the name of a built-in order, or a sort key.
+fn queue_order(order: &SpannedText) -> Result<String, Problem> {
+    if let Some(order) = named_order(&order.text) {
+        return Ok(order.command());
+    }
+    if order.text.chars().all(|c| c.is_alphabetic() || "-_ ".contains(c)) {
+        let problem = Problem::new(order.range(0, order.text.len()), unknown_order(&order.text));
+        return Err(problem.label("not recognised").help("or write a sort key, such as \"task.cpu * task.lifetime\""));
+    }
+    order_line("custom", &order.text).map_err(|error| {
+        let problem = Problem::new(order.range(error.span.0, error.span.1), error.message).label("in this sort key");
+        problem.help(error.help.unwrap_or_else(|| "`swarmlab docs lab` describes sort keys".into()))
     })
 }
 

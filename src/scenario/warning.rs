@@ -59,7 +59,9 @@ impl WarningKind {
             Self::FailedStep => "if this is intended, expect it with an [[output]]",
             Self::UnfinishedStep => "increase `duration`, or bound the command with --detach or `timeout`",
             Self::RefusedArrival => "the results describe a smaller workload than the scenario asks for",
-            Self::FailedScore => "such a node ranks last; test for a label with has(node.labels.KEY)",
+            Self::FailedScore => {
+                "such a node or task ranks last; test for a label with has(node.labels.KEY) or has(task.labels.KEY)"
+            }
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
             Self::NoData => "check its names and times; to require an empty list, compare its size() with 0",

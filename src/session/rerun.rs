@@ -8,21 +8,26 @@ use super::shell::{ShellError, Span, lab_command, parse_script};
 use super::{Input, Session, TerminalId};
 use crate::engine::Time;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::{QueueOrder, Strategy};
 
-/// Scheduling settings that are fixed for a whole rerun and override its `policy` and `rebalance` commands.
+/// Scheduling settings that are fixed for a whole rerun and override its own commands.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pinned {
     pub(super) strategy: Option<Strategy>,
+    pub(super) queue: Option<QueueOrder>,
     pub(super) rebalancing: Option<Rebalancing>,
     /// If set, faults typed at any other terminal are ignored.
     pub(super) fault_terminal: Option<TerminalId>,
 }
 
 impl Pinned {
-    /// Parses `policy` and `rebalance` commands, separated by `;`.
+    pub(super) fn has_scheduling(&self) -> bool {
+        self.strategy.is_some() || self.queue.is_some() || self.rebalancing.is_some()
+    }
+
+    /// Parses `policy`, `queue` and `rebalance` commands, separated by `;`.
     pub(crate) fn parse(line: &str) -> Result<Self, ShellError> {
-        let expected = |span| ShellError::new(span, "expected `policy` or `rebalance` with an argument");
+        let expected = |span| ShellError::new(span, "expected `policy`, `queue` or `rebalance` with an argument");
         let mut pinned = Self::default();
         for command in parse_script(line)?.commands() {
             match lab_command(command) {
@@ -30,10 +35,11 @@ impl Pinned {
                 Some(LabCommand::Scheduling(SchedulingCommand::Rebalance(chosen @ Some(_)))) => {
                     pinned.rebalancing = chosen;
                 }
+                Some(LabCommand::Scheduling(SchedulingCommand::Queue(chosen @ Some(_)))) => pinned.queue = chosen,
                 _ => return Err(expected(command.span)),
             }
         }
-        if pinned.strategy.is_none() && pinned.rebalancing.is_none() {
+        if !pinned.has_scheduling() {
             return Err(expected(Span::default()));
         }
         Ok(pinned)
@@ -58,6 +64,9 @@ impl Rerun {
         let mut variant = original.clone();
         variant.pinned = pinned.clone();
         variant.set_policy(original.world.env.strategy(), "policy");
+        if let Some(order) = &pinned.queue {
+            variant.set_queue_order(order.clone(), "queue");
+        }
         if let Some(rebalancing) = pinned.rebalancing {
             variant.set_rebalancer(rebalancing, "rebalance");
         }

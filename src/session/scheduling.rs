@@ -1,14 +1,15 @@
-//! The `policy` and `rebalance` commands. Both settings are made by typed lines, so recordings store them.
+//! The `policy`, `queue` and `rebalance` commands. These settings are made by typed lines, so recordings store them.
 
 use super::shell::parse_script;
 use super::shell::verb::SchedulingCommand;
 use super::{Session, TerminalId};
 use crate::i18n::{Text, t};
 use crate::predicate::ConditionError;
+use crate::predicate::order::OrderExpression;
 use crate::predicate::score::Score;
 use crate::shell::syntax::Kind;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::{QueueOrder, Strategy};
 use crate::swarm::store::Key;
 use crate::swarm::world::PrivateFault;
 use std::sync::Arc;
@@ -34,6 +35,17 @@ const MAX_NAME_CHARS: usize = 40;
 /// The span refers to `source`, and is `(0, 0)` for an invalid name.
 pub fn score_line(name: &str, source: &str) -> Result<String, ConditionError> {
     check_name(name).map_err(|message| ConditionError { span: (0, 0), message, help: None })?;
+    Ok(format!("policy {name} = {}", on_one_line(source, Score::parse)?))
+}
+
+/// Like [`score_line`] for the sort key of a queue order.
+pub(crate) fn order_line(name: &str, source: &str) -> Result<String, ConditionError> {
+    check_order_name(name).map_err(|message| ConditionError { span: (0, 0), message, help: None })?;
+    Ok(format!("queue {name} = {}", on_one_line(source, OrderExpression::parse)?))
+}
+
+/// Checks an expression with `parse`, and removes its comments and line breaks.
+fn on_one_line<T>(source: &str, parse: fn(&str) -> Result<T, ConditionError>) -> Result<String, ConditionError> {
     let mut blanked = String::new();
     let mut lines = Vec::new();
     // Comments and the byte order mark become blanks of the same length, so that error positions stay right.
@@ -44,15 +56,16 @@ pub fn score_line(name: &str, source: &str) -> Result<String, ConditionError> {
         blanked += &" ".repeat(line.len() - code.len());
         lines.extend(Some(code.trim_start()).filter(|code| !code.is_empty()));
     }
-    Score::parse(blanked.trim_end())?;
-    Ok(format!("policy {name} = {}", lines.join(" ")))
+    parse(blanked.trim_end())?;
+    Ok(lines.join(" "))
 }
 
-/// The commands in a script that change the scheduling policy or the rebalancer, as written.
+/// The commands in a script that change the scheduling policy, the queue order or the rebalancer, as written.
 pub fn scheduling_changes(script: &str) -> Vec<String> {
     let list = parse_script(script).unwrap_or_default();
     let lab_commands = list.commands().into_iter().filter(|command| command.kind == Kind::Raw);
-    let changes = |text: &String| matches!(text.split_once(char::is_whitespace), Some(("policy" | "rebalance", _)));
+    let changes =
+        |text: &String| matches!(text.split_once(char::is_whitespace), Some(("policy" | "queue" | "rebalance", _)));
     lab_commands.map(|command| command.text.to_string()).filter(changes).collect()
 }
 
@@ -75,6 +88,17 @@ pub(crate) fn check_name(name: &str) -> Result<(), String> {
     if POLICIES.contains(&name) {
         return Err(format!("`{name}` is a built-in policy; give your score another name"));
     }
+    check_spelling(name)
+}
+
+pub(super) fn check_order_name(name: &str) -> Result<(), String> {
+    if QueueOrder::names().any(|other| other == name) {
+        return Err(format!("`{name}` is a built-in queue order; give yours another name"));
+    }
+    check_spelling(name)
+}
+
+fn check_spelling(name: &str) -> Result<(), String> {
     let plain = name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
     if !plain || !(1..=MAX_NAME_CHARS).contains(&name.chars().count()) {
         return Err(format!(
@@ -88,7 +112,30 @@ pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionErro
     Ok(Strategy::Custom { name: name.into(), scorer: Arc::new(Score::parse(source)?), cpu_used: Arc::default() })
 }
 
+pub(super) fn custom_order(name: &str, source: &str) -> Result<QueueOrder, ConditionError> {
+    Ok(QueueOrder::By { name: name.into(), key: Arc::new(OrderExpression::parse(source)?) })
+}
+
+/// The order for one of [`QueueOrder::names`].
+pub(crate) fn named_order(name: &str) -> Option<QueueOrder> {
+    if name == QueueOrder::Off.name() {
+        return Some(QueueOrder::Off);
+    }
+    let (_, source) = QueueOrder::BUILT_IN.into_iter().find(|(other, _)| *other == name)?;
+    Some(custom_order(name, source).expect("the built-in sort keys are valid"))
+}
+
+pub(crate) fn unknown_order(name: &str) -> String {
+    format!("unknown queue order `{name}`; expected one of {}", Vec::from_iter(QueueOrder::names()).join(", "))
+}
+
 impl Session {
+    /// Sets the queue order, unless another is pinned.
+    pub(super) fn set_queue_order(&mut self, order: QueueOrder, line: &str) {
+        let setting = PrivateFault::Queue(self.pinned.queue.clone().unwrap_or(order));
+        self.change_scheduling(setting, line);
+    }
+
     /// Sets the policy, unless another is pinned.
     pub(super) fn set_policy(&mut self, strategy: Strategy, line: &str) {
         let setting = PrivateFault::Policy(self.pinned.strategy.clone().unwrap_or(strategy));
@@ -103,19 +150,26 @@ impl Session {
 
     fn change_scheduling(&mut self, setting: PrivateFault, line: &str) {
         let (name, definition, now) = (self.policy_name(), self.world.env.strategy().definition(), self.world.now());
+        let order = self.world.env.scheduling.queue.clone();
         self.world.inject(setting, line).expect("scheduling settings apply to any state");
         let mut stores = self.world.manager_hosts().filter_map(|host| host.manager.as_ref());
         let has_had_tasks = stores.any(|manager| manager.state.tasks.next_key().index() > 0);
-        let has_changed = name != self.policy_name() || definition != self.world.env.strategy().definition();
+        let has_changed = name != self.policy_name()
+            || definition != self.world.env.strategy().definition()
+            || order != self.world.env.scheduling.queue;
         if has_had_tasks && has_changed && self.earlier_policies.last().is_none_or(|(_, until)| *until < now) {
             self.earlier_policies.push((name, now));
         }
     }
 
-    /// The name of the current policy, and whether the rebalancer is on.
+    /// The names of the current policy and queue order, and whether the rebalancer is on.
     fn policy_name(&self) -> String {
         let env = &self.world.env;
-        env.strategy().name().to_owned() + if env.scheduling.rebalancing.is_on() { " + rebalance" } else { "" }
+        let mut name = env.strategy().name().to_owned();
+        if env.scheduling.queue.is_on() {
+            name = format!("{name} + {}", env.scheduling.queue.name());
+        }
+        name + if env.scheduling.rebalancing.is_on() { " + rebalance" } else { "" }
     }
 
     /// Names the policies that produced the placements. A new one does not move the tasks that were placed before it.
@@ -133,6 +187,11 @@ impl Session {
         let description = match command {
             SchedulingCommand::Policy(None) => return self.world.env.strategy().description(),
             SchedulingCommand::Rebalance(None) => return self.world.env.scheduling.rebalancing.description(),
+            SchedulingCommand::Queue(None) => return self.world.env.scheduling.queue.description(),
+            SchedulingCommand::Queue(Some(chosen)) => {
+                self.set_queue_order(chosen.clone(), line);
+                chosen.description()
+            }
             SchedulingCommand::Policy(Some(chosen)) => {
                 self.set_policy(chosen.clone(), line);
                 chosen.description()

@@ -13,6 +13,7 @@
 //!
 //! Source: control-plane.md §3; SwarmKit's `manager/scheduler/`.
 
+mod class;
 mod explain;
 mod filter;
 mod mirror;
@@ -22,11 +23,13 @@ mod mutant;
 mod natural;
 mod neighbours;
 mod node_info;
+mod order;
 mod placement;
 mod policy;
 mod preference;
 mod queue;
 mod ranking;
+mod size_index;
 mod strategy;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -38,6 +41,7 @@ pub use filter::Filter;
 pub(crate) use moves::MovePlanner;
 #[cfg(any(test, feature = "mutants"))]
 pub use mutant::Mutant;
+pub(crate) use order::{QueueOrder, SortKey};
 use policy::Load;
 pub use policy::Policy;
 pub(crate) use strategy::{MAX_SCORE_TERMS, ScoreInput, Scorer, Strategy};
@@ -50,7 +54,7 @@ use crate::engine::{Duration, Stream, Time};
 use filter::{Pipeline, no_suitable_node};
 use mirror::Mirror;
 use placement::Placement;
-use queue::{Queue, Rejection, TaskGroup};
+use queue::{GroupKey, Queue, Rejection, TaskGroup};
 use ranking::Ranking;
 pub(crate) use ranking::ScoreErrors;
 use std::collections::{BTreeMap, BTreeSet};
@@ -73,6 +77,7 @@ const LIVE_STATES: RangeInclusive<TaskState> = TaskState::Pending..=TaskState::R
 pub struct Scheduler {
     ties: Ties,
     strategy: Strategy,
+    order: QueueOrder,
     /// The errors since the last [`Self::take_score_errors`].
     score_errors: Option<ScoreErrors>,
     /// The node that the rebalancer chose for each of its replacement tasks.
@@ -118,6 +123,7 @@ impl Scheduler {
         let mut scheduler = Self {
             ties,
             strategy: Strategy::Docker(Policy::default()),
+            order: QueueOrder::Off,
             score_errors: None,
             nominated: BTreeMap::new(),
             rng: None,
@@ -303,16 +309,19 @@ impl Scheduler {
     pub fn write(&mut self, tx: &mut Transaction) {
         self.process_preassigned(tx);
         if std::mem::take(&mut self.tick_pending) {
-            let mut groups = self.take_groups(tx.state());
+            if !self.is_sorted() {
+                self.queue.unpark_small_map(&mut self.unassigned);
+            }
+            let mut groups = self.take_groups(tx.state(), tx.now());
             if !self.nominated.is_empty() {
                 for group in &mut groups {
                     group.tasks.retain(|&task| !self.place_nominated(task, tx));
                 }
             }
-            let mut tick = self.queue.start_tick(groups, &self.ties);
+            let mut tick = self.queue.start_tick(groups, self.is_sorted());
             while let Some(group) = self.queue.next_group(&mut tick, &mut self.mirror, &mut self.ties) {
                 match self.schedule_group(&group, tx) {
-                    (_, Some(rejection)) if tick.parks => tick.rejected.push((group, rejection)),
+                    (_, Some(rejection)) if tick.parks() => tick.rejected.push((group, rejection)),
                     (unplaced, _) => self.unassigned.extend_from_slice(unplaced),
                 }
             }
@@ -364,15 +373,15 @@ impl Scheduler {
         }
     }
 
-    /// Drains the unassigned tasks into groups. With natural ties, groups are ordered by service name, and tasks by
-    /// slot and then age. Otherwise the order mimics SwarmKit's iteration over Go maps.
-    fn take_groups(&mut self, state: &State) -> Vec<TaskGroup> {
+    /// Drains the unassigned tasks into groups. With a queue order or natural ties, groups are sorted by key, and tasks
+    /// by slot and then age. Otherwise the order mimics SwarmKit's iteration over Go maps.
+    fn take_groups(&mut self, state: &State, now: Time) -> Vec<TaskGroup> {
         let mut waiting: Vec<_> = std::mem::take(&mut self.unassigned)
             .into_iter()
             .filter_map(|key| state.tasks.get(key))
             .filter(|task| task.node.is_none() && LIVE_STATES.contains(&task.status.state))
             .collect();
-        if self.ties.are_natural() {
+        if self.is_sorted() {
             waiting.sort_unstable_by_key(|task| (task.service, task.spec_version, task.slot, task.key));
             waiting.dedup_by_key(|task| task.key);
         } else {
@@ -384,13 +393,14 @@ impl Scheduler {
         let mut groups: Vec<TaskGroup> = Vec::new();
         let mut group_indices = BTreeMap::new();
         for task in waiting {
-            let index = *group_indices.entry((task.service, task.spec_version)).or_insert_with(|| {
-                groups.push(TaskGroup::for_task(task));
+            let rank = self.queue_rank(task, state, now);
+            let index = *group_indices.entry((task.service, task.spec_version, rank)).or_insert_with(|| {
+                groups.push(TaskGroup { key: GroupKey::new(task, rank), tasks: Vec::new() });
                 groups.len() - 1
             });
             groups[index].tasks.push(task.key);
         }
-        if self.ties.are_natural() {
+        if self.is_sorted() {
             groups.sort_by(|a, b| a.key.cmp(&b.key));
         } else {
             self.ties.map_order(&mut groups, false);

@@ -7,9 +7,10 @@ use crate::observe::WorldView;
 use crate::observe::diagram::{Diagram, Options};
 use crate::scenario::compare::{Meter, Metric, Reading};
 use crate::session::rerun::{Pinned, Rerun};
+use crate::session::scheduling::named_order;
 use crate::session::shell::ShellError;
 use crate::session::{AssessmentCache, Session};
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::{QueueOrder, Strategy};
 use crate::swarm::world::World;
 use serde::Serialize;
 use std::sync::Arc;
@@ -166,7 +167,7 @@ impl Reservation {
 }
 
 impl Lab {
-    /// Reruns side 0 (A) or 1 (B) with the `policy` and `rebalance` commands of `line`. With an empty line, that side is
+    /// Reruns side 0 (A) or 1 (B) with the scheduling commands of `line`. With an empty line, that side is
     /// the session as it was typed. The comparison closes when both are.
     pub(crate) fn compare_policies(&mut self, side: usize, line: &str) -> Result<(), ShellError> {
         let line = Some(line.trim()).filter(|line| !line.is_empty());
@@ -189,8 +190,15 @@ impl Lab {
             ("policy roomy = node.cpu - node.cpu_reserved".into(), t!(scheduler_picker_score)),
             ("rebalance on-join".into(), t!(rebalance_on_join, budget = 1)),
             ("rebalance every=30s budget=1".into(), t!(rebalance_periodic, every = "30s", budget = 1)),
-            (String::new(), t!(comparison_as_typed_about)),
         ]);
+        let mut orders: Vec<_> = QueueOrder::names().filter_map(named_order).collect();
+        let current = &self.timeline.session().world().env.scheduling.queue;
+        if !orders.contains(current) {
+            orders.push(current.clone());
+        }
+        orders.retain(|order| order.is_on() || current.is_on());
+        entries.extend(orders.iter().map(|order| (order.command(), order.description())));
+        entries.push((String::new(), t!(comparison_as_typed_about)));
         entries
     }
 

@@ -8,6 +8,7 @@ use super::view::{SCHEDULER, scheduler};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::decision::NodeScores;
+use crate::observe::queue;
 use std::sync::Arc;
 
 /// Services of different shapes, on which the policies disagree.
@@ -55,7 +56,7 @@ impl Lab {
         if self.views.current != SCHEDULER {
             return;
         }
-        let tasks = scheduler::live_tasks(self.view_context().picture);
+        let tasks = scheduler::live_tasks(self.view_context().picture, &queue::waiting(self.view_context().world));
         let selected = self.views.selected().filter(|subject| matches!(subject, Subject::Task(..))).map(Subject::name);
         let candidates = [selected.as_deref(), self.scheduling.task.as_deref(), self.view_context().task];
         let task = candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));

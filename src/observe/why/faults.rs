@@ -489,7 +489,7 @@ fn private_effect(fault: &PrivateFault, _component: FaultTarget) -> Option<bool>
     match fault {
         // The released fault in its public record has the same effect.
         PrivateFault::Interface(..) => None,
-        PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) | PrivateFault::Outage => None,
+        PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) | PrivateFault::Queue(_) | PrivateFault::Outage => None,
     }
 }
 

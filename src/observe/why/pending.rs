@@ -34,6 +34,7 @@ pub(super) fn task_notes(history: &History<'_>, task: &Task) -> Vec<Text> {
             .into_iter()
             .flatten(),
     );
+    notes.extend(super::queue::queue_notes(history, &task.id));
     notes
 }
 

@@ -4,7 +4,7 @@ use super::Session;
 use crate::docker::{Completion, Objects};
 use crate::net::HostId;
 use crate::observe::{View, WorldView};
-use crate::predicate::score;
+use crate::predicate::{order, score};
 use crate::session::shell::verb::{self, VerbDoc};
 
 impl Session {
@@ -64,6 +64,7 @@ impl Session {
                 all
             }
             "SCORE" => score::variables().map(|name| Completion::new(name, "")).collect(),
+            "SORT_KEY" => order::variables().map(|name| Completion::new(name, "")).collect(),
             "IMAGE" => self.names(host, Objects::Images),
             "MARK" => {
                 let marks =

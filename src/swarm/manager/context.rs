@@ -14,7 +14,7 @@ use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
 use crate::swarm::rules::Rules;
-use crate::swarm::scheduler::{Policy, ScoreErrors, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder, ScoreErrors, Strategy};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
 use std::collections::{BTreeMap, VecDeque};
@@ -32,6 +32,7 @@ pub(crate) struct Context<'a> {
     /// The exact choice within the policy's family, if one was made.
     pub(crate) strategy: Option<&'a Strategy>,
     pub(crate) rebalancing: &'a Rebalancing,
+    pub(crate) queue_order: &'a QueueOrder,
     /// Read-only, for checking the manager's own connections. Messages are sent as outputs.
     pub(crate) net: &'a Net,
     /// The listen port and advertised port of each host that does not use the default.

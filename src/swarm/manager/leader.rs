@@ -449,6 +449,7 @@ impl Manager {
             (TurnHolder::SwarmKit(Writer::Scheduler), Some(loops)) => {
                 cx.trace(Trace::SchedulerTurn);
                 loops.scheduler.set_strategy(cx.strategy());
+                loops.scheduler.set_queue_order(cx.queue_order);
                 loops.scheduler.write(&mut tx);
                 if let Some(errors) = loops.scheduler.take_score_errors() {
                     cx.trace(Trace::ScoreErrors(errors));

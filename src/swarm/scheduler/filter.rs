@@ -6,8 +6,9 @@
 //!
 //! Source: control-plane.md §3.4; SwarmKit's `filter.go`, `pipeline.go`.
 
+use super::class::{Offer, as_size};
 use super::node_info::{NodeInfo, host_ports};
-use crate::swarm::object::{Availability, NodeState, ServiceKey, Task};
+use crate::swarm::object::{Availability, NodeState, Resources, ServiceKey, Task};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
@@ -142,6 +143,19 @@ impl Pipeline {
         Filter::ALL.into_iter().find(|&filter| self.enabled[filter as usize] && !passes(filter))
     }
 
+    /// Like [`Self::first_failing`], for any amounts of CPU and memory.
+    pub(super) fn offer(&self, node: &NodeInfo, of_service: u32) -> Offer {
+        if !self.is_ready(node) {
+            return Offer { free: None, failing: Some(Filter::Ready) };
+        }
+        if !self.task.spec.generic.is_empty() && !node.has_generic(&self.task.spec) {
+            return Offer { free: None, failing: Some(Filter::Resource) };
+        }
+        let mut others = self.clone();
+        let reserves = std::mem::take(&mut others.enabled[Filter::Resource as usize]);
+        Offer { free: reserves.then(|| as_size(node.free())), failing: others.first_failing(node, of_service) }
+    }
+
     fn is_ready(&self, node: &NodeInfo) -> bool {
         #[cfg(any(test, feature = "mutants"))]
         if self.ignores_down && node.node.status.state == NodeState::Down {
@@ -184,10 +198,11 @@ impl Pipeline {
         self.task.service
     }
 
-    /// Whether the filters treat `other` like this pipeline's task on every node.
+    /// Whether every [`Self::offer`] holds for `other` too.
     pub(super) fn applies_to(&self, other: &Task) -> bool {
         let (a, b) = (&self.task.spec, &other.spec);
-        (a.reserved, a.max_replicas) == (b.reserved, b.max_replicas)
+        (a.reserved == Resources::default()) == (b.reserved == Resources::default())
+            && a.max_replicas == b.max_replicas
             && (a.max_replicas == 0 || self.task.service == other.service)
             && (&a.generic, &a.constraints) == (&b.generic, &b.constraints)
             && (&a.plugins, &a.platforms) == (&b.plugins, &b.platforms)

@@ -81,7 +81,7 @@ impl NodeInfo {
     }
 
     /// Whether [`Self::claim`] succeeds. The usual case of one discrete kind needs no allocation.
-    fn has_generic(&self, spec: &TaskSpec) -> bool {
+    pub(super) fn has_generic(&self, spec: &TaskSpec) -> bool {
         let is_discrete = |held: &Generic| matches!(held, Generic::Discrete { .. });
         match (&spec.generic[..], &self.node.description.generic[..]) {
             (_, []) => false,

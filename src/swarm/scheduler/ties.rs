@@ -13,7 +13,7 @@ use crate::swarm::object::NodeKey;
 use std::sync::Arc;
 
 /// Number of slots in one group of a Go map.
-const GROUP: usize = 8;
+pub(super) const GROUP: usize = 8;
 
 /// How ties that real Swarm leaves to Go's map order are broken.
 #[derive(Clone, Debug)]

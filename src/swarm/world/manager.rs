@@ -49,6 +49,7 @@ impl Host {
             policy: env.policy,
             strategy: env.scheduling.strategy.as_ref(),
             rebalancing: &env.scheduling.rebalancing,
+            queue_order: &env.scheduling.queue,
             net: &env.net,
             ports: &env.ports,
             rules: &env.rules,

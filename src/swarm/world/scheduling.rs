@@ -8,7 +8,7 @@ use super::{Env, World};
 use crate::engine::Time;
 use crate::swarm::manager::Manager;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::{ScoreErrors, Strategy};
+use crate::swarm::scheduler::{QueueOrder, ScoreErrors, Strategy};
 use crate::swarm::store::ChangeReason;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,6 +22,7 @@ pub(crate) struct Scheduling {
     measured: Option<i64>,
     /// The policy of the latest scheduler turn.
     last_used: Option<Strategy>,
+    pub(crate) queue: QueueOrder,
     pub(crate) rebalancing: Rebalancing,
     /// Committed moves by the rebalancer.
     pub(crate) migrations: u64,

@@ -3,6 +3,7 @@
 use super::ViewContext;
 use crate::i18n::{Text, t};
 use crate::observe::decision::NodeScores;
+use crate::observe::queue::{self, Waiting};
 use crate::observe::{Task, WorldView};
 use crate::scenario::compare::Metric;
 use crate::session::Session;
@@ -17,7 +18,7 @@ use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::table::{Columns, below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Minimum width for two panes side by side, and for percentages beside a pane's bars.
@@ -59,6 +60,17 @@ pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, state: &Scheduling, canvas
             None => canvas.only_shows(|canvas| draw_nodes(cx, side, canvas, rect)),
         }
     }
+    let worlds = [0, 1].map(|side| comparison.session(side).world());
+    if worlds[0].env.scheduling.queue != worlds[1].env.scheduling.queue {
+        let queues = worlds.map(queue::waiting);
+        if queues.iter().any(|tasks| !tasks.is_empty()) {
+            let (both, metrics) = split(bottom, bottom.width / 2);
+            let (left, right) = split(both, both.width / 2);
+            draw_queue(cx, "A", &queues[0], canvas, left);
+            draw_queue(cx, "B", &queues[1], canvas, right);
+            return draw_metrics(cx, comparison, canvas, metrics);
+        }
+    }
     let (left, right) = split(bottom, (bottom.width / 2).min(bottom.width.saturating_sub(50).max(16)));
     draw_tasks(cx, (task, comparison.line(0).is_some()), canvas, left);
     draw_metrics(cx, comparison, canvas, right);
@@ -83,7 +95,7 @@ fn draw_nodes(cx: &ViewContext<'_>, side: Side<'_>, canvas: &mut Canvas<'_>, are
     let rebalances = env.scheduling.rebalancing.is_on();
     let policy = labels.render(&side.session.policy_label());
     let title = if side.label.is_empty() { labels.render(&t!(scheduler_nodes_title, policy)) } else { policy };
-    let is_swarm = env.policy == Policy::Swarm && !rebalances;
+    let is_swarm = env.policy == Policy::Swarm && !rebalances && !env.scheduling.queue.is_on();
     let warning = if is_swarm { String::new() } else { format!(" {}", labels.render(&t!(scheduler_not_swarm))) };
     // A row shows one moment. For a task that the user selected, that is the moment of its assignment.
     let decided = side.scores.and_then(|scores| scores.decided);
@@ -270,23 +282,47 @@ fn hidden_rows(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, list: Rect, rows: 
     }
 }
 
-/// The tasks that are meant to run, Pending ones first.
-pub(in crate::tui) fn live_tasks(snapshot: &ClusterSnapshot) -> Vec<&Task> {
+/// Draws the head of one side's queue, with the waiting times.
+fn draw_queue(cx: &ViewContext<'_>, side: &str, tasks: &[Waiting<'_>], canvas: &mut Canvas<'_>, area: Rect) {
+    let title = cx.words.render(&t!(queue_side_title, side, count = tasks.len()));
+    let list = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], cx.focused));
+    for (y, waiting) in (list.y..list.bottom()).zip(tasks) {
+        let end = canvas.text_right(list.right(), y, list.x, &waiting.waited.to_string(), StyleRole::Plain);
+        canvas.text(list.x, y, end.saturating_sub(1), &waiting.task.service_name, StyleRole::Waiting);
+    }
+    hidden_rows(cx, canvas, list, tasks.len());
+}
+
+/// The index in the queue by task ID.
+fn positions(queue: &[Waiting<'_>]) -> BTreeMap<String, usize> {
+    queue.iter().enumerate().map(|(index, waiting)| (waiting.task.id.to_string(), index)).collect()
+}
+
+/// The tasks that are meant to run: those of the queue in its order, then other Pending ones, then the rest.
+pub(in crate::tui) fn live_tasks<'a>(snapshot: &'a ClusterSnapshot, queue: &[Waiting<'_>]) -> Vec<&'a Task> {
+    let positions = positions(queue);
+    let position = |task: &Task| positions.get(&*task.id).copied().unwrap_or(usize::MAX);
     let is_live =
         |task: &&Task| matches!(&*task.desired, "ready" | "running" | "complete") && &*task.state != "complete";
     let mut tasks: Vec<_> = snapshot.tasks.iter().flat_map(|tasks| tasks.iter()).filter(is_live).collect();
-    tasks.sort_by_key(|task| (&*task.state != "pending", &task.service, task.slot));
+    tasks.sort_by_key(|task| (&*task.state != "pending", position(task), &task.service, task.slot));
     tasks
 }
 
 /// Draws the tasks of the session as it was typed. `names_policy` says so, because A is another run.
 fn draw_tasks(cx: &ViewContext<'_>, (scored, names_policy): (Option<&str>, bool), canvas: &mut Canvas<'_>, area: Rect) {
-    let tasks = live_tasks(cx.picture);
+    let queue = queue::waiting(cx.world);
+    let positions = positions(&queue);
+    let tasks = live_tasks(cx.picture, &queue);
     let pending = tasks.iter().take_while(|task| &*task.state == "pending").count();
-    let title = cx.words.render(&match names_policy {
+    let mut title = match names_policy {
         true => t!(comparison_tasks_title, policy = cx.timeline.session().policy_label()),
         false => t!(scheduler_tasks_title, count = tasks.len(), pending),
-    });
+    };
+    if queue.len() > 1 && area.width >= WIDE {
+        title = t!(queue_tasks_title, tasks = title, order = queue::order_label(cx.world));
+    }
+    let title = cx.words.render(&title);
     // The list is indented relative to the node list, so that Left and Right move between the two.
     let list = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], cx.focused));
     if tasks.is_empty() && cx.picture.tasks.is_some() {
@@ -294,9 +330,10 @@ fn draw_tasks(cx: &ViewContext<'_>, (scored, names_policy): (Option<&str>, bool)
     }
     let cells = |task: &&Task| {
         let (initial, rest) = task.state.split_at(1);
+        let waited = positions.get(&*task.id).map(|index| format!(" {}", queue[*index].waited));
         [
             task.name.to_string(),
-            initial.to_uppercase() + rest,
+            initial.to_uppercase() + rest + waited.as_deref().unwrap_or_default(),
             format!("{} {}", task.node, task.error).trim().to_owned(),
         ]
     };

@@ -3,3 +3,4 @@
 mod autoscaler;
 mod compare;
 mod policies;
+mod queue;

@@ -6,7 +6,7 @@ use super::{caution, membership, node};
 use crate::i18n::{Text, t};
 use crate::observe::decision::{self, Placement};
 use crate::observe::why::explanation::Line;
-use crate::observe::why::{RejectedNode, pending};
+use crate::observe::why::{RejectedNode, pending, queue};
 use crate::observe::words::docker_name_of;
 use crate::observe::{WorldView, nearest};
 use crate::shell::quote;
@@ -253,8 +253,16 @@ fn resources(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
         true => t!(cause_pending_too_large, task, amount),
         false => t!(cause_pending_reserved, task, amount, services = holders(&nodes)),
     };
-    (!nodes.is_empty())
-        .then(|| Finding::error(cause).advise(t!(next_lower_reservation)).run(cx.inspect(pending.service)))
+    if nodes.is_empty() {
+        return None;
+    }
+    let mut finding = Finding::error(cause).advise(t!(next_lower_reservation)).run(cx.inspect(pending.service));
+    if nodes.iter().any(|node| !node.too_small) {
+        for note in queue::queue_notes(&cx.history, &pending.task.id.to_string()) {
+            finding = finding.fact(note);
+        }
+    }
+    Some(finding)
 }
 
 fn unavailable(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {

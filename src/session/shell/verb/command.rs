@@ -17,7 +17,7 @@ pub(crate) enum LabCommand {
     Image(Verb, Vec<(String, String)>),
     /// `ssh HOST` without options or a command.
     Ssh(String),
-    /// `policy` or `rebalance`.
+    /// `policy`, `queue` or `rebalance`.
     Scheduling(SchedulingCommand),
     Autoscale(AutoscaleCommand),
     /// `heartbeats`: whether steady ones are skipped.

@@ -79,6 +79,12 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
             "policy binpack",
         ),
         doc(
+            "queue",
+            &["[off]", "first-come|shortest-first|priority", "NAME = SORT_KEY.."],
+            t!(queue_help),
+            "queue shortest-first",
+        ),
+        doc(
             "rebalance",
             &["[off]", "on-join [every=DURATION] [budget=N]", "every=DURATION [budget=N]"],
             t!(rebalance_help),
@@ -220,6 +226,7 @@ fn details(verb: &str) -> Option<Text> {
         "policy" => {
             t!(policy_help_details, policies = Text::lines(Strategy::built_in().map(|policy| policy.description())))
         }
+        "queue" => t!(queue_help_details),
         "rebalance" => t!(rebalance_help_details),
         "autoscale" => t!(autoscale_help_details),
         "heartbeats" => t!(heartbeats_help_details),

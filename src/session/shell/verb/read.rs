@@ -186,11 +186,11 @@ impl<'a> Reader<'a> {
         };
         self.verb = doc.name;
         let is_background = doc.name == "load" && self.take_ampersand();
-        if !matches!(doc.name, "wait" | "partition" | "note" | "mark" | "why" | "policy") {
+        if !matches!(doc.name, "wait" | "partition" | "note" | "mark" | "why" | "policy" | "queue") {
             self.no_operators()?;
         }
         let command = match doc.name {
-            "policy" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
+            "policy" | "queue" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
             "autoscale" => LabCommand::Autoscale(self.autoscale()?),
             "heartbeats" => match self.require("`skip` or `all`")? {
                 arg if matches!(arg.text.as_str(), "skip" | "all") => LabCommand::Heartbeats(arg.text == "skip"),

@@ -1,6 +1,5 @@
 //! The queue against the plain scheduler, which filters every pending task against every node in each tick.
 
-use super::super::queue::LONG_QUEUE;
 use super::super::{Scheduler, Strategy as Policy, Ties};
 use super::lab::*;
 use super::properties::{Step, apply_step, step};
@@ -106,12 +105,19 @@ proptest! {
             lab.scheduler.set_draws(Seed(1).stream("policy", &()));
             lab
         });
+        let mut has_parked = false;
         for (action, steps) in &actions {
             for lab in &mut labs {
                 apply(lab, action);
+                has_parked |= lab.scheduler.queue.has_parked();
                 for _ in 0..*steps {
                     lab.step();
+                    has_parked |= lab.scheduler.queue.has_parked();
                 }
+            }
+            // Parked groups are shuffled with other draws. `a_long_shuffled_queue_is_served_in_uniform_order` covers them.
+            if seed.is_some() && has_parked {
+                break;
             }
             prop_assert_eq!(results(&labs[0]), results(&labs[1]));
         }
@@ -144,7 +150,7 @@ fn a_tick_passes_over_the_tasks_that_still_fit_nowhere() {
 
 #[test]
 fn a_long_shuffled_queue_is_served_in_uniform_order() {
-    let count = LONG_QUEUE + 500;
+    let count = 1_500;
     let mut lab = backlog(shuffled(3), count);
     let mut quarters = [0; 4];
     for _ in 0..400 {

@@ -6,7 +6,7 @@ use super::{Fault, FaultError};
 use crate::i18n::Text;
 use crate::net::{HostId, Interface};
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::{QueueOrder, Strategy};
 use crate::swarm::world::World;
 use crate::swarm::world::detail::Detail;
 use crate::swarm::world::record::TraceEvent;
@@ -19,6 +19,7 @@ pub(crate) enum PrivateFault {
     Interface(HostId, Interface),
     Policy(Strategy),
     Rebalancer(Rebalancing),
+    Queue(QueueOrder),
     /// Kills every container, and keeps all later ones from starting. Only a negative control injects it.
     Outage,
 }
@@ -58,6 +59,7 @@ impl PrivateFault {
             Self::Interface(..) => "interface",
             Self::Policy(_) => "policy",
             Self::Rebalancer(_) => "rebalance",
+            Self::Queue(_) => "queue",
             Self::Outage => "outage",
         }
     }
@@ -66,7 +68,7 @@ impl PrivateFault {
         match self {
             Self::Interface(_, new) if new.unplugged || new.unreachable_address().is_some() => FaultRole::Failure,
             Self::Interface(..) => FaultRole::Repair,
-            Self::Policy(_) | Self::Rebalancer(_) => FaultRole::Setting,
+            Self::Policy(_) | Self::Rebalancer(_) | Self::Queue(_) => FaultRole::Setting,
             Self::Outage => FaultRole::Failure,
         }
     }
@@ -91,6 +93,7 @@ impl World {
                 PrivateFault::Interface(..)
                 | PrivateFault::Policy(_)
                 | PrivateFault::Rebalancer(_)
+                | PrivateFault::Queue(_)
                 | PrivateFault::Outage,
             ) => Ok(()),
         }
@@ -137,7 +140,7 @@ impl World {
                 })
             }
             PrivateFault::Policy(strategy) => Some(Fault::Policy(strategy.released_policy())),
-            PrivateFault::Rebalancer(_) => Some(Fault::Policy(self.env.policy)),
+            PrivateFault::Queue(_) | PrivateFault::Rebalancer(_) => Some(Fault::Policy(self.env.policy)),
             PrivateFault::Outage => None,
         }
     }
@@ -150,6 +153,7 @@ impl World {
             }
             PrivateFault::Policy(strategy) => self.env.set_strategy(strategy),
             PrivateFault::Rebalancer(rebalancing) => self.set_rebalancing(rebalancing),
+            PrivateFault::Queue(order) => self.env.scheduling.queue = order,
             PrivateFault::Outage => self.stop_all_containers(),
         }
     }

@@ -25,11 +25,15 @@ pub struct Picker {
     error: Option<String>,
 }
 
+fn editing_hint(line: &str) -> Text {
+    if line.starts_with("queue") { t!(queue_picker_own) } else { t!(scheduler_picker_score) }
+}
+
 impl Picker {
     /// Opens the dialog for a side, with `line` chosen.
     pub fn new(mut entries: Vec<(String, Text)>, side: usize, line: &str) -> Self {
         let chosen = entries.iter().position(|(entry, _)| entry == line).unwrap_or_else(|| {
-            entries.push((line.to_owned(), t!(scheduler_picker_score)));
+            entries.push((line.to_owned(), editing_hint(line)));
             entries.len() - 1
         });
         Self { entries, chosen, side, line: line.into(), error: None }
@@ -96,7 +100,7 @@ impl Picker {
             (None, (line, description)) if line == self.line.text() => {
                 (cx.labels.render(description), StyleRole::Plain)
             }
-            (None, _) => (cx.labels.render(&t!(scheduler_picker_score)), StyleRole::Plain),
+            (None, _) => (cx.labels.render(&editing_hint(self.line.text())), StyleRole::Plain),
         };
         for (y, line) in (1..FOOTER - 2).zip(wrap_line(&text, footer.width.into())) {
             canvas.row(footer, y, &[(&line, role)]);

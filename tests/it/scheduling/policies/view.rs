@@ -114,3 +114,16 @@ fn a_generic_resource_has_a_bar_on_the_nodes_that_offer_it() {
     assert!(row("│ NODE").contains("GPU") && row("│ w1").contains(" 75%"), "{screen}");
     assert_eq!([row("│ w1"), row("│ w2")].map(|row| row.matches('%').count()), [3, 2], "{screen}");
 }
+
+#[test]
+fn the_queue_is_listed_in_order_and_beside_that_of_a_rerun() {
+    let mut lab = policy_lab(Locale::ENGLISH);
+    for name in ["job-10", "job-5"] {
+        run(&mut lab, &format!("docker service create -d --name {name} --reserve-cpu 4 nginx"), 10);
+    }
+    let mut screens = screen(&mut lab);
+    assert!(screens.find("job-5.1 ").unwrap() < screens.find("job-10.1 ").unwrap(), "{screens}");
+    rerun(&mut lab, "queue first-come");
+    screens += &screen(&mut lab);
+    snapshot_settings().bind(|| insta::assert_snapshot!("scheduler_queue", screens));
+}

@@ -1,36 +1,63 @@
-//! Parses the `policy` and `rebalance` commands.
+//! Parses the `policy`, `queue` and `rebalance` commands.
 
 use super::{Duration, ParseResult, Reader, ShellError, Span, nearest, unquoted};
-use crate::session::scheduling::{POLICIES, check_name, custom};
+use crate::predicate::ConditionError;
+use crate::session::scheduling::{
+    POLICIES, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
+};
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::{QueueOrder, Strategy};
 
 /// A command that changes a scheduling setting, or with `None` shows it.
 #[derive(Clone, Debug)]
 pub(crate) enum SchedulingCommand {
     Policy(Option<Strategy>),
+    Queue(Option<QueueOrder>),
     Rebalance(Option<Rebalancing>),
 }
 
 impl Reader<'_> {
     pub(super) fn scheduling(&mut self) -> ParseResult<SchedulingCommand> {
-        if self.verb == "rebalance" {
-            self.rebalancing().map(SchedulingCommand::Rebalance)
-        } else {
-            self.strategy().map(SchedulingCommand::Policy)
+        match self.verb {
+            "rebalance" => self.rebalancing().map(SchedulingCommand::Rebalance),
+            "queue" => self.queue_order().map(SchedulingCommand::Queue),
+            _ => self.strategy().map(SchedulingCommand::Policy),
         }
+    }
+
+    /// Reads the rest of the line from the word at `first`, if it has the form `NAME = EXPRESSION`.
+    fn definition<T>(
+        &mut self,
+        first: Span,
+        check: fn(&str) -> Result<(), String>,
+        parse: fn(&str, &str) -> Result<T, ConditionError>,
+    ) -> ParseResult<Option<T>> {
+        let Some((name, source)) = self.line[first.start..].split_once('=') else { return Ok(None) };
+        check(name.trim_end()).map_err(|message| self.error(first, message))?;
+        self.next = self.args.len();
+        let source = unquoted(self.line, self.line.len() - source.trim_start().len(), self.line.len());
+        parse(name.trim_end(), &source.text).map(Some).map_err(|error| {
+            let span = Span::new(error.span.0, error.span.1).shifted(source.span.start);
+            ShellError { help: error.help, ..ShellError::new(span, error.message) }
+        })
+    }
+
+    fn queue_order(&mut self) -> ParseResult<Option<QueueOrder>> {
+        let Some(arg) = self.take() else { return Ok(None) };
+        if let Some(order) = self.definition(arg.span, check_order_name, custom_order)? {
+            return Ok(Some(order));
+        }
+        self.no_operators()?;
+        let help = "define your own with `queue NAME = SORT_KEY`; see `help queue`".to_owned();
+        let order =
+            named_order(&arg.text).ok_or_else(|| ShellError::new(arg.span, unknown_order(&arg.text)).help(help))?;
+        self.finish(Some(order))
     }
 
     fn strategy(&mut self) -> ParseResult<Option<Strategy>> {
         let Some(arg) = self.take() else { return Ok(None) };
-        if let Some((name, source)) = self.line[arg.span.start..].split_once('=') {
-            check_name(name.trim_end()).map_err(|message| self.error(arg.span, message))?;
-            self.next = self.args.len();
-            let source = unquoted(self.line, self.line.len() - source.trim_start().len(), self.line.len());
-            return custom(name.trim_end(), &source.text).map(Some).map_err(|error| {
-                let span = Span::new(error.span.0, error.span.1).shifted(source.span.start);
-                ShellError { help: error.help, ..ShellError::new(span, error.message) }
-            });
+        if let Some(strategy) = self.definition(arg.span, check_name, custom)? {
+            return Ok(Some(strategy));
         }
         self.no_operators()?;
         let strategy = Strategy::named(&arg.text).ok_or_else(|| {

@@ -1,0 +1,150 @@
+//! Queue orders, which decide which waiting task is tried first. Swarm has none.
+//!
+//! A task that fits nowhere does not hold up those behind it, and no task is pre-empted. See docs/compare.md.
+
+use super::queue::GroupKey;
+use super::{LIVE_STATES, MAX_SCORE_TERMS, Scheduler, ScoreErrors};
+use crate::engine::Time;
+use crate::i18n::{Text, t};
+use crate::swarm::object::{Service, ServiceKey, Task};
+use crate::swarm::store::State;
+use std::collections::BTreeSet;
+use std::fmt::Debug;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
+
+/// The expression of a queue order. The trait keeps the expression language out of the scheduler.
+pub(crate) trait SortKey: Debug + Send + Sync + RefUnwindSafe {
+    /// The expression as the user wrote it.
+    fn source(&self) -> &str;
+
+    /// Returns numbers that are not NaN. They are compared in order, and the lowest goes first.
+    fn evaluate(&self, task: &Task, service: &Service) -> Result<[f64; MAX_SCORE_TERMS], String>;
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) enum QueueOrder {
+    /// As in Swarm, the order is left to [`super::Ties`].
+    #[default]
+    Off,
+    By {
+        name: Arc<str>,
+        key: Arc<dyn SortKey>,
+    },
+}
+
+/// A task's place in an ordered queue. The fields are in order of significance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct QueueRank {
+    terms: [i64; MAX_SCORE_TERMS],
+    arrival: Time,
+    service: ServiceKey,
+}
+
+/// Maps numbers to integers of the same order. Infinity stays below `i64::MAX`.
+fn sortable(number: f64) -> i64 {
+    let magnitude = number.abs().to_bits() as i64;
+    if number < 0.0 { -magnitude } else { magnitude }
+}
+
+impl QueueOrder {
+    /// The names and expressions of the built-in orders.
+    pub(crate) const BUILT_IN: [(&'static str, &'static str); 3] =
+        [("first-come", "task.arrival"), ("shortest-first", "task.lifetime"), ("priority", "-task.priority")];
+
+    /// The words that select an order, the default first.
+    pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+        std::iter::once("off").chain(Self::BUILT_IN.map(|(name, _)| name))
+    }
+
+    pub(crate) fn is_on(&self) -> bool {
+        matches!(self, Self::By { .. })
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        match self {
+            Self::Off => "off",
+            Self::By { name, .. } => name,
+        }
+    }
+
+    fn source(&self) -> &str {
+        match self {
+            Self::Off => "",
+            Self::By { key, .. } => key.source(),
+        }
+    }
+
+    /// The `queue` command that selects it.
+    pub(crate) fn command(&self) -> String {
+        if Self::names().any(|name| name == self.name()) {
+            format!("queue {}", self.name())
+        } else {
+            format!("queue {} = {}", self.name(), self.source())
+        }
+    }
+
+    pub(crate) fn description(&self) -> Text {
+        if self.is_on() { t!(queue_on, name = self.name(), key = self.source()) } else { t!(queue_off) }
+    }
+
+    /// The rank of a task, if the order is on. If the expression fails, the task ranks last and `on_error` is called.
+    pub(super) fn rank(&self, task: &Task, state: &State, on_error: impl FnOnce(String)) -> Option<QueueRank> {
+        let Self::By { key, .. } = self else { return None };
+        let mut rank =
+            QueueRank { terms: [i64::MAX; MAX_SCORE_TERMS], arrival: task.meta.created_at, service: task.service };
+        if let Some(service) = state.services.get(task.service) {
+            match key.evaluate(task, service) {
+                Ok(terms) => rank.terms = terms.map(sortable),
+                Err(error) => on_error(error),
+            }
+        }
+        Some(rank)
+    }
+
+    /// Why the expression fails for a task, if it does.
+    pub(crate) fn error(&self, task: &Task, state: &State) -> Option<String> {
+        let Self::By { key, .. } = self else { return None };
+        key.evaluate(task, state.services.get(task.service)?).err()
+    }
+}
+
+impl PartialEq for QueueOrder {
+    fn eq(&self, other: &Self) -> bool {
+        self.name() == other.name() && self.source() == other.source()
+    }
+}
+
+impl Scheduler {
+    /// Sets the order for the next tick, also of the tasks that already wait.
+    pub(crate) fn set_queue_order(&mut self, order: &QueueOrder) {
+        if self.order != *order {
+            self.order = order.clone();
+            self.queue.unpark_all(&mut self.unassigned);
+        }
+    }
+
+    /// Whether groups are visited in the order of their keys, rather than in that of a Go map.
+    pub(super) fn is_sorted(&self) -> bool {
+        self.order.is_on() || self.ties.are_natural()
+    }
+
+    /// Like [`QueueOrder::rank`], and counts an error.
+    pub(super) fn queue_rank(&mut self, task: &Task, state: &State, now: Time) -> Option<QueueRank> {
+        self.order.rank(task, state, |error| {
+            let first = format!("queue order `{}` failed for {}: {error}", self.order.name(), task.service_name);
+            self.score_errors.get_or_insert(ScoreErrors { count: 0, first, at: now }).count += 1;
+        })
+    }
+
+    /// The waiting tasks as a tick with `order` would try them, or the oldest first if that is random.
+    pub(crate) fn waiting<'s>(&self, order: &QueueOrder, state: &'s State) -> Vec<&'s Arc<Task>> {
+        let keys: BTreeSet<_> = self.queue.parked_tasks().chain(self.unassigned.iter().copied()).collect();
+        let mut tasks: Vec<_> = keys.into_iter().filter_map(|key| state.tasks.get(key)).collect();
+        tasks.retain(|task| task.node.is_none() && LIVE_STATES.contains(&task.status.state));
+        if order.is_on() || self.ties.are_natural() {
+            tasks.sort_by_cached_key(|task| (GroupKey::new(task, order.rank(task, state, drop)), task.slot));
+        }
+        tasks
+    }
+}
