@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::comparison::{self, Comparison};
 use super::groups::{Index, operand};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
-use super::value::{Key, Value, absolute, arithmetic, double, extreme, lookup, objects};
+use super::value::{Key, Value, absolute, arithmetic, double, extreme, length, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, resources, traffic};
 use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView, live};
 use crate::swarm::world::load::RequestStats;
@@ -552,16 +552,6 @@ enum BodyResult {
     Bool(bool),
     Value(Value),
     Skipped,
-}
-
-fn length(value: &Value) -> Option<usize> {
-    match value {
-        Value::List(list) => Some(list.len()),
-        Value::Map(map) => Some(map.len()),
-        Value::Labels(labels) => Some(labels.len()),
-        Value::ObjectList(list_objects) => Some(list_objects.len()),
-        _ => None,
-    }
 }
 
 fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {

@@ -290,3 +290,14 @@ pub(super) fn absolute(number: &Value) -> Result<Value, String> {
         other => Err(format!("{} is not a number", other.display())),
     }
 }
+
+/// The number of elements of a list or map.
+pub(super) fn length(value: &Value) -> Option<usize> {
+    match value {
+        Value::List(list) => Some(list.len()),
+        Value::Map(map) => Some(map.len()),
+        Value::Labels(labels) => Some(labels.len()),
+        Value::ObjectList(list_objects) => Some(list_objects.len()),
+        _ => None,
+    }
+}

@@ -118,7 +118,9 @@ fn cautions(comparison: &Comparison) -> Vec<String> {
         notes.push("Part of the scenario did not happen. Read the warnings before you use these results.".into());
     }
     if counted < ADVISED_SEEDS {
-        notes.push(format!("Use at least {ADVISED_SEEDS} seeds for reliable intervals."));
+        notes.push(format!(
+            "Use at least {ADVISED_SEEDS} seeds: fewer can miss a rare event that reverses a difference."
+        ));
     }
     notes
 }

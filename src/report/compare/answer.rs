@@ -1,7 +1,7 @@
 //! The answer with which a report starts: the largest differences that noise does not explain.
 
-use super::baseline;
 use super::chart::{Chart, Evidence, MIN_SEEDS, difference, mean, variant_name};
+use super::{ADVISED_SEEDS, baseline};
 use crate::scenario::compare::{Column, Comparison, Metric, Summary, Verdict, Wait};
 use serde::Serialize;
 
@@ -73,12 +73,15 @@ impl Answer {
         let count = |evidence| charts.iter().map(|chart| chart.count(evidence)).sum::<usize>();
         let clear = count(Evidence::Clear);
         let baseline = baseline(comparison);
-        let heading = if comparison.samples().count() < MIN_SEEDS {
+        let seeds = comparison.samples().count();
+        // No test can allow for a rare event that none of the seeds contains.
+        let certainty = if seeds < ADVISED_SEEDS { "Provisional" } else { "Clear" };
+        let heading = if seeds < MIN_SEEDS {
             format!("Too few seeds to tell a difference from noise: at least {MIN_SEEDS} are needed")
         } else if clear > rows.len() {
-            format!("Clear differences from {baseline} ({} of {clear}; the charts have the rest)", rows.len())
+            format!("{certainty} differences from {baseline} ({} of {clear}; the charts have the rest)", rows.len())
         } else if clear > 0 {
-            format!("Clear differences from {baseline}")
+            format!("{certainty} differences from {baseline}")
         } else if count(Evidence::Small) > 0 {
             format!("No clear difference from {baseline} reaches 1 %")
         } else if comparison.charted.is_empty() {

@@ -25,10 +25,11 @@ pub(super) enum Evidence {
     Clear,
 }
 
-/// Whether a task of any workload had to wait for room.
+/// Whether the tasks of some workload wait for room in an average run of some variant.
 fn has_queue(comparison: &Comparison) -> bool {
-    let mut waits = comparison.runs().flat_map(|run| &run.workloads);
-    waits.any(|waits| waits[Wait::Longest as usize].value > Some(MIN_QUEUE_SECONDS))
+    let columns = (0..comparison.workloads.len()).map(|index| Column::Workload(index, Wait::Longest));
+    let mut longest = columns.flat_map(|column| comparison.summarise(column)).filter_map(|row| row.value);
+    longest.any(|wait| wait.mean > MIN_QUEUE_SECONDS)
 }
 
 pub(super) struct Chart<'a> {

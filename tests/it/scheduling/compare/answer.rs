@@ -47,6 +47,7 @@ fn is_clear(template: &Value, differences: &[f64]) -> bool {
     report["results"] = json!(results);
     let comparison = from_json(&report).unwrap();
     let is_clear = text(&comparison).contains('→');
+    assert!(differences.len() >= 30 || !text(&comparison).contains("Clear"));
     let page = html(&comparison);
     assert_eq!(page.contains('→'), is_clear);
     assert!(page.find("<details>").unwrap() < page.find("id=\"imbalance\"").unwrap());
