@@ -256,11 +256,11 @@ pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Par
             let find_flag = |name: &str| flags.iter().find(|flag| flag.long == name);
             let find_legacy =
                 || LEGACY_ALIASES.iter().find(|(old, _)| *old == name).and_then(|(_, new)| find_flag(new));
-            let flag = find_flag(name).or_else(find_legacy).ok_or(format!("unknown flag: --{name}"))?;
+            let flag = find_flag(name).or_else(find_legacy).ok_or_else(|| format!("unknown flag: --{name}"))?;
             let value = match value {
                 Some(value) => value.to_owned(),
                 None if flag.kind == Kind::Bool => "true".into(),
-                None => words.next().cloned().ok_or(format!("flag needs an argument: --{name}"))?,
+                None => words.next().cloned().ok_or_else(|| format!("flag needs an argument: --{name}"))?,
             };
             parsed.set(flag, value)?;
         } else if word.len() > 1 && word.starts_with('-') {

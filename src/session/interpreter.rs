@@ -256,7 +256,10 @@ impl Session {
         }
         let is_restricted = self.is_restricted();
         let (terminal, args) = (&mut self.terminals[id.0], &exec.argv[1..]);
-        if exec.argv[0] == "docker" && matches!(crate::docker::command_named(args), Some(("info", _))) {
+        if exec.argv[0] == "docker"
+            && args.iter().take(2).any(|word| word == "info")
+            && matches!(crate::docker::command_named(args), Some(("info", _)))
+        {
             terminal.shell.catch_termination(exec.pid);
         }
         match exec.argv[0].as_str() {

@@ -29,6 +29,14 @@ impl ExecError {
     }
 }
 
+/// Whether [`Container::file`] can find anything.
+fn has_known_files(container: &Container) -> bool {
+    !container.files.is_empty()
+        || !container.mounts.is_empty()
+        || container.layer.within("/").next().is_some()
+        || container.contents.files.within("/").next().is_some()
+}
+
 /// Checks the first word of a container's command line.
 pub(in crate::swarm::daemon) fn verify(
     container: &Container,
@@ -50,6 +58,8 @@ pub(in crate::swarm::daemon) fn verify(
             }
             None => return Ok(()),
         }
+    } else if search_path(container) == PATH && !has_known_files(container) {
+        return Ok(());
     } else {
         let dirs = search_path(container).split(':');
         // A `PATH` without any of the standard directories hides the image's utilities.
