@@ -44,6 +44,7 @@ pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
         "hostnamectl",
         "ip",
         "journalctl",
+        "queue",
         "scp",
         "sg",
         "share",
@@ -273,8 +274,8 @@ impl Session {
             "share" if self.world.env.rules.project_commands_run => self.share(id, args),
             "vagrant" if self.world.env.rules.project_commands_run => self.vagrant(id, &exec),
             "watch" => self.watch(id, args),
-            "why" if is_restricted => terminal.reject(1, super::restriction::refused("why")),
-            "autoscale" => self.execute_verb(id, &exec.argv.join(" ")),
+            name @ ("queue" | "why") if is_restricted => terminal.reject(1, super::restriction::refused(name)),
+            "autoscale" | "queue" => self.execute_verb(id, &exec.argv.join(" ")),
             "why" => self.run_why(id, args),
             "clear" if terminal.stdout_width().is_some() => terminal.print("\x1b[H\x1b[2J\x1b[3J"),
             "clear" => {}

@@ -49,7 +49,7 @@ pub fn is_read_only_line(text: &str) -> bool {
 /// Whether a line is valid and starts with a lab command, docker, or a read-only program.
 pub fn is_known_line(text: &str) -> bool {
     let known = |command: &Command| match command.name() {
-        Some("docker" | "sudo" | "why" | "watch" | "autoscale") => true,
+        Some("docker" | "sudo" | "why" | "watch" | "autoscale" | "queue") => true,
         Some(name) => [FILTERS, BUILTINS, NETWORK_CLIENTS].iter().any(|known| known.contains(&name)),
         None => !matches!(command.kind, Kind::Simple | Kind::Arithmetic),
     };
@@ -91,6 +91,7 @@ pub(crate) fn is_read_only_program(words: &[Option<&str>]) -> bool {
         }
         Some("why" | "jq" | "journalctl") => true,
         Some("docker-compose") => docker_is_read_only(&[&[Some("compose")], &words[1..]].concat()),
+        Some("queue") => words.len() == 1,
         Some("autoscale") => words.len() <= 2 && !words.contains(&None),
         Some(name) => [FILTERS, BUILTINS, NETWORK_CLIENTS].iter().any(|names| names.contains(&name)),
         None => false,

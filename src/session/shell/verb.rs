@@ -14,6 +14,7 @@ use super::amount::{Rate, Share};
 use super::{ShellError, Span};
 use crate::engine::Duration;
 use crate::swarm::scheduler::Policy;
+use crate::swarm::scheduler::QueueOrder;
 
 #[doc(hidden)]
 pub use self::expand_variables as filled_in;
@@ -411,6 +412,14 @@ pub(super) fn is_lab_command(line: &str, word: &str) -> bool {
         "heartbeats" => {
             let setting = line.split(['\n', ';', '|', '&', ')']).next().unwrap_or_default().split_whitespace().nth(1);
             matches!(setting, Some("skip" | "all" | "on" | "off"))
+        }
+        // Likewise: only the name of an order, or a definition, makes it a lab command.
+        "queue" => {
+            let rest = line[word.len()..].split(['\n', ';', '|', '&', '(', ')', '{', '#']).next().unwrap_or_default();
+            match rest.split_once('=') {
+                Some((name, _)) => name.split_whitespace().count() == 1,
+                None => QueueOrder::names().any(|name| name == rest.trim()),
+            }
         }
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),
         "docker-machine" => line[14..].trim_start().strip_prefix("ssh").is_some_and(has_no_remote_command),

@@ -188,3 +188,12 @@ fn why_gives_the_position_and_names_only_later_arrivals_as_overtakers() {
     let text = why("alpha");
     assert!(text.contains("3 of 3") && text.contains("\"high\"") && !text.contains("overtook"), "{text}");
 }
+
+#[test]
+fn a_script_keeps_its_own_function_of_this_name() {
+    let mut lab = Lab::new(1, 0);
+    lab.run("queue priority").unwrap();
+    assert!(lab.run("queue").unwrap().contains("priority"));
+    assert!(lab.run("queue fifo").is_err());
+    assert_eq!(lab.run("queue() { n=$1; echo job $n; }\nqueue a").unwrap(), "job a\n");
+}
