@@ -239,8 +239,7 @@ mod tests {
         (checkpoints, states)
     }
 
-    proptest! {
-        #[test]
+    #[test]
     fn retained_data_counts_towards_the_budget() {
         const RETAINED: usize = 1 << 28;
         let mut world = Toy::new(1_000);
@@ -251,7 +250,8 @@ mod tests {
         assert_eq!(checkpoints.len(), 4);
     }
 
-    #[test]
+    proptest! {
+        #[test]
         fn seeking_any_event_equals_a_fresh_run(
             end in 1u64..3_000, budget in 0usize..60_000, spacing in 0u64..300, at: prop::sample::Index,
         ) {

@@ -14,6 +14,8 @@ use super::time::Time;
 
 /// Records in a chunk.
 const CHUNK: usize = 1024;
+/// The allocator rounds a block as large as a chunk up to a multiple of this.
+const ALLOCATION_UNIT: usize = 64 << 10;
 
 /// One occurrence during the handling of an event.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -129,6 +131,10 @@ impl<R: Clone> Trace<R> {
         let notable = (self.notable)(&payload);
         let Origin { event, cause, landmark, at } = origin;
         let tail = Arc::make_mut(&mut self.tail);
+        if tail.first > 0 {
+            // A copied tail has no spare capacity, and doubling it would allocate more than a chunk.
+            tail.records.reserve_exact(CHUNK - tail.records.len());
+        }
         tail.push(Record { event, cause, landmark, at, what: payload });
         self.pushed += 1;
         self.len += 1;
@@ -187,7 +193,8 @@ impl<R: Clone> Trace<R> {
     /// The size of the chunks that are in this trace's window but have left that of a later clone.
     pub(crate) fn bytes_dropped_by(&self, later: &Self) -> usize {
         let window_start = later.recent.front().unwrap_or(&later.tail).first;
-        self.recent.partition_point(|chunk| chunk.first < window_start) * CHUNK * size_of::<Record<R>>()
+        let chunk_bytes = (CHUNK * size_of::<Record<R>>()).next_multiple_of(ALLOCATION_UNIT);
+        self.recent.partition_point(|chunk| chunk.first < window_start) * chunk_bytes
     }
 
     /// How many records are kept.
