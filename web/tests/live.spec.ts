@@ -50,7 +50,7 @@ test("requests fail after a broken update, recover after a rollback, and replay 
 
   // The native program rejects a recording whose replay has another fingerprint.
   const recording = await downloaded(page, () => click(page, "Download"));
-  expect(native("shot", recording)).toContain("load stop");
+  expect(native("shot", recording, "--keys", "4")).toContain("load stop");
   const altered = info.outputPath("altered.rec");
   writeFileSync(altered, readFileSync(recording, "utf8").replace("rate=10/s", "rate=11/s"));
   expect(() => native("shot", altered)).toThrow();

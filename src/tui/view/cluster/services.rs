@@ -26,6 +26,9 @@ const GAP: u16 = 2;
 /// The columns in which a shortened image or update is still of use.
 const MIN_SHORTENED_WIDTH: u16 = 8;
 
+/// Below this width, the border would take the columns of a usual image name.
+const MIN_BORDERED_WIDTH: u16 = 40;
+
 /// Whether the panel's hosts are in a swarm, but none with a leader.
 fn lacks_leader(cx: &Panel<'_>) -> bool {
     let swarms = &cx.inventory.swarms;
@@ -50,8 +53,9 @@ pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     if area.is_empty() {
         return;
     }
-    // Omit the border if it would hide a service, or inside an outline.
-    let has_border = cx.hosts.len() == cx.picture.hosts.len() && area.height >= rows(cx).preferred;
+    // Omit the border if it would hide a service or a column, or inside an outline.
+    let has_room = area.height >= rows(cx).preferred && area.width >= MIN_BORDERED_WIDTH;
+    let has_border = has_room && cx.hosts.len() == cx.picture.hosts.len();
     let inside = indented(if has_border {
         canvas.pane(area, &[(cx.words.services, StyleRole::Plain)], cx.focused)
     } else {
@@ -65,8 +69,10 @@ pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         return;
     }
     let note = canvas.hidden_note(&hidden.join(", "), area.width.saturating_sub(4));
-    if area.height > rows(cx).least {
+    if has_border {
         canvas.footnote(area, &note);
+    } else if area.height > rows(cx).least {
+        canvas.row(inside, rows(cx).least, &[(&note, StyleRole::Quiet)]);
     } else {
         canvas.text_right(area.right(), area.y, area.x, canvas.theme.glyphs.more, StyleRole::Quiet);
     }
