@@ -41,7 +41,7 @@ impl Worst {
         let Operands { value, bound } = self.operands;
         match self.unit {
             Unit::Seconds => duration(value),
-            Unit::Seeds if value == 1.0 => "1 seed".into(),
+            Unit::Seeds if value as u64 == 1 => "1 seed".into(),
             Unit::Seeds => format!("{value} seeds"),
             // Rounding must not hide on which side of the bound the value is.
             Unit::Number if number(value) == number(bound) => value.to_string(),

@@ -312,7 +312,7 @@ fn dns<'a>(cx: &'a ViewContext<'_>, width: u16) -> Option<Section<'a>> {
     let answer_width = usize::from(width).saturating_sub(name_width + 5).max("255.255.255.255".len());
     let mut rows: Vec<Vec<String>> = Vec::new();
     for (mut name, answer) in queries.into_iter().zip(&found) {
-        for line in wrap_line(&answer.to_string(), answer_width) {
+        for line in wrap_line(answer, answer_width) {
             rows.push(vec![std::mem::take(&mut name), line]);
         }
     }

@@ -81,7 +81,7 @@ fn worst_values_and_seeds_agree_with_the_measures() {
     };
     let rates = ranked(named(&report["values"], "lowest rate"));
     assert_eq!(worst("success rate"), rates[0]);
-    assert_eq!(worst("typical rate"), *rates.iter().find(|(_, rate)| *rate == rates[1].1).unwrap());
+    assert_eq!(worst("typical rate"), *rates.iter().find(|(_, rate)| rate.total_cmp(&rates[1].1).is_eq()).unwrap());
     let (seed, nanos) = ranked(named(&report["measures"], "node down"))[2];
     assert_eq!(worst("node down"), (seed, nanos / 1e9));
     assert_eq!(named(&report["checks"], "typical rate")["values"][0]["requests"], 70);

@@ -61,7 +61,7 @@ fn one_slot_serves_each_job_when_the_textbook_queue_does() {
             let goes_first =
                 |job: &Job| order == "priority" && job.service.starts_with("urgent") && job.arrival < start;
             let next = jobs.remove(jobs.iter().position(goes_first).unwrap_or(0));
-            assert_eq!(next.assigned, start, "{order}: {next:?}");
+            assert!(next.assigned.total_cmp(&start).is_eq(), "{order}: {next:?}");
             free_at = next.end;
         }
     }
@@ -125,7 +125,7 @@ fn compare_takes_built_in_orders_and_files() {
     let report: serde_json::Value = serde_json::from_str(&report).unwrap();
     let wait = |index: usize| report["metrics"]["pending_seconds"][index]["value"]["mean"].as_f64().unwrap();
     assert!(wait(1) < wait(0));
-    assert_eq!(wait(1), wait(2));
+    assert!(wait(1).total_cmp(&wait(2)).is_eq());
     for policy in ["priority", "swarm+priority+first-come", "swarm+queue=fifo", "swarm+queue=missing.cel"] {
         assert_eq!(sandbox.run(&format!("compare s.toml --policy {policy}"), "").status, Some(2), "{policy}");
     }
