@@ -31,6 +31,8 @@ KEYWORDS = set("as box final fn for gen if in loop match mod move override ref t
 FEATURE_DEPENDENT = {"swarmlab::scenario::run::Options", "swarmlab::swarm::world::Settings"}
 # The intended public paths that no release has yet. A type's members count as intended too.
 ADDITIONS = {
+    # A hidden method with a default, through which lesson checks read reservations. A trait has no private methods.
+    "swarmlab::observe::View::reported_world",
     # Hidden hooks with which the tests follow a real recording. Releases have them only with the `mutants` feature.
     "swarmlab::raft::Raft::redraw",
     "swarmlab::session::Session::redraw",
