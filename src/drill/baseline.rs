@@ -194,7 +194,7 @@ fn route(session: &mut Session, service: &Service, host: &str, container: &Conta
     }
     let probed = container.health.as_ref().and_then(|health| probed_port(&health.check().test));
     let is_known = !container.has_unknown_ports() || service.clients.exist;
-    let own = container.server_ports().first().filter(|_| is_known);
+    let own = if is_known { container.server_ports().first() } else { None };
     let mut ports = service.clients.routed.iter().chain(&service.clients.named).chain(&probed).chain(own).copied();
     let port = ports.find(|port| container.listens((*port).into()))?;
     Some((Route::Overlay { network: service.overlay.clone()?, port }, port))

@@ -157,7 +157,8 @@ impl Parser<'_> {
         let (mut init, test, step) = (part(";")?, part(";")?, part("))")?);
         // An initial value of zero must not trigger `set -e`.
         init.words[0].pieces.extend(Word::of(PieceKind::Text(",1".into()), span).pieces);
-        let (test, step) = (List::of(vec![test], span), Some(List::of(vec![step], span)));
+        let test = List::of(vec![test], span);
+        let step = Some(List::of(vec![step], span));
         let kind = Kind::Loop { until: false, test, step, body: self.loop_body(end, span)? };
         Ok(Kind::Group(List::of(vec![init, Command { kind, span, ..Command::default() }], span)))
     }

@@ -167,7 +167,8 @@ fn draw_keys(canvas: &mut Canvas<'_>, inside: Rect, hidden: usize, keys: &str) {
 /// Draws a centred pane of the given inner size, clamped to `area`, and returns its inside.
 fn centred_pane(canvas: &mut Canvas<'_>, area: Rect, title: &str, width: usize, height: usize) -> Rect {
     let size = |wanted: usize, max: u16| u16::try_from(wanted + 2).unwrap_or(u16::MAX).min(max);
-    let (width, height) = (size(width, area.width), size(height, area.height));
+    let width = size(width, area.width);
+    let height = size(height, area.height);
     let rect = Rect { x: area.x + (area.width - width) / 2, y: area.y + (area.height - height) / 2, width, height };
     canvas.clear(rect);
     canvas.pane(rect, &[(title, StyleRole::Plain)], true)

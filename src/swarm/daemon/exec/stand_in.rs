@@ -81,7 +81,8 @@ impl Step<'_, '_> {
     /// the image's server; returns whether that happened.
     fn recover_from_unknown_file(&mut self) -> bool {
         let Some(path) = self.machine.unknown_path.take() else { return false };
-        let (container, image) = (self.container(), self.image());
+        let container = self.container();
+        let image = self.image();
         let wrote_stderr = self.progress.output.iter().any(|(stderr, _)| *stderr);
         let service =
             container.task().is_some_and(|task| task.job_iteration.is_none()) && !container.behaviour.is_shell();
