@@ -176,12 +176,13 @@ export class App {
     if (saved) {
       // An attempt that opened in the past would seem to have lost its progress.
       const at = saved.lesson ? undefined : saved.at;
-      const lab = await this.reopen({ source: { saved: saved.id }, at, view: saved.view }, { title: saved.title }, tab);
-      return lab.compare(tab?.compared ?? []);
+      const origin = { title: saved.title, compared: tab?.compared };
+      return this.reopen({ source: { saved: saved.id }, at, view: saved.view }, origin, tab);
     }
     if (kind === "lab") throw new Problem("unknown_lab");
 
-    const origin: Origin = { title: t(`title_${kind}`, { name: value }) };
+    const origin: Origin = { title: t(`title_${kind}`, { name: value }), compared: tab?.compared };
+    if (kind === "policies" && !tab) origin.compared = FIRST_COMPARISON;
     let target: Target;
     if (kind === "lesson") {
       const resume = !tab && link.seed === undefined;
@@ -196,8 +197,6 @@ export class App {
       target = { source: kind === "recording" ? { recording: await decompress(value) } : kind };
     }
     const lab = await this.reopen({ ...target, ...position, seed: link.seed }, origin, tab);
-    const isPolicyLab = kind === "policies" && !tab && lab.mode.value === "diagram";
-    await lab.compare(isPolicyLab ? FIRST_COMPARISON : (tab?.compared ?? []));
     if (link.present !== undefined) {
       await lab.setMode("diagram");
       lab.presenting.value = lab.picture.value !== null;
@@ -245,6 +244,8 @@ export class App {
       this.go(next ? { lesson: next } : {}),
     );
     await lab.setMode(needsTerminal || chosenMode.get() === "terminal" ? "terminal" : "diagram");
+    // A comparison that opened after the first paint would move the controls under the user's finger.
+    if (lab.mode.value === "diagram") await lab.compare(origin.compared ?? []);
     this.show(lab);
     return lab;
   }

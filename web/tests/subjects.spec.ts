@@ -78,6 +78,7 @@ for (const viewport of [
     await expect(page.locator(".task text")).toHaveText(Array(22).fill(/^(web|api|cache)/));
     await expect(page.locator(".reserved")).toHaveText(Array(16).fill(/^(CPU|MEM)\d+%$/));
     await expect(page.locator(".suggestion-fault")).toBeInViewport();
+    await expect(page.getByRole("button", { name: "Play", exact: true })).toBeInViewport({ ratio: 1 });
     await page.locator(".suggestion-fault").click();
     await paused(page);
     await prompt(page).focus();

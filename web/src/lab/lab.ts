@@ -40,6 +40,8 @@ export interface Origin {
   link?: Link;
   /** The name of that scenario. */
   scenario?: string;
+  /** The policies that the diagram compares when it opens. */
+  compared?: string[];
 }
 
 export class Lab {
