@@ -197,3 +197,13 @@ fn a_script_keeps_its_own_function_of_this_name() {
     assert!(lab.run("queue fifo").is_err());
     assert_eq!(lab.run("queue() { n=$1; echo job $n; }\nqueue a").unwrap(), "job a\n");
 }
+
+#[test]
+fn why_shows_which_job_made_room_for_one_that_waited() {
+    let mut lab = Lab::new(1, 0);
+    let create = "docker service create -d --mode replicated-job --reserve-cpu 3 --name";
+    lab.run(&format!("{create} early alpine sleep 30; {create} late alpine sleep 50; wait 40s")).unwrap();
+    let text = lab.run("why late").unwrap();
+    assert!(text.contains("insufficient resources"), "{text}");
+    assert!(text.lines().any(|line| line.contains("early.") && line.contains("completed")), "{text}");
+}

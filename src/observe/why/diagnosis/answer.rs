@@ -250,6 +250,11 @@ fn with_short_command(text: &Text) -> Text {
     Text::Message(id, arguments.iter().map(shorten).collect())
 }
 
+fn is_wait(line: &Line) -> bool {
+    let Line::Aside { text, .. } = line else { return false };
+    matches!(message_id(text), "why_pending_first" | "why_pending_since")
+}
+
 /// The answer if no rule applies: the subject's state, the ends of its chain of events, and the scheduler's table.
 fn from_events(cx: &Context<'_>, lines: &[Line]) -> Finding {
     let Some((Line::Note(status), rest)) = lines.split_first() else { return Finding::note(t!(cause_nothing_found)) };
@@ -262,9 +267,16 @@ fn from_events(cx: &Context<'_>, lines: &[Line]) -> Finding {
     let chain = first_chain(lines).filter(|line| !matches!(line, Line::Link { at, .. } if at.nanos() < 0));
     let links = chain.clone().filter(|line| matches!(line, Line::Link { .. })).count();
     let mut number = 0;
+    // The event that ended a wait is kept too. Without it, the chain would jump to another service unexplained.
+    let mut end_of_wait = None;
     let ends = chain.filter(|line| {
-        number += usize::from(matches!(line, Line::Link { .. }));
-        (number == 1 && matches!(line, Line::Link { .. })) || number + ROOT_LINKS > links
+        let is_link = matches!(line, Line::Link { .. });
+        number += usize::from(is_link);
+        if is_wait(line) && end_of_wait.is_none() && cx.edition == Edition::Current {
+            end_of_wait = Some(number + 1);
+            return true;
+        }
+        (is_link && (number == 1 || end_of_wait == Some(number))) || number + ROOT_LINKS > links
     });
     // What the replays found qualifies the root cause, so it is never left out.
     let starts_tail = |line: &Line| match line {
