@@ -1,6 +1,6 @@
 //! `scp [OPTIONS] SOURCE... TARGET` between the lab's hosts. It connects as [`ssh`](super::ssh) does, and takes no time.
 //!
-//! Source: scp(1) of OpenSSH 9.
+//! Source: scp(1) of OpenSSH 9. The errors about files are simplified.
 
 use super::interpreter::host_system;
 use super::ssh::FAILURE;

@@ -46,3 +46,20 @@ fn arrays_match_bash_on_a_host_and_in_a_container() {
         }
     }
 }
+
+#[test]
+fn dev_tcp_matches_bash_on_an_open_and_a_closed_port() {
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap();
+    // The port of a client is taken, but nothing listens on it.
+    let client = std::net::TcpStream::connect(address).unwrap();
+    let mut prompt = Prompt::new(0);
+    assert_eq!(prompt.run(&format!("docker run -d -p {}:80 nginx; sleep 5", address.port())).1, 0);
+    for port in [address.port(), client.local_addr().unwrap().port()] {
+        for probe in ["echo >", "echo -n >", ": <", "<", "exec 3<>", "cat < /dev/null >", "{ true; } >"] {
+            // Versions of bash differ in whether they name the line.
+            let script = format!("bash -c '{probe}/dev/tcp/127.0.0.1/{port}; echo $?' 2>&1 | sed 's/line 1: //'");
+            assert_eq!(prompt.run(&script), bash(&script), "{script}");
+        }
+    }
+}

@@ -36,7 +36,8 @@ impl Contents {
     }
 
     /// Whether a whole command line avoids the check for required variables. The catalogue's databases have that
-    /// check in their entrypoint script, which makes it only when it starts the server.
+    /// check in their entrypoint script, which makes it only when it starts the server: see `_main` in
+    /// <https://github.com/docker-library/postgres/blob/master/docker-entrypoint.sh>.
     pub(crate) fn bypasses_entrypoint(&self, argv: &[String]) -> bool {
         if self.requires.is_empty() || !built_in::repositories().contains_key(self.name.as_str()) {
             return false;
