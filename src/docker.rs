@@ -196,6 +196,8 @@ pub struct Client {
     pub(crate) address: Option<DaemonAddress>,
     /// Why the session could not connect to that daemon. It is reported for a request that got no answer.
     pub(crate) dial_error: Option<String>,
+    /// Whether stack files are [relaxed](compose::relax) before they are checked.
+    pub(crate) relaxes_stack_files: bool,
     /// Modelling assumptions that the session has not collected yet.
     pub(crate) assumptions: Vec<Text>,
     /// The `expose` keys of a deployed stack that the session has not collected yet.
@@ -243,6 +245,7 @@ impl Client {
             state: State::Ended,
             address: None,
             dial_error: None,
+            relaxes_stack_files: false,
             assumptions: Vec::new(),
             exposed: Vec::new(),
             response: None,
@@ -440,6 +443,7 @@ impl Client {
         let checkpoints = std::mem::take(&mut self.checkpoints);
         let mut context = Context::new(&self.environment, &invocation, &self.history, self.started, checkpoints);
         context.dial_error = self.dial_error.as_deref();
+        context.relaxes_stack_files = self.relaxes_stack_files;
         let result = (invocation.command.body)(&mut context);
         let now = context.now();
         self.assumptions.append(&mut context.assumptions);

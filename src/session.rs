@@ -342,6 +342,8 @@ impl Session {
         if let Some(Directive::Rules(model)) = Directive::parse(text) {
             self.world.env.rules = Rules::of_model(&model);
         }
+        let is_basic = !self.world.env.rules.start_up_scripts_run;
+        self.terminals[id.0].shell.set_grammar(crate::shell::Grammar { is_basic, ..shell::LAB });
         let (mut lines, mut end) = (Vec::new(), 0);
         for raw_line in text.split_inclusive('\n') {
             end += raw_line.len();

@@ -148,6 +148,24 @@ pub fn load(documents: &[Document], cx: &mut LoadContext) -> Result<Loaded, Load
     loaded.ok_or_else(|| String::from("no files specified").into())
 }
 
+/// Turns a numeric `shm_size` into the string that the loader needs.
+pub fn quote_shm_size(service: &mut Map<String, Value>) {
+    if let Some(size) = service.get_mut("shm_size").filter(|size| size.is_number()) {
+        *size = json!(size.to_string());
+    }
+}
+
+/// Rewrites what model 1.5 accepted and Docker refuses. A deployment ignores these keys, so its result is the same.
+pub fn relax(document: &mut Document) {
+    let Some(services) = document.config.get_mut("services").and_then(Value::as_object_mut) else { return };
+    for service in services.values_mut().filter_map(Value::as_object_mut) {
+        quote_shm_size(service);
+        if let Some(build) = service.get_mut("build").and_then(Value::as_object_mut) {
+            build.retain(|key, _| matches!(key.as_str(), "context" | "dockerfile" | "args"));
+        }
+    }
+}
+
 /// The declared version, or the latest if it is missing or just `3`.
 fn version(config: &Map<String, Value>) -> String {
     match config.get("version").map(scalar::text).as_deref() {

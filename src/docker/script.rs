@@ -179,6 +179,7 @@ pub struct Context<'a> {
     pub(super) exposed: Vec<super::compose::expose::ExposedPorts>,
     /// Why the daemon that `-H` or `DOCKER_HOST` selects cannot be reached.
     pub(super) dial_error: Option<&'a str>,
+    pub(super) relaxes_stack_files: bool,
 }
 
 /// What Ctrl-C does while the client waits for a response.
@@ -217,6 +218,7 @@ impl<'a> Context<'a> {
             pending: None,
             interrupt: None,
             dial_error: None,
+            relaxes_stack_files: false,
             exposed: Vec::new(),
             assumptions: if history.is_empty() {
                 super::flags::inert::assumptions(command.path, flags)

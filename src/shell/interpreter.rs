@@ -345,7 +345,7 @@ impl Shell {
         let mut parsed = super::parse(source, self.grammar);
         // A script that waits for its own jobs needs bash's `&`, `wait` and `kill`, instead of the owner's commands.
         let waits_for_jobs = || source.starts_with("#!") && source.contains("$!") && source.contains("wait ");
-        if parsed.is_err() && self.grammar.no_background.is_some() && waits_for_jobs() {
+        if parsed.is_err() && !self.grammar.is_basic && self.grammar.no_background.is_some() && waits_for_jobs() {
             parsed = super::parse(source, Grammar::default());
         }
         self.had_syntax_error |= parsed.is_err();

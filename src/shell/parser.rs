@@ -29,12 +29,15 @@ pub(crate) struct Grammar {
     /// Accepts syntax that bash has and this shell lacks. It is reported only if its command runs, and syntax errors after
     /// it are still found.
     pub defers_unsupported: bool,
+    /// Refuses arrays, `/dev/tcp` and the commands that came with them, as the shell of model 1.5 did.
+    pub is_basic: bool,
 }
 
 impl PartialEq for Grammar {
     fn eq(&self, other: &Self) -> bool {
         (self.raw_line.is_some(), self.no_background) == (other.raw_line.is_some(), other.no_background)
             && self.defers_unsupported == other.defers_unsupported
+            && self.is_basic == other.is_basic
     }
 }
 

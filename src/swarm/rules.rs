@@ -29,6 +29,12 @@ pub(crate) struct Rules {
     /// `hostnamectl`, `scp`, `share` and `vagrant` run, and so do the provisioning steps `su`, `sudo -u`, `sshpass`,
     /// `sysctl` and the installation of utilities.
     pub project_commands_run: bool,
+    /// Scripts have arrays, `/dev/tcp` and the commands of start-up scripts, and one that is not modelled gets a stand-in.
+    pub start_up_scripts_run: bool,
+    /// A stack file may have neither a numeric `shm_size`, nor keys under `build` that its version lacks.
+    pub ignored_stack_keys_are_checked: bool,
+    /// `COPY` fails if the directory before a wildcard does not exist.
+    pub wildcards_need_directory: bool,
     /// A task whose program exits at once stays Running until the daemon has torn its container down.
     pub exits_take_time: bool,
     /// A task that never started also pauses for gossip when it is shut down.
@@ -75,6 +81,9 @@ impl Rules {
         removed_managers_are_refused: true,
         tutorial_commands_run: true,
         project_commands_run: true,
+        start_up_scripts_run: true,
+        ignored_stack_keys_are_checked: true,
+        wildcards_need_directory: true,
         exits_take_time: true,
         unstarted_tasks_pause: true,
         rollback_races_restart: true,
@@ -92,6 +101,9 @@ impl Rules {
 
     const MODEL_1_5: Self = Self {
         project_commands_run: false,
+        start_up_scripts_run: false,
+        ignored_stack_keys_are_checked: false,
+        wildcards_need_directory: false,
         exits_take_time: false,
         unstarted_tasks_pause: false,
         rollback_races_restart: false,

@@ -27,7 +27,11 @@ pub fn documents(context: &mut Context) -> Result<(Vec<Document>, String), Stop>
             Err(_) if path == "-" => Default::default(),
             Err(error) => return Err(Stop::Failed(format!("open {path}: {error}"))),
         };
-        documents.push(compose::parse(if path == "-" { "stdin" } else { path }, &content)?);
+        let mut document = compose::parse(if path == "-" { "stdin" } else { path }, &content)?;
+        if context.relaxes_stack_files {
+            compose::relax(&mut document);
+        }
+        documents.push(document);
     }
     Ok((documents, directory))
 }

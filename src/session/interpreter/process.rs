@@ -120,7 +120,8 @@ impl Session {
                 };
                 let environment = Environment { terminal_width: self.terminals[id.0].stdout_width(), ..environment };
                 let prepared = self.terminals[id.0].inputs.front_mut().and_then(|input| input.prepared.take());
-                let (machine, actions) = Client::spawn(&args, prepared, environment, now.nanos());
+                let (mut machine, actions) = Client::spawn(&args, prepared, environment, now.nanos());
+                machine.relaxes_stack_files = !self.world.env.rules.ignored_stack_keys_are_checked;
                 if let Some(process) = self.terminals[id.0].process.as_mut() {
                     *process = Process::Docker { client, machine: Box::new(machine), stdin, args: args.into() };
                 }

@@ -11,6 +11,7 @@ pub(crate) const LAB: Grammar = Grammar {
         "separate commands with `;` or a newline; `docker service create --detach` returns immediately",
     ),
     defers_unsupported: false,
+    is_basic: false,
 };
 
 /// Parses one or more lines.

@@ -55,6 +55,18 @@ pub(super) enum Program {
     File(String),
 }
 
+/// See [`Grammar::is_basic`](crate::shell::Grammar::is_basic).
+fn is_missing_from_basic_shell(words: &[&str]) -> bool {
+    let has_option = |letter: char| words.iter().any(|word| word.starts_with('-') && word.contains(letter));
+    match words[0] {
+        "apt-key" | "gpg" | "install" | "lsb_release" | "readlink" | "realpath" => true,
+        "mapfile" | "readarray" | "ulimit" | "umask" => true,
+        "declare" | "local" | "read" | "readonly" | "typeset" => has_option('a'),
+        "type" => has_option('p') || has_option('P'),
+        _ => false,
+    }
+}
+
 impl Machine<'_> {
     pub(super) fn invoke(&mut self, invocation: &Invocation, mut reading: Reading) {
         let Invocation { argv, search, .. } = invocation;
@@ -80,6 +92,12 @@ impl Machine<'_> {
             && ![":", "echo", "exec", "printf", "true"].contains(&name)
         {
             return self.refuse(2, t!(shell_socket_data));
+        }
+        if self.grammar.is_basic && name == CONNECT {
+            return self.print(Stream::Out, "not modelled");
+        }
+        if self.grammar.is_basic && is_missing_from_basic_shell(&words) {
+            return self.not_modelled(name);
         }
         let is_builtin = *search != Search::Programs && builtins::is_builtin(name);
         let program = match is_builtin {

@@ -2,6 +2,7 @@
 
 use super::dollar::Quoting;
 use super::{End, Parsed, Parser};
+use crate::shell::Span;
 use crate::shell::syntax::{Assignment, Element, Value, Word};
 use crate::shell::text::{name_length, skip_subscript};
 
@@ -40,13 +41,22 @@ impl Parser<'_> {
         if !self.eat("[") {
             return Ok(None);
         }
+        self.check_arrays(open)?;
         let word = self.operand(b"]", Quoting::Subscript)?;
         self.close(open, "]")?;
         Ok(Some(word))
     }
 
+    fn check_arrays(&mut self, span: Span) -> Parsed<()> {
+        if self.grammar.is_basic {
+            return self.not_modelled(span, "this attempt was begun with a version of swarmlab that has no arrays");
+        }
+        Ok(())
+    }
+
     fn elements(&mut self) -> Parsed<Vec<Element>> {
         let open = self.here();
+        self.check_arrays(open)?;
         self.pos += 1;
         self.skip_lines();
         let mut elements = Vec::new();

@@ -15,6 +15,7 @@ use crate::engine::{Duration, Time, limits::MAX_DURATION};
 use crate::i18n::{Text, t};
 use crate::swarm::api::distribution::Build;
 use crate::swarm::api::{HealthConfig, Reference};
+use crate::swarm::rules::Rules;
 use dockerfile::{Instruction, expand, first_word, lookup, parse, words};
 use std::sync::Arc;
 
@@ -40,6 +41,7 @@ pub(crate) struct Builder<'a> {
     pub request: &'a Build,
     pub context: Tree,
     pub now: Time,
+    pub rules: Rules,
     /// Finds a base image on the host or in its registry.
     pub fetch: &'a mut dyn FnMut(&str) -> Result<Image, String>,
     /// The steps so far, as BuildKit names them.
@@ -178,7 +180,7 @@ impl Builder<'_> {
                 return Err(format!("failed to compute cache key: {:?}: not found", normalize_path(source)));
             }
             // A wildcard may match nothing, but the directory before it must exist (moby/buildkit#2933).
-            if entries.is_empty() && source_stage.is_none() && !opaque {
+            if entries.is_empty() && source_stage.is_none() && !opaque && self.rules.wildcards_need_directory {
                 let path = normalize_path(source);
                 let folder = path.find(['*', '?', '[']).map_or("/", |wildcard| parent_dir(&path[..=wildcard]));
                 if folder != "/" && !from.has_folder(folder) {

@@ -171,7 +171,7 @@ impl Launcher<'_> {
         let script = found == ProgramLookup::Script && (is_custom || wrapper.is_none());
         if script || (is_custom && client()) || (!server && programs::is_tool(contents, basename(name))) {
             let prediction = PredictedRun::of_sleep(argv, &|name| is_shell_tool((self.find)(name)))
-                .or_else(|| predict(argv, (self.environment)(), limit, self.find));
+                .or_else(|| predict(argv, (self.environment)(), limit, self.rules, self.find));
             let waits = !self.piped && prediction.as_ref().is_some_and(PredictedRun::only_waits);
             program.apply_prediction(prediction.unwrap_or_default());
             return if waits { Launch::Waits } else { Launch::Script };
@@ -191,9 +191,10 @@ fn predict(
     argv: &[String],
     environment: Environment,
     limit: u32,
+    rules: Rules,
     find: &dyn Fn(&str) -> ProgramLookup,
 ) -> Option<PredictedRun> {
-    PredictedRun::predict(argv, environment, limit, &|name| is_shell_tool(find(name)))
+    PredictedRun::predict(argv, environment, limit, rules, &|name| is_shell_tool(find(name)))
 }
 
 fn is_shell_tool(found: ProgramLookup) -> bool {
@@ -333,9 +334,10 @@ pub(super) fn test_command(test: &[String]) -> Vec<String> {
 pub(super) fn predict_test(
     test: &[String],
     environment: Environment,
+    rules: Rules,
     find: &dyn Fn(&str) -> ProgramLookup,
 ) -> Option<(NaturalExit, bool)> {
-    let prediction = predict(&test_command(test), environment, prediction::STARTUP_LIMIT, find)
+    let prediction = predict(&test_command(test), environment, prediction::STARTUP_LIMIT, rules, find)
         .filter(|prediction| prediction.certain)?;
     // A check that never ends exceeds any timeout.
     Some((prediction.ends.unwrap_or(NaturalExit { after: Duration::from_hours(24), code: 1 }), prediction.only_waits()))
@@ -343,7 +345,7 @@ pub(super) fn predict_test(
 
 /// How long a health check takes and whether it succeeds, or `None` if that depends on the container.
 pub fn test(words: &[String]) -> Option<(Duration, bool)> {
-    let (exit, _) = predict_test(words, Environment::new("/", []), &|_| ProgramLookup::Present)?;
+    let (exit, _) = predict_test(words, Environment::new("/", []), Rules::CURRENT, &|_| ProgramLookup::Present)?;
     Some((exit.after, exit.code == 0))
 }
 

@@ -250,13 +250,14 @@ impl World {
         };
         let (host, env) = self.host_mut(id);
         let now = host.wall(env.kernel.now());
+        let rules = env.rules;
         let mut fetch = |name: &str| {
             let (image, pull_time) = host.with_daemon(env, |daemon| daemon.base_image(name))?;
             progress.duration = progress.duration.max(pull_time);
             Ok(image)
         };
         let mut builder =
-            Builder { request, context, now, fetch: &mut fetch, steps: Vec::new(), assumptions: Vec::new() };
+            Builder { request, context, now, rules, fetch: &mut fetch, steps: Vec::new(), assumptions: Vec::new() };
         let result = builder.run();
         let Builder { steps, assumptions, .. } = builder;
         assumptions.into_iter().for_each(|text| env.assume(text));

@@ -34,9 +34,7 @@ fn translate(context: &mut Context, service: &mut Map<String, Value>, addresses:
         service.shift_remove(key);
     }
     // Unlike `docker stack`, Compose accepts a number.
-    if let Some(size) = service.get_mut("shm_size").filter(|size| size.is_number()) {
-        *size = json!(size.to_string());
-    }
+    compose::quote_shm_size(service);
     if let Some(replicas) = service.shift_remove("scale") {
         super::merge(service.entry("deploy").or_insert(json!({})), json!({ "replicas": replicas }));
     }

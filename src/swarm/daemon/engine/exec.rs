@@ -90,7 +90,8 @@ impl Engine {
         out: &mut EngineOutbox,
     ) -> u32 {
         let number = self.next_number();
-        let process = self.containers.get(&id).map(|container| Process::new(environment(container, &request), role));
+        let process =
+            self.containers.get(&id).map(|container| Process::new(environment(container, &request), role, self.rules));
         let exec = RunningExec {
             container: id,
             request,

@@ -18,6 +18,7 @@ use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::program;
 use crate::swarm::network::SandboxEvent;
 use crate::swarm::object::ContainerId;
+use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 /// A century in nanoseconds, used as an endless start period.
@@ -79,7 +80,7 @@ impl Engine {
     pub(super) fn begin_health(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health = container.check().map(|check| {
-            let (health, runs_check) = initial_health(container, &self.paths, check, cx.now);
+            let (health, runs_check) = initial_health(container, &self.paths, check, self.rules, cx.now);
             let asks_server = health.answers.good_from.is_some() && health_check_path(&health.check().test).is_some();
             if !runs_check && asks_server && container.contents.server.cpu.queues() {
                 container.runtime.stand_in_check = container.page_request(&self.paths);
@@ -241,7 +242,13 @@ pub(super) fn stop_probing(container: &mut Container, now: Time, host_time: Time
 }
 
 /// The initial health of a container, and whether its check must be executed rather than predicted.
-fn initial_health(container: &Container, disk: &HostFileSystem, check: HealthCheck, now: Time) -> (Health, bool) {
+fn initial_health(
+    container: &Container,
+    disk: &HostFileSystem,
+    check: HealthCheck,
+    rules: Rules,
+    now: Time,
+) -> (Health, bool) {
     let image = &container.behaviour;
     if check.test.len() == 1 {
         let mut health = Health::new(check, ProbeBehaviour { good_from: None, bad_from: None, takes: OVERHEAD }, now);
@@ -255,7 +262,7 @@ fn initial_health(container: &Container, disk: &HostFileSystem, check: HealthChe
         never_passes || placeholder || image.healthy_after > Duration::ZERO || image.unhealthy_after.is_some();
     let find = |name: &str| container.find_program(&container.layer, disk, name);
     if let Some((exit, silent)) =
-        program::predict_test(&check.test, environment(container, &ExecRequest::default()), &find)
+        program::predict_test(&check.test, environment(container, &ExecRequest::default()), rules, &find)
         && if described { exit.code != 0 } else { silent }
     {
         let behaviour =

@@ -19,6 +19,7 @@ use crate::swarm::api::{ExecRequest, ExecResult, ShellState};
 use crate::swarm::daemon::engine::RunningExec;
 use crate::swarm::daemon::engine::output::Repeat;
 use crate::swarm::requests::client::{JournalEntry, Pending};
+use crate::swarm::rules::Rules;
 use std::cell::Cell;
 
 /// The PID of every command except the container's main process.
@@ -110,9 +111,14 @@ pub(crate) struct Process {
 }
 
 impl Process {
-    pub fn new(environment: Environment, role: Role) -> Self {
+    pub fn new(environment: Environment, role: Role, rules: Rules) -> Self {
         let mut shell = Shell::new(Flavor::Busybox, environment);
-        shell.set_grammar(Grammar { defers_unsupported: role == Role::Main, ..Grammar::default() });
+        let is_basic = !rules.start_up_scripts_run;
+        shell.set_grammar(Grammar {
+            defers_unsupported: role == Role::Main && !is_basic,
+            is_basic,
+            ..Grammar::default()
+        });
         if role != Role::Main {
             shell.set_process_id(EXEC_PID);
         }

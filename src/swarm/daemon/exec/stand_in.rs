@@ -31,7 +31,7 @@ pub(super) struct StartUp {
 
 impl Step<'_, '_> {
     pub(super) fn record_unsupported(&mut self, fidelity: Fidelity) {
-        if !self.is_starting_server() {
+        if !self.is_starting_server() || !self.machine.files.cx.engine.rules.start_up_scripts_run {
             return;
         }
         let start_up = &mut self.process.start_up;

@@ -4,10 +4,13 @@
 
 use super::{NaturalExit, TERM};
 use crate::engine::{Duration, Time};
-use crate::shell::{self, Disposition, Effect, Environment, Flavor, Lookup, Metadata, Pid, Shell, Stream, System};
+use crate::shell::{
+    self, Disposition, Effect, Environment, Flavor, Grammar, Lookup, Metadata, Pid, Shell, Stream, System,
+};
 use crate::swarm::daemon::exec::programs::{basename, follows_file};
 use crate::swarm::daemon::official::ROOT_DIRECTORIES;
 use crate::swarm::daemon::tree::{Change, Tree};
+use crate::swarm::rules::Rules;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -65,7 +68,7 @@ impl PredictedRun {
     pub fn of(script: &str, mut variables: BTreeMap<String, String>) -> Option<Self> {
         variables.entry("HOSTNAME".into()).or_insert_with(|| HOSTNAME.into());
         let words = ["sh", "-c", script].map(str::to_owned);
-        Self::predict(&words, Environment::new("/", variables), FULL_LIMIT, &|_| true)
+        Self::predict(&words, Environment::new("/", variables), FULL_LIMIT, Rules::CURRENT, &|_| true)
     }
 
     /// What [`Self::predict`] finds for a finite `sleep N`, the command of a workload's jobs, without starting a shell.
@@ -83,9 +86,11 @@ impl PredictedRun {
         words: &[String],
         environment: Environment,
         limit: u32,
+        rules: Rules,
         is_tool: &dyn Fn(&str) -> bool,
     ) -> Option<Self> {
         let mut start = Shell::new(Flavor::Busybox, environment);
+        start.set_grammar(Grammar { is_basic: !rules.start_up_scripts_run, ..Grammar::default() });
         start.start_command(words);
         let mut run = DryRun::new(is_tool);
         let settled = run.run(start.clone(), Vec::new(), Duration::MAX, limit)?;

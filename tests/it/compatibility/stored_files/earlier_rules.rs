@@ -46,3 +46,11 @@ fn an_attempt_at_recovery_passes_only_with_the_rules_of_its_model() {
     sandbox.edit("incident-forced-cluster.rec", "model = \"1.4\"", &format!("model = \"{MODEL}.1\""));
     assert!(grade(&sandbox, "incident-forced-cluster").starts_with("open"));
 }
+
+#[test]
+fn an_attempt_keeps_the_results_of_its_scripts_stack_files_and_builds() {
+    let sandbox = attempts("f45fd38", "scripts");
+    assert!(grade(&sandbox, "lesson-5-scripts").starts_with("passed"));
+    sandbox.edit("lesson-5-scripts.rec", "model = \"1.5\"", &format!("model = \"{MODEL}.1\""));
+    assert!(!grade(&sandbox, "lesson-5-scripts").starts_with("passed"));
+}
