@@ -6,6 +6,7 @@ use crate::report::{RunReport, Summary, shell_word, trace_lines};
 use crate::scenario::run::Options;
 use crate::scenario::shrink::shrink;
 use crate::scenario::{Override, Plan};
+use crate::session::path::retry_rename;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -60,8 +61,8 @@ fn move_to_earlier(folder: &Path, names: &[String]) -> Option<()> {
         let target = earlier.join(name);
         let free = output::backups(&target).find(|backup| !backup.exists()).filter(|_| target.exists());
         let moved = std::fs::create_dir_all(&earlier)
-            .and_then(|()| free.map_or(Ok(()), |free| std::fs::rename(&target, free)))
-            .and_then(|()| std::fs::rename(folder.join(name), &target));
+            .and_then(|()| free.map_or(Ok(()), |free| retry_rename(|| std::fs::rename(&target, &free))))
+            .and_then(|()| retry_rename(|| std::fs::rename(folder.join(name), &target)));
         // Another shard may have moved it first.
         if let Some(error) = moved.err().filter(|error| error.kind() != std::io::ErrorKind::NotFound) {
             errln!("{}: cannot move an earlier result here: {error}", target.display());

@@ -3,6 +3,10 @@
 //! This is the only module in `session` that does file I/O, and nothing in it affects a simulation. If there is no
 //! writable home folder, nothing is saved, and [`storage_warning`] says why.
 
+mod retry;
+
+pub(crate) use retry::retry_rename;
+
 use super::history;
 use crate::i18n::{Locale, Text, t};
 use etcetera::BaseStrategy;
@@ -108,7 +112,10 @@ pub fn write_atomically(path: &Path, content: &[u8], access: Access) -> std::io:
     }
     new.as_file_mut().write_all(content)?;
     new.as_file().sync_all()?;
-    new.persist(&path).map(drop).map_err(|failed| failed.error)
+    let mut temporary = new.into_temp_path();
+    retry_rename(|| std::fs::rename(&temporary, &path))?;
+    temporary.disable_cleanup(true);
+    Ok(())
 }
 
 /// The prompt's history file.
