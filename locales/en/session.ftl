@@ -1,6 +1,9 @@
 session_output_dropped = { $bytes } bytes of output dropped: the buffer limit is { $limit } bytes
 travel_nothing_to_undo = nothing to undo
 travel_read_only = you are viewing the past ({ $at }), which is read-only; run `fork` to branch from here, or `seek now` to return to the present
+travel_before_lesson = a branch cannot start before the lesson does; run `seek { $start }` to go to its start, or `seek now` to return to the present
+travel_before_submission = a branch cannot start before the incident was submitted; run `seek now` to return to the present
+travel_wait_without_fork = cannot wait while viewing the past ({ $at }); run { $hint } to move forward
 travel_wait_in_past = cannot wait while viewing the past ({ $at }); run { $hint } to move forward, or `fork` to branch from here
 travel_future = cannot seek to { $to }: the simulation has only reached { $present }; run `seek now`, then `wait`
 travel_no_mark = no mark or branch named { $name }{ $hint }

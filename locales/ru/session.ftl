@@ -1,6 +1,9 @@
 session_output_dropped = отброшено { $bytes } байт вывода: размер буфера ограничен ({ $limit } байт)
 travel_nothing_to_undo = отменять нечего
 travel_read_only = вы просматриваете прошлое ({ $at }), его нельзя изменить; `fork` создаст ветку отсюда, `seek now` вернёт в настоящее
+travel_before_lesson = ветка не может начаться раньше урока; `seek { $start }` перейдёт к его началу, `seek now` вернёт в настоящее
+travel_before_submission = ветка не может начаться раньше сдачи инцидента; `seek now` вернёт в настоящее
+travel_wait_without_fork = в прошлом ({ $at }) ждать нельзя; { $hint } перейдёт вперёд
 travel_wait_in_past = в прошлом ({ $at }) ждать нельзя; { $hint } перейдёт вперёд, `fork` создаст ветку отсюда
 travel_future = нельзя перейти к { $to }: симуляция дошла только до { $present }; выполните `seek now`, затем `wait`
 travel_no_mark = нет метки или ветки с именем { $name }{ $hint }

@@ -376,7 +376,8 @@ impl<'a> ShellFrontend<'a> {
                 self.status = Some(2);
             }
             Err(error) => {
-                self.notice_stderr(&format!("swarmlab: {error}\n"));
+                let message = self.timeline.error_message(&error, self.timeline.locale());
+                self.notice_stderr(&format!("swarmlab: {message}\n"));
                 self.status = Some(1);
             }
         }

@@ -5,6 +5,7 @@
 //! docs/internals/architecture.md §3.
 
 mod aside;
+mod branch_limit;
 mod editing;
 mod journal;
 mod travel;
@@ -337,7 +338,7 @@ impl Timeline {
             return Ok(EnterOutcome::Begun);
         };
         if !is_read_only_script(&list) {
-            let may_fork = self.head.may_rewrite(view.position());
+            let may_fork = self.fork_refusal().is_none();
             return if may_fork { Ok(EnterOutcome::Asks) } else { Err(TravelError::Past(view.world().now())) };
         }
         match only_verb(&list) {

@@ -11,7 +11,7 @@ use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
 use crate::session::shell::{Verb, parse_script};
-use crate::session::{Directive, Entry, Input, Mark, Moment, Session, TerminalId};
+use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId};
 use std::sync::Arc;
 
 /// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
@@ -46,7 +46,7 @@ impl Timeline {
                 let line = undone.lines().next().unwrap_or_default();
                 Ok(t!(travel_undone, at = self.now(), line, branch))
             }
-            Verb::Fork if !self.head.may_rewrite(self.session().position()) => Err(TravelError::Past(self.now())),
+            Verb::Fork if self.fork_refusal().is_some() => Err(TravelError::Past(self.now())),
             Verb::Fork => {
                 let ForkOutcome { kept, given_up } = self.fork_at(id);
                 let at = self.now();
@@ -367,10 +367,7 @@ impl Timeline {
             _ => self.head.editing.saved_by(number).map(|path| format!("edit {path}")).unwrap_or_default(),
         };
         let position = at.event + number as u64;
-        // A resumed lesson has its setup in its history.
-        let is_setup =
-            inputs[number..].iter().any(|entry| matches!(Directive::of(&entry.input), Some(Directive::Begin { .. })));
-        if is_setup || position < self.first_position() || !self.head.may_rewrite(position) {
+        if position < self.first_position() || self.refusal_at(position).is_some() {
             return Err(TravelError::NothingToUndo);
         }
         self.seek_position(position)?;
@@ -392,12 +389,17 @@ impl Timeline {
     /// Makes the viewed moment the present. Returns the name of the branch that holds the previous future.
     ///
     /// A restricted session has no branches, so the name is then empty. A moment within a past restriction cannot become
-    /// the present, so the fork is then made at the present.
+    /// the present, so the fork is then made at the present. From a lesson's setup, it is made at the lesson's start.
     pub fn fork(&mut self) -> String {
         if self.is_restricted() {
             return String::new();
         }
         self.view.take_if(|past| !self.head.may_rewrite(past.position()));
+        if let Some(start) = self.lesson_start_after(self.session().position())
+            && self.seek_position(start.position).is_err()
+        {
+            self.seek_present();
+        }
         let head = match self.view.take() {
             Some(past) => std::mem::replace(&mut self.head, past),
             None => self.head.clone(),

@@ -177,11 +177,15 @@ impl Lab {
                 let line = line.lines().next().unwrap_or_default().to_owned();
                 self.status_message = Some(self.labels.render(&t!(ui_undone, line, branch)));
             }
-            Err(error) => self.status_message = Some(error.render(self.labels.locale())),
+            Err(error) => self.status_message = Some(self.timeline.error_message(&error, self.labels.locale())),
         }
     }
 
     pub(in crate::tui) fn fork(&mut self) {
+        if let Some(refusal) = self.timeline.fork_refusal() {
+            self.status_message = Some(self.labels.render(&refusal));
+            return;
+        }
         let host = self.timeline.session().world().host_named(&self.timeline.prompt(self.terminal).host);
         let session = self.timeline.session();
         let is_idle = session.terminals().get(self.terminal.0).is_some_and(|terminal| terminal.is_idle());

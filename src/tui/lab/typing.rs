@@ -95,7 +95,7 @@ impl Lab {
             return action;
         }
         self.console.pager = None;
-        if text.trim() == "fork" && !self.is_restricted() {
+        if text.trim() == "fork" && !self.is_restricted() && self.timeline.fork_refusal().is_none() {
             self.fork();
             return TerminalAction::Nothing;
         }
@@ -175,7 +175,10 @@ impl Lab {
             Err(TravelError::Shell(error)) => {
                 self.console.print(&format!("{echo}swarmlab: {}", error.render(text)));
             }
-            Err(error) => self.console.print(&format!("{echo}swarmlab: {}\n", error.render(self.labels.locale()))),
+            Err(error) => {
+                let message = self.timeline.error_message(&error, self.labels.locale());
+                self.console.print(&format!("{echo}swarmlab: {message}\n"));
+            }
         }
         self.sync_editor();
         self.refresh();
