@@ -1,9 +1,9 @@
-//! The store of attempts and labs. Every front end opens and saves its work here. See docs/compatibility.md, "Autosave".
+//! The store of attempts and labs. Every front end opens and saves its work here. See docs/internals/saving.md.
 //!
 //! Two rules keep finished work from being lost:
 //!
 //! 1. A save replaces a stored recording only if it [continues](history::continues) it. Otherwise both are kept.
-//! 2. The file that a student hands in is never replaced by a worse result.
+//! 2. A student [hands in](hand_in) one file for a lesson, and it holds the best version that can be graded.
 //!
 //! [`Store::open_attempt`] and [`Store::open_recording`] choose what to open and return its [`Autosave`]. A [`Backend`]
 //! holds the entries: [`DataFolder`] on a disk, or [`LocalStorage`] in a browser.
@@ -12,9 +12,13 @@
 
 mod autosave;
 mod data_folder;
+mod decision;
 #[cfg(feature = "native")]
 mod disk;
+mod files;
+mod hand_in;
 mod history;
+mod listing;
 mod local_storage;
 mod open;
 mod record_file;
@@ -27,9 +31,11 @@ pub(crate) use autosave::{Autosave, Notice};
 pub(crate) use data_folder::DataFolder;
 #[cfg(feature = "native")]
 pub(crate) use disk::RealDisk;
+pub(crate) use files::{Disk, Files, Grade, back_up, backups};
+pub(crate) use hand_in::{HandIn, file_beside, file_name};
+pub(crate) use listing::{Damaged, Listing, Row};
 pub(crate) use local_storage::{LocalStorage, Write};
 pub(crate) use open::{Opened, Wanted};
-pub(crate) use record_file::{Disk, Files, back_up, backups};
 pub(crate) use report::{attempts_table, nothing_saved};
 
 use crate::i18n::Text;
@@ -71,6 +77,9 @@ pub(crate) struct Summary {
     pub progress: Option<State>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub score: Option<Score>,
+    /// The length of the recording. One that is cut at the end of a line may still parse.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<usize>,
     /// Tells labs apart. Attempts have none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_command: Option<String>,
@@ -102,6 +111,20 @@ impl Summary {
     pub(crate) fn is_finished(&self) -> bool {
         self.progress >= Some(State::Assisted)
     }
+
+    /// A pass completes the lesson, even if the student has left before its summary. Only a solution costs points.
+    fn state(&self) -> State {
+        match self.score {
+            Some(Score { passed: true, points, most }) if !self.is_finished() => {
+                if points < most {
+                    State::Assisted
+                } else {
+                    State::Done
+                }
+            }
+            _ => self.progress.unwrap_or_default(),
+        }
+    }
 }
 
 /// A stored attempt or lab.
@@ -119,12 +142,22 @@ impl Entry {
     pub(crate) fn recording(&self) -> Option<Recording> {
         Recording::parse(&self.text).ok()
     }
+
+    /// The recording, unless the entry is [`Damaged`].
+    fn intact_recording(&self) -> Option<Recording> {
+        if self.summary.bytes > Some(self.text.len()) {
+            return None;
+        }
+        self.recording().filter(|recording| self.group == Group::Labs || Claim::of(recording).is_some())
+    }
 }
 
 /// Where entries are kept. A write is atomic: if it fails, the old entry remains.
 pub(crate) trait Backend {
     /// The readable entries of a group, or of all groups.
     fn entries(&self, group: Option<&Group>) -> Vec<Entry>;
+    /// What is left of the other entries.
+    fn unreadable(&self, group: Option<&Group>) -> Vec<Entry>;
     fn read(&self, name: &str) -> Result<Option<Entry>, Text>;
     fn write(&self, entry: &Entry) -> Result<(), Text>;
     /// A failure leaves a redundant entry, so it is not reported.
@@ -153,12 +186,19 @@ pub(crate) struct Store {
     /// The error says why nothing can be stored.
     backend: Result<Rc<dyn Backend>, Text>,
     files: Option<Files>,
+    grade: Option<Grade>,
 }
 
 impl Store {
     /// `files` gives access to the files that students hand in.
     pub(crate) fn new(backend: Result<Rc<dyn Backend>, Text>, files: Option<Files>) -> Self {
-        Self { backend, files }
+        let grade = files.as_ref().map(|files| files.grade.clone());
+        Self { backend, files, grade }
+    }
+
+    /// Gives a grader to a store that has no files.
+    pub(crate) fn with_grader(self, grade: Grade) -> Self {
+        Self { grade: Some(grade), ..self }
     }
 
     /// The entries of a group, or of all groups, newest first.
@@ -178,6 +218,6 @@ impl Store {
 
     /// An entry's score. Earlier releases stored none, so their entries are graded.
     pub(crate) fn score(&self, entry: &Entry) -> Option<Score> {
-        entry.summary.score.or_else(|| (self.files.as_ref()?.grade)(&entry.text))
+        entry.summary.score.or_else(|| self.verified(&entry.text, None))
     }
 }

@@ -10,7 +10,7 @@ store_still_running = `{ $line }` was running when this session was saved, and c
 
 ## Saving
 
-store_other_window = Another window has changed this work. Both versions are kept, and the start menu lists them.
+store_other_window = Another window has changed this work. Both versions are kept, and `--list` shows them.
 store_keeps_better = { $file } keeps your better result ({ $points } of { $most } points) until this version equals it.
 store_write_failed = write failed: { $error }
 store_cannot_write = { $error }, while writing { $file }
@@ -19,13 +19,22 @@ store_bad_progress = { $file }: progress is not saved until this file is fixed o
 store_file_not_saved = { $file } is not saved: { $reason }
 store_only_in_file = Work is saved only in the file of `--record`, not in the data folder: { $reason }
 store_editor_unsaved = Wrote { $file } on the simulated host, but the lab is not saved
-store_kept = An earlier version is kept as { $file }. The start menu lists it.
+store_kept = An earlier version is kept as { $file }. `--list` shows it.
+store_kept_several = { $count } earlier versions are kept, the last as { $file }. `--list` shows them.
+store_other_file = { $old } holds other work and is left unchanged. This session is recorded in { $new }.
+store_holds_other_attempt = holds an attempt ({ $lesson }) with another lesson, student or seed, and was not replaced; choose another name
+store_damaged = Saved work is damaged: { $entry }.
+store_damaged_score = It had { $points } of { $most } points.
+store_damaged_replaced = The file to hand in, { $file }, is used instead.
 store_backup = { $file }: previous content saved as { $backup }
 
 ## Handing in
 
 store_submit = The file to hand in is { $file }
-store_submit_better = The file to hand in is { $file }. It keeps your better result: { $points } of { $most } points.
+store_submit_better = Result in the file: { $result }. It is from your best version, not from this one.
+store_submit_result = Result in the file: { $result }.
+store_saved_present = Saved { $file }: { $result }.
+store_saved_better = Saved { $file }: { $result }. It holds your best version, not this one.
 store_submit_save = To get a file to hand in, type `save { $file }`.
 store_submit_failed = Do not hand in { $file }: it could not be written. Free some space, or type `save` and another path.
 store_submit_download = To hand in this attempt, download its recording.
@@ -52,6 +61,11 @@ store_column_student = STUDENT
 store_column_result = RESULT
 store_column_saved = SAVED
 store_column_file = FILE TO HAND IN
+store_column_versions = OTHER VERSIONS
+store_versions_with_latest = { $numbers } (latest: { $result })
+store_latest_result = latest: { $result }
+store_result_ungraded = cannot be graded here
+store_passed_over = { $entry } was not used: its replay does not earn the listed result ({ $result }).
 store_list_usage =
     To open one, run `{ $command } --attempt N`.
     To get a file to hand in, run `{ $command } --attempt N --export FILE`.
@@ -66,3 +80,4 @@ menu_course_continue = Continue the course: lesson { $number }, { $title }
 menu_group_attempts = Saved attempts
 menu_group_labs = Saved labs
 menu_saved_lab = Lab
+menu_damaged = damaged: { $file }

@@ -10,7 +10,7 @@ store_still_running = Команда `{ $line }` выполнялась, ког�
 
 ## Saving
 
-store_other_window = Эту работу изменили в другом окне. Сохранены обе версии; они есть в начальном меню.
+store_other_window = Эту работу изменили в другом окне. Сохранены обе версии; они есть в выводе `--list`.
 store_keeps_better = В файле { $file } остаётся ваш лучший результат (баллы: { $points } из { $most }), пока эта версия его не повторит.
 store_write_failed = ошибка записи: { $error }
 store_cannot_write = { $error } при записи файла { $file }
@@ -19,13 +19,22 @@ store_bad_progress = { $file }: прогресс не сохраняется, п
 store_file_not_saved = Файл { $file } не сохранён: { $reason }
 store_only_in_file = Работа сохраняется только в файл `--record`, но не в папку данных: { $reason }
 store_editor_unsaved = Файл { $file } записан на модельном хосте, но сеанс не сохранён
-store_kept = Прежняя версия сохранена как { $file }. Она есть в начальном меню.
+store_kept = Прежняя версия сохранена как { $file }. Она есть в выводе `--list`.
+store_kept_several = Сохранены прежние версии ({ $count }), последняя — как { $file }. Они есть в выводе `--list`.
+store_other_file = Файл { $old } содержит другую работу и не изменён. Этот сеанс записывается в { $new }.
+store_holds_other_attempt = содержит попытку ({ $lesson }) с другим уроком, студентом или seed и не заменён; выберите другое имя
+store_damaged = Сохранённая работа повреждена: { $entry }.
+store_damaged_score = Баллы в ней: { $points } из { $most }.
+store_damaged_replaced = Вместо неё используется файл для сдачи { $file }.
 store_backup = { $file }: прежнее содержимое сохранено как { $backup }
 
 ## Handing in
 
 store_submit = Файл для сдачи: { $file }
-store_submit_better = Файл для сдачи: { $file }. В нём остаётся ваш лучший результат (баллы: { $points } из { $most }).
+store_submit_better = Результат в файле: { $result }. Это ваша лучшая версия, а не текущая.
+store_submit_result = Результат в файле: { $result }.
+store_saved_present = Файл { $file } сохранён: { $result }.
+store_saved_better = Файл { $file } сохранён: { $result }. В нём ваша лучшая версия, а не текущая.
 store_submit_save = Чтобы получить файл для сдачи, введите `save { $file }`.
 store_submit_failed = Не сдавайте файл { $file }: его не удалось записать. Освободите место или введите `save` с другим путём.
 store_submit_download = Чтобы сдать эту попытку, скачайте её запись.
@@ -52,6 +61,11 @@ store_column_student = СТУДЕНТ
 store_column_result = РЕЗУЛЬТАТ
 store_column_saved = СОХРАНЕНО
 store_column_file = ФАЙЛ ДЛЯ СДАЧИ
+store_column_versions = ДРУГИЕ ВЕРСИИ
+store_versions_with_latest = { $numbers } (последняя: { $result })
+store_latest_result = последняя версия: { $result }
+store_result_ungraded = здесь оценить не удаётся
+store_passed_over = Версия { $entry } не использована: её воспроизведение не даёт указанного результата ({ $result }).
 store_list_usage =
     Чтобы открыть попытку, выполните `{ $command } --attempt N`.
     Чтобы получить файл для сдачи, выполните `{ $command } --attempt N --export FILE`.
@@ -66,3 +80,4 @@ menu_course_continue = Продолжить курс: урок { $number }, { $t
 menu_group_attempts = Сохранённые попытки
 menu_group_labs = Сохранённые сеансы
 menu_saved_lab = Сеанс
+menu_damaged = повреждено: { $file }

@@ -17,7 +17,7 @@ use crate::lesson::incident::Request;
 use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice};
 use crate::session::path::lessons_folder;
 use crate::session::{Recording, Timeline};
-use crate::store::{Autosave, Entry, Wanted};
+use crate::store::{Autosave, Entry, Wanted, file_beside};
 use attempts::{Selection, options};
 use select::Selected;
 use std::io::IsTerminal;
@@ -78,9 +78,9 @@ fn report(result: Result<u8, String>) -> u8 {
 fn serve_saved(mut args: LearnArgs) -> Result<u8, String> {
     let (store, locale) = (saving::store(None), locale(args.lang));
     let lesson = args.lesson.as_ref().map(|name| Selected::find(name, locale)).transpose()?;
-    let accepts = |id: &str, recording: &Recording| match &lesson {
+    let accepts = |id: &str, request: Option<Request>| match &lesson {
         Some(selected) => selected.lesson.id == id,
-        None => Request::of(recording).is_none(),
+        None => request.is_none(),
     };
     let attempts = Selection::attempts(&store, args.seed, args.student.as_deref(), accepts);
     let name = args.lesson.as_ref().map(|name| format!(" {}", shell_word(name))).unwrap_or_default();
@@ -108,7 +108,8 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &lesson.id)));
     let has_end_step = lesson.step("end").is_some();
     let file = record.as_deref();
-    let wanted = Wanted { lesson: &lesson.id, has_end_step, seed, student: None, anew: args.anew, entry, file };
+    let owner = args.student.as_deref();
+    let wanted = Wanted { lesson: &lesson.id, has_end_step, seed, owner, student: None, anew: args.anew, entry, file };
     let mut opened = attempts::open(&store, &wanted);
     let resumed = opened.recording.as_ref().and_then(|it| Attempt::reopen(it, &selected.entry, sources, locale));
     let restarted = opened.recording.is_some() && resumed.is_none();
@@ -126,7 +127,11 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     let mut presenter = selected.presenter(guide, locale);
     // The next lesson is the same student's, and is recorded beside this one.
     args.student = args.student.take().or_else(|| presenter.student().filter(|_| args.seed.is_none()));
-    args.record = record.clone().or_else(|| attempts::file(&saver).map(Into::into));
+    if !file.is_some_and(saving::is_written_on_exit) {
+        let student = args.student.as_deref().unwrap_or_default();
+        let files = attempts::file(&saver).zip(selected.next_id.as_ref());
+        args.record = files.map(|(file, next)| file_beside(Path::new(&file), student, &lesson.id, next));
+    }
     // A stray empty line in a script must not start another lesson.
     match &selected.next {
         Some(_) if std::io::stdin().is_terminal() => presenter.offer_next(),
@@ -142,10 +147,10 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     let recording = timeline.recording();
     let Some((status, presenter)) = attempts::run(timeline, presenter, &mut saver, use_tui) else { return Ok(2) };
     let command = format!("swarmlab learn {}{}", selected.name, resume_options(args, attempts::file(&saver)));
-    say_farewell(&saver, &presenter, &recording, Some(Notice::Saved(*number, &command).render(locale)));
     if saver.autosave.is_empty() {
         outln!("{}", t!(store_attempt_empty, command).render(locale));
     }
+    say_farewell(&saver, &presenter, &recording, Some(Notice::Saved(*number, &command).render(locale)));
     // The next lesson must not hide a failure to save.
     let is_saved = status != 2 && !saver.autosave.is_unsaved();
     args.lesson = selected.next.clone().filter(|_| presenter.next_requested() && is_saved);

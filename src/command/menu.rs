@@ -4,8 +4,9 @@ use super::saving::{self, Saver};
 use super::scenarios::{self, Source};
 use super::{learn, locale, play, screen};
 use crate::args::{IncidentArgs, LearnArgs, PlayArgs};
+use crate::i18n::{Text, t};
 use crate::lesson::progress::{Progress, State};
-use crate::store::{Entry, Group, Store};
+use crate::store::{Entry, Group, Listing, Store};
 use crate::tui::config::Config;
 use crate::tui::{Choice, Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
 use std::path::{Path, PathBuf};
@@ -17,8 +18,9 @@ const SCENARIOS: &str = "scenarios";
 pub fn welcome() -> u8 {
     let Some(config) = screen::config(locale(None)) else { return 2 };
     let store = saving::store(None);
-    let saved = store.entries(None);
-    let menu = menu(&config, &saving::progress().unwrap_or_default(), Some((&store, &saved)));
+    let saved = store.list(None);
+    let progress = saved.progress(saving::recorded_progress().unwrap_or_default());
+    let menu = menu(&config, &progress, Some((&store, &saved)));
     let Some(mut screen) = screen::open() else { return 2 };
     let item = match screen.menu(&menu) {
         Ok(Some(item)) => item,
@@ -43,7 +45,7 @@ pub fn welcome() -> u8 {
             drop(screen);
             let play = || play::play(&PlayArgs { file: Some(path.clone()), ..PlayArgs::default() });
             let is_chosen = |entry: &&Entry| entry.group != Group::Labs && path == Path::new(&store.location(entry));
-            return saved.iter().find(is_chosen).map_or_else(play, learn::reopen);
+            return saved.versions.iter().map(|it| &it.entry).find(is_chosen).map_or_else(play, learn::reopen);
         }
     };
     screen::run(screen, sandbox.start(), config, &mut Saver::new_lab(), None, prepare).0
@@ -54,12 +56,12 @@ pub fn for_newcomer(config: &Config) -> Welcome {
     menu(config, &Progress::default(), None)
 }
 
-fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &[Entry])>) -> Welcome {
+fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &Listing)>) -> Welcome {
     let lessons = learn::titles(config.words.locale());
     let state = |id: &str| progress.lessons.get(id).map_or(State::New, |record| record.state);
-    let saved: Vec<_> = saved.iter().flat_map(|(store, all)| all.iter().map(move |entry| (*store, entry))).collect();
+    let rows = saved.map_or_else(Vec::new, |(_, listing)| listing.rows());
     let lesson_of = |entry: &Entry| lessons.iter().find(|(_, id, _)| entry.group == Group::Attempts(id.clone()));
-    let item = |(store, entry): &(&Store, &Entry)| SavedItem {
+    let item = |store: &Store, entry: &Entry, description: Text| SavedItem {
         path: store.location(entry).into(),
         is_attempt: entry.group != Group::Labs,
         title: match (lesson_of(entry), &entry.summary.lesson) {
@@ -67,17 +69,23 @@ fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &[Entry])>)
             (None, Some(id)) if entry.summary.title.is_empty() => id.clone(),
             (None, _) => entry.summary.title.clone(),
         },
-        description: store.describe(entry),
+        description,
     };
-    let items: Vec<SavedItem> = saved.iter().map(item).collect();
+    let mut items: Vec<SavedItem> = Vec::new();
+    if let Some((store, listing)) = saved {
+        items.extend(rows.iter().map(|row| item(store, row.latest(), store.describe_row(row))));
+        items.extend(
+            listing.damaged.iter().map(|it| item(store, &it.entry, t!(menu_damaged, file = it.entry.name.clone()))),
+        );
+    }
 
     // The lesson last worked on if it is not complete, and otherwise the first such lesson after it.
-    let last = saved.iter().find_map(|(_, entry)| lesson_of(entry)).map_or(0, |(number, ..)| *number);
+    let last = rows.iter().find_map(|row| lesson_of(row.latest())).map_or(0, |(number, ..)| *number);
     let open = || lessons.iter().filter(|(_, id, _)| state(id) < State::Assisted).map(|(number, ..)| *number);
     let next = open().find(|number| *number >= last).or_else(|| open().next());
     let states: Vec<(usize, State)> = lessons.iter().map(|(number, id, _)| (*number, state(id))).collect();
     let entries = MenuEntries {
-        last: items.iter().find(|item| !item.is_attempt).map(|item| item.path.clone()),
+        last: items[..rows.len()].iter().find(|item| !item.is_attempt).map(|item| item.path.clone()),
         lessons: lessons.iter().map(|(number, _, title)| (*number, title.clone())).collect(),
         recordings: files(Path::new("."), "rec"),
         scenarios: scenario_entries(),

@@ -84,7 +84,9 @@ fn play_in(args: &PlayArgs, locale: Locale, record: Option<&Path>) -> u8 {
 fn list(locale: Locale) -> u8 {
     let store = saving::store(None);
     let row = |entry: &Entry| vec![Text::Verbatim(store.location(entry)), store.describe(entry)];
-    out!("{}", Text::table(store.entries(Some(&Group::Labs)).iter().map(row).collect()).render(locale));
+    let labs = store.list(Some(&Group::Labs));
+    saving::report_damage(&labs, locale);
+    out!("{}", Text::table(labs.versions.iter().map(|lab| row(&lab.entry)).collect()).render(locale));
     0
 }
 

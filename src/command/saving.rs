@@ -5,9 +5,12 @@ use crate::i18n::{Locale, Text};
 use crate::lesson::LessonPresenter;
 use crate::lesson::grade::Score;
 use crate::lesson::progress::Progress;
-use crate::session::Session;
+use crate::scenario::sweep::digest;
 use crate::session::path::{create_lessons_folder, is_stream};
-use crate::store::{Autosave, Backend, DataFolder, Files, RealDisk, Store};
+use crate::session::{Recording, Session};
+use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -20,9 +23,13 @@ fn data_folder() -> Result<DataFolder, Text> {
 /// The user's files. `course` is the folder whose causes their incidents use.
 pub fn files(course: Option<&Path>) -> Files {
     let course = course.map(Path::to_owned);
+    // Grading is a replay, and each save may ask about the same versions.
+    let grades: RefCell<BTreeMap<String, Option<Score>>> = RefCell::default();
     let grade = move |text: &str| {
-        let (course, sources) = lesson::for_grading(text, lesson::containing, course.as_deref());
-        Score::of_recording(&course, &sources, text)
+        *grades.borrow_mut().entry(digest(&[text])).or_insert_with(|| {
+            let (course, sources) = lesson::for_grading(text, lesson::containing, course.as_deref());
+            Score::of_recording(&course, &sources, text)
+        })
     };
     Files { disk: Rc::new(RealDisk), grade: Rc::new(grade) }
 }
@@ -32,9 +39,16 @@ pub fn store(course: Option<&Path>) -> Store {
     Store::new(data_folder().map(|folder| Rc::new(folder) as Rc<dyn Backend>), Some(files(course)))
 }
 
-/// The progress in the course.
-pub fn progress() -> Result<Progress, Text> {
+/// The content of the progress file.
+pub fn recorded_progress() -> Result<Progress, Text> {
     data_folder()?.progress()
+}
+
+/// Prints a line for each damaged entry.
+pub fn report_damage(listing: &Listing, locale: Locale) {
+    for damaged in &listing.damaged {
+        errln!("swarmlab: {}", damaged.text().render(locale));
+    }
 }
 
 /// Whether a `--record` file is written only when the session ends, because it is a stream or a scenario.
@@ -52,15 +66,31 @@ pub fn check_record_file(path: &Path) -> Option<()> {
     usable.map(drop).map_err(|problem| errln!("swarmlab: {}: {problem}", path.display())).ok()
 }
 
+/// What the end of a session does for `--record`.
+#[derive(Default)]
+enum OnExit {
+    #[default]
+    Nothing,
+    /// The autosave writes its file, even if nothing was typed.
+    Create,
+    /// The same, and then this file, which [`is_written_on_exit`], is written.
+    Write(PathBuf),
+}
+
+/// What the `save` command has done.
+pub struct Written {
+    pub backup: Option<PathBuf>,
+    /// For an attempt, which version was written and its score.
+    pub result: Option<Text>,
+}
+
 /// The autosave of a session, with what remains to be written when it ends.
 #[derive(Default)]
 pub struct Saver {
     pub autosave: Autosave,
-    /// A `--record` file that [`is_written_on_exit`].
-    on_exit: Option<PathBuf>,
-    /// The `--record` file is written even if nothing was typed.
-    always_records: bool,
-    is_failing: bool,
+    on_exit: OnExit,
+    /// The failure of the last update.
+    failure: Option<Text>,
 }
 
 impl From<Autosave> for Saver {
@@ -83,29 +113,54 @@ impl Saver {
         if !is_stream(path) && !self.autosave.is_attempt() {
             self.autosave.record_to(files(None), path);
         }
-        (self.on_exit, self.always_records) = (is_written_on_exit(path).then(|| path.to_owned()), true);
+        self.on_exit = if is_written_on_exit(path) { OnExit::Write(path.to_owned()) } else { OnExit::Create };
         Some(self)
     }
 
     /// Saves if anything has changed. Returns the warning if saving has begun to fail.
     pub fn update(&mut self, session: &Session, presenter: Option<&LessonPresenter>) -> Option<Text> {
         self.autosave.update(session, presenter);
-        let failure = self.autosave.failure();
-        let was_failing = std::mem::replace(&mut self.is_failing, failure.is_some());
-        failure.filter(|_| !was_failing)
+        let earlier = std::mem::replace(&mut self.failure, self.autosave.failure());
+        if earlier.is_none() { self.failure.clone() } else { None }
+    }
+
+    /// Serves the `save` command. The recording of an attempt is one to hand in, so it is that of the best version.
+    pub fn save(&self, path: &Path, session: &Session, presenter: Option<&LessonPresenter>) -> Result<Written, String> {
+        if !output::is_toml(path)
+            && let Some(presenter) = presenter
+            && let Some(best) = self.autosave.hand_in(session, presenter)
+        {
+            output::check_lab_file(path)?;
+            let recording = Recording::parse(&best.text).unwrap_or_else(|_| session.recording());
+            let saved = files(self.autosave.details.course.as_deref()).save(path, &recording, &best.text);
+            let backup = saved.map_err(|problem| problem.render(presenter.locale()))?;
+            return Ok(Written { backup, result: Some(best.saved_as(&path.display().to_string())) });
+        }
+        Ok(Written { backup: output::save(path, &session.recording())?, result: None })
+    }
+
+    /// Like [`Self::save`], and prints the outcome. Returns whether the file was written.
+    pub fn save_and_report(&self, path: &Path, session: &Session, presenter: Option<&LessonPresenter>) -> bool {
+        let written = self.save(path, session, presenter);
+        if let Ok(Written { result: Some(result), .. }) = &written
+            && let Some(presenter) = presenter
+        {
+            errln!("{}", result.render(presenter.locale()));
+        }
+        output::announce(path, written.map(|written| written.backup))
     }
 
     /// Saves the final state, and prints errors and the names of copies. Returns false if the `--record` file was not written.
     pub fn finish(&mut self, session: &Session, presenter: Option<&LessonPresenter>, locale: Locale) -> bool {
-        if self.always_records {
+        if !matches!(self.on_exit, OnExit::Nothing) {
             self.autosave.create_file();
         }
         self.autosave.checkpoint(session, presenter);
         let notices = self.autosave.take_notices().into_iter().map(|notice| notice.text());
         notices.chain(self.autosave.closing_remarks()).for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
         match &self.on_exit {
-            Some(path) => output::announce(path, output::save(path, &session.recording())),
-            None => !self.autosave.has_file_failed(),
+            OnExit::Write(path) => self.save_and_report(path, session, presenter),
+            OnExit::Nothing | OnExit::Create => !self.autosave.has_file_failed(),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Runs a lab in the terminal UI, and performs the file I/O that it asks for.
 
 use super::input::read_wanted;
-use super::saving::Saver;
+use super::saving::{Saver, Written};
 use super::{output, read_text};
 use crate::docker::TERMINAL;
 use crate::i18n::Locale;
@@ -77,7 +77,7 @@ pub fn run(
     prepare(&mut lab);
     let mut shown_note = None;
     let mut sync_files = |lab: &mut Lab| {
-        perform_file_io(lab);
+        perform_file_io(lab, saver);
         lab.take_typed().iter().for_each(|line| history.add(line));
         let autosave = &mut saver.autosave;
         autosave.update(lab.timeline().present(), lab.lesson());
@@ -105,7 +105,7 @@ pub fn run(
 }
 
 /// Performs the file I/O that the lab has requested.
-fn perform_file_io(lab: &mut Lab) {
+fn perform_file_io(lab: &mut Lab, saver: &Saver) {
     if let Some(text) = lab.take_copied()
         && let Some(path) = last_copy()
     {
@@ -118,7 +118,11 @@ fn perform_file_io(lab: &mut Lab) {
         }
     }
     for file in lab.timeline_mut().take_saves() {
-        match output::save(Path::new(&file), &lab.timeline().recording()) {
+        let written = saver.save(Path::new(&file), lab.timeline().present(), lab.lesson());
+        if let Ok(Written { result: Some(result), .. }) = &written {
+            lab.print_notice(result);
+        }
+        match written.map(|written| written.backup) {
             Ok(Some(backup)) => lab.say(format!("Saved {file} (previous content: {})", backup.display())),
             written => lab.report_save(&file, written.map(drop)),
         }

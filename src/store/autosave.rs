@@ -1,9 +1,10 @@
 //! Keeps one window's work saved. It writes after each input, so a killed process loses at most that input.
 
+use super::decision::Change;
 use super::history::{command, is_work};
-use super::record_file::{Files, RecordFile};
+use super::record_file::{Holds, RecordFile};
 use super::slot::Slot;
-use super::{FORMAT, Group, Summary};
+use super::{FORMAT, Files, Group, Store, Summary};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
@@ -29,6 +30,31 @@ pub(super) struct Version {
     pub text: Rc<str>,
     /// Set for an attempt.
     pub score: Option<Score>,
+}
+
+impl Version {
+    pub fn of(entry: super::Entry) -> Option<Self> {
+        Some(Self { recording: entry.recording()?, text: entry.text.into(), score: entry.summary.score })
+    }
+
+    /// Whether a window's present is an attempt rather than a lab.
+    pub fn is_attempt(&self) -> bool {
+        self.score.is_some()
+    }
+}
+
+/// How far a window has got. It never returns to one of the first two stages.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Stage {
+    /// A new lab or lesson in which nothing has been done.
+    #[default]
+    New,
+    /// Stored work to which nothing has been added.
+    Reopened,
+    /// The last save failed, or what was opened has yet to be written.
+    Pending,
+    /// The last save succeeded.
+    Saved,
 }
 
 /// Changes whenever there may be something to save: an input, a mark, the end of a command, or a completed step.
@@ -69,6 +95,7 @@ impl Notice {
 /// Saves a session to the store, to the file of `--record`, to both, or nowhere.
 #[derive(Default)]
 pub(crate) struct Autosave {
+    pub(super) store: Option<Store>,
     pub(super) slot: Option<Slot>,
     pub(super) file: Option<RecordFile>,
     /// The scoring rules of the lesson's course.
@@ -78,15 +105,7 @@ pub(crate) struct Autosave {
     activity: Option<Activity>,
     /// The work at the last save, or when the window opened.
     work: Option<Work>,
-    /// The last save failed, or what was opened has yet to be written.
-    pub(super) is_pending: bool,
-    /// The window holds something that was stored or typed, rather than a new lab or lesson.
-    pub(super) has_content: bool,
-    has_saved: bool,
-    /// The file is written even before the first input.
-    pub(super) creates_file: bool,
-    /// That also holds if it has other content, which is backed up.
-    overwrites_file: bool,
+    pub(super) stage: Stage,
     /// The number of events at the last save.
     events: u64,
     repeat_at: u64,
@@ -100,8 +119,8 @@ impl Autosave {
     /// Also records a lab in a file.
     pub(crate) fn record_to(&mut self, files: Files, path: &Path) {
         let path = files.absolute(path);
-        self.creates_file = files.is_free(&path);
-        self.file = Some(RecordFile::new(files, path));
+        let when_idle = if files.is_free(&path) { Change::Creation } else { Change::Nothing };
+        self.file = Some(RecordFile::new(files, path, when_idle));
     }
 
     /// The file of `--record`.
@@ -111,12 +130,12 @@ impl Autosave {
 
     /// The name of the entry that holds this window's work, once it has been saved or reopened.
     pub(crate) fn entry_name(&self) -> Option<&str> {
-        self.slot.as_ref().filter(|_| self.has_content).map(|slot| slot.name.as_str())
+        if self.is_empty() { None } else { self.slot.as_ref().map(|slot| slot.name.as_str()) }
     }
 
     /// Whether the window holds a new lab or lesson in which nothing has been done.
     pub(crate) fn is_empty(&self) -> bool {
-        !self.has_content
+        self.stage == Stage::New
     }
 
     /// The number of inputs at the last update.
@@ -130,13 +149,15 @@ impl Autosave {
 
     /// Makes the next update save, even if nothing has changed.
     pub(crate) fn request_save(&mut self) {
-        (self.is_pending, self.activity) = (true, None);
+        self.stage = Stage::Pending;
+        self.activity = None;
     }
 
     /// Makes the next checkpoint write the file, even if the user has done nothing.
     pub(crate) fn create_file(&mut self) {
-        self.creates_file = true;
-        self.overwrites_file = !self.has_saved;
+        if let Some(file) = &mut self.file {
+            file.when_idle = Change::Work;
+        }
     }
 
     /// Prepares a replayed session for input. A command that was running when it was saved would hold the prompt, so it is
@@ -190,8 +211,8 @@ impl Autosave {
             busy,
             phase: presenter.map(|presenter| presenter.guide.flow.phase()),
         });
-        let has_run_on = self.has_saved && busy > 0 && session.moment().event != self.events;
-        let is_due = (self.is_pending || has_run_on)
+        let has_run_on = self.stage == Stage::Saved && busy > 0 && session.moment().event != self.events;
+        let is_due = (self.stage == Stage::Pending || has_run_on)
             && self.slot.as_ref().is_some_and(|slot| slot.backend.now() >= self.repeat_at);
         let has_changed = std::mem::replace(&mut self.activity, activity) != self.activity;
         (has_changed || is_due) && self.checkpoint(session, presenter)
@@ -212,45 +233,54 @@ impl Autosave {
             return false;
         }
         let work = self.work(session, presenter);
-        let (score, is_new) = (work.score, self.is_pending || self.work.as_ref().is_some_and(|saved| *saved != work));
+        let score = if self.is_attempt() { work.score } else { None };
+        let change = match self.stage {
+            _ if self.work.as_ref().is_some_and(|saved| *saved != work) => Change::Work,
+            Stage::Pending => Change::Work,
+            Stage::Saved => Change::Time,
+            Stage::New | Stage::Reopened => Change::Nothing,
+        };
         self.work = Some(work);
-        self.has_saved |= is_new;
-        self.has_content |= is_new;
-        if !self.has_saved && !self.creates_file {
+        // A file to hand in may have been deleted or damaged, so it is checked even if nothing has been done.
+        let checks_file = self.file.as_ref().is_some_and(|file| score.is_some() || file.when_idle != Change::Nothing);
+        if change == Change::Nothing && !checks_file {
             return false;
         }
         let recording = session.recording();
         self.events = recording.end.event;
-        let version =
-            Version { text: recording.to_text().into(), recording, score: score.filter(|_| self.is_attempt()) };
+        let version = Version { text: recording.to_text().into(), recording, score };
         let _lock = self.slot.as_ref().map(|slot| slot.backend.lock());
         // The file comes first: after a kill between the two writes, it is the one that gets graded.
-        self.save_file(&version, is_new || self.overwrites_file);
-        if self.has_saved {
-            self.save_entry(&version, presenter, is_new);
-            self.is_pending = self.file_error.is_some() || (self.slot.is_some() && self.store_error.is_some());
+        self.save_file(&version, change);
+        if change != Change::Nothing {
+            self.save_entry(&version, presenter, change);
+            let has_failed = self.file_error.is_some() || (self.slot.is_some() && self.store_error.is_some());
+            self.stage = if has_failed { Stage::Pending } else { Stage::Saved };
         }
-        is_new
+        change == Change::Work
     }
 
     pub(crate) fn is_attempt(&self) -> bool {
         self.details.lesson.is_some()
     }
 
-    fn save_file(&mut self, version: &Version, is_new: bool) {
+    fn save_file(&mut self, version: &Version, change: Change) {
         let Some(file) = &mut self.file else { return };
-        let was_better = file.better.is_some();
-        self.file_error = file.save(version, is_new, self.slot.is_some() && self.store_error.is_none()).err();
-        if let Some(old) = file.abandoned.take() {
-            let text = t!(lesson_new_recording, old = file.files.shown(&old), new = file.shown());
-            self.notices.push(Notice::Message(text));
+        let held = file.holds;
+        let old = file.shown();
+        self.file_error = file.save(version, change, self.store.as_ref()).err();
+        if file.shown() != old {
+            self.notices.push(Notice::Message(t!(store_other_file, old, new = file.shown())));
         }
-        if let Some(Score { points, most, .. }) = file.better.filter(|_| !was_better && !file.is_superseded) {
+        if file.holds == Holds::Better
+            && held != Holds::Better
+            && let Some(Score { points, most, .. }) = file.score()
+        {
             self.notices.push(Notice::Message(t!(store_keeps_better, file = file.shown(), points, most)));
         }
     }
 
-    fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, is_new: bool) {
+    fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, change: Change) {
         let mut summary = Summary { format: FORMAT, score: version.score, ..Summary::of(&version.recording) };
         let is_storable = |path: &&Path| path.to_str().is_some();
         summary.file = self.file().filter(|_| self.is_attempt()).filter(is_storable).map(Path::to_owned);
@@ -264,11 +294,10 @@ impl Autosave {
             summary.progress = Some(progress.of(&flow.lesson).0);
         }
         let Some(slot) = &mut self.slot else { return };
-        self.store_error = slot.save(version, &summary, is_new).err();
+        self.store_error = slot.save(version, &summary, change, &mut self.notices).err();
         self.repeat_at = slot.backend.now() + REPEAT_MILLISECONDS;
-        self.notices.extend(std::mem::take(&mut slot.has_split).then_some(Notice::OtherWindow));
         if let (Some(flow), Group::Attempts(_), None, false) =
-            (flow, &slot.group, &self.store_error, slot.is_superseded)
+            (flow, &slot.group, &self.store_error, slot.is_superseded())
         {
             self.progress_error = slot.backend.save_progress(flow, &summary).err();
         }

@@ -6,7 +6,7 @@
 //! | The same with `~`, `~2` and so on | The other attempts and labs |
 //! | `lessons/progress.toml` | The progress in the course |
 
-use super::record_file::{Disk, backups};
+use super::files::{Disk, backups};
 use super::{Backend, Entry, FORMAT, Group, Summary};
 use crate::i18n::{Text, t};
 use crate::lesson::Flow;
@@ -58,6 +58,15 @@ impl DataFolder {
         text.map_err(|problem| t!(store_bad_progress, file = self.location(PROGRESS), problem))
     }
 
+    fn names(&self, group: Option<&Group>) -> Vec<String> {
+        let lessons = self.disk.list(&self.root.join(LESSONS)).into_iter().map(|name| format!("{LESSONS}/{name}"));
+        let mut names: Vec<String> = lessons.chain(self.disk.list(&self.root)).collect();
+        names.retain(|name| group_of(name).is_some_and(|found| group.is_none_or(|group| *group == found)));
+        // The latest name of each group sorts before the others.
+        names.sort();
+        names
+    }
+
     fn read_text(&self, name: &str) -> Result<String, String> {
         let content = self.disk.read(&self.root.join(name)).map_err(|error| error.to_string())?;
         String::from_utf8(content).map_err(|error| error.to_string())
@@ -71,13 +80,8 @@ impl DataFolder {
 
 impl Backend for DataFolder {
     fn entries(&self, group: Option<&Group>) -> Vec<Entry> {
-        let lessons = self.disk.list(&self.root.join(LESSONS)).into_iter().map(|name| format!("{LESSONS}/{name}"));
-        let mut names: Vec<String> = lessons.chain(self.disk.list(&self.root)).collect();
-        names.retain(|name| group_of(name).is_some_and(|found| group.is_none_or(|group| *group == found)));
-        // The latest name of each group sorts before the others.
-        names.sort();
         let mut entries: Vec<Entry> = Vec::new();
-        for mut entry in names.iter().filter_map(|name| self.read(name).ok()?) {
+        for mut entry in self.names(group).iter().filter_map(|name| self.read(name).ok()?) {
             // Without a summary the time is that of the file, which copying changes.
             if entry.summary.format == 0
                 && let Some(latest) = entries.iter().find(|other| other.name == latest_name(&entry.group))
@@ -87,6 +91,17 @@ impl Backend for DataFolder {
             entries.push(entry);
         }
         entries
+    }
+
+    fn unreadable(&self, group: Option<&Group>) -> Vec<Entry> {
+        let mut names = self.names(group);
+        names.retain(|name| self.read_text(name).unwrap_or_default().is_empty());
+        let remnant = |name: String| {
+            let content = self.disk.read(&self.root.join(&name)).unwrap_or_default();
+            let (summary, text) = split(&String::from_utf8_lossy(&content)).unwrap_or_default();
+            Some(Entry { group: group_of(&name)?, name, summary, text })
+        };
+        names.into_iter().filter_map(remnant).collect()
     }
 
     fn read(&self, name: &str) -> Result<Option<Entry>, Text> {

@@ -65,6 +65,19 @@ impl Backend for LocalStorage {
         entries.filter(|entry| group.is_none_or(|group| *group == entry.group)).collect()
     }
 
+    /// Invalid JSON does not tell its lesson, so it counts as a lab.
+    fn unreadable(&self, group: Option<&Group>) -> Vec<Entry> {
+        if matches!(group, Some(Group::Attempts(_))) {
+            return Vec::new();
+        }
+        let remnant = |(key, json): (&String, &String)| {
+            let name = key.strip_prefix(LAB_PREFIX)?;
+            self.read(name).err()?;
+            Some(Entry { name: name.to_owned(), group: Group::Labs, summary: Summary::default(), text: json.clone() })
+        };
+        self.items.borrow().iter().filter_map(remnant).collect()
+    }
+
     fn read(&self, name: &str) -> Result<Option<Entry>, Text> {
         let items = self.items.borrow();
         let Some(json) = items.get(&format!("{LAB_PREFIX}{name}")) else { return Ok(None) };

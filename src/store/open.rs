@@ -1,9 +1,12 @@
 //! Chooses which attempt a request continues, and where it is saved.
 
+use super::autosave::Stage;
+use super::decision::Change;
 use super::history::{continues, is_finished};
-use super::record_file::{Files, RecordFile, numbered};
+use super::listing::Stored;
+use super::record_file::RecordFile;
 use super::slot::Slot;
-use super::{Autosave, Entry, Group, Notice, Store, Summary};
+use super::{Autosave, Entry, Files, Group, Listing, Notice, Store, Summary, file_beside};
 use crate::i18n::{Text, t};
 use crate::lesson::Claim;
 use crate::session::Recording;
@@ -19,6 +22,8 @@ pub(crate) struct Wanted<'a> {
     pub seed: Option<u64>,
     /// Only this student's attempts are resumed. An empty id selects those without a student.
     pub student: Option<&'a str>,
+    /// The student whose personal seed `seed` is.
+    pub owner: Option<&'a str>,
     /// Starts a new attempt.
     pub anew: bool,
     /// Opens this entry, even if it is finished.
@@ -45,22 +50,6 @@ pub(crate) struct Opened {
     pub autosave: Autosave,
 }
 
-/// An entry with its parsed recording.
-struct Stored {
-    entry: Entry,
-    recording: Recording,
-}
-
-impl Stored {
-    fn of(entry: Entry) -> Option<Self> {
-        Some(Self { recording: entry.recording()?, entry })
-    }
-
-    fn file(&self) -> Option<&Path> {
-        self.entry.summary.file.as_deref()
-    }
-}
-
 #[derive(Default)]
 struct Choice<'a> {
     recording: Option<Recording>,
@@ -84,7 +73,8 @@ impl Store {
         let mut autosave = Autosave::default();
         autosave.details = origin.map_or_else(Summary::default, |entry| entry.summary.clone());
         autosave.details.lesson = if let Group::Attempts(id) = &group { Some(id.clone()) } else { None };
-        autosave.has_content = origin.is_some();
+        autosave.stage = if origin.is_some() { Stage::Reopened } else { Stage::New };
+        autosave.store = Some(self.clone());
         match &self.backend {
             Ok(backend) => autosave.slot = Some(Slot::new(backend.clone(), group, origin)),
             Err(reason) => autosave.store_error = Some(reason.clone()),
@@ -111,7 +101,7 @@ impl Store {
         let path = files.absolute(path);
         let is_at = |entry: &Entry| Path::new(&self.location(entry)) == path;
         let group = Claim::of(recording).map(|(_, claim)| Group::Attempts(claim.id));
-        let stored = group.as_ref().map_or_else(Vec::new, |group| self.parsed(group));
+        let stored = group.as_ref().map_or_else(Vec::new, |group| self.list(Some(group)).versions);
         let origin = stored.iter().find(|it| is_at(&it.entry));
         let origin = origin.or_else(|| {
             stored
@@ -126,46 +116,58 @@ impl Store {
         // An exported file is not remembered, and neither were those of earlier releases.
         let is_personal_file = !origin.entry.summary.student.is_empty() && !self.entries(None).iter().any(is_at);
         let file = origin.file().map(Path::to_owned).or(is_personal_file.then_some(path));
-        if file.as_ref().is_some_and(|file| !holds(files, file, recording)) {
+        if file.as_ref().is_some_and(|file| is_behind(files, file, recording)) {
             autosave.request_save();
         }
-        autosave.file = file.map(|file| RecordFile::new(files.clone(), file));
+        autosave.file = file.map(|file| RecordFile::new(files.clone(), file, Change::Creation));
         autosave
-    }
-
-    /// The attempts of a group that can be parsed, newest first.
-    fn parsed(&self, group: &Group) -> Vec<Stored> {
-        self.entries(Some(group)).into_iter().filter_map(Stored::of).collect()
     }
 
     /// Resumes the latest matching attempt if it is unfinished or its file is out of date, and otherwise starts a new one.
     pub(crate) fn open_attempt(&self, wanted: &Wanted<'_>) -> Opened {
         let group = Group::Attempts(wanted.lesson.to_owned());
-        let mut stored = self.parsed(&group);
+        let Listing { versions: mut stored, damaged } = self.list(Some(&group));
         stored.retain(|it| wanted.accepts(&it.recording));
         stored.retain(|it| wanted.student.is_none_or(|student| it.entry.summary.student == student));
         let named = wanted.entry.and_then(|entry| stored.iter().find(|it| it.entry.name == entry.name));
         let requested = self.files.as_ref().zip(wanted.file).map(|(files, path)| (files, files.absolute(path)));
-        let choice = match (&requested, named) {
+        let mut choice = match (&requested, named) {
             (Some((_, path)), Some(named)) => Choice::of(named, Some(path.clone())),
             (None, Some(named)) => Choice::of(named, named.file().map(Path::to_owned)),
             (Some((files, path)), None) => choose_for_file(files, path, wanted, &stored),
             (None, None) => self.choose_latest(wanted, &stored).unwrap_or_default(),
         };
+        if choice.file.is_none() {
+            choice.file = self.file_of_student(wanted, &choice, &stored);
+        }
 
         let mut autosave = self.autosave(group, choice.origin.map(|origin| &origin.entry));
-        autosave.has_content = choice.recording.is_some();
+        autosave.stage = if choice.recording.is_some() { Stage::Reopened } else { Stage::New };
         if let (Some(files), Some(path)) = (&self.files, &choice.file) {
             if !is_recorded(files, path, wanted, &choice) {
                 autosave.request_save();
             }
-            // A numbered file is created only once the student has done something.
-            autosave.creates_file = choice.recording.is_none() && requested.iter().any(|(_, it)| it == path);
-            autosave.file = Some(RecordFile::new(files.clone(), path.clone()));
+            let mut file = RecordFile::new(files.clone(), path.clone(), Change::Creation);
+            let in_file = files.recording(path);
+            if choice.recording.as_ref().zip(in_file).is_some_and(|(resumed, in_file)| continues(resumed, &in_file)) {
+                file.own_path = Some(path.clone());
+            }
+            autosave.file = Some(file);
         }
+        autosave.notices.extend(damaged.iter().map(|it| Notice::Message(it.text())));
         let notices = self.opening_notices(wanted, &choice, &stored);
         autosave.notices.extend(notices.into_iter().map(Notice::Message));
         Opened { recording: choice.recording, autosave }
+    }
+
+    /// The file in which the same student has recorded this lesson, if its folder is still there.
+    fn file_of_student(&self, wanted: &Wanted<'_>, choice: &Choice<'_>, stored: &[Stored]) -> Option<PathBuf> {
+        let student = wanted.owner.or(choice.origin.map(|origin| origin.entry.summary.student.as_str()))?;
+        if student.is_empty() {
+            return None;
+        }
+        let file = stored.iter().filter(|it| it.entry.summary.student == student).find_map(Stored::file)?;
+        self.files.as_ref()?.disk.exists(file.parent()?).then(|| file.to_owned())
     }
 
     /// Without `--record`, the latest attempt continues in the file that it remembers.
@@ -194,7 +196,7 @@ impl Store {
         }
         match (wanted.file.map(|path| files.absolute(path)), &choice.file) {
             (Some(old), Some(new)) if old != *new => {
-                notices.push(t!(lesson_new_recording, old = files.shown(&old), new = files.shown(new)));
+                notices.push(t!(store_other_file, old = files.shown(&old), new = files.shown(new)));
             }
             (None, Some(file)) => notices.push(t!(store_recorded_in, file = files.shown(file))),
             _ => {}
@@ -212,45 +214,56 @@ impl Store {
 }
 
 /// Whether the chosen attempt remembers its file, and both are up to date. A finished attempt of an earlier release is
-/// copied to the file here, because saving it would convert it to the current model.
+/// copied to a free file as it is, because saving it would convert it to the current model.
 fn is_recorded(files: &Files, path: &Path, wanted: &Wanted<'_>, choice: &Choice<'_>) -> bool {
-    let (Some(recording), origin) = (&choice.recording, choice.origin) else { return true };
-    match origin.filter(|it| it.entry.summary.format == 0 && wanted.is_finished(&it.recording)) {
-        Some(old) if files.is_free(path) => files.save(path, &old.recording, &old.entry.text).is_ok(),
-        _ => {
-            origin.is_some_and(|it| it.file() == Some(path) && continues(&it.recording, recording))
-                && holds(files, path, recording)
-        }
+    let Some(recording) = &choice.recording else { return true };
+    let Some(origin) = choice.origin else { return false };
+    if origin.entry.summary.format == 0 && wanted.is_finished(&origin.recording) && files.is_free(path) {
+        return true;
     }
+    origin.file() == Some(path) && continues(&origin.recording, recording) && !is_behind(files, path, recording)
 }
 
-/// Whether a file has everything that `recording` has.
-fn holds(files: &Files, path: &Path, recording: &Recording) -> bool {
-    files.recording(path).is_some_and(|in_file| continues(&in_file, recording))
+/// Whether a file holds only an earlier state of `recording`.
+fn is_behind(files: &Files, path: &Path, recording: &Recording) -> bool {
+    files.recording(path).is_some_and(|in_file| continues(recording, &in_file) && !continues(&in_file, recording))
 }
 
-/// With `--record s1.rec`, chooses among `s1.rec`, `s1-2.rec` and so on: the last one whose attempt is unfinished, or else
-/// the first free name.
+/// With `--record`, resumes the unfinished attempt of that file, or of a file that was used because it was taken. Any
+/// other attempt asks for the file itself, and its first save decides whether it may have it.
 fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, stored: &'a [Stored]) -> Choice<'a> {
-    let used: Vec<PathBuf> = numbered(requested).take_while(|path| !files.is_free(path)).collect();
-    let free = numbered(requested).nth(used.len());
+    let new_attempt = Choice { file: Some(requested.to_owned()), ..Choice::default() };
     if wanted.anew {
-        return Choice { file: free, ..Choice::default() };
+        return new_attempt;
+    }
+    let beside = file_beside(requested, wanted.owner.unwrap_or_default(), wanted.lesson, wanted.lesson);
+    let mut used = files.used(requested);
+    if !used.is_empty() {
+        used.extend(files.used(&beside));
+    }
+    // With one seed there is one file, the first. Otherwise the last file has the newest attempt.
+    if wanted.seed.is_none() {
+        used.reverse();
     }
     let is_in_used_file = |it: &Stored| it.file().is_some_and(|file| used.iter().any(|path| path == file));
     let mut recorded = Vec::new();
-    for (index, path) in used.iter().enumerate().rev() {
+    for path in &used {
         let Some(in_file) = files.recording(path).filter(|recording| wanted.accepts(recording)) else { continue };
         let belongs = |it: &&Stored| match is_in_used_file(it) {
+            _ if !it.entry.summary.student.is_empty() => it.recording.start.seed == in_file.start.seed,
             true => it.file() == Some(path.as_path()) && it.recording.start.seed == in_file.start.seed,
             false => continues(&it.recording, &in_file),
         };
         let latest = stored.iter().find(belongs);
-        // What the store does not have was done elsewhere, and is newer than anything in it.
+        // What the store does not have was done elsewhere, and is newer than anything in it, unless it is damaged.
         let is_stored = stored.iter().any(|it| continues(&it.recording, &in_file));
-        let current = latest.filter(|_| is_stored).map_or(&in_file, |latest| &latest.recording);
+        let current = match latest {
+            Some(latest) if is_stored || files.score(path).is_none() => &latest.recording,
+            _ => &in_file,
+        };
         // Without a personal seed, `student-2.rec` may be someone else's rather than a second attempt.
-        let is_own = index == 0 || wanted.seed.is_some() || latest.is_some_and(is_in_used_file);
+        let is_own =
+            path == requested || *path == beside || wanted.seed.is_some() || latest.is_some_and(is_in_used_file);
         if is_own && !(wanted.is_finished(current) && wanted.is_finished(&in_file)) {
             return Choice { recording: Some(current.clone()), origin: latest, file: Some(path.clone()) };
         }
@@ -263,7 +276,7 @@ fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, sto
         _ => true,
     };
     match stored.first().filter(needs_file) {
-        Some(latest) => Choice::of(latest, free),
-        None => Choice { file: free, ..Choice::default() },
+        Some(latest) => Choice::of(latest, new_attempt.file),
+        None => new_attempt,
     }
 }

@@ -1,180 +1,212 @@
-//! Recordings outside the store, in files that the user names. Errors are worded to follow the file name.
+//! The file of `--record`. For an attempt it is the file to hand in, which holds the best result.
 
 use super::autosave::Version;
+use super::decision::{Change, Content, FileAction, FileFacts};
+use super::files::{Files, back_up, numbered, parse, write_failed};
+use super::hand_in::file_beside;
 use super::history::{continues, is_same_exercise};
-use crate::i18n::{Text, t};
+use super::{Entry, Group, Store, Summary};
+use crate::i18n::Text;
+use crate::lesson::Claim;
 use crate::lesson::grade::Score;
-use crate::session::Recording;
-use std::any::Any;
-use std::io;
+use crate::session::{RECORDING_HEAD, Recording};
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 
-/// The file operations that the store needs. Tests replace them, to fill the disk or to stop between two writes.
-pub(crate) trait Disk {
-    /// The content of a regular file, which is empty if there is no such file.
-    fn read(&self, path: &Path) -> io::Result<Vec<u8>>;
-    /// Replaces a file atomically. Only its owner may read a `private` one.
-    fn write(&self, path: &Path, content: &[u8], private: bool) -> io::Result<()>;
-    fn remove(&self, path: &Path);
-    fn exists(&self, path: &Path) -> bool;
-    /// The names in a folder.
-    fn list(&self, folder: &Path) -> Vec<String>;
-    /// When a file was last written, in milliseconds since the Unix epoch.
-    fn modified(&self, path: &Path) -> u64;
-    fn now(&self) -> u64;
-    fn working_folder(&self) -> PathBuf;
-    /// Locks a file until the result is dropped.
-    fn lock(&self, path: &Path) -> Option<Box<dyn Any>>;
+/// What the file held after the last save.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Holds {
+    /// No recording of this work.
+    Nothing,
+    /// This window's work.
+    Present,
+    /// A version with a better result.
+    Better,
+    /// Another version, which this window has done nothing to displace.
+    Other,
 }
 
-/// Grades the text of a recording as `swarmlab grade` would. `None` if it is refused or cannot be graded.
-pub(crate) type Grade = Rc<dyn Fn(&str) -> Option<Score>>;
-
-/// The user's files.
-#[derive(Clone)]
-pub(crate) struct Files {
-    pub disk: Rc<dyn Disk>,
-    pub grade: Grade,
-}
-
-/// The names under which earlier contents of a file are kept: `NAME~`, `NAME~2` and so on, without end.
-pub(crate) fn backups(path: &Path) -> impl Iterator<Item = PathBuf> {
-    (1..).map(|number: u32| {
-        let mut name = path.as_os_str().to_owned();
-        name.push(if number == 1 { "~".to_owned() } else { format!("~{number}") });
-        name.into()
-    })
-}
-
-/// Copies a file to the first backup name that is free or holds nothing more than the file does.
-pub(crate) fn back_up(disk: &dyn Disk, path: &Path) -> io::Result<PathBuf> {
-    let content = disk.read(path)?;
-    let recording = parse(&content);
-    let is_redundant = |old: Vec<u8>| {
-        old == content || recording.as_ref().is_some_and(|new| parse(&old).is_some_and(|old| continues(new, &old)))
-    };
-    let backup = backups(path).find(|backup| !disk.exists(backup) || disk.read(backup).is_ok_and(is_redundant));
-    let backup = backup.expect("the sequence is endless");
-    disk.write(&backup, &content, true)?;
-    Ok(backup)
-}
-
-fn parse(content: &[u8]) -> Option<Recording> {
-    Recording::parse(str::from_utf8(content).ok()?).ok()
-}
-
-/// `s1.rec`, `s1-2.rec`, `s1-3.rec` and so on, without end.
-pub(super) fn numbered(path: &Path) -> impl Iterator<Item = PathBuf> {
-    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let extension = path.extension().map(|extension| format!(".{}", extension.display())).unwrap_or_default();
-    let later = (2_u32..).map(move |number| path.with_file_name(format!("{stem}-{number}{extension}")));
-    [path.to_owned()].into_iter().chain(later)
-}
-
-fn write_failed(error: io::Error) -> Text {
-    t!(store_write_failed, error = error.to_string())
-}
-
-impl Files {
-    pub(super) fn absolute(&self, path: &Path) -> PathBuf {
-        self.disk.working_folder().join(path).components().collect()
-    }
-
-    /// A path as the user would type it.
-    pub(crate) fn shown(&self, path: &Path) -> String {
-        path.strip_prefix(self.disk.working_folder()).unwrap_or(path).display().to_string()
-    }
-
-    pub(super) fn is_free(&self, path: &Path) -> bool {
-        self.disk.read(path).is_ok_and(|content| content.is_empty())
-    }
-
-    pub(super) fn recording(&self, path: &Path) -> Option<Recording> {
-        parse(&self.disk.read(path).ok()?)
-    }
-
-    /// Writes `text`, which is `recording` in some format, for `save` or `--export`. Returns the backup, if the file held
-    /// other work. A better result of the same exercise is not replaced.
-    pub(crate) fn save(&self, path: &Path, recording: &Recording, text: &str) -> Result<Option<PathBuf>, Text> {
-        let content = self.disk.read(path).map_err(write_failed)?;
-        let old = parse(&content);
-        let is_lost = !content.is_empty() && !old.as_ref().is_some_and(|old| continues(recording, old));
-        if is_lost
-            && old.is_some_and(|old| is_same_exercise(&old, recording))
-            && let Some(score) = (self.grade)(&String::from_utf8_lossy(&content))
-            && Some(score) > (self.grade)(text)
-        {
-            return Err(t!(store_holds_better, points = score.points, most = score.most));
-        }
-        let backup = is_lost.then(|| back_up(&*self.disk, path)).transpose().map_err(write_failed)?;
-        self.disk.write(path, text.as_bytes(), false).map_err(write_failed)?;
-        Ok(backup)
-    }
-}
-
-/// The file of `--record`. For an attempt it is the file to hand in, which keeps the best result.
 pub(super) struct RecordFile {
     pub files: Files,
     pub path: PathBuf,
+    /// What a save counts as while the user has done nothing.
+    pub when_idle: Change,
+    /// The path that this work was resumed from or last written to.
+    pub own_path: Option<PathBuf>,
+    pub holds: Holds,
+    /// What this window last wrote, or for an attempt last found, in the file.
     last: Option<Version>,
-    /// Content that this window did not write, with its score.
-    graded: Option<(String, Option<Score>)>,
-    /// The file's score, while it is better than this window's.
-    pub better: Option<Score>,
-    /// Another window has written the file since, and this one has nothing to add.
-    pub is_superseded: bool,
-    /// The file that this attempt has left, because something else was saved in it.
-    pub abandoned: Option<PathBuf>,
     pub backups: Vec<PathBuf>,
 }
 
+/// A file as it was read.
+struct Found {
+    content: Content,
+    /// Set for an earlier state or another version, if it can be parsed.
+    version: Option<Version>,
+}
+
 impl RecordFile {
-    pub fn new(files: Files, path: PathBuf) -> Self {
-        let (last, graded, better, abandoned) = (None, None, None, None);
-        Self { files, path, last, graded, better, is_superseded: false, abandoned, backups: Vec::new() }
+    pub fn new(files: Files, path: PathBuf, when_idle: Change) -> Self {
+        Self { files, path, when_idle, own_path: None, holds: Holds::Nothing, last: None, backups: Vec::new() }
     }
 
     pub fn shown(&self) -> String {
         self.files.shown(&self.path)
     }
 
-    /// Writes a version. Unless `is_new`, only time has passed since the last one. `is_stored` says that the store keeps
-    /// what this window has written so far, so that it needs no backup.
-    pub fn save(&mut self, version: &Version, is_new: bool, is_stored: bool) -> Result<(), Text> {
-        let content = self.files.disk.read(&self.path).map_err(write_failed)?;
-        let text = String::from_utf8_lossy(&content);
-        let own = self.last.clone().filter(|last| *last.text == *text);
-        let old = own.as_ref().map(|own| own.recording.clone()).or_else(|| parse(&content));
-        (self.better, self.is_superseded) = (None, false);
-        if !content.is_empty() && !old.as_ref().is_some_and(|old| continues(&version.recording, old)) {
-            let is_same = old.is_some_and(|old| is_same_exercise(&old, &version.recording));
-            if is_same && version.score.is_some() {
-                let score = own.as_ref().map_or_else(|| self.grade(&text), |own| own.score);
-                // Only the grader's own verdict may replace the file.
-                self.better = score.filter(|_| score > version.score || score > (self.files.grade)(&version.text));
-            }
-            self.is_superseded = own.is_none() && !is_new && (is_same || version.score.is_none());
-            if self.better.is_some() || self.is_superseded {
-                return Ok(());
-            }
-            if version.score.is_some() && !is_same {
-                let free = numbered(&self.path).find(|path| !self.files.disk.exists(path));
-                self.abandoned = Some(std::mem::replace(&mut self.path, free.expect("the sequence is endless")));
-            } else if own.is_none() || !is_stored {
-                let backup = back_up(&*self.files.disk, &self.path).map_err(write_failed)?;
-                self.backups.retain(|earlier| *earlier != backup);
-                self.backups.push(backup);
-            }
+    /// The score of the file after the last save.
+    pub fn score(&self) -> Option<Score> {
+        self.last.as_ref()?.score
+    }
+
+    /// The file's content as an entry, if it is better than this window's work.
+    pub fn better_version(&self, lesson: &str) -> Option<Entry> {
+        let last = self.last.as_ref()?;
+        (self.holds == Holds::Better).then(|| Entry {
+            name: self.shown(),
+            group: Group::Attempts(lesson.to_owned()),
+            summary: Summary { score: last.score, ..Summary::of(&last.recording) },
+            text: last.text.to_string(),
+        })
+    }
+
+    /// Brings the file up to date. If it holds foreign work, [`Self::path`] changes.
+    pub fn save(&mut self, present: &Version, change: Change, store: Option<&Store>) -> Result<(), Text> {
+        let related = related(store, present, &self.path);
+        let found = self.read(&self.path, present, &related)?;
+        let mut facts = FileFacts {
+            content: found.content,
+            change: if change == Change::Nothing { self.when_idle } else { change },
+            in_file: found.version.as_ref().and_then(|version| version.score),
+            present: present.score,
+            stored: None,
+        };
+        // Only the grader's own verdict may displace a result.
+        if facts.in_file.is_some() && facts.decide() == FileAction::Replace {
+            facts.present = (self.files.grade)(&present.text);
         }
-        self.files.disk.write(&self.path, version.text.as_bytes(), false).map_err(write_failed)?;
-        self.last = Some(version.clone());
+        let floor = facts.score_to_beat();
+        let stored = store.and_then(|it| it.better_version(&present.recording, related, Some(&self.path), floor));
+        let stored = stored.and_then(Version::of);
+        facts.stored = stored.as_ref().and_then(|version| version.score);
+
+        let action = facts.decide();
+        if matches!(action, FileAction::Replace | FileAction::Restore) && !self.has_copy(&found, present, store) {
+            let backup = back_up(&*self.files.disk, &self.path).map_err(write_failed)?;
+            self.backups.retain(|earlier| *earlier != backup);
+            self.backups.push(backup);
+        }
+        match (action, stored) {
+            (FileAction::UseOtherFile, _) => {
+                self.move_to_other_file(present, store);
+                return self.save(present, change, store);
+            }
+            (FileAction::Write | FileAction::Replace, _) => {
+                self.write(Version { score: facts.present, ..present.clone() })?;
+            }
+            (FileAction::Restore, Some(stored)) => self.write(stored)?,
+            _ if present.is_attempt() => self.last = found.version,
+            _ => {}
+        }
+        self.holds = match &self.last {
+            None => Holds::Nothing,
+            Some(last) if last.score > facts.present => Holds::Better,
+            Some(_) if action == FileAction::Keep && found.content == Content::Version => Holds::Other,
+            Some(_) => Holds::Present,
+        };
         Ok(())
     }
 
-    /// Grading replays the recording, so the result is kept while the text stays the same.
-    fn grade(&mut self, text: &str) -> Option<Score> {
-        self.graded.take_if(|(graded, _)| graded != text);
-        self.graded.get_or_insert_with(|| (text.to_owned(), (self.files.grade)(text))).1
+    fn write(&mut self, version: Version) -> Result<(), Text> {
+        self.files.disk.write(&self.path, version.text.as_bytes(), false).map_err(write_failed)?;
+        self.own_path = Some(self.path.clone());
+        self.last = Some(version);
+        Ok(())
     }
+
+    fn read(&self, path: &Path, present: &Version, related: &[Entry]) -> Result<Found, Text> {
+        let bytes = self.files.disk.read(path).map_err(write_failed)?;
+        if bytes.is_empty() {
+            return Ok(Found { content: Content::Empty, version: None });
+        }
+        let text = String::from_utf8_lossy(&bytes);
+        if let Some(known) = self.last.iter().chain([present]).find(|known| *known.text == *text) {
+            let is_continued = continues(&present.recording, &known.recording);
+            let content = if is_continued { Content::Earlier } else { Content::Version };
+            return Ok(Found { content, version: Some(known.clone()) });
+        }
+        let leads_here = |entry: &Entry| entry.summary.file.as_deref() == Some(path) || entry.text == *text;
+        let is_own_file = self.own_path.as_deref() == Some(path) || related.iter().any(leads_here);
+        let old = parse(&bytes);
+        let content = classify(&text, old.as_ref(), present, is_own_file);
+        let version = match (content, old) {
+            (Content::Earlier | Content::Version, Some(recording)) => {
+                let score = if present.is_attempt() { (self.files.grade)(&text) } else { None };
+                Some(Version { recording, text: (*text).into(), score })
+            }
+            _ => None,
+        };
+        Ok(Found { content, version })
+    }
+
+    /// Whether the content needs no backup. A lab that another window wrote is always kept beside the file.
+    fn has_copy(&self, found: &Found, present: &Version, store: Option<&Store>) -> bool {
+        let Some((old, store)) = found.version.as_ref().zip(store) else { return found.content == Content::Empty };
+        if !present.is_attempt() {
+            return self.last.as_ref().is_some_and(|last| last.text == old.text)
+                && store.entries(Some(&Group::Labs)).iter().any(|entry| entry.text == *old.text);
+        }
+        let entries = store.related(&old.recording, None);
+        entries.iter().any(|entry| entry.text == *old.text)
+            || entries.iter().filter_map(Entry::intact_recording).any(|stored| continues(&stored, &old.recording))
+    }
+
+    /// Continues in the file that this attempt already has in the same folder, or under a free name.
+    fn move_to_other_file(&mut self, present: &Version, store: Option<&Store>) {
+        let path = match Summary::of(&present.recording) {
+            Summary { lesson: Some(lesson), student, .. } if present.is_attempt() => {
+                let beside = file_beside(&self.path, &student, &lesson, &lesson);
+                let mut paths = self.files.used(&self.path).into_iter().chain(numbered(&beside));
+                paths.find(|path| {
+                    let found = self.read(path, present, &related(store, present, path));
+                    found.is_ok_and(|found| found.content != Content::Foreign)
+                })
+            }
+            _ => numbered(&self.path).find(|path| !self.files.disk.exists(path)),
+        };
+        self.path = path.expect("the sequence is endless");
+        // A file that the user has not named is created only once there is something to put in it.
+        if self.when_idle == Change::Creation {
+            self.when_idle = Change::Nothing;
+        }
+    }
+}
+
+fn related(store: Option<&Store>, present: &Version, path: &Path) -> Vec<Entry> {
+    match store {
+        Some(store) if present.is_attempt() => store.related(&present.recording, Some(path)),
+        _ => Vec::new(),
+    }
+}
+
+/// Compares a file's `text`, which parses as `old`, with the present. `is_own_file` says that this work has been saved there.
+fn classify(text: &str, old: Option<&Recording>, present: &Version, is_own_file: bool) -> Content {
+    let new = &present.recording;
+    let holds_attempt = old.is_some_and(|old| Claim::of(old).is_some());
+    if old.is_some_and(|old| continues(new, old)) {
+        return Content::Earlier;
+    }
+    if !present.is_attempt() {
+        return if holds_attempt { Content::Foreign } else { Content::Version };
+    }
+    if old.is_some_and(|old| is_same_exercise(old, new)) {
+        // All students without an id have the same seed.
+        let is_personal = !Summary::of(new).student.is_empty();
+        return if is_personal || is_own_file { Content::Version } else { Content::Foreign };
+    }
+    let is_remnant = match old {
+        Some(old) => !holds_attempt && old.start.seed == new.start.seed,
+        None => text.starts_with(RECORDING_HEAD) || RECORDING_HEAD.starts_with(text.trim_end_matches('\0')),
+    };
+    if is_remnant && is_own_file { Content::Damaged } else { Content::Foreign }
 }

@@ -1,17 +1,57 @@
 //! What the user is told about saved work. "Saved" is said only of what the last save has written.
 
-use super::{Autosave, Entry, Store};
+use super::record_file::Holds;
+use super::{Autosave, Damaged, Entry, HandIn, Listing, Row, Store, Summary, file_name};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
 use crate::lesson::{LessonPresenter, Phase};
 
 const MINUTE_MILLISECONDS: u64 = 60_000;
 
-/// The name under which `swarmlab grade` finds the student, as the browser's download has it.
-fn file_name(presenter: &LessonPresenter) -> String {
-    let student = presenter.student().map(|student| student + "-").unwrap_or_default();
-    let name = format!("{student}{}.rec", presenter.guide.flow.lesson.id);
-    name.replace(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter), "_")
+fn suggested_name(presenter: &LessonPresenter) -> String {
+    file_name(&presenter.student().unwrap_or_default(), &presenter.guide.flow.lesson.id)
+}
+
+/// What a recording earns if it is handed in.
+fn grade(score: Option<Score>) -> Text {
+    match score {
+        Some(Score { passed: true, points, most }) => t!(store_result_passed, points, most),
+        Some(Score { points, most, .. }) => t!(store_result_failed, points, most),
+        None => t!(store_result_ungraded),
+    }
+}
+
+/// The result of an attempt in a list.
+fn result(summary: &Summary) -> Text {
+    match (summary.score, summary.is_finished()) {
+        _ if summary.lesson.is_none() => Text::default(),
+        (Some(Score { passed: true, .. }), _) | (Some(_), true) => grade(summary.score),
+        (Some(Score { points: points @ 1.., most, .. }), false) => t!(store_result_open, points, most),
+        (_, false) => t!(lesson_state_started),
+        (None, true) => t!(lesson_state_done),
+    }
+}
+
+impl HandIn {
+    /// Says which version was written to a file, and its score.
+    pub(crate) fn saved_as(&self, file: &str) -> Text {
+        let result = grade(self.score);
+        if self.is_present { t!(store_saved_present, file, result) } else { t!(store_saved_better, file, result) }
+    }
+}
+
+impl Damaged {
+    pub(crate) fn text(&self) -> Text {
+        let entry = self.location.clone();
+        let mut sentences = vec![t!(store_damaged, entry)];
+        if let Some(Score { points, most, .. }) = self.entry.summary.score {
+            sentences.push(t!(store_damaged_score, points, most));
+        }
+        if let Some(file) = self.replacement.clone() {
+            sentences.push(t!(store_damaged_replaced, file));
+        }
+        Text::join(sentences, " ")
+    }
 }
 
 impl Autosave {
@@ -32,7 +72,8 @@ impl Autosave {
 
     /// Whether the present state exists only in this window.
     pub(crate) fn is_unsaved(&self) -> bool {
-        let is_in_file = self.file.as_ref().is_some_and(|file| file.better.is_none()) && self.file_error.is_none();
+        let has_file = self.file.as_ref().is_some_and(|file| !matches!(file.holds, Holds::Better | Holds::Other));
+        let is_in_file = has_file && self.file_error.is_none();
         self.store_error.is_some() && !is_in_file
     }
 
@@ -42,23 +83,34 @@ impl Autosave {
             Some(file) if self.is_attempt() && self.file_error.is_some() => {
                 t!(store_submit_failed, file = file.shown())
             }
-            _ => self.file_to_submit().unwrap_or_else(|| t!(store_submit_save, file = file_name(presenter))),
+            _ => self.file_to_submit().unwrap_or_else(|| t!(store_submit_save, file = suggested_name(presenter))),
         })
     }
 
     fn file_to_submit(&self) -> Option<Text> {
-        let file = self.file.as_ref().filter(|_| self.is_attempt())?;
-        Some(match file.better {
-            Some(Score { points, most, .. }) => t!(store_submit_better, file = file.shown(), points, most),
-            None => t!(store_submit, file = file.shown()),
-        })
+        let file = self.file.as_ref()?;
+        if !self.is_attempt() || file.holds == Holds::Nothing {
+            return None;
+        }
+        let result = grade(file.score());
+        let score = match file.holds {
+            Holds::Better => t!(store_submit_better, result),
+            _ => t!(store_submit_result, result),
+        };
+        Some(Text::join([score, t!(store_submit, file = file.shown())], "\n"))
     }
 
     /// The errors of the last save and the copies that were made, to be printed on exit.
     pub(crate) fn closing_remarks(&self) -> Vec<Text> {
         let mut remarks = Vec::new();
         if let Some(slot) = &self.slot {
-            remarks.extend(slot.kept.iter().map(|name| t!(store_kept, file = slot.backend.location(name))));
+            match slot.kept.as_slice() {
+                [] => {}
+                [name] => remarks.push(t!(store_kept, file = slot.backend.location(name))),
+                [.., name] => {
+                    remarks.push(t!(store_kept_several, count = slot.kept.len(), file = slot.backend.location(name)))
+                }
+            }
         }
         if let Some(file) = &self.file {
             let backups = file.backups.iter().map(|backup| file.files.shown(backup));
@@ -78,17 +130,22 @@ impl Autosave {
     /// and `selector` is the command line that selects it.
     pub(crate) fn farewell(&self, presenter: &LessonPresenter, resume: Option<String>, selector: &str) -> Option<Text> {
         let resume = resume.map_or_else(|| t!(store_attempt_saved, command = selector), Text::Verbatim);
-        let command = format!("{selector} --export {}", file_name(presenter));
-        let is_superseded = self.slot.iter().any(|it| it.is_superseded) || self.file.iter().any(|it| it.is_superseded);
+        let command = format!("{selector} --export {}", suggested_name(presenter));
+        let is_superseded = self.slot.iter().any(|it| it.is_superseded());
         let is_over = presenter.guide.flow.phase() == Phase::Over;
         let is_complete = is_over || presenter.score(self.points).passed;
         Some(match &self.file {
-            _ if !self.has_content => return None,
+            Some(file) if self.is_empty() && file.holds == Holds::Better && self.file_error.is_none() => {
+                self.file_to_submit()?
+            }
+            _ if self.is_empty() => return None,
             _ if self.is_unsaved() => t!(store_attempt_not_saved),
             Some(file) if self.file_error.is_some() => t!(store_file_out_of_date, file = file.shown(), command),
-            _ if is_superseded => t!(store_superseded),
+            _ if is_superseded => Text::join([t!(store_superseded)].into_iter().chain(self.file_to_submit()), "\n"),
             Some(_) if is_over => self.file_to_submit()?,
-            Some(file) if is_complete || file.better.is_some() => Text::join([resume, self.file_to_submit()?], "\n"),
+            Some(file) if is_complete || file.holds == Holds::Better => {
+                Text::join([resume, self.file_to_submit()?], "\n")
+            }
             None if is_complete => {
                 let slot = self.slot.as_ref()?;
                 t!(store_complete_export, file = slot.backend.location(&slot.name), command)
@@ -107,14 +164,6 @@ impl Store {
 
     fn cells(&self, entry: &Entry) -> [Text; 4] {
         let summary = &entry.summary;
-        let result = match (summary.score, summary.is_finished()) {
-            _ if summary.lesson.is_none() => Text::default(),
-            (Some(Score { passed: true, points, most }), _) => t!(store_result_passed, points, most),
-            (Some(Score { points, most, .. }), true) => t!(store_result_failed, points, most),
-            (Some(Score { points: points @ 1.., most, .. }), false) => t!(store_result_open, points, most),
-            (_, false) => t!(lesson_state_started),
-            (None, true) => t!(lesson_state_done),
-        };
         let now = self.backend.as_ref().map_or(0, |backend| backend.now());
         let age = match now.saturating_sub(summary.saved_at) / MINUTE_MILLISECONDS {
             0 => t!(store_age_now),
@@ -123,29 +172,39 @@ impl Store {
             minutes => t!(store_age_days, days = minutes / 1_440),
         };
         let file = self.files.as_ref().zip(summary.file.as_ref()).map(|(files, path)| files.shown(path));
-        [Text::Verbatim(summary.student.clone()), result, age, Text::Verbatim(file.unwrap_or_default())]
+        [Text::Verbatim(summary.student.clone()), result(summary), age, Text::Verbatim(file.unwrap_or_default())]
     }
 
-    /// The best of the attempts at the newest one's lesson. A student's own attempts come before those without an id.
-    pub(crate) fn best<'a>(&self, attempts: &'a [Entry]) -> Result<&'a Entry, Text> {
-        let newest = attempts.first().ok_or_else(nothing_saved)?;
-        let mut attempts: Vec<&Entry> = attempts.iter().filter(|entry| entry.group == newest.group).collect();
-        if let Some(personal) = attempts.iter().copied().find(|entry| !entry.summary.student.is_empty()) {
-            attempts.retain(|entry| !entry.summary.student.is_empty());
-            if attempts.iter().any(|entry| entry.summary.student != personal.summary.student) {
-                return Err(t!(store_several_students));
-            }
+    /// Describes the latest version, after the best result if that is another.
+    pub(crate) fn describe_row(&self, row: &Row<'_>) -> Text {
+        let best = &row.best().summary;
+        if result(best) == result(&row.latest().summary) {
+            return self.describe(row.latest());
         }
-        // Of equal attempts, `max_by_key` takes the last.
-        attempts.into_iter().rev().max_by_key(|entry| self.score(entry)).ok_or_else(nothing_saved)
+        let [student, latest, age, file] = self.cells(row.latest());
+        let cells = [student, result(best), t!(store_latest_result, result = latest), age, file];
+        Text::join(cells.into_iter().filter(|cell| *cell != Text::default()), "; ")
     }
 
-    /// Says which attempt was written to a file.
+    /// Says which attempt was written to a file, and its grade.
     pub(crate) fn exported(&self, entry: &Entry, file: &str) -> Text {
-        let mut entry = entry.clone();
-        (entry.summary.score, entry.summary.file) = (self.score(&entry), None);
-        let lesson = entry.summary.lesson.clone().unwrap_or_default();
-        t!(store_exported, lesson, attempt = self.describe(&entry), file)
+        let [student, _, age, _] = self.cells(entry);
+        let cells = [student, grade(self.verified(&entry.text, entry.summary.score)), age];
+        let attempt = Text::join(cells.into_iter().filter(|cell| *cell != Text::default()), "; ");
+        t!(store_exported, lesson = entry.summary.lesson.clone().unwrap_or_default(), attempt, file)
+    }
+
+    /// Names the versions that are listed with a better result than `best`, but do not earn it when they are graded.
+    pub(crate) fn passed_over(&self, attempts: &[Entry], best: &Entry) -> Vec<Text> {
+        let is_passed_over = |entry: &&Entry| {
+            let is_rival = entry.group == best.group && entry.summary.student == best.summary.student;
+            is_rival
+                && entry.text != best.text
+                && best.summary.score.is_some()
+                && entry.summary.score > best.summary.score
+        };
+        let remark = |it: &Entry| t!(store_passed_over, entry = self.location(it), result = result(&it.summary));
+        attempts.iter().filter(is_passed_over).map(remark).collect()
     }
 }
 
@@ -153,9 +212,19 @@ pub(crate) fn nothing_saved() -> Text {
     t!(store_no_attempts)
 }
 
-/// Numbers attempts from 1. `command` is the command line that selects the same attempts.
-pub(crate) fn attempts_table(store: &Store, attempts: &[Entry], command: &str) -> Text {
-    let head = vec![
+/// Ascending numbers, with runs shortened: `1, 3-21`.
+fn ranges(numbers: &[usize]) -> String {
+    let range = |run: &[usize]| match run {
+        [first, .., last] => format!("{first}-{last}"),
+        _ => run[0].to_string(),
+    };
+    numbers.chunk_by(|one, next| one + 1 == *next).map(range).collect::<Vec<_>>().join(", ")
+}
+
+/// A row for each attempt, which shows its best version. Versions are numbered from 1, newest first. `command` is the
+/// command line that selects the same attempts.
+pub(crate) fn attempts_table(store: &Store, listing: &Listing, command: &str) -> Text {
+    let mut head = vec![
         Text::Verbatim("N".into()),
         t!(store_column_lesson),
         t!(store_column_student),
@@ -163,10 +232,27 @@ pub(crate) fn attempts_table(store: &Store, attempts: &[Entry], command: &str) -
         t!(store_column_saved),
         t!(store_column_file),
     ];
-    let row = |(number, entry): (usize, &Entry)| {
-        let first = [number.to_string(), entry.summary.lesson.clone().unwrap_or_default()];
-        first.map(Text::Verbatim).into_iter().chain(store.cells(entry)).collect()
-    };
-    let rows = [head].into_iter().chain((1..).zip(attempts).map(row)).collect();
+    let attempts = listing.rows();
+    let has_versions = attempts.len() < listing.versions.len();
+    if has_versions {
+        head.push(t!(store_column_versions));
+    }
+    let number = |entry: &Entry| 1 + listing.versions.iter().take_while(|it| it.entry.name != entry.name).count();
+    let mut rows = vec![head];
+    for attempt in &attempts {
+        let mut best = attempt.best().clone();
+        best.summary.file = attempt.versions.iter().find_map(|entry| entry.summary.file.clone());
+        let first = [number(&best).to_string(), best.summary.lesson.clone().unwrap_or_default()];
+        let mut cells: Vec<Text> = first.map(Text::Verbatim).into_iter().chain(store.cells(&best)).collect();
+        let others: Vec<usize> =
+            attempt.versions.iter().copied().filter(|it| it.name != best.name).map(number).collect();
+        let numbers = ranges(&others);
+        if attempt.latest().name != best.name {
+            cells.push(t!(store_versions_with_latest, numbers, result = result(&attempt.latest().summary)));
+        } else if has_versions {
+            cells.push(Text::Verbatim(numbers));
+        }
+        rows.push(cells);
+    }
     Text::join([Text::table(rows), t!(store_list_usage, command)], "\n")
 }

@@ -1,12 +1,23 @@
 //! The entry that one window saves to, and the rule that a save never replaces work that it does not continue.
 
 use super::autosave::Version;
+use super::decision::{Change, EntryAction, Occupant};
 use super::history::{continues, is_same_exercise};
-use super::{Backend, Entry, Group, Summary};
+use super::{Backend, Entry, Group, Notice, Summary};
 use crate::i18n::Text;
 use crate::scenario::sweep::digest;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+
+/// How this window stands to the entries of its group.
+enum Standing {
+    /// It has not written under its present name. Other entries may hold earlier states of what it saves next.
+    Unwritten,
+    /// It has written this version.
+    Written(Version),
+    /// Another window has saved the same exercise since, and this one has nothing to add.
+    Superseded,
+}
 
 pub(super) struct Slot {
     pub backend: Rc<dyn Backend>,
@@ -16,17 +27,11 @@ pub(super) struct Slot {
     own: BTreeSet<String>,
     /// The digest of what the group's latest name held when this window opened. The first save moves that aside.
     previous: Option<String>,
-    last: Option<Version>,
+    standing: Standing,
     /// The newest time stamp that this window has seen. Its own stay above it, even if the clock is set back.
     stamp: u64,
-    /// Other entries may hold earlier states of what this window saves next.
-    has_moved: bool,
     /// The entries in which this window has kept earlier versions of the same work.
     pub kept: Vec<String>,
-    /// Another window has changed the entry, so this one has moved to a new entry.
-    pub has_split: bool,
-    /// Another window has saved the same exercise since, and this one has nothing to add.
-    pub is_superseded: bool,
 }
 
 impl Slot {
@@ -39,83 +44,113 @@ impl Slot {
             own: origin.map(|entry| digest(&[&entry.text])).into_iter().collect(),
             stamp: previous.iter().chain(origin).map(|entry| entry.summary.saved_at).max().unwrap_or(0),
             previous: previous.map(|entry| digest(&[&entry.text])),
-            last: None,
-            has_moved: true,
+            standing: Standing::Unwritten,
             kept: Vec::new(),
-            has_split: false,
-            is_superseded: false,
             backend,
             group,
             name,
         }
     }
 
-    /// Stores a version. Unless `is_new`, only time has passed since the last one, which is not worth a second entry.
-    pub fn save(&mut self, version: &Version, summary: &Summary, is_new: bool) -> Result<(), Text> {
-        match self.backend.read(&self.name) {
-            Ok(Some(old)) if !self.is_continued(&old, version) => {
-                if !self.make_room(old, version, is_new)? {
-                    return Ok(());
-                }
-                self.has_moved = true;
+    pub fn is_superseded(&self) -> bool {
+        matches!(self.standing, Standing::Superseded)
+    }
+
+    /// Stores a version, and adds to `notices` if another window has changed the same work.
+    pub fn save(
+        &mut self,
+        version: &Version,
+        summary: &Summary,
+        change: Change,
+        notices: &mut Vec<Notice>,
+    ) -> Result<(), Text> {
+        let old = self.backend.read(&self.name);
+        let occupant = match &old {
+            Ok(Some(old)) => self.classify(old, version),
+            Ok(None) => Occupant::Earlier,
+            Err(_) => Occupant::Unreadable,
+        };
+        let old = old.ok().flatten();
+        let is_related = || {
+            let recording = old.as_ref().and_then(Entry::recording);
+            recording.is_some_and(|old| is_same_exercise(&old, &version.recording))
+        };
+        let has_latest_name = self.backend.latest_name(&self.group).as_ref() == Some(&self.name);
+        match (occupant.decide(change, has_latest_name), &old) {
+            (EntryAction::Skip, _) => {
+                self.standing = if is_related() { Standing::Superseded } else { Standing::Unwritten };
+                return Ok(());
             }
-            Ok(_) => {}
-            // What cannot be read cannot be copied either.
-            Err(_) => self.name = self.backend.free_name(&self.group),
+            (EntryAction::CopyAside, Some(old)) => {
+                let name = self.copy(old)?;
+                if (self.own.contains(&digest(&[&old.text])) || is_related()) && !self.kept.contains(&name) {
+                    self.kept.push(name);
+                }
+                self.standing = Standing::Unwritten;
+            }
+            (EntryAction::UseOtherName, _) => {
+                let left = std::mem::replace(&mut self.name, self.backend.free_name(&self.group));
+                match occupant {
+                    Occupant::Known => self.kept.push(left),
+                    // Unrelated windows take turns at the latest name, which needs no notice.
+                    Occupant::OtherWindow if is_related() || !has_latest_name => notices.push(Notice::OtherWindow),
+                    _ => {}
+                }
+                self.standing = Standing::Unwritten;
+            }
+            (EntryAction::Write | EntryAction::CopyAside, _) => {}
         }
-        self.stamp = self.backend.now().max(self.stamp.saturating_add(1));
-        let (name, group, text) = (self.name.clone(), self.group.clone(), version.text.to_string());
-        self.backend.write(&Entry {
-            name,
-            group,
-            summary: Summary { saved_at: self.stamp, ..summary.clone() },
-            text,
-        })?;
-        self.own.insert(digest(&[&version.text]));
-        (self.last, self.previous, self.is_superseded) = (Some(version.clone()), None, false);
-        if std::mem::take(&mut self.has_moved) {
-            self.remove_earlier_states(version);
+        self.write(version, summary)
+    }
+
+    fn classify(&self, old: &Entry, version: &Version) -> Occupant {
+        if self.is_continued(old, version) {
+            return Occupant::Earlier;
         }
-        Ok(())
+        let old_digest = digest(&[&old.text]);
+        if self.own.contains(&old_digest) || self.previous == Some(old_digest) || old.intact_recording().is_none() {
+            return Occupant::Known;
+        }
+        let entries = self.backend.entries(Some(&self.group));
+        if entries.iter().filter_map(Entry::intact_recording).any(|other| continues(&other, &version.recording)) {
+            return Occupant::OtherWindowAhead;
+        }
+        Occupant::OtherWindow
     }
 
     fn is_continued(&self, old: &Entry, version: &Version) -> bool {
-        match self.last.as_ref().filter(|last| *last.text == old.text) {
-            Some(last) => continues(&version.recording, &last.recording),
-            None => old.recording().is_some_and(|old| continues(&version.recording, &old)),
+        match &self.standing {
+            Standing::Written(last) if *last.text == old.text => continues(&version.recording, &last.recording),
+            _ => old.recording().is_some_and(|old| continues(&version.recording, &old)),
         }
     }
 
-    /// Keeps `old` by copying it, or by moving this window to another entry. Returns false if there is nothing to write.
-    fn make_room(&mut self, old: Entry, version: &Version, is_new: bool) -> Result<bool, Text> {
-        let (old_digest, others) = (digest(&[&old.text]), self.backend.entries(Some(&self.group)));
-        let is_own = self.own.contains(&old_digest);
-        let is_latest = self.backend.latest_name(&self.group).as_ref() == Some(&self.name);
-        let is_related = old.recording().is_some_and(|old| is_same_exercise(&old, &version.recording));
-        if !is_own && self.previous != Some(old_digest) {
-            let mut recordings = others.iter().filter_map(Entry::recording);
-            if !is_new || recordings.any(|other| continues(&other, &version.recording)) {
-                self.is_superseded = is_related;
-                return Ok(false);
-            }
-            // Unrelated windows take turns at the latest name, which needs no notice.
-            self.has_split |= is_related || !is_latest;
-            self.name = self.backend.free_name(&self.group);
-        } else if is_latest {
-            let name = match others.into_iter().find(|other| other.name != old.name && other.text == old.text) {
-                Some(copy) => copy.name,
-                None => {
-                    let copy = Entry { name: self.backend.free_name(&self.group), ..old };
-                    self.backend.write(&copy)?;
-                    copy.name
-                }
-            };
-            let is_news = (is_own || is_related) && !self.kept.contains(&name);
-            self.kept.extend(is_news.then_some(name));
-        } else {
-            self.kept.push(std::mem::replace(&mut self.name, self.backend.free_name(&self.group)));
+    /// Returns the name of another entry with the same recording, which is created if there is none.
+    fn copy(&self, old: &Entry) -> Result<String, Text> {
+        let entries = self.backend.entries(Some(&self.group));
+        if let Some(copy) = entries.into_iter().find(|other| other.name != old.name && other.text == old.text) {
+            return Ok(copy.name);
         }
-        Ok(true)
+        let copy = Entry { name: self.backend.free_name(&self.group), ..old.clone() };
+        self.backend.write(&copy)?;
+        Ok(copy.name)
+    }
+
+    fn write(&mut self, version: &Version, summary: &Summary) -> Result<(), Text> {
+        self.stamp = self.backend.now().max(self.stamp.saturating_add(1));
+        self.backend.write(&Entry {
+            name: self.name.clone(),
+            group: self.group.clone(),
+            summary: Summary { saved_at: self.stamp, bytes: Some(version.text.len()), ..summary.clone() },
+            text: version.text.to_string(),
+        })?;
+        self.own.insert(digest(&[&version.text]));
+        self.previous = None;
+        let before = std::mem::replace(&mut self.standing, Standing::Written(version.clone()));
+        if !matches!(before, Standing::Written(_)) {
+            self.remove_earlier_states(version);
+        }
+        Ok(())
     }
 
     /// Removes this window's other entries that `version` continues, as after a return to a branch.

@@ -233,6 +233,6 @@ fn a_file_that_now_holds_other_work_is_left_alone() {
     presenter.guide.next(&mut timeline);
     autosave.update(timeline.present(), Some(&presenter));
     assert_eq!(disk.text(file), "my essay");
-    assert_eq!(store.entries(None)[0].summary.file.as_deref(), Some(Path::new("/home/s1-2.rec")));
-    assert_eq!(disk.text(Path::new("/home/s1-2.rec")), timeline.recording().to_text());
+    assert_eq!(store.entries(None)[0].summary.file.as_deref(), Some(Path::new("/home/s1-two.rec")));
+    assert_eq!(disk.text(Path::new("/home/s1-two.rec")), timeline.recording().to_text());
 }

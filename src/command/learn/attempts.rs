@@ -9,7 +9,7 @@ use crate::lesson::LessonPresenter;
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::Request;
 use crate::session::{Recording, Timeline};
-use crate::store::{Entry, Group, Opened, Store, Wanted, attempts_table, nothing_saved};
+use crate::store::{Entry, Group, Listing, Opened, Store, Wanted, attempts_table, nothing_saved};
 use std::path::Path;
 
 /// Formats options that have a value, each with a leading space.
@@ -20,44 +20,65 @@ pub fn options<const N: usize>(options: [(&str, Option<String>); N]) -> String {
 /// The attempts that a command line selects, newest first.
 pub struct Selection {
     pub store: Store,
-    pub attempts: Vec<Entry>,
+    pub attempts: Listing,
     /// The command line, without `--list`, `--attempt` and `--export`.
     pub command: String,
     pub locale: Locale,
 }
 
 impl Selection {
-    /// Selects the attempts for which `accepts` holds, given the id of the lesson and the recording. With a `seed` or a
+    /// Selects the attempts for which `accepts` holds, given the id of the lesson and the kind of incident. With a `seed` or a
     /// `student`, only the attempts with that seed or that student's count.
     pub fn attempts(
         store: &Store,
         seed: Option<u64>,
         student: Option<&str>,
-        accepts: impl Fn(&str, &Recording) -> bool,
-    ) -> Vec<Entry> {
-        let mut entries = store.entries(None);
-        entries.retain(|entry| {
-            let Group::Attempts(id) = &entry.group else { return false };
+        accepts: impl Fn(&str, Option<Request>) -> bool,
+    ) -> Listing {
+        let mut listing = store.list(None);
+        listing.versions.retain(|it| {
+            let Group::Attempts(id) = &it.entry.group else { return false };
             let seed = seed.or_else(|| Some(personal_seed(student?, id)));
-            entry.recording().is_some_and(|it| accepts(id, &it) && seed.is_none_or(|seed| it.start.seed.0 == seed))
+            accepts(id, Request::of(&it.recording)) && seed.is_none_or(|seed| it.recording.start.seed.0 == seed)
         });
-        entries
+        listing.damaged.retain(|it| matches!(&it.entry.group, Group::Attempts(id) if accepts(id, Request::parse(id))));
+        listing
+    }
+
+    /// The selected versions, newest first.
+    pub fn entries(&self) -> Vec<Entry> {
+        self.attempts.versions.iter().map(|it| it.entry.clone()).collect()
     }
 
     /// Serves `--list` and `--export`. Returns the attempt to open, if `--attempt` is given alone.
     pub fn serve(&self, args: &SavedArgs) -> Result<Option<&Entry>, String> {
-        if self.attempts.is_empty() && args.list {
+        if args.list || args.export.is_some() {
+            saving::report_damage(&self.attempts, self.locale);
+        }
+        if self.attempts.versions.is_empty() && args.list {
             outln!("{}", nothing_saved().render(self.locale));
         } else if args.list {
             outln!("{}", attempts_table(&self.store, &self.attempts, &self.command).render(self.locale));
         }
         let chosen = args.attempt.map(|number| {
             let missing = || format!("there is no attempt {number}; run `{} --list`", self.command);
-            self.attempts.get(usize::from(number.get()) - 1).ok_or_else(missing)
+            self.attempts.versions.get(usize::from(number.get()) - 1).map(|it| &it.entry).ok_or_else(missing)
         });
         let Some(path) = &args.export else { return chosen.transpose() };
-        let best = || self.store.best(&self.attempts).map_err(|problem| problem.render(self.locale));
-        self.export(chosen.unwrap_or_else(best)?, path).map(|()| None)
+        let entry = match chosen {
+            Some(chosen) => chosen?.clone(),
+            None => self.best()?,
+        };
+        self.export(&entry, path).map(|()| None)
+    }
+
+    fn best(&self) -> Result<Entry, String> {
+        let entries = self.entries();
+        let best = self.store.best(&entries).map_err(|problem| problem.render(self.locale))?;
+        for remark in self.store.passed_over(&entries, &best) {
+            errln!("swarmlab: {}", remark.render(self.locale));
+        }
+        Ok(best)
     }
 
     fn export(&self, entry: &Entry, path: &Path) -> Result<(), String> {

@@ -60,14 +60,17 @@ fn run_saved(entry: &Entry, args: &IncidentArgs) -> Result<u8, String> {
 /// The saved incidents that the options select.
 fn selection(args: &IncidentArgs) -> Selection {
     let store = saving::store(args.course.as_deref());
-    let accepts = |_: &str, recording: &Recording| {
-        Request::of(recording).is_some_and(|request| {
+    let accepts = |_: &str, request: Option<Request>| {
+        request.is_some_and(|request| {
             args.level.is_none_or(|level| level == request.level())
                 && args.topic.as_deref().is_none_or(|topic| request.topic() == Some(topic))
                 && (args.only.is_empty() || request.clone().limited_to(&args.only).is_ok_and(|it| it == request))
         })
     };
     let attempts = Selection::attempts(&store, args.seed, args.student.as_deref(), accepts);
+    // An incident is graded with the course that it remembers.
+    let remembered = attempts.versions.first().and_then(|it| it.entry.summary.course.as_deref());
+    let store = saving::store(args.course.as_deref().or(remembered));
     let options = options([
         ("level", args.level.map(|level| level.to_string())),
         ("topic", args.topic.clone()),
@@ -94,7 +97,7 @@ fn requested(args: &IncidentArgs) -> Result<Request, String> {
     else {
         return request_at(args.level.unwrap_or(1), args);
     };
-    let saved = selection(args).attempts;
+    let saved = selection(args).entries();
     let is_latest =
         |entry: &&Entry| saved.iter().find(|it| it.group == entry.group).is_some_and(|it| it.name == entry.name);
     let unfinished = saved.iter().filter(is_latest).find(|entry| !entry.summary.is_finished());
@@ -120,7 +123,8 @@ fn run(request: &Request, args: &IncidentArgs, entry: Option<&Entry>) -> Result<
     let (id, locale, file) = (request.id(), locale(args.lang), args.record.as_deref());
     let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &id)));
     check_record_file(file)?;
-    let wanted = Wanted { lesson: &id, seed, anew: args.anew, entry, file, ..Wanted::default() };
+    let owner = args.student.as_deref();
+    let wanted = Wanted { lesson: &id, seed, owner, anew: args.anew, entry, file, ..Wanted::default() };
     let mut opened = attempts::open(&saving::store(args.course.as_deref()), &wanted);
     let course = args.course.clone().or_else(|| opened.autosave.details.course.clone());
     if course != args.course {

@@ -20,6 +20,7 @@ pub struct Selected {
     pub name: String,
     /// The same for the next lesson.
     pub next: Option<String>,
+    pub next_id: Option<String>,
     words: Arc<LessonText>,
 }
 
@@ -49,9 +50,11 @@ impl Selected {
             if lesson::containing(&number).1 == sources { number } else { id.clone() }
         };
         let opens = |next: &usize| is_built_in || course.lessons[*next].lesson.is_some();
-        let next = (index + 1..course.lessons.len()).find(opens).map(name_of);
+        let next = (index + 1..course.lessons.len()).find(opens);
+        let next_id = next.map(|next| course.lessons[next].id.clone());
+        let next = next.map(name_of);
         let (name, points) = (name_of(index), course.points);
-        Ok(Self { name, next, number: index + 1, points, entry: entry.clone(), lesson, words, sources })
+        Ok(Self { name, next, next_id, number: index + 1, points, entry: entry.clone(), lesson, words, sources })
     }
 
     pub fn presenter(&self, guide: Guide, locale: Locale) -> LessonPresenter {
@@ -108,7 +111,10 @@ fn scan_titles(sources: &Sources, locale: Locale) -> impl Iterator<Item = (usize
 pub fn choose(locale: Locale) -> Result<Option<String>, String> {
     let (display_name, sources) = lesson::shipped();
     let (course, _) = read(&display_name, &sources)?;
-    let progress = saving::progress().map_err(|problem| errln!("{}", problem.render(locale))).unwrap_or_default();
+    let listing = saving::store(None).list(None);
+    saving::report_damage(&listing, locale);
+    let recorded = saving::recorded_progress().map_err(|problem| errln!("{}", problem.render(locale)));
+    let progress = listing.progress(recorded.unwrap_or_default());
     outln!("{}\n", Notice::List.render(locale));
     let mut listed = Vec::new();
     for (number, entry) in (1..).zip(&course.lessons) {

@@ -1,7 +1,6 @@
 //! The autosave, and the `save` command. Its file is written outside the simulation, after the shell has gone past it.
 
 use super::ShellFrontend;
-use crate::command::output;
 use crate::i18n::Text;
 use std::path::Path;
 
@@ -48,7 +47,7 @@ impl ShellFrontend<'_> {
 
     /// Saves the session as a recording or a scenario. Prints the error and returns false on failure.
     pub(super) fn save(&self, path: &Path) -> bool {
-        output::announce(path, output::save(path, &self.timeline.recording()))
+        self.saver.save_and_report(path, self.timeline.present(), self.lesson.as_ref())
     }
 
     /// Passes the failure of a line's `save` to a script's `$?` and `set -e`. It is entered as `false`, so that a replay,

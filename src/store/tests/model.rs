@@ -124,7 +124,7 @@ impl Model {
         }
         let is_told_saved = autosave.failure().is_none() || self.old_rule == Some(OldRule::IgnoresFailure);
         // A process that has been killed says nothing more.
-        if is_told_saved && autosave.has_content && self.disk.changes_left.get().is_none() {
+        if is_told_saved && !autosave.is_empty() && self.disk.changes_left.get().is_none() {
             let score = presenter.score(autosave.points);
             self.best = self.best.max(Some(score));
             if let Some(file) = autosave.file() {

@@ -2,6 +2,8 @@
 #![cfg(target_os = "linux")]
 #![allow(clippy::disallowed_methods, reason = "a window is closed once its file has been written")]
 
+mod handing_in;
+
 use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
 use crate::support::{ProcessOutput, root, sample};
@@ -134,7 +136,7 @@ fn exporting_refuses_to_guess_or_to_overwrite() {
 
 #[test]
 fn a_forgotten_window_does_not_replace_a_finished_attempt() {
-    for (name, last_input, attempts) in [("leaves", "", 1), ("types", "echo forgotten\n", 2)] {
+    for (name, last_input, versions) in [("leaves", "", 1), ("types", "echo forgotten\n", 2)] {
         let sandbox = classroom(&format!("attempt-window-{name}"));
         let window = open_window(&sandbox, BEGIN, "answer how-many");
         sandbox.ok(LEARN, FINISH);
@@ -142,7 +144,11 @@ fn a_forgotten_window_does_not_replace_a_finished_attempt() {
         assert!(window.wait_with_output().unwrap().status.success());
         assert_passed(&sandbox, "s1.rec");
         assert_passed(&sandbox, "data/swarmlab/lessons/own-scale.rec");
-        assert_eq!(sandbox.ok("learn --list", "").matches("own-scale  s1").count(), attempts);
+        assert_eq!(sandbox.ok("learn --list", "").matches("own-scale  s1").count(), 1);
+        let exists = |number: &usize| {
+            sandbox.run(&format!("learn --attempt {number} --export {number}.rec"), "").status == Some(0)
+        };
+        assert_eq!((1..=3).filter(exists).count(), versions);
     }
 }
 
@@ -150,7 +156,7 @@ fn a_forgotten_window_does_not_replace_a_finished_attempt() {
 fn a_branch_keeps_the_finished_attempt_and_both_can_be_opened() {
     let sandbox = classroom("attempt-branch");
     let result = sandbox.run(LEARN, &format!("{BEGIN}{FINISH}undo\nundo\nundo\nwhich=branch\nsave s1.rec\n"));
-    assert!(result.stderr.contains("better result"), "{}", result.stderr);
+    assert!(result.stderr.contains("12 of 12"), "{}", result.stderr);
     assert_passed(&sandbox, "s1.rec");
     assert!(sandbox.ok(LEARN, "echo is-$which\n").contains("is-branch"));
     assert_passed(&sandbox, "s1.rec");

@@ -70,7 +70,10 @@ fn attempts_are_grouped_by_student_and_copies_are_refused() {
     let output = sandbox.ok(learn, "\na\n2\n");
     assert!(output.replace('\n', " ").contains("--student s1 --record c/s1.rec --lang en"), "{output}");
     sandbox.ok(learn, "solution\ndocker service scale web=3\n\n");
+    let first = sandbox.read("c/s1.rec");
     sandbox.ok(learn, "\na\n2\ndocker service scale wbe=3\ndocker service scale web=3\n\n");
+    sandbox.write("c/s1-2.rec", &sandbox.read("c/s1.rec"));
+    sandbox.write("c/s1.rec", &first);
     sandbox.write("c/s2.rec", &sandbox.read("c/s1.rec"));
     sandbox.write("c/x_Student-3_lab.rec", &sandbox.read(CUSTOM));
     let grades = sandbox.grades("c --personal --pass-mark 80 --report pages");
