@@ -5,6 +5,7 @@
 mod checks;
 pub mod ci;
 pub mod compare;
+mod hints;
 mod html;
 mod json;
 mod run;

@@ -19,6 +19,7 @@ why_negative_times = Negative times refer to cluster setup, before the lab start
 why_creation_heading = Why the task was created:
 why_removal_heading = Why the task was marked for removal:
 why_typed_on = from the terminal on { $host }
+why_open_prompt = Suggested commands are for the lab's prompt. To open it, run `{ $command }`.
 why_more_causes = Other tasks are not running for other reasons. Run `why TASK` for details.
 why_other_cause_heading = Another task is not running for a different reason:
 why_last_update_heading = Most recent update:

@@ -18,6 +18,7 @@ why_negative_times = Отрицательное время относится к
 why_creation_heading = Почему задача была создана:
 why_removal_heading = Почему задача помечена для удаления:
 why_typed_on = введено на { $host }
+why_open_prompt = Предложенные команды вводятся в терминале лаборатории. Чтобы открыть его, выполните `{ $command }`.
 why_more_causes = Остальные задачи не работают по другим причинам. Подробнее: `why TASK`.
 why_other_cause_heading = Ещё одна задача не работает по другой причине:
 why_last_update_heading = Последнее обновление:

@@ -4,19 +4,20 @@
 use crate::args::WhyArgs;
 use crate::command::scenarios::load_with;
 use crate::engine::Time;
-use crate::observe::why::{Error, Explanation};
+use crate::i18n::t;
+use crate::report::{escaped, shell_word};
 use crate::scenario::run::Options;
-use crate::session::{MAX_RECORDING_BYTES, Recording, Timeline};
+use crate::session::{MAX_RECORDING_BYTES, Recording, Session, Timeline};
+use std::io::IsTerminal;
 use std::path::Path;
 
 /// Returns 0 if the subject was explained, 1 if it is unknown, and 2 if the file is invalid.
 pub fn why(args: &WhyArgs) -> u8 {
-    let query = format!("{} {}", args.subject, if args.events { "--events" } else { "" });
     let recording = if super::is_scenario(&args.file) {
         let Some(plan) = load_with(&args.file, &args.overrides.set) else { return 2 };
         let session = plan.run(&Options { seed: args.seed, ..Options::default() }).run.session;
         if args.at.is_none() {
-            return print_explanation(&session.diagnose(&query));
+            return print_explanation(args, &session);
         }
         session.recording()
     } else {
@@ -63,15 +64,21 @@ pub fn why(args: &WhyArgs) -> u8 {
             return 2;
         }
     }
-    print_explanation(&timeline.session().diagnose(&query))
+    print_explanation(args, timeline.session())
 }
 
 /// Prints the explanation or the error, and returns the exit status.
-fn print_explanation(result: &Result<Explanation, Error>) -> u8 {
+fn print_explanation(args: &WhyArgs, session: &Session) -> u8 {
+    let query = format!("{} {}", args.subject, if args.events { "--events" } else { "" });
     let locale = super::locale(None);
-    match result {
+    match session.diagnose(&query) {
         Ok(text) => {
             out!("{}", text.render(locale));
+            // Typed where it is read, a suggested `docker` command would reach the user's real Docker.
+            if std::io::stdout().is_terminal() {
+                let command = escaped(&play_command(args, session.world().now()));
+                outln!("\n{}", t!(why_open_prompt, command).render(locale));
+            }
             0
         }
         Err(problem) => {
@@ -79,6 +86,18 @@ fn print_explanation(result: &Result<Explanation, Error>) -> u8 {
             1
         }
     }
+}
+
+/// The command that opens the same run in the terminal UI.
+fn play_command(args: &WhyArgs, at: Time) -> String {
+    let mut command = format!("swarmlab play {}", shell_word(&args.file.to_string_lossy()));
+    if let Some(seed) = args.seed {
+        command += &format!(" --seed {seed}");
+    }
+    for setting in &args.overrides.set {
+        command += &format!(" --set {}", shell_word(&setting.to_string()));
+    }
+    format!("{command} --at {}", at - Time::ZERO)
 }
 
 fn read_recording(path: &Path) -> Result<Recording, String> {

@@ -85,7 +85,7 @@ fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
         "faults": table(&FAULT_COLUMNS, summary.fault_rows().into_iter().map(Value::from).collect()),
         "moments": table(&MOMENT_COLUMNS, summary.moment_rows().into_iter().map(Value::from).collect()),
         "unavailable": plan.is_none(),
-        "run": plan.zip(example).map(|(plan, trial)| replay(plan, trial)),
+        "run": plan.zip(example).map(|(plan, trial)| replay(summary, plan, trial)),
     })
 }
 
@@ -101,7 +101,7 @@ fn histograms(summary: &Summary) -> Value {
         .collect()
 }
 
-fn replay(plan: &Plan, trial: &Trial) -> Value {
+fn replay(summary: &Summary, plan: &Plan, trial: &Trial) -> Value {
     let failure = trial.main_failure().and_then(|finding| finding.inspect_at);
     // Raft's messages help only with a broken invariant or a condition on Raft.
     let concerns_raft = trial.main_failure().is_some_and(|finding| match plan.expectations.get(finding.check) {
@@ -116,13 +116,14 @@ fn replay(plan: &Plan, trial: &Trial) -> Value {
         "timeline": [timeline],
         "assessments": assessments,
         "sequence": sequence::diagram(plan, &outcome, failure),
-        "log": event_log(&outcome, failure),
+        "log": event_log(summary, &outcome, failure),
     })
 }
 
 /// The entries that lead up to the failure, or the first ones.
-fn event_log(run: &Run, failure: Option<Time>) -> Value {
-    let entries = super::story(run);
+fn event_log(summary: &Summary, run: &Run, failure: Option<Time>) -> Value {
+    let mut entries = super::story(run);
+    summary.adapt_log(run.seed, &mut entries);
     let before = failure.map_or(0, |at| entries.partition_point(|entry| entry.at <= at));
     let end = (before + LOG_ENTRIES / 10).max(LOG_ENTRIES).min(entries.len());
     let shown = &entries[end.saturating_sub(LOG_ENTRIES)..end];

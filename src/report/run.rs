@@ -24,7 +24,9 @@ impl<'a> RunReport<'a> {
     /// The text report. Its last line is the fingerprint.
     pub fn to_text(&self, colour: bool) -> String {
         let tones = colour.then(|| story::tones(self.outcome));
-        text::text(&Report::of(self.plan, self.outcome), tones.as_deref(), Some(&self.summary))
+        let mut report = Report::of(self.plan, self.outcome);
+        self.summary.adapt_log(report.seed, &mut report.story);
+        text::text(&report, tones.as_deref(), Some(&self.summary))
     }
 
     /// The JSON report.

@@ -279,7 +279,8 @@ impl Summary {
     /// The causes of a finding, where its check is written, and how to reproduce it.
     pub(super) fn directions(&self, seed: u64, finding: &Finding) -> String {
         let (source, replay) = (self.location(self.line_of(finding)), self.replay_command(seed));
-        format!("{}source:  {source}\nreplay:  {replay}\nopen UI: {}", finding.why, self.ui_command(seed, finding))
+        let why = self.adapt_hints(seed, finding.detail.at.unwrap_or(Time::ZERO), &finding.why);
+        format!("{why}source:  {source}\nreplay:  {replay}\nopen UI: {}", self.ui_command(seed, finding))
     }
 
     /// The values seen, followed by the directions.
