@@ -1,7 +1,9 @@
 //! Runs the fenced blocks of each page in one empty folder. CONTRIBUTING.md describes the kinds of block.
 
 use crate::support::sandbox::Sandbox;
+use crate::support::terminal::Pty;
 use crate::support::{ProcessOutput, full_run, root, sample};
+use regex::Regex;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -20,8 +22,10 @@ fn blocks(page: &str) -> impl Iterator<Item = Block<'_>> {
 }
 
 /// The commands of a transcript, each with the lines that are quoted below it.
-fn transcript(body: &str) -> Vec<(String, Vec<&str>)> {
-    let mut commands: Vec<(String, Vec<&str>)> = Vec::new();
+type Transcript<'a> = Vec<(String, Vec<&'a str>)>;
+
+fn transcript(body: &str) -> Transcript<'_> {
+    let mut commands: Transcript = Vec::new();
     for line in body.lines() {
         match (line.strip_prefix("$ "), commands.last_mut()) {
             (_, Some((command, _))) if command.ends_with('\\') => *command += &format!("\n{line}"),
@@ -40,7 +44,7 @@ fn first_missing<'a>(quoted: &[&'a str], output: &str) -> Option<&'a str> {
     expected.find(|line| !printed.any(|printed| printed.split_whitespace().eq(line.split_whitespace())))
 }
 
-fn sh(sandbox: &Sandbox, line: &str) -> ProcessOutput {
+pub(super) fn sh(sandbox: &Sandbox, line: &str) -> ProcessOutput {
     // CI names an optimised build.
     let binary = std::env::var_os("SWARMLAB_MANUAL_BINARY").unwrap_or_else(|| env!("CARGO_BIN_EXE_swarmlab").into());
     let folders = Path::new(&binary).parent().map(Path::to_owned).into_iter();
@@ -50,26 +54,82 @@ fn sh(sandbox: &Sandbox, line: &str) -> ProcessOutput {
     command.env("PATH", path).env("HOME", &sandbox.0).env("LANG", "C.UTF-8").output().unwrap().into()
 }
 
-fn check(page: &str, line: &str, quoted: &[&str], result: &ProcessOutput) {
-    let output = format!("{}{}", result.stdout, result.stderr);
-    if let Some(missing) = first_missing(quoted, &output) {
-        panic!("{page}: `{line}` does not print\n{missing}\nbut:\n{output}");
+fn expected_status(line: &str) -> i32 {
+    let Some((_, comment)) = line.rsplit_once("# exit ") else { return 0 };
+    comment.split(|letter: char| !letter.is_ascii_digit()).next().unwrap().parse().unwrap()
+}
+
+fn check(line: &str, quoted: &[&str], status: Option<i32>, output: &str) -> Result<(), String> {
+    if status != Some(expected_status(line)) {
+        return Err(format!("`{line}` ends with status {status:?}:\n{output}"));
+    }
+    match first_missing(quoted, output) {
+        Some(missing) => Err(format!("`{line}` does not print\n{missing}\nbut:\n{output}")),
+        None => Ok(()),
     }
 }
 
-/// Checks that a command which cannot run here has valid arguments. `--help` ends it after they have been parsed.
-fn check_arguments(page: &str, sandbox: &Sandbox, line: &str) {
-    let command = [" #", " |", " >", " <", " &", ";"].iter().fold(line, |line, end| line.split(end).next().unwrap());
-    let result = sh(sandbox, &format!("{command} --help"));
-    assert_eq!(result.status, Some(0), "{page}: `{line}`\n{}", result.stderr);
+fn run_line(sandbox: &Sandbox, line: &str, quoted: &[&str]) -> Result<(), String> {
+    let result = sh(sandbox, &format!("set -e; {line}"));
+    check(line, quoted, result.status, &format!("{}{}", result.stdout, result.stderr))
 }
 
-/// Runs the examples of a page, and returns the folder with the files that they have written.
-pub(super) fn run_page(page: &str) -> Sandbox {
-    let text = std::fs::read_to_string(root().join(page)).unwrap();
-    let sandbox = Sandbox::empty(&format!("manual-{}", page.replace('/', "-")));
+/// Runs lines in one lab, and checks the status and the output of each.
+fn run_lab(sandbox: &Sandbox, flags: &str, commands: &Transcript) -> Result<(), String> {
+    const STATUS: &str = "status-of-example=";
+    let mut script = String::new();
+    for (line, _) in commands {
+        // `set -e` also catches a failure before a `;`.
+        let option = if expected_status(line) == 0 { "-e" } else { "+e" };
+        script += &format!("set {option}\n{line}\necho {STATUS}$?\n");
+    }
+    sandbox.write(".script", &script);
+    let result = sh(sandbox, &format!("swarmlab shell {flags} .script 2>&1"));
+    let mut rest = result.stdout.as_str();
+    for (line, quoted) in commands {
+        let (output, after) = rest.split_once(STATUS).ok_or_else(|| format!("`{line}` fails:\n{rest}"))?;
+        let (status, after) = after.split_once('\n').unwrap();
+        check(line, quoted, status.parse().ok(), output)?;
+        rest = after;
+    }
+    Ok(())
+}
+
+/// Runs the lines of an `sh` block that call swarmlab.
+fn run_commands(sandbox: &Sandbox, kind: &[&str], body: &str) -> Result<(), String> {
+    let calls_swarmlab = Regex::new(r"(^|[|&;(] *|^\w+=\S+ )swarmlab( |$)").unwrap();
+    let seeds = Regex::new(r"(--seeds|--verify) \d+\.\.\d+").unwrap();
+    for line in body.replace("\\\n", " ").lines() {
+        let Some(call) = calls_swarmlab.find(line) else { continue };
+        let ends = ["#", "|", ">", "<", "&", ";", ")"];
+        let arguments = ends.iter().fold(&line[call.end()..], |rest, end| rest.split(end).next().unwrap());
+        match kind {
+            [] => run_line(sandbox, &seeds.replace(line, "$1 1..2"), &[])?,
+            // `--help` ends the program after its arguments have been parsed.
+            ["unchecked"] => run_line(sandbox, &format!("swarmlab {arguments} --help"), &[])?,
+            ["terminal"] => {
+                let words = sh(sandbox, &format!("for word in {arguments}; do printf '%s\\n' \"$word\"; done")).stdout;
+                if !Pty::spawn(true, &sandbox.0, &sandbox.0, &Vec::from_iter(words.lines())).opens() {
+                    return Err(format!("`{line}` fails in a terminal"));
+                }
+            }
+            _ => return Err(format!("unknown kind of block: sh {kind:?}")),
+        }
+    }
+    Ok(())
+}
+
+fn run_blocks(sandbox: &Sandbox, page: &str) -> Result<(), String> {
     let runs_slow_blocks = full_run() && std::env::var_os("SWARMLAB_MANUAL_BINARY").is_some();
-    for Block { info, body } in blocks(&text) {
+    let examples = Regex::new(r"examples/[\w-]+").unwrap();
+    let mut lab_flags = String::new();
+    let mut lab_commands = Transcript::new();
+    for Block { info, body } in blocks(page) {
+        for folder in examples.find_iter(&format!("{} {body}", info.join(" "))).map(|found| found.as_str()) {
+            if root().join(folder).is_dir() && !sandbox.0.join(folder).exists() {
+                sandbox.copy_in(&root().join(folder), folder);
+            }
+        }
         let first = body.lines().next().unwrap_or_default();
         if let Some(name) = first.strip_prefix("# file: ").or(first.strip_prefix("// file: ")) {
             sandbox.write(name, &format!("{body}\n"));
@@ -78,48 +138,77 @@ pub(super) fn run_page(page: &str) -> Sandbox {
         match info[..] {
             ["console", "slow"] if !runs_slow_blocks => {}
             ["console", ..] => {
-                for (line, quoted) in transcript(body) {
-                    let status = line.rsplit_once("# exit ").map_or(0, |(_, status)| status.parse().unwrap());
-                    let result = sh(&sandbox, &line);
-                    assert_eq!(result.status, Some(status), "{page}: `{line}`\n{}{}", result.stdout, result.stderr);
-                    check(page, &line, &quoted, &result);
-                }
+                transcript(body).iter().try_for_each(|(line, quoted)| run_line(sandbox, line, quoted))?
             }
             ["lab", ref flags @ ..] => {
-                for example in flags.iter().filter(|word| word.starts_with("examples/")) {
-                    sandbox.copy_in(&root().join(example), example);
+                if flags != ["continued"] {
+                    lab_flags = flags.join(" ");
+                    lab_commands.clear();
                 }
-                let (lines, quoted): (Vec<_>, Vec<_>) = transcript(body).into_iter().unzip();
-                sandbox.write(".script", &lines.join("\n"));
-                let result = sh(&sandbox, &format!("swarmlab shell {} .script 2>&1", flags.join(" ")));
-                check(page, &lines.join("; "), &quoted.concat(), &result);
+                let commands = transcript(body);
+                if commands.iter().all(|(_, quoted)| first_missing(quoted, "").is_none()) {
+                    return Err(format!("this block quotes no output:\n{body}"));
+                }
+                lab_commands.extend(commands);
+                run_lab(sandbox, &lab_flags, &lab_commands)?;
             }
-            ["sh"] => {
-                let lines = body.replace("\\\n", " ");
-                let commands = lines.lines().filter(|line| line.starts_with("swarmlab "));
-                commands.for_each(|line| check_arguments(page, &sandbox, line));
-            }
+            ["sh", ref kind @ ..] => run_commands(sandbox, kind, body)?,
             _ => {}
         }
     }
+    Ok(())
+}
+
+/// Runs the examples of a page, and returns the folder with the files that they have written.
+pub(super) fn run_page(page: &str) -> Sandbox {
+    let text = std::fs::read_to_string(root().join(page)).unwrap();
+    let sandbox = Sandbox::empty(&format!("manual-{}", page.replace('/', "-")));
+    run_blocks(&sandbox, &text).unwrap_or_else(|problem| panic!("{page}: {problem}"));
     sandbox
+}
+
+/// The pages that every sample includes.
+const ALWAYS_RUN: [&str; 4] = ["README.md", "docs/getting-started.md", "docs/project.md", "docs/internals/architecture.md"];
+
+fn selected_pages() -> BTreeSet<String> {
+    if let Some(pages) = std::env::var_os("SWARMLAB_MANUAL_PAGES") {
+        return pages.to_string_lossy().split_whitespace().map(str::to_owned).collect();
+    }
+    let mut pages = BTreeSet::new();
+    for folder in ["docs", "docs/reference"] {
+        let files = std::fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().file_name());
+        pages.extend(files.map(|name| format!("{folder}/{}", name.display())).filter(|page| page.ends_with(".md")));
+    }
+    sample(pages, 4).chain(ALWAYS_RUN.map(str::to_owned)).collect()
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
 fn every_example_prints_what_the_manual_quotes() {
-    let files = std::fs::read_dir(root().join("docs")).unwrap().map(|entry| entry.unwrap().file_name());
-    let pages = files.filter_map(|name| Some(format!("docs/{}", name.to_str().filter(|name| name.ends_with(".md"))?)));
-    let pages: BTreeSet<String> = pages.collect();
     let has_failed = |page: &String| std::panic::catch_unwind(|| run_page(page)).is_err();
-    let failed: Vec<String> = sample(pages, 4).chain(["README.md".to_owned()]).filter(has_failed).collect();
+    let failed: Vec<String> = selected_pages().into_iter().filter(has_failed).collect();
     assert!(failed.is_empty(), "{failed:?}");
 }
 
 #[test]
 #[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
-fn the_course_project_runs_as_its_guide_shows() {
-    run_page("docs/project.md");
+fn every_kind_of_example_can_fail() {
+    let sandbox = Sandbox::empty("manual-mistakes");
+    for (right, word, mistake) in [
+        ("console\n$ swarmlab docs keys; true", "keys", "absent"),
+        ("lab\n$ kill w1; echo a\na", "w1", "w9"),
+        ("lab\n$ echo a; docker node rm w9 # exit 1\na", "rm w9", "ls"),
+        ("lab\n$ echo a\na\n$ echo b", "\na", "\nb"),
+        ("lab\n$ echo a\na", "\na", "\n..."),
+        ("lab\n$ x=a; echo b\nb\n```\n```lab continued\n$ echo $x\na", " continued", ""),
+        ("sh\ntrue | swarmlab sweep two-managers --seeds 1..100000", "two-managers", "absent"),
+        ("sh terminal\nswarmlab present demo-rollback # a comment", "demo-rollback", "no-such-demo"),
+        ("sh unchecked\nswarmlab drill absent.yml --seeds 1", "--seeds", "--sedes"),
+    ] {
+        let run = |block: &str| run_blocks(&sandbox, &format!("\n```{block}\n```\n"));
+        assert_eq!(run(right), Ok(()));
+        assert!(run(&right.replace(word, mistake)).is_err(), "{right}");
+    }
 }
 
 #[test]

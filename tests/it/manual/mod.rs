@@ -3,6 +3,8 @@
 //! Set `SWARMLAB_UPDATE_DOCS=1` to rewrite the references and the pictures.
 
 mod examples;
+#[cfg(unix)]
+mod hints;
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, run_program};
@@ -29,7 +31,10 @@ fn the_checked_in_references_are_those_of_the_program() {
 #[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
 fn the_pictures_are_made_by_the_documented_commands() {
     let sandbox = run_page("docs/internals/pictures.md");
-    for file in ["lost-quorum-page-opens.svg", "lost-quorum-raft.svg", "lost-quorum.cast"] {
+    let files = std::fs::read_dir(&sandbox.0).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let pictures: Vec<String> = files.filter(|file| file.ends_with(".svg") || file.ends_with(".cast")).collect();
+    assert!(!pictures.is_empty());
+    for file in &pictures {
         assert_current(&format!("snapshots/{file}"), &sandbox.read(file));
     }
 }

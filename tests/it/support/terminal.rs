@@ -141,6 +141,20 @@ impl Pty {
         panic!("timed out waiting for the prompt: {prompt}\n{}", self.text());
     }
 
+    /// Waits until the program shows its terminal UI or a prompt, or exits. Returns false if it has failed.
+    pub fn opens(mut self) -> bool {
+        for _ in 0..12_000 {
+            if let Some(status) = self.child.try_wait().expect("the child's status") {
+                return status.success();
+            }
+            if self.on_alternate_screen() || self.text().trim_end().ends_with(['$', '>']) {
+                return true;
+            }
+            sleep(Duration::from_millis(10));
+        }
+        panic!("timed out waiting for a screen\n{}", self.text());
+    }
+
     /// Presses Ctrl-C until the terminal shows that it has reached a running command.
     pub fn interrupt(&self) {
         for _ in 0..600 {
