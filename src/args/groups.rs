@@ -16,7 +16,7 @@ pub const GROUPS: [Group; 5] = [
     Group {
         title: "Start",
         subcommands: &["learn", "shell", "play", "why"],
-        pages: &["getting-started", "project", "terminal-ui", "browser", "troubleshooting"],
+        pages: &["getting-started", "install", "project", "terminal-ui", "browser", "troubleshooting", "recovery"],
     },
     Group {
         title: "Teach",

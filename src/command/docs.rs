@@ -22,7 +22,6 @@ const REFERENCES: &[Reference] = &[
 
 /// Pages with their other names: those of earlier releases, and the subcommands that they describe.
 const ALIASES: &[(&str, &[&str])] = &[
-    ("getting-started", &["install", "recovery"]),
     ("terminal-ui", &["play", "shot"]),
     ("troubleshooting", &["why"]),
     ("teaching", &["grading", "incidents", "learn", "present", "incident", "grade"]),
@@ -36,6 +35,7 @@ const ALIASES: &[(&str, &[&str])] = &[
     ("images", &["proxies"]),
 ];
 
+const DETAILS: &str = "reference/";
 const INTERNALS: &str = "internals/";
 
 /// The name and text of each page in `docs/`.
@@ -56,6 +56,14 @@ fn list_pages() {
         outln!("\n{}:", group.title);
         group.pages.iter().for_each(|name| line(name, title(name)));
     }
+    outln!("\nFormats and corner cases:");
+    for (page, _) in manual() {
+        if let Some(name) = page.strip_prefix(DETAILS)
+            && !REFERENCES.iter().any(|(generated, ..)| *generated == name)
+        {
+            outln!("  swarmlab docs {page:<31} {}", title(page));
+        }
+    }
     outln!("\nGenerated references:");
     REFERENCES.iter().for_each(|(name, description, _)| line(name, description));
     outln!("\nFor contributors:");
@@ -72,10 +80,11 @@ pub fn docs(page: Option<&str>) -> u8 {
         return 0;
     };
     let name = ALIASES.iter().find(|(_, aliases)| aliases.contains(&name)).map_or(name, |(page, _)| page);
-    let reference = name.trim_start_matches("reference/").trim_end_matches(".toml");
+    let reference = name.trim_start_matches(DETAILS).trim_end_matches(".toml");
     if let Some((.., generate)) = REFERENCES.iter().find(|(page, ..)| *page == reference) {
         out!("{}", generate());
-    } else if let Some(text) = page_named(name).or_else(|| page_named(&format!("{INTERNALS}{name}"))) {
+    } else if let Some(text) = ["", INTERNALS, DETAILS].iter().find_map(|folder| page_named(&format!("{folder}{name}")))
+    {
         out!("{text}");
     } else {
         let names = REFERENCES.iter().map(|(name, ..)| *name).chain(manual().map(|(name, _)| name));
