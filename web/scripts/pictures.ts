@@ -1,4 +1,4 @@
-// Takes the manual's screenshots of the built site and of an HTML report. See docs/internals/pictures.md.
+// Takes the manual's screenshots of the built site and of HTML reports. See docs/internals/pictures.md.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,14 @@ import config from "../playwright.config";
 import { click, inRepository, native, openSandbox, paused, run } from "../tests/support";
 import { serve } from "./server";
 
-const DEFAULT_REPORT = ["sweep", "stale-backends", "--seeds", "1..30"];
+/** The command whose report each picture shows, unless the arguments give another. */
+const REPORTS = {
+  report: ["sweep", "stale-backends", "--seeds", "1..30"],
+  compare: ["compare", "workload-packing", "--policy", "swarm", "--policy", "binpack"],
+};
+
+/** The summary and the first two charts of a comparison. The other charts look alike. */
+const TOP_OF_COMPARISON = { x: 0, y: 0, width: 1000, height: 964 };
 
 /** The first example of docs/browser.md. */
 async function showLab(page: Page) {
@@ -44,8 +51,8 @@ async function showReport(page: Page, command: string[]) {
 }
 
 const [subject, ...command] = process.argv.slice(2);
-if (subject !== "browser" && subject !== "report") {
-  console.error("usage: npm run picture -- browser | report [SUBCOMMAND ARGUMENT...]");
+if (subject !== "browser" && subject !== "report" && subject !== "compare") {
+  console.error("usage: npm run picture -- browser | (report | compare) [SUBCOMMAND ARGUMENT...]");
   process.exit(2);
 }
 // Greyscale antialiasing has fewer colours, which makes the file smaller.
@@ -53,10 +60,11 @@ const browser = await chromium.launch({ ...config.use?.launchOptions, args: ["--
 try {
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, locale: "en-GB" });
   if (subject === "browser") await showLab(page);
-  else await showReport(page, command.length ? command : DEFAULT_REPORT);
+  else await showReport(page, command.length ? command : REPORTS[subject]);
   // The binary embeds docs/, so pictures are kept outside it.
   const path = `snapshots/${subject}.png`;
-  await page.screenshot({ path: inRepository(path), fullPage: true, animations: "disabled" });
+  const area = subject === "compare" ? { clip: TOP_OF_COMPARISON } : {};
+  await page.screenshot({ path: inRepository(path), fullPage: true, animations: "disabled", ...area });
   console.log(`Wrote ${path}`);
 } finally {
   await browser.close();
