@@ -1,6 +1,7 @@
 //! Queue orders, which decide which waiting task is tried first. Swarm has none.
 //!
-//! A task that fits nowhere does not hold up those behind it, and no task is pre-empted. See docs/compare.md.
+//! A task that fits nowhere does not hold up those behind it, and no task is pre-empted.
+//! See docs/reference/scheduling.md.
 
 use super::queue::GroupKey;
 use super::{LIVE_STATES, MAX_SCORE_TERMS, Scheduler, ScoreErrors};

@@ -1,6 +1,6 @@
 //! All scheduling policies: the four variants of [`Policy`], further built-in policies, and user-defined scores.
 //!
-//! Only `swarm` exists in Swarm mode. docs/compare.md gives the formula and source of each.
+//! Only `swarm` exists in Swarm mode. docs/reference/scheduling.md gives the formula and source of each.
 
 use super::Policy;
 use crate::i18n::{Text, t};
