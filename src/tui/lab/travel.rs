@@ -131,9 +131,9 @@ impl Lab {
     /// Seeks to just after an event and shows its description.
     fn seek_event(&mut self, (event, at, text): (EventId, Time, String)) {
         let result = self.timeline.seek_after(event, at);
+        self.status_message = Some(text);
         self.after_seek(result);
         self.views.followed = Some(event);
-        self.status_message.get_or_insert(text);
     }
 
     /// Returns to the present.

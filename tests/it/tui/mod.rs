@@ -327,6 +327,18 @@ fn rewind_reaches_the_fault_and_undo_removes_it() {
     assert_eq!(lab.timeline().branches().len(), 1);
 }
 
+#[test]
+fn rewind_describes_the_event_that_it_arrives_at() {
+    let mut lab = lab(SIZES[0]);
+    lab.pass(Duration::from_secs(60));
+    press(&mut lab, "esc <");
+    while lab.timeline().now() > Time::ZERO + Duration::from_secs(21) {
+        press(&mut lab, "<");
+    }
+    let screen = export::text(&render(&mut lab, SIZES[0]));
+    assert!(screen.lines().last().unwrap().contains("kill m1"), "{screen}");
+}
+
 /// A command and the fault that it injects share one instant, which must not trap rewinding.
 #[test]
 fn rewind_moves_past_typed_commands() {
