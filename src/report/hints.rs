@@ -13,19 +13,23 @@ impl Summary {
         }
     }
 
-    /// Rewrites the hints in a text that the lab printed at the time `at`. A hint is quoted, or has a line of its own.
+    /// Rewrites the hints in a text that the lab printed at the time `at`.
     pub(super) fn adapt_hints(&self, seed: u64, at: Time, text: &str) -> String {
-        if !text.contains("why ") {
-            return text.to_owned();
-        }
-        let why = command("why", &self.subject.file, seed, &self.subject.set);
-        let time = at.max(Time::ZERO) - Time::ZERO;
-        let adapt = |part: &str| match arguments(part.trim()) {
-            Some(arguments) => part.replace(part.trim(), &format!("{why} --at {time} {arguments}")),
-            None => part.to_owned(),
-        };
-        text.split_inclusive('\n').map(|line| Vec::from_iter(line.split('`').map(adapt)).join("`")).collect()
+        adapt(text, &command("why", &self.subject.file, seed, &self.subject.set), at)
     }
+}
+
+/// `why` is the command that selects the run. A hint is quoted, or has a line of its own.
+pub(super) fn adapt(text: &str, why: &str, at: Time) -> String {
+    if !text.contains("why ") {
+        return text.to_owned();
+    }
+    let time = at.max(Time::ZERO) - Time::ZERO;
+    let rewrite = |part: &str| match arguments(part.trim()) {
+        Some(arguments) => part.replace(part.trim(), &format!("{why} --at {time} {arguments}")),
+        None => part.to_owned(),
+    };
+    text.split_inclusive('\n').map(|line| Vec::from_iter(line.split('`').map(rewrite)).join("`")).collect()
 }
 
 /// The arguments of `swarmlab why` for a `why` command. `None` for other text.

@@ -163,6 +163,7 @@ impl Summary {
             .iter()
             .flat_map(|trial| trial.observations.warnings.iter().flatten().map(|warning| (trial.seed, None, warning)));
         WarningReport::new(warnings, &self.subject.file, self.trials.len(), self.subject.strict)
+            .with_overrides(&self.subject.set)
     }
 
     /// The scenario's name.

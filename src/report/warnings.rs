@@ -1,6 +1,7 @@
 //! The warnings of many runs, grouped by kind and line, as every report shows them.
 
-use super::summary::CheckResult;
+use super::hints;
+use super::summary::{CheckResult, command};
 use super::text::hanging_indent;
 use crate::engine::Time;
 use crate::markup::junit::Status;
@@ -15,6 +16,8 @@ const LISTED: usize = 20;
 pub(super) struct WarningReport<'a> {
     groups: Vec<Group<'a>>,
     file: &'a str,
+    /// The `--set` options that all runs share. `None` in a comparison, whose runs differ.
+    overrides: Option<&'a [String]>,
     /// The number of runs, with or without warnings.
     runs: usize,
     strict: bool,
@@ -46,7 +49,11 @@ impl<'a> WarningReport<'a> {
             group.runs += 1;
             group.policies.extend(policy.filter(|policy| !group.policies.contains(policy)));
         }
-        Self { groups: groups.into_values().collect(), file, runs, strict }
+        Self { groups: groups.into_values().collect(), file, overrides: None, runs, strict }
+    }
+
+    pub(super) fn with_overrides(self, overrides: &'a [String]) -> Self {
+        Self { overrides: Some(overrides), ..self }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -67,6 +74,12 @@ impl<'a> WarningReport<'a> {
             let first_of = if *count == 1 { "" } else { "first " };
             message += &format!(", {first_of}with seed {seed} at {}", Time::from_nanos(first.at));
             let line = first.line.map(|line| format!(":{line}")).unwrap_or_default();
+            let error = match self.overrides {
+                Some(set) => {
+                    hints::adapt(&first.error, &command("why", self.file, *seed, set), Time::from_nanos(first.at))
+                }
+                None => first.error.to_string(),
+            };
             CheckResult {
                 name: first.kind.title().to_owned()
                     + &first.line.map(|line| format!(" (line {line})")).unwrap_or_default(),
@@ -74,7 +87,7 @@ impl<'a> WarningReport<'a> {
                 status: if self.strict { Status::Failure } else { Status::Skipped },
                 is_warning: true,
                 message,
-                details: format!("{}\nsource:  {}{line}\nhelp:    {}", first.error, self.file, first.kind.help()),
+                details: format!("{error}\nsource:  {}{line}\nhelp:    {}", self.file, first.kind.help()),
             }
         };
         self.groups.iter().map(check).collect()
