@@ -22,7 +22,10 @@ screen_task_failed = failed
 screen_task_rejected = rejected
 screen_task_lost = lost
 screen_tasks_running = { $running } of { $total } running
-screen_failed_requests = requests failed
+screen_failed_requests = { $count ->
+        [one] request failed
+       *[other] requests failed
+    }
 screen_notices = notices
 
 ## The help of a lesson. A description has at most 25 characters.

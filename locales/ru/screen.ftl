@@ -19,7 +19,10 @@ screen_task_failed = сбой
 screen_task_rejected = отклонена
 screen_task_lost = потеряна
 screen_tasks_running = работает { $running } из { $total }
-screen_failed_requests = запр. с ошибкой
+screen_failed_requests = { $count ->
+        [one] запрос с ошибкой
+       *[other] запр. с ошибкой
+    }
 screen_notices = сообщения
 
 ## The help of a lesson. A description has at most 25 characters.

@@ -153,7 +153,7 @@ impl<'c> Draw<'c> {
             }
         }
         Err(format!(
-            "there are no {} causes of these topics that can be combined; choose a lower level or more topics",
+            "there are no {} causes of these topics that can be combined; choose a lower --level, or add topics or causes",
             request.level()
         ))
     }

@@ -40,8 +40,9 @@ pub(super) fn verify(catalogue: &Catalogue, args: &IncidentArgs, seeds: Seeds) -
         }
         // A copied answer can pass only where the causes are the same.
         let commonest = diagnoses.values().max().map_or(0.0, |count| 100.0 * *count as f64 / seeds.len() as f64);
+        let noun = if diagnoses.len() == 1 { "diagnosis" } else { "different diagnoses" };
         outln!(
-            "level {level}: {} of {} incidents are sound; {} different diagnoses, the most common in {commonest:.1}%",
+            "level {level}: {} of {} incidents are sound; {} {noun}, the most common in {commonest:.1}%",
             seeds.len() - unsound,
             seeds.len(),
             diagnoses.len()

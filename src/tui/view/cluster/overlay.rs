@@ -62,7 +62,7 @@ pub(super) fn failures_elsewhere(cx: &Panel<'_>, theme: Theme, host: HostId, sho
     let failed = failed.saturating_sub(shown.iter().map(|cell| cell.chip.failed).sum());
     let mut spans = count_spans(theme, Counts { failed, ..Counts::default() });
     if let Some((count, _)) = spans.first_mut() {
-        let labelled = format!("{count} {} ", cx.words.render(&t!(screen_failed_requests)));
+        let labelled = format!("{count} {} ", cx.words.render(&t!(screen_failed_requests, count = failed)));
         *count = fitting([labelled, String::new()], room);
     }
     spans
