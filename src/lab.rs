@@ -145,7 +145,7 @@ impl Lab {
         self.session.world().assumptions()
     }
 
-    /// The reasons why the checks so far may have passed without testing anything, as `swarmlab docs ci` lists them for
+    /// The reasons why the checks so far may have passed without testing anything, as `swarmlab docs warnings` lists them for
     /// scenarios. Each starts with its kind, such as `unknown_name`. End a test with `assert_eq!(lab.warnings(), [""; 0])`.
     pub fn warnings(&self) -> Vec<String> {
         self.audit.warnings(&self.session)

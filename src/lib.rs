@@ -26,7 +26,7 @@
 //! | Write a failure test in Rust | [`Lab`]. `examples/leader_failover.rs` repeats a test over many seeds. |
 //! | Run a TOML scenario | [`Plan`](scenario::Plan) |
 //!
-//! `swarmlab docs scenarios` is the guide to both. The other modules are the simulator's internals. They are kept
+//! `swarmlab docs rust-tests` is the guide to both. The other modules are the simulator's internals. They are kept
 //! public for compatibility with programs written against earlier releases, and gain no new items.
 //! `swarmlab docs architecture` describes them.
 
