@@ -237,6 +237,10 @@ end: number, past: boolean, markers: Array<Marker>, leaders: Array<LeaderSpan>,
  */
 updates: Array<LaneSpan<boolean>>, requests: Array<RequestSpan>,
 /**
+ * The period whose outcome is still open, with the number of requests that await their timeout.
+ */
+waiting: LaneSpan<number> | null,
+/**
  * Empty until a load has sent requests.
  */
 charts: Array<ChartPoint>, };

@@ -71,7 +71,11 @@ test("the start page opens a swarm under traffic, with three things to break", a
   await expect(page.getByRole("button", { name: /^Break / })).toHaveCount(3);
   await click(page, "Break kill w1");
   await paused(page);
-  await run(page, "wait 6s");
+  await run(page, "wait 1500ms");
+  await expect(page.locator(".span-waiting")).toBeVisible();
+  await expect(reading(page, "failures")).not.toHaveText("0%");
+  await keepScreenshot(page, "waiting");
+  await run(page, "wait 4500ms");
   await expect(part(page, /^Requests.* failed/)).toBeVisible();
   await expect(reading(page, "failures")).toHaveText(/^[1-9]\d%$/);
   await keepScreenshot(page, "broken");
@@ -80,6 +84,7 @@ test("the start page opens a swarm under traffic, with three things to break", a
   await paused(page);
   await run(page, "wait 40s");
   await expect(reading(page, "failures")).toHaveText("0%");
+  await expect(page.locator(".span-waiting")).toHaveCount(0);
   await click(page, "Legend");
   await keepScreenshot(page, "legend");
   await expectNoViolations(page);

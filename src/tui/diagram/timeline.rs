@@ -43,6 +43,8 @@ pub(super) struct Lanes {
     /// The label tells whether the update is paused.
     updates: Vec<LaneSpan<bool>>,
     requests: Vec<RequestSpan>,
+    /// The period whose outcome is still open, with the number of requests that await their timeout.
+    waiting: Option<LaneSpan<usize>>,
     /// Empty until a load has sent requests.
     charts: Vec<ChartPoint>,
 }
@@ -160,6 +162,7 @@ fn lanes_of(cx: &ViewContext<'_>, session: &Session, axis: Time) -> Lanes {
         leaders: leaders(cx, until, gap),
         updates: [Rollout::Goes, Rollout::Halted].into_iter().flat_map(updates).collect(),
         requests: requests(session.world(), gap),
+        waiting: waiting(session.world()),
         charts: charts(cx, session.world(), axis),
     }
 }
@@ -237,6 +240,14 @@ fn requests(world: &World, gap: i64) -> Vec<RequestSpan> {
         }
     }
     spans
+}
+
+/// Starts with the oldest request whose packets were dropped. `requests` counts it only once it has finished.
+fn waiting(world: &World) -> Option<LaneSpan<usize>> {
+    let open = world.env.requests().open.values();
+    let dropped = open.filter(|open| !open.connection.unlisted && open.dropped().is_some());
+    let sent: Vec<Time> = dropped.map(|open| open.connection.begun).collect();
+    Some(LaneSpan { from: millis(*sent.iter().min()?), to: millis(world.now()), label: sent.len() })
 }
 
 /// The description of the latest event at the viewed time, unless it is old.

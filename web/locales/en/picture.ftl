@@ -131,6 +131,7 @@ slide_keys = Page Down plays to the next stop. Page Up goes back.
 
 chart_replicas = Replicas
 chart_failures = Failed
+chart_waiting = waiting
 chart_latency = Latency
 chart_replicas_about = Containers that actually run (area) and desired replicas (line) of all services, from 0 to { $top }
 chart_latency_about = 99th percentile of the latency of served requests, from 0 to { $top }

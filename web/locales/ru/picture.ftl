@@ -133,6 +133,7 @@ slide_keys = Page Down — до следующей остановки, Page Up �
 
 chart_replicas = Реплики
 chart_failures = Ошибки
+chart_waiting = ждём
 chart_latency = Задержка
 chart_replicas_about = Работающие контейнеры (заливка) и желаемое число реплик (линия) всех сервисов, от 0 до { $top }
 chart_latency_about = 99-й процентиль задержки обслуженных запросов, от 0 до { $top }

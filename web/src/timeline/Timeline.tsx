@@ -220,6 +220,7 @@ function Scrubber({ lab, lanes, traffic, isSlide }: ScrubberProps) {
                 title={`${t("lane_requests", { served, failed })}: ${clock(from)}–${clock(to)}`}
               />
             ))}
+            {lanes.waiting && spans([lanes.waiting], (count) => ["waiting", t("requests_waiting", { count })])}
           </div>
         )}
         {charted && <LatencyChart lanes={lanes} />}

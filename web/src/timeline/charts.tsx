@@ -27,9 +27,11 @@ export function readings({ charts }: Lanes, now: number, traffic: Traffic | null
     ? Math.round((100 * finished.filter(Boolean).length) / finished.length)
     : (reported?.failurePercent ?? null);
   const latencyMicros = reported?.latencyMicros ?? null;
+  const failures = failurePercent === null ? "–" : `${failurePercent}%`;
   return {
     replicas: latest ? `${latest.running}/${latest.desired}` : "–",
-    failures: failurePercent === null ? "–" : `${failurePercent}%`,
+    // "0%" would be premature before the first timeout.
+    failures: traffic?.waiting && !failurePercent ? t("chart_waiting") : failures,
     latency: latencyMicros === null ? "–" : duration(latencyMicros),
   };
 }
