@@ -9,6 +9,7 @@ mod open;
 mod protocol;
 mod replies;
 mod running;
+mod saved_work;
 #[cfg(test)]
 mod tests;
 
@@ -22,7 +23,9 @@ use open::Opener;
 use protocol::{Problem, Request, Source, Storage};
 use replies::{Catalogue, OpenedLab, OpenedLesson, Reply};
 use running::Running;
+use saved_work::Submission;
 use serde_json::json;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Reports whether a drill is verifying fixes, how many runs of its current batch are done, and their total.
@@ -67,7 +70,7 @@ impl Browser {
             }),
             Request::Open { target, history, storage: Storage { items, random, title } } => {
                 let storage = Rc::new(LocalStorage::new(items, random, self.now));
-                let store = Store::new(Ok(storage.clone()), None);
+                let store = self.store(storage.clone());
                 let opener = Opener { embedded: &self.embedded, courses: &self.courses, store, locale: self.locale };
                 // The diagram can compare policies, unless the link asks for a view of the terminal UI.
                 let is_comparison = matches!(target.source, Source::Policies) && target.view.is_none();
@@ -88,6 +91,14 @@ impl Browser {
             Request::Input(input) => Reply::Input(self.running()?.handle(input)?.into()),
             Request::Checkpoint => Reply::Checkpoint(self.running()?.save(Autosave::checkpoint)),
             Request::Snapshot => Reply::Snapshot(self.running()?.snapshot()),
+            Request::SavedWork(items) => Reply::SavedWork(saved_work::list(&self.store_of(items))),
+            Request::HandIn { items, name } => {
+                let locale = self.locale;
+                Reply::HandIn(self.running()?.hand_in(items, name, locale))
+            }
+            Request::HandInSaved { items, id } => {
+                Reply::HandInSaved(Submission::of_saved(&id, &self.store_of(items), self.locale)?)
+            }
             Request::Menu(subject) => Reply::Menu(self.running()?.lab.menu_of(&subject)),
             Request::Drill(request) => Reply::Drill(drill::run(request, self.progress)?.into()),
             Request::Fingerprint { name, seed } => {
@@ -95,6 +106,16 @@ impl Browser {
                 Reply::Fingerprint(recording.fingerprint.map(|fingerprint| fingerprint.to_string()))
             }
         })
+    }
+
+    fn store(&self, storage: Rc<LocalStorage>) -> Store {
+        let courses = self.courses.clone();
+        Store::new(Ok(storage), None).with_grader(Rc::new(move |text: &str| courses.grade(text)))
+    }
+
+    /// A store for reading: its writes never reach the page.
+    fn store_of(&self, items: BTreeMap<String, String>) -> Store {
+        self.store(Rc::new(LocalStorage::new(items, String::new(), self.now)))
     }
 
     fn running(&mut self) -> Result<&mut Running, Problem> {

@@ -4,9 +4,12 @@
 use super::protocol::Problem;
 use super::replies::ListedLesson;
 use crate::i18n::Locale;
-use crate::lesson::incident::Catalogue;
-use crate::lesson::{Entry, FileErrors, Lesson, Points, Sources, TranslatedCourse, Words};
+use crate::lesson::grade::Score;
+use crate::lesson::incident::{self, Catalogue};
+use crate::lesson::{Claim, Entry, FileErrors, Lesson, Points, Sources, TranslatedCourse, Words};
+use crate::session::Recording;
 use std::cell::OnceCell;
+use std::rc::Rc;
 use std::sync::Arc;
 
 struct Course {
@@ -29,12 +32,14 @@ impl Course {
 }
 
 /// As on the command line, the user's course takes precedence over the built-in one.
+#[derive(Clone)]
 pub struct Courses {
-    custom: Option<Course>,
-    built_in: Course,
+    custom: Option<Rc<Course>>,
+    built_in: Rc<Course>,
 }
 
 pub struct Found<'a> {
+    course: &'a TranslatedCourse,
     pub sources: &'a Sources,
     pub entry: &'a Entry,
     pub lesson: &'a Arc<Lesson>,
@@ -46,7 +51,7 @@ pub struct Found<'a> {
 
 impl Courses {
     pub fn new(built_in: Sources) -> Self {
-        Self { custom: None, built_in: Course::new(built_in) }
+        Self { custom: None, built_in: Rc::new(Course::new(built_in)) }
     }
 
     pub fn has_custom(&self) -> bool {
@@ -69,7 +74,7 @@ impl Courses {
         for entry in course.lessons.iter().filter(|entry| is_broken(entry)) {
             sources.remove(&format!("{}/lesson.toml", entry.folder));
         }
-        self.custom = Some(Course::new(sources));
+        self.custom = Some(Rc::new(Course::new(sources)));
         Ok(errors)
     }
 
@@ -90,7 +95,28 @@ impl Courses {
         let (entry, later) = parsed.lessons[index..].split_first()?;
         let next = later.iter().find(|next| course.file(next, "lesson").is_some()).map(|next| next.id.as_str());
         let (lesson, words) = (entry.lesson.as_ref()?, parsed.words(entry, locale)?);
-        Some(Found { sources: &course.sources, entry, lesson, words, number: index + 1, points: parsed.points, next })
+        Some(Found {
+            course: parsed,
+            sources: &course.sources,
+            entry,
+            lesson,
+            words,
+            number: index + 1,
+            points: parsed.points,
+            next,
+        })
+    }
+
+    /// What `swarmlab grade` gives a recording with these courses. `None` if it cannot be graded.
+    pub fn grade(&self, text: &str) -> Option<Score> {
+        let recording = Recording::parse(text).ok()?;
+        if incident::Request::of(&recording).is_some() {
+            let course = self.custom.as_ref().unwrap_or(&self.built_in);
+            return Score::of_recording(&course.outline, &course.sources, text);
+        }
+        let (_, claim) = Claim::of(&recording)?;
+        let found = self.find(&claim.id, Locale::ENGLISH)?;
+        Score::of_recording(found.course, found.sources, text)
     }
 
     /// The lessons that the start page lists.

@@ -24,6 +24,18 @@ pub enum Request {
     /// Saves the time and the view of a lab that has been saved before.
     Checkpoint,
     Snapshot,
+    /// Lists the labs in this copy of the local storage.
+    SavedWork(BTreeMap<String, String>),
+    /// The file to hand in for the open attempt, under `name` or its usual name. Other tabs may have changed `items`.
+    HandIn {
+        items: BTreeMap<String, String>,
+        name: Option<String>,
+    },
+    /// The file to hand in for a saved attempt.
+    HandInSaved {
+        items: BTreeMap<String, String>,
+        id: String,
+    },
     Menu(DiagramSubject),
     Drill(DrillRequest),
     /// Runs a built-in scenario to its end.

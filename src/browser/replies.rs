@@ -2,6 +2,7 @@
 
 use super::drill::DrillResult;
 use super::protocol::Problem;
+use super::saved_work::{SavedWork, Submission};
 use crate::store::Write;
 use crate::tui::{Menu, Panes, Picture};
 use serde::Serialize;
@@ -20,6 +21,10 @@ pub enum Reply {
     Input(Box<Update>),
     Checkpoint(Saved),
     Snapshot(Snapshot),
+    SavedWork(SavedWork),
+    /// `None` if the lab is not an attempt.
+    HandIn(Option<Submission>),
+    HandInSaved(Submission),
     Menu(Option<Menu>),
     Drill(Box<DrillResult>),
     Fingerprint(Option<String>),
@@ -98,6 +103,8 @@ pub struct Update {
     pub copied: Option<String>,
     /// The name and text of each file.
     pub downloads: Vec<(String, String)>,
+    /// The names under which `save` has asked for the file to hand in.
+    pub submissions: Vec<String>,
     pub quit: bool,
     pub next: bool,
 }

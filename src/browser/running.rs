@@ -3,12 +3,13 @@
 use super::content::lookup;
 use super::protocol::{Input, Problem};
 use super::replies::{Frame, Saved, Snapshot, Update, Workspace};
+use super::saved_work::Submission;
 use crate::docker::TERMINAL;
 use crate::engine::Time;
-use crate::i18n::{Text, t};
+use crate::i18n::{Locale, Text, t};
 use crate::lesson::{LessonPresenter, Phase};
 use crate::session::Session;
-use crate::store::{Autosave, LocalStorage, Notice};
+use crate::store::{Autosave, LocalStorage, Notice, Store};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::{self, Action};
 use crate::tui::{Lab, TerminalAction, export};
@@ -46,7 +47,11 @@ impl Running {
         let typed = !matches!(input, Input::Tick(_));
         let quit = self.apply(input)? == TerminalAction::Quit || self.lab.is_over();
         self.serve_uploads();
-        let downloads = self.downloads();
+        let mut saves = self.lab.timeline_mut().take_saves();
+        // The page asks for these separately, with what other tabs have stored since.
+        let is_attempt = self.lab.lesson().is_some();
+        let submissions = saves.extract_if(.., |name| is_attempt && !name.ends_with(".toml")).collect();
+        let downloads = self.downloads(saves);
         let saved = self.save(Autosave::update);
         let (redraw, graphical) = (typed || self.lab.is_changed(), self.panes.is_some());
         let screen = (redraw && !graphical).then(|| self.screen());
@@ -63,6 +68,7 @@ impl Running {
             history: self.lab.take_typed(),
             copied: self.lab.take_copied(),
             downloads,
+            submissions,
             quit,
             next: self.lab.lesson().is_some_and(LessonPresenter::next_requested),
         })
@@ -183,9 +189,9 @@ impl Running {
     }
 
     /// The name and text of each screenshot and `save`.
-    fn downloads(&mut self) -> Vec<(String, String)> {
+    fn downloads(&mut self, saves: Vec<String>) -> Vec<(String, String)> {
         let mut files = self.lab.take_files();
-        for name in self.lab.timeline_mut().take_saves() {
+        for name in saves {
             let recording = self.lab.timeline().recording();
             let text = match name.strip_suffix(".toml") {
                 Some(stem) => scenario::write::scenario(&recording, stem),
@@ -194,6 +200,18 @@ impl Running {
             self.lab.report_save(&name, text.map(|text| files.push((name.clone(), text))));
         }
         files
+    }
+
+    /// The best of the present and of its versions among `items`. `None` if the lab is not an attempt.
+    pub fn hand_in(&self, items: BTreeMap<String, String>, name: Option<String>, locale: Locale) -> Option<Submission> {
+        let presenter = self.lab.lesson()?;
+        let lesson = self.autosave.details.lesson.as_ref()?;
+        self.storage.refresh(items);
+        let mut file = self.autosave.hand_in(self.lab.timeline().present(), presenter)?;
+        if let Some(name) = name {
+            file.name = name;
+        }
+        Some(Submission::new(file, lesson, &Store::new(Ok(self.storage.clone()), None), locale))
     }
 
     pub fn snapshot(&self) -> Snapshot {

@@ -78,7 +78,6 @@ impl Score {
     }
 
     /// Grades the text of a recording. `None` if it is refused or cannot be graded.
-    #[cfg(feature = "native")]
     pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
         let grade = Grader::new(course, sources).grade("", text).grade;
         matches!(grade.outcome, Outcome::Passed | Outcome::Open).then(|| Self::of(&grade))

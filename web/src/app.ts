@@ -4,17 +4,20 @@ import { signal } from "@preact/signals";
 import { FIRST_COMPARISON } from "./compare/Comparison";
 import { DrillJob } from "./drill/job";
 import { classify, isYaml, type Picked } from "./files";
-import type { Catalogue, DrillResult, FindingView, Target } from "./generated";
+import type { Catalogue, DrillResult, FindingView, SavedWork, Target } from "./generated";
 import { Lab, type Origin, type TabState } from "./lab/lab";
 import { decompress, formatLink, type Link, parseLink, randomSeed } from "./link";
 import { chooseLanguage, language, t } from "./messages";
-import { notices, notify, report } from "./notices";
+import { dismiss, notices, notify, report } from "./notices";
+import { requestPersistence } from "./persistence";
 import { presentationOf } from "./present/presentations";
 import { type Files, Problem } from "./protocol";
 import { chosenMode } from "./settings";
 import { type SharedLink, shareLink } from "./share";
 import { Simulator } from "./simulator";
 import * as storage from "./storage";
+import { downloadSubmission, warnOfDamage } from "./submission";
+import { downloadRecording } from "./transfer";
 
 export type Page = "loading" | "home" | "drill" | Lab;
 
@@ -22,6 +25,7 @@ export class App {
   readonly page = signal<Page>("loading");
   /** Replaced whenever the start page is shown. */
   readonly catalogue = signal<Catalogue | undefined>(undefined);
+  readonly savedWork = signal<SavedWork>({ rows: [], damaged: [] });
   /** While the student dialog is open, takes the id, or `undefined` if the dialog is dismissed. */
   readonly onStudent = signal<((id?: string) => void) | undefined>(undefined);
   /** The content of the Share dialog while it is open. */
@@ -31,6 +35,8 @@ export class App {
   readonly drill = new DrillJob();
   private queue = Promise.resolve();
   private configured = false;
+  /** A crash returns to the start page, so listing again could loop. */
+  private hasListingFailed = false;
 
   get lab() {
     const page = this.page.value;
@@ -71,6 +77,33 @@ export class App {
 
   async share() {
     if (this.lab) this.shared.value = await shareLink(this.lab);
+  }
+
+  /** Without a working simulator, each version gets a row, so that all work can still be downloaded or deleted. */
+  async listSavedWork() {
+    const labs = storage.savedLabs();
+    if (labs.length) requestPersistence();
+    if (this.configured && !this.hasListingFailed) {
+      try {
+        this.savedWork.value = await this.simulator.call("savedWork", storage.storeItems());
+        return;
+      } catch (error) {
+        this.hasListingFailed = true;
+        report(error);
+      }
+    }
+    this.savedWork.value = { rows: labs.map(({ id }) => ({ versions: [id], best: id, progress: "new" })), damaged: [] };
+  }
+
+  /** For an attempt, this downloads the file to hand in. If that cannot be chosen, it downloads the given version. */
+  async downloadSaved({ id, recording, lesson, student }: storage.SavedLab) {
+    if (!lesson) return downloadRecording(recording);
+    try {
+      downloadSubmission(await this.simulator.call("handInSaved", { items: storage.storeItems(), id }));
+    } catch (error) {
+      downloadRecording(recording, lesson, student);
+      throw error;
+    }
   }
 
   /** Asks for the student id. An open lesson switches to that student's attempt, because the id determines the seed. */
@@ -172,13 +205,15 @@ export class App {
     const value = link[kind] ?? "";
     const position = { at: link.at, view: link.view ? Number(link.view) - 1 : undefined };
 
-    const saved = storage.savedLab(tab?.lab ?? link.lab ?? "");
+    const id = tab?.lab ?? link.lab ?? "";
+    const saved = storage.savedLab(id);
     if (saved) {
       // An attempt that opened in the past would seem to have lost its progress.
       const at = saved.lesson ? undefined : saved.at;
       const origin = { title: saved.title, compared: tab?.compared };
       return this.reopen({ source: { saved: saved.id }, at, view: saved.view }, origin, tab);
     }
+    if (storage.labText(id) !== undefined) throw new Problem("damaged_labs", id);
     if (kind === "lab") throw new Problem("unknown_lab");
 
     const origin: Origin = { title: t(`title_${kind}`, { name: value }), compared: tab?.compared };
@@ -240,6 +275,8 @@ export class App {
     if (address) history.pushState(null, "", formatLink(address));
     notices.value = [];
     for (const warning of warnings) notify(warning);
+    if (lesson) warnOfDamage();
+    if (saved) requestPersistence();
     const lab = new Lab(this.simulator, origin, lesson, saved ?? undefined, (next) =>
       this.go(next ? { lesson: next } : {}),
     );
@@ -252,6 +289,7 @@ export class App {
 
   private closeLab() {
     if (!this.lab) return;
+    dismiss("submission");
     this.lab.active = false;
     this.page.value = "loading";
   }
@@ -263,9 +301,17 @@ export class App {
 
   private async showHome() {
     this.closeLab();
-    this.show("home");
-    await this.configure();
-    this.catalogue.value = await this.simulator.call("catalogue", null);
+    // Once the simulator has loaded, the page waits for its lists, so that no tile moves after the first paint.
+    if (!this.configured) this.show("home");
+    let catalogue = this.catalogue.value;
+    try {
+      await this.configure();
+      catalogue = await this.simulator.call("catalogue", null);
+    } finally {
+      await this.listSavedWork();
+      this.catalogue.value = catalogue;
+      this.show("home");
+    }
   }
 
   /** Returns false if the dialog was dismissed. */

@@ -438,9 +438,9 @@ export type RejectedFix = { fix: string, reason: string, };
 /**
  * The reply to each request, under the request's name. Only the content is sent.
  */
-export type Reply = { "locale": null } | { "course": string } | { "catalogue": Catalogue } | { "open": OpenedLab } | { "input": Update } | { "checkpoint": Saved } | { "snapshot": Snapshot } | { "menu": Menu | null } | { "drill": DrillResult } | { "fingerprint": string | null };
+export type Reply = { "locale": null } | { "course": string } | { "catalogue": Catalogue } | { "open": OpenedLab } | { "input": Update } | { "checkpoint": Saved } | { "snapshot": Snapshot } | { "savedWork": SavedWork } | { "handIn": Submission | null } | { "handInSaved": Submission } | { "menu": Menu | null } | { "drill": DrillResult } | { "fingerprint": string | null };
 
-export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, history: Array<string>, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
+export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, history: Array<string>, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "savedWork": { [key in string]: string } } | { "handIn": { items: { [key in string]: string }, name: string | null, } } | { "handInSaved": { items: { [key in string]: string }, id: string, } } | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
 
 export type RequestSpan = { served: number, failed: number, from: number, to: number, label: boolean, };
 
@@ -493,6 +493,16 @@ split: boolean,
  * The displayed moment, if it is in the past.
  */
 at: string | null, view: number, };
+
+/**
+ * A lab, or the versions of an attempt, newest first.
+ */
+export type SavedRow = { versions: Array<string>, best: string, progress: string, };
+
+/**
+ * The saved labs, by id.
+ */
+export type SavedWork = { rows: Array<SavedRow>, damaged: Array<string>, };
 
 /**
  * Failed or pending tasks with their reason, or a volume that is left behind.
@@ -628,6 +638,23 @@ random: string,
  */
 title: string, };
 
+/**
+ * The file to hand in.
+ */
+export type Submission = { name: string, recording: string,
+/**
+ * A sentence with its name and its grade.
+ */
+result: string,
+/**
+ * It holds a better version than the open lab.
+ */
+isOtherVersion: boolean,
+/**
+ * The ids of the lesson's damaged entries, which may have been better.
+ */
+damaged: Array<string>, };
+
 export type SuggestionView = { title: string, command: string, repair: string, };
 
 /**
@@ -721,7 +748,11 @@ unsavedText: boolean, running: boolean, speed: number, title: string | null, les
 /**
  * The name and text of each file.
  */
-downloads: Array<[string, string]>, quit: boolean, next: boolean, };
+downloads: Array<[string, string]>,
+/**
+ * The names under which `save` has asked for the file to hand in.
+ */
+submissions: Array<string>, quit: boolean, next: boolean, };
 
 /**
  * The colour of a verdict, best first.

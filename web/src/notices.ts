@@ -5,8 +5,8 @@ import { Problem } from "./protocol";
 
 export interface Notice extends Pick<Problem, "id" | "detail"> {
   role: "alert" | "status";
-  /** Buttons, each of which also dismisses the notice. */
-  actions: { message: string; run(): void }[];
+  /** Buttons, each of which also dismisses the notice. The first is highlighted unless it is optional. */
+  actions: { message: string; run(): void; isOptional?: boolean }[];
 }
 
 export const notices = signal<Notice[]>([]);

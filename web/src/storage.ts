@@ -1,7 +1,7 @@
 // Settings, progress and saved labs. localStorage writes synchronously, so closing the tab cannot cancel a save.
 // The library's store (src/store) decides what is saved under which key. This module applies its writes.
 
-import type { Saved, Target } from "./generated";
+import type { Saved, SavedRow, Target } from "./generated";
 import { notify } from "./notices";
 import { type Files, Problem } from "./protocol";
 
@@ -71,13 +71,22 @@ export function remove(key: string) {
 
 export const student = () => read("student") ?? "";
 
-export function progress(lesson: string, who = student()): Progress {
-  return PROGRESS.find((state) => state === read(`progress:${lesson}:${who}`)) ?? "new";
+/** The current student's progress in each lesson. What was recorded counts too, since its attempts may be deleted. */
+export function progressIn(rows: SavedRow[]): (lesson: string) => Progress {
+  const attempts = rows.map((row) => ({ ...savedLab(row.best), progress: row.progress }));
+  return (lesson) => {
+    const own = attempts.filter((attempt) => attempt.lesson === lesson && attempt.student === student());
+    const states = [read(`progress:${lesson}:${student()}`), ...own.map((attempt) => attempt.progress)];
+    return PROGRESS.findLast((state) => states.includes(state)) ?? "new";
+  };
 }
+
+/** The stored value of a lab, even if it is damaged. */
+export const labText = (id: string) => read(`lab:${id}`);
 
 export function savedLab(id: string): SavedLab | undefined {
   const lab = readJson<SavedLab>(`lab:${id}`);
-  return typeof lab?.recording === "string" && Number.isFinite(lab.savedAt) ? lab : undefined;
+  return typeof lab?.recording === "string" && Number.isFinite(lab.savedAt) ? { ...lab, id } : undefined;
 }
 
 function keys(): string[] {
@@ -85,11 +94,15 @@ function keys(): string[] {
   return [...new Set([...stored.map((key) => key.slice(PREFIX.length)), ...unsaved.keys()])];
 }
 
+const labIds = () => keys().flatMap((key) => (key.startsWith("lab:") ? key.slice("lab:".length) : []));
+
+/** The ids of the values that are not even a `SavedLab`. */
+export const unreadableLabs = () => labIds().filter((id) => !savedLab(id));
+
 /** Newest first. */
 export function savedLabs(): SavedLab[] {
-  return keys()
-    .filter((key) => key.startsWith("lab:"))
-    .flatMap((key) => savedLab(key.slice("lab:".length)) ?? [])
+  return labIds()
+    .flatMap((id) => savedLab(id) ?? [])
     .sort((a, b) => b.savedAt - a.savedAt);
 }
 

@@ -6,9 +6,10 @@ export function download(name: string, text: string) {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
-/** `swarmlab grade` expects the student's id in the file name. */
-export function downloadRecording(text: string, lesson = "lab", student?: string | null) {
-  download(student ? `${student}-${lesson}.rec` : `${lesson}.rec`, text);
+/** Downloads exactly this recording. For an attempt, the name differs from that of the file to hand in. */
+export function downloadRecording(text: string, lesson?: string, student?: string | null) {
+  const parts = lesson ? [student, lesson, "version"] : ["lab"];
+  download(`${parts.filter(Boolean).join("-")}.rec`, text);
 }
 
 export async function copy(text: string) {

@@ -1,21 +1,7 @@
 // Labs and links that the site of each release stored still open.
 
-import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { click, expect, inRepository, openSandbox, paused, run, shows, test } from "./support";
-
-const fixture = (name: string, release = "993ca13") =>
-  readFileSync(inRepository(`tests/compat/${release}/web/${name}`), "utf8");
-
-/** Opens the start page with the stored `localStorage`. */
-async function restoreStorage(page: Page, release?: string) {
-  const stored: Record<string, string> = JSON.parse(fixture("storage.json", release)).localStorage;
-  await page.goto("");
-  await page.evaluate((entries) => {
-    for (const [key, value] of entries) localStorage.setItem(key, value);
-  }, Object.entries(stored));
-  await page.reload();
-}
+import { click, expect, fixture, openSandbox, paused, restoreStorage, run, shows, test } from "./support";
 
 async function expectSandboxState(page: Page, service = "kept") {
   await run(page, `docker service inspect ${service} --format 'kept={{.Spec.Mode.Replicated.Replicas}} replicas'`);
@@ -89,7 +75,7 @@ async function expectRolledBackSwarm(page: Page) {
 test("the three labs of f45fd38 are listed, and its swarm opens under traffic", async ({ page }) => {
   await restoreStorage(page, "f45fd38");
   const labs = page.locator("#saved a");
-  await expect(labs).toContainText(["Scheduling and scaling", "Scheduling and scaling", "A swarm under traffic"]);
+  await expect(labs).toContainText([/Scheduling and scaling.*53 of 58/, "12 of 58", "A swarm under traffic"]);
   await labs.last().click();
   await click(page, "Pause");
   await paused(page);

@@ -1,7 +1,20 @@
 // A student's way from the start page to a grade. The tests follow what the panel offers, not the text of a lesson.
 
 import type { Locator, Page } from "@playwright/test";
-import { click, downloaded, expect, native, paused, prompt, run, screen, shows, test, tool } from "./support";
+import {
+  click,
+  downloaded,
+  expect,
+  gradeOf,
+  keepScreenshot,
+  paused,
+  prompt,
+  run,
+  screen,
+  shows,
+  test,
+  tool,
+} from "./support";
 
 const panel = (page: Page) => page.locator(".lesson");
 const phase = (page: Page) => panel(page).getAttribute("data-phase");
@@ -55,9 +68,7 @@ async function enrol(page: Page, student: string) {
 
 /** Downloads the recording, and returns its row of the native program's grades. */
 async function grade(page: Page, download = () => tool(page, "Download")) {
-  const recording = await downloaded(page, download);
-  const [head, row] = native("grade", "--personal", "--timeout", "200", recording).split("\n");
-  return Object.fromEntries(head?.split(",").map((name, column) => [name, row?.split(",")[column]]) ?? []);
+  return gradeOf(await downloaded(page, download));
 }
 
 test("lesson 9 is finished by mouse, survives a reload, and passes natively", async ({ page }) => {
@@ -94,6 +105,8 @@ test("a finished lesson survives a branch, a forgotten tab and a restart", async
   const finished = await grade(page, () => click(page, "Download the file to hand in"));
   expect(finished).toMatchObject({ student: "s1", state: "passed" });
 
+  await keepScreenshot(page, "finished");
+  expect(await grade(forgotten)).toEqual(finished);
   await run(forgotten, "echo forgotten");
   await expect(forgotten.locator("#notices")).toContainText("another tab");
   await run(page, "seek 30s");
@@ -189,4 +202,5 @@ test("an incident hides the cluster until it is submitted, and passes natively",
   await page.reload();
   await expect(page.locator(".callout.success")).toBeVisible();
   expect(await grade(page)).toMatchObject({ student: "s7", lesson: "incident-1", state: "passed" });
+  await expect(page.locator("#notices")).toContainText(/: passed, \d+ of/);
 });

@@ -1,7 +1,7 @@
 // Fixtures and helpers. Every test has its own server, and fails on console errors and requests outside the site.
 
-import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { AxeBuilder } from "@axe-core/playwright";
 import { test as base, expect, type Locator, type Page } from "@playwright/test";
@@ -31,9 +31,32 @@ export const inRepository = (path: string) => fileURLToPath(new URL(`../../${pat
 
 export const SCENARIOS = readdirSync(inRepository("scenarios")).flatMap((name) => name.match(/.*(?=\.toml$)/) ?? []);
 
+const PROGRAM = process.env.SWARMLAB ?? inRepository("target/release/swarmlab");
+
 /** Runs the native program, which must succeed. */
-export const native = (...args: string[]) =>
-  execFileSync(process.env.SWARMLAB ?? inRepository("target/release/swarmlab"), args, { encoding: "utf8" });
+export const native = (...args: string[]) => execFileSync(PROGRAM, args, { encoding: "utf8" });
+
+/** A recording's row in the native program's grades. */
+export function gradeOf(recording: string) {
+  const graded = spawnSync(PROGRAM, ["grade", "--personal", "--timeout", "200", recording], { encoding: "utf8" });
+  const [head, row] = graded.stdout.split("\n");
+  const grade = Object.fromEntries(head?.split(",").map((name, column) => [name, row?.split(",")[column]]) ?? []);
+  expect(graded.status, graded.stderr).toBe(grade.state === "passed" ? 0 : 1);
+  return grade;
+}
+
+export const fixture = (name: string, release = "993ca13") =>
+  readFileSync(inRepository(`tests/compat/${release}/web/${name}`), "utf8");
+
+/** Opens the start page with the stored `localStorage`. */
+export async function restoreStorage(page: Page, release?: string) {
+  const stored: Record<string, string> = JSON.parse(fixture("storage.json", release)).localStorage;
+  await page.goto("");
+  await page.evaluate((entries) => {
+    for (const [key, value] of entries) localStorage.setItem(key, value);
+  }, Object.entries(stored));
+  await page.reload();
+}
 
 /** The console's output, or the whole screen in terminal mode. */
 export const screen = (page: Page) => page.locator(".console-output, .xterm-rows");

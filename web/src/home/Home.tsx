@@ -1,19 +1,35 @@
 // The start page.
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 import type { App } from "../app";
 import type { Catalogue } from "../generated";
 import { formatLink, randomSeed } from "../link";
-import { language, t } from "../messages";
+import { t } from "../messages";
 import { PRESENTATIONS } from "../present/presentations";
-import { deleteLab, isStored, progress, type SavedLab, savedLabs, student } from "../storage";
-import { downloadRecording } from "../transfer";
+import { progressIn, student } from "../storage";
 import { Button } from "../ui/Button";
 import { Icon, type IconName } from "../ui/Icon";
+import { Caption } from "./Caption";
 import { Hero } from "./Hero";
+import { SavedLabs } from "./SavedLabs";
 
 export function Home({ app }: { app: App }) {
   const catalogue = app.catalogue.value;
+  useEffect(() => {
+    // Another tab has saved or deleted a lab. A running one saves every second, so the requests must not pile up.
+    let isQueued = false;
+    const reload = () => {
+      if (isQueued) return;
+      isQueued = true;
+      app.run(() => {
+        isQueued = false;
+        return app.listSavedWork();
+      });
+    };
+    addEventListener("storage", reload);
+    return () => removeEventListener("storage", reload);
+  }, [app]);
+  const progress = progressIn(app.savedWork.value.rows);
   const first = (state: string) => catalogue?.lessons.find(({ id }) => progress(id) === state)?.id;
   return (
     <main id="home">
@@ -26,7 +42,7 @@ export function Home({ app }: { app: App }) {
         <Card name="drill" icon="drill" href="#drill" />
         <Card name="policies" icon="chart" href="#policies" />
       </nav>
-      <SavedLabs />
+      <SavedLabs app={app} />
       {catalogue && <Course app={app} catalogue={catalogue} />}
       <Incidents />
       <Presentations />
@@ -60,14 +76,8 @@ const Card = ({ name, icon, href }: { name: string; icon: IconName; href: string
   </a>
 );
 
-const Caption = ({ title, note }: { title: string; note: string }) => (
-  <span class="tile-caption">
-    <strong>{title}</strong>
-    <small>{note}</small>
-  </span>
-);
-
 function Course({ app, catalogue: { lessons, custom } }: { app: App; catalogue: Catalogue }) {
+  const progress = progressIn(app.savedWork.value.rows);
   const done = lessons.filter(({ id }) => ["assisted", "done"].includes(progress(id))).length;
   return (
     <section id="course">
@@ -134,48 +144,3 @@ const Presentations = () => (
     </ul>
   </section>
 );
-
-function SavedLabs() {
-  const [labs, setLabs] = useState(savedLabs);
-  useEffect(() => {
-    // Another tab has saved or deleted a lab.
-    const reload = () => setLabs(savedLabs());
-    addEventListener("storage", reload);
-    return () => removeEventListener("storage", reload);
-  }, []);
-  const remove = ({ id, title }: SavedLab) => {
-    if (confirm(t("delete_confirm", { title }))) deleteLab(id);
-    setLabs(savedLabs());
-  };
-  if (!labs.length) return null;
-  return (
-    <section>
-      <h2>{t("saved_labs")}</h2>
-      <ul id="saved" class="tiles">
-        {labs.map((lab) => (
-          <li key={lab.id}>
-            <a href={formatLink({ lab: lab.id })}>
-              <Caption title={lab.title} note={describe(lab)} />
-            </a>
-            <Button
-              class="quiet"
-              label={t("download")}
-              onClick={() => downloadRecording(lab.recording, lab.lesson, lab.student)}
-            />
-            <Button class="quiet" label={t("delete")} onClick={() => remove(lab)} />
-          </li>
-        ))}
-      </ul>
-    </section>
-  );
-}
-
-/** What tells the attempts at a lesson, or the branches of a lab, apart. */
-function describe({ id, savedAt, student, progress, score, lastCommand }: SavedLab) {
-  const date = new Date(savedAt).toLocaleString(language(), { dateStyle: "medium", timeStyle: "short" });
-  const isFinished = progress === "done" || progress === "assisted";
-  const state = score?.passed ? "passed" : isFinished ? "finished" : "open";
-  const points = score && (score.points || isFinished) && t("saved_points", { points: score.points, most: score.most });
-  const parts = [isStored(id) ? date : t("unsaved"), student, progress && t(`saved_${state}`), points, lastCommand];
-  return parts.filter(Boolean).join(" · ");
-}

@@ -5,6 +5,7 @@ import type { Block, Span, Tone } from "../generated";
 import { formatLink } from "../link";
 import { t } from "../messages";
 import { report } from "../notices";
+import { mayBeEvicted } from "../persistence";
 import { Button } from "../ui/Button";
 import { Command } from "../ui/Command";
 import { Icon, type IconName } from "../ui/Icon";
@@ -46,6 +47,7 @@ export function Lesson({ lab }: { lab: Lab }) {
         <Blocks blocks={view.blocks} lab={lab} disabled={view.past} />
       </div>
       <div class="lesson-actions">
+        {view.phase === "over" && mayBeEvicted.value && <p class="eviction">{t("eviction")}</p>}
         {view.past && <Button class="primary" label={t("return_to_lesson")} onClick={() => lab.send("now")} />}
         {view.phase === "over" && !view.past && (
           <Button icon="download" label={t("download_attempt")} onClick={() => lab.download().catch(report)} />

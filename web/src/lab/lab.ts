@@ -15,11 +15,13 @@ import type {
 } from "../generated";
 import type { Link } from "../link";
 import { t } from "../messages";
-import { notify, report } from "../notices";
+import { dismiss, notify, report } from "../notices";
+import { requestPersistence } from "../persistence";
 import { Problem } from "../protocol";
 import type { Mode } from "../settings";
 import type { Simulator } from "../simulator";
 import { addToHistory, applyWrites, isStored, type Position, storeItems } from "../storage";
+import { downloadSubmission } from "../submission";
 import { copy, download, downloadRecording } from "../transfer";
 
 const FRAME_MS = 50;
@@ -116,6 +118,7 @@ export class Lab {
     for (const [name, text] of update.downloads) download(name, text);
     const stored = this.store(update.saved);
     if (!this.active) return stored;
+    for (const name of update.submissions) this.download(name).catch(report);
     if (update.quit) {
       await stored;
       this.active = false;
@@ -138,8 +141,19 @@ export class Lab {
     return this.simulator.call("snapshot", null);
   }
 
-  async download() {
-    downloadRecording((await this.snapshot()).recording, this.lesson?.id, this.lesson?.student);
+  /** Downloads the recording, which for an attempt is the file to hand in. */
+  async download(name: string | null = null) {
+    // Both requests are sent at once, before the simulator can be given another lab.
+    const [{ recording }, submission] = await Promise.all([
+      this.snapshot(),
+      this.simulator.call("handIn", { items: storeItems(), name }),
+    ]);
+    const run = () => downloadRecording(recording, this.lesson?.id, this.lesson?.student);
+    if (!submission) return run();
+    downloadSubmission(
+      submission,
+      submission.isOtherVersion ? [{ message: "download_version", run, isOptional: true }] : [],
+    );
   }
 
   /** Asks before the user leaves text in the editor behind. If they decline, the address returns to this lab. */
@@ -152,6 +166,9 @@ export class Lab {
   private async store({ writes, isWork, lab, split, at, view }: Saved) {
     if (!writes.length) return;
     if (!applyWrites(writes)) return this.apply({ conflict: { items: storeItems(), retry: isWork } });
+    requestPersistence();
+    // The file that it names may no longer be the best.
+    if (isWork) dismiss("submission");
     if (split) notify(new Problem("other_tab"), "status");
     this.id = lab ?? undefined;
     this.origin.link = undefined;

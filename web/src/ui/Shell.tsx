@@ -49,10 +49,10 @@ const Notices = ({ app }: { app: App }) => (
         {detail && <pre>{detail.slice(0, MAX_DETAIL_LENGTH)}</pre>}
         {actions.length > 0 && (
           <div class="buttons">
-            {actions.map(({ message, run }, index) => (
+            {actions.map(({ message, run, isOptional }, index) => (
               <Button
                 key={message}
-                class={index ? "" : "primary"}
+                class={index || isOptional ? "" : "primary"}
                 label={t(message)}
                 onClick={() => {
                   dismiss(id);

@@ -6,6 +6,9 @@ import type { App } from "../app";
 import { FIRST_COMPARISON } from "../compare/Comparison";
 import logo from "../icon.svg";
 import { LANGUAGES, language, t } from "../messages";
+import { notify } from "../notices";
+import { mayBeEvicted } from "../persistence";
+import { Problem } from "../protocol";
 import { chosenMode, chosenTheme, theme } from "../settings";
 import { Button } from "./Button";
 import { Icon } from "./Icon";
@@ -36,6 +39,14 @@ export function Toolbar({ app }: { app: App }) {
       </a>
       {lab && <h1>{lab.title}</h1>}
       {lab && !lab.isStored.value && <span class="unsaved">{t("unsaved")}</span>}
+      {lab?.isStored.value && mayBeEvicted.value && (
+        <Button
+          class="quiet compact eviction"
+          icon="alert"
+          label={t("eviction")}
+          onClick={() => notify(new Problem("eviction"), "status")}
+        />
+      )}
       <button
         type="button"
         class="button quiet compact menu-button"
