@@ -202,6 +202,7 @@ impl Plan {
             .filter(|(_, doubt)| !self.accepted.contains(&doubt.kind))
             .map(|(line, doubt)| (line, doubt.reason))
             .chain(self.lesson_expressions())
+            .chain(self.totals_rows())
             .collect()
     }
 
@@ -216,7 +217,19 @@ impl Plan {
 
     /// What was left out of the CSV files.
     pub(super) fn notes(&self) -> Vec<String> {
-        self.host_files.iter().flat_map(|file| &file.notes).chain(self.workload.notes()).cloned().collect()
+        self.file_notes().flat_map(|notes| &notes.omissions).cloned().collect()
+    }
+
+    fn file_notes(&self) -> impl Iterator<Item = &workload::Notes> {
+        self.host_files.iter().map(|file| &file.notes).chain(self.workload.notes())
+    }
+
+    /// The line and text of each warning about a row of totals in a CSV file, unless the scenario accepts them.
+    pub(super) fn totals_rows(&self) -> Vec<(Option<usize>, String)> {
+        if self.accepted.contains(&WarningKind::TotalsRow) {
+            return Vec::new();
+        }
+        self.file_notes().filter_map(|notes| notes.totals.clone()).map(|(line, text)| (Some(line), text)).collect()
     }
 
     /// Runs the scenario to its end.

@@ -26,6 +26,7 @@ pub(crate) enum WarningKind {
     StaleCount,
     HiddenFailures,
     UndetectedOutage,
+    TotalsRow,
 }
 
 impl WarningKind {
@@ -51,6 +52,7 @@ impl WarningKind {
             Self::StaleCount => "a check counted tasks on hosts that are off",
             Self::HiddenFailures => "a check left out failed requests",
             Self::UndetectedOutage => "the checks cannot detect an outage",
+            Self::TotalsRow => "a table has a row of totals",
         }
     }
 
@@ -76,6 +78,7 @@ impl WarningKind {
             Self::FaultWithoutTraffic => {
                 "make the load last past the fault, with a longer `for=` and the fault in a separate step"
             }
+            Self::TotalsRow => "delete the row; if it is a real host or job, set accept = [\"totals_row\"]",
             Self::StaleCount => "services[NAME].live counts the replicas that really run",
             Self::HiddenFailures => {
                 "check requests.success_rate too, and let the load run until the service has recovered"

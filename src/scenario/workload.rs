@@ -11,9 +11,11 @@ pub(super) mod hosts;
 mod membership;
 mod resample;
 mod sheet;
+mod totals;
 mod trace;
 
 pub(super) use feed::Feed;
+pub(super) use sheet::Notes;
 
 use super::check::ReadFile;
 use super::problem::Problem;
@@ -135,8 +137,7 @@ struct Section {
     image: Option<String>,
     flags: Flags,
     source: Source,
-    /// What was left out of its trace.
-    notes: Vec<String>,
+    notes: Notes,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -152,9 +153,9 @@ impl Workload {
         Feed::new(&self.sections, seed, end)
     }
 
-    /// What was left out of the traces.
-    pub(super) fn notes(&self) -> impl Iterator<Item = &String> {
-        self.sections.iter().flat_map(|section| &section.notes)
+    /// The notes on each trace.
+    pub(super) fn notes(&self) -> impl Iterator<Item = &Notes> {
+        self.sections.iter().map(|section| &section.notes)
     }
 }
 
@@ -210,7 +211,7 @@ fn section(file: &File, table: &Table, duration: Duration, read: ReadFile) -> Op
             let (arrivals, notes) = trace.load(file, table, read, resampling.keeps_times().then_some(window))?;
             (Source::Trace(resampling.prepare(file, table, arrivals, window)?.into(), resampling), notes)
         }
-        None => (Source::Generated(Box::new(Generator::read(file, table)?)), Vec::new()),
+        None => (Source::Generated(Box::new(Generator::read(file, table)?)), Notes::default()),
     };
     Some(Section { line: table.line(), from, window, image, flags, source, notes })
 }

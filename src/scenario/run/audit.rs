@@ -302,6 +302,9 @@ impl<'a> Audit<'a> {
                 }
             }
         }
+        for (line, error) in self.plan.totals_rows() {
+            self.warnings.add(WarningKind::TotalsRow, line, Time::ZERO, 1, error);
+        }
         if run.complete {
             self.doubt_traffic_thresholds(run.review);
             self.report_unused(run.review);

@@ -1,7 +1,7 @@
 //! Reads the hosts of a `[[cluster.host]]` from a CSV file, such as the node list that comes with a trace.
 
 use super::distribution::Unit;
-use super::sheet::{self, CellError, Layout, Row, Sheet};
+use super::sheet::{self, CellError, Layout, Notes, Row, Sheet};
 use super::{GPU, ReadFile};
 use crate::engine::limits::HOSTS;
 use crate::scenario::HostSpec;
@@ -18,8 +18,7 @@ const COLUMNS: [&str; 5] = ["name", "cpus", "memory", "gpus", "note"];
 #[derive(Clone, Debug)]
 pub(in crate::scenario) struct HostFile {
     pub(in crate::scenario) hosts: Vec<HostSpec>,
-    /// What was left out.
-    pub(in crate::scenario) notes: Vec<String>,
+    pub(in crate::scenario) notes: Notes,
 }
 
 /// The keys of a `[[cluster.host]]` that describe its file.
@@ -65,7 +64,7 @@ impl HostKeys {
                 Err(error) => errors.push(error),
             }
         }
-        let notes = sheet.finish(file, errors, hosts.is_empty())?;
+        let notes = sheet.finish(file, table, errors, hosts.is_empty())?;
         Some(HostFile { hosts, notes })
     }
 }

@@ -1,7 +1,7 @@
 //! Reads a CSV file with named columns, as spreadsheets save it or as a data set is published.
 
-use super::ReadFile;
 use super::distribution::Unit;
+use super::{ReadFile, totals};
 use crate::observe::nearest;
 use crate::scenario::cluster::bytes;
 use crate::scenario::problem::Problem;
@@ -33,6 +33,15 @@ impl CellError {
     pub(super) fn of_file(line: usize, message: impl Into<String>) -> Self {
         Self { line, column: 1, message: message.into() }
     }
+}
+
+/// What the user is told about a file that could be read.
+#[derive(Clone, Debug, Default)]
+pub(in crate::scenario) struct Notes {
+    /// The columns and rows that were left out.
+    pub(in crate::scenario) omissions: Vec<String>,
+    /// The scenario's line and the text of a warning about a row of totals.
+    pub(in crate::scenario) totals: Option<(usize, String)>,
 }
 
 /// How a table says that its file is to be read.
@@ -282,7 +291,13 @@ impl Sheet {
     }
 
     /// Reports the rows that cannot be used as problems or, if they may be skipped, returns what was left out.
-    pub(super) fn finish(&self, file: &File, mut errors: Vec<CellError>, is_empty: bool) -> Option<Vec<String>> {
+    pub(super) fn finish(
+        &self,
+        file: &File,
+        table: &Table,
+        mut errors: Vec<CellError>,
+        is_empty: bool,
+    ) -> Option<Notes> {
         let (path, count) = (&self.path.text, errors.len());
         let rows = if count == 1 { "1 row".to_owned() } else { format!("{count} rows") };
         errors.sort_by_key(|error| error.line);
@@ -308,7 +323,10 @@ impl Sheet {
             let more = (count > MAX_ROWS_NAMED).then(|| format!("and {} more", count - MAX_ROWS_NAMED));
             notes.push(format!("{path}: skipped {rows}: {}", named.chain(more).collect::<Vec<_>>().join("; ")));
         }
-        Some(notes)
+        let totals = totals::find(self, &|line| errors.binary_search_by_key(&line, |error| error.line).is_ok());
+        let warning =
+            |line: usize| format!("{path}:{line}: this looks like a row of totals, but is read like any other row");
+        Some(Notes { omissions: notes, totals: totals.map(|line| (table.line(), warning(line))) })
     }
 
     /// Accepts decimal commas, and refuses what may be a thousands separator.
@@ -363,6 +381,10 @@ pub(super) struct Row<'a> {
 impl Row<'_> {
     fn at(&self, position: usize) -> Option<&str> {
         self.cells.get(position).map(str::trim).filter(|cell| !cell.is_empty())
+    }
+
+    pub(super) fn cells(&self) -> impl Iterator<Item = &str> {
+        self.cells.iter()
     }
 
     pub(super) fn cell(&self, column: &str) -> Option<&str> {

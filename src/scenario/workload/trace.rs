@@ -1,7 +1,7 @@
 //! Turns the rows of a CSV trace into the arrivals of a `[[workload]]`.
 
 use super::distribution::Unit;
-use super::sheet::{CellError, Layout, Row, Sheet};
+use super::sheet::{CellError, Layout, Notes, Row, Sheet};
 use super::{Arrival, Kind, MIN_GAP, ReadFile, check_image, check_name};
 use crate::engine::limits::MAX_DURATION;
 use crate::scenario::problem::Problem;
@@ -200,7 +200,7 @@ impl TraceKeys {
         table: &Table,
         read: ReadFile,
         window: Option<i64>,
-    ) -> Option<(Vec<Arrival>, Vec<String>)> {
+    ) -> Option<(Vec<Arrival>, Notes)> {
         let invalid = |key: &str, message: String| {
             file.problem(Problem::new(table.span_of(key), format!("invalid `{key}`: {message}")));
         };
@@ -261,6 +261,6 @@ impl TraceKeys {
             errors.extend(entries.into_iter().filter_map(|entry| services.apply(&sheet, entry).err()));
         }
         let is_empty = is_empty || (sheet.tolerates(&errors) && services.arrivals.is_empty());
-        Some((services.arrivals, sheet.finish(file, errors, is_empty)?))
+        Some((services.arrivals, sheet.finish(file, table, errors, is_empty)?))
     }
 }

@@ -144,3 +144,27 @@ expect = [
     let plan = parse(body, "time,name,action,kind,lifetime\n0,j,,job,5\n20,j,remove\n30,j,,job,5").unwrap();
     assert_eq!(plan.run(&Default::default()).judgements, vec![ExpectationOutcome::Held; 2]);
 }
+
+#[test]
+fn a_row_of_totals_gets_a_warning() {
+    let sandbox = crate::support::sandbox::Sandbox::empty("totals-row");
+    sandbox.copy_in(&root().join("tests/cases/traces"), ".");
+    assert!(sandbox.ok("run total-row.toml --json -", "").contains("\"totals_row\""));
+    assert_eq!(sandbox.run("run total-row.toml --strict", "").status, Some(1));
+    let warns = |scenario: &str| {
+        let output = sandbox.run(&format!("check {scenario}"), "");
+        assert_eq!(output.status, Some(0), "{}", output.stderr);
+        output.stderr.contains(".csv:4")
+    };
+    assert!(warns("total-row.toml"));
+    sandbox.edit("total-row.toml", "format = 1", "format = 1\naccept = ['totals_row']");
+    assert!(!warns("total-row.toml"));
+
+    let jobs = "[[workload]]\ntrace = 'jobs.csv'\nname = 'job'\nother_columns = 'ignore'";
+    sandbox.write("jobs.toml", &format!("format = 1\nname = 'jobs'\nduration = '1m'\ncluster.managers = 1\n{jobs}"));
+    for (last, expected) in [("TOTAL,9", true), ("Итого:,3", true), ("Sum,3", true), ("sum,2", false), ("big,3", false)]
+    {
+        sandbox.write("jobs.csv", &format!("time,name,cpus\n1,a,1\n2,total-1,2\n3,{last}\n"));
+        assert_eq!(warns("jobs.toml"), expected, "{last}");
+    }
+}
