@@ -9,7 +9,7 @@ use crate::session::path::{Access, is_stream, write_atomically};
 use crate::session::{RECORDING_HEAD, Recording};
 use crate::store::{self, RealDisk};
 use std::io::Read as _;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 pub use crate::report::shell_word;
 pub(crate) use crate::store::backups;
@@ -46,9 +46,24 @@ pub fn back_up(path: &Path) -> Result<PathBuf, String> {
     store::back_up(&RealDisk, path).map_err(|error| format!("cannot be backed up: {error}"))
 }
 
+/// The file that a path will lead to once its missing folders have been created.
+fn resolve(path: &Path) -> Option<PathBuf> {
+    let mut resolved = PathBuf::new();
+    for part in std::path::absolute(path).ok()?.components() {
+        match part {
+            Component::ParentDir => _ = resolved.pop(),
+            Component::Normal(name) => {
+                resolved.push(name);
+                resolved = resolved.canonicalize().unwrap_or(resolved);
+            }
+            _ => resolved.push(part),
+        }
+    }
+    Some(resolved)
+}
+
 /// Checks report paths and creates their folders before any work is done. Prints the problem if there is one.
 pub fn check_reports(outputs: &[&Option<PathBuf>], inputs: &[PathBuf]) -> bool {
-    let resolve = |path: &Path| path.canonicalize().or_else(|_| std::path::absolute(path)).ok();
     let mut used: Vec<_> = inputs.iter().filter(|path| path.exists()).map(|path| resolve(path)).collect();
     let files =
         outputs.iter().copied().flatten().filter(|path| path.as_os_str() != "-" && (path.is_dir() || !is_stream(path)));
