@@ -183,6 +183,18 @@ pub struct GradeArgs {
     /// Class list: one student ID per line, or a CSV export. Students without a recording get a row too.
     #[arg(long, value_name = "F")]
     pub roster: Option<PathBuf>,
+    /// The roster's column of student IDs, if its header is not recognised.
+    #[arg(long, value_name = "HEADER", requires = "roster")]
+    pub id_column: Option<String>,
+    /// Write a copy of the roster with the grades filled in, for import into Moodle or Canvas.
+    #[arg(long, value_name = "F.csv", requires = "roster")]
+    pub gradebook: Option<PathBuf>,
+    /// The column that --gradebook fills [default: the roster's only assignment].
+    #[arg(long, value_name = "HEADER", requires = "gradebook")]
+    pub column: Option<String>,
+    /// The lesson that counts for --gradebook, by number or ID [default: the only one handed in].
+    #[arg(long, requires = "gradebook")]
+    pub lesson: Option<String>,
     /// Minimum passing score, as a percentage.
     #[arg(long, value_name = "PERCENT", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=100))]
     pub pass_mark: u8,

@@ -6,8 +6,9 @@ mod worker;
 use super::{input, lesson, output, write};
 use crate::args::GradeArgs;
 use crate::i18n::Locale;
-use crate::lesson::grade::{Attempt, Class, Outcome, Roster, Skipped, class, marks};
+use crate::lesson::grade::{Attempt, Class, GradeColumn, Outcome, Roster, Skipped, class, marks};
 use crate::lesson::{Sources, TranslatedCourse};
+use crate::session::path::{Access, is_stream, write_atomically};
 use files::Files;
 use std::path::{Path, PathBuf};
 
@@ -28,9 +29,8 @@ pub fn grade(args: &GradeArgs) -> u8 {
         errors.iter().for_each(|errors| err!("{}", errors.render()));
         return 2;
     }
-    let Ok(roster) = args.roster.as_deref().map(read_roster).transpose().map_err(|error| errln!("{error}")) else {
-        return 2;
-    };
+    let Ok(roster) = read_roster(args).map_err(|error| errln!("{error}")) else { return 2 };
+    let Ok(column) = grade_column(args, roster.as_ref()).map_err(|error| errln!("{error}")) else { return 2 };
     let mut files = Files::default();
     for path in &args.recordings {
         let before = files.recordings.len();
@@ -43,8 +43,12 @@ pub fn grade(args: &GradeArgs) -> u8 {
     }
     let inputs: Vec<PathBuf> =
         files.recordings.iter().map(|(path, _)| path.clone()).chain(args.roster.clone()).collect();
-    if !output::check_reports(&[&args.out, &args.students, &args.json, &args.junit], &inputs) {
+    if !output::check_reports(&[&args.out, &args.students, &args.json, &args.junit, &args.gradebook], &inputs) {
         return 2;
+    }
+    let mut warnings = Vec::new();
+    if args.gradebook.is_some() {
+        warnings.extend(files.recordings.iter().filter_map(|(_, origin)| origin.worksheet_warning(roster.as_ref()?)));
     }
     let graded = files.recordings.into_iter().map(|(path, origin)| {
         let attempt = worker::grade(args, &path, &origin.stem);
@@ -52,7 +56,15 @@ pub fn grade(args: &GradeArgs) -> u8 {
     });
     let class = Class { roster: roster.as_ref(), personal: args.personal, locale: locale(args) };
     let attempts = class.collate(graded.collect(), &files.skipped);
-    let written = write_results(args, &course, &attempts, &files.skipped);
+    let mut written = write_results(args, &course, &attempts, &files.skipped);
+    if let Some(folder) = &args.report {
+        written &= write_pages(folder, &class::pages(&course, &attempts, locale(args)), &inputs);
+    }
+    warnings.extend(attempts.iter().filter_map(|attempt| attempt.id_warning(roster.as_ref()?)));
+    warnings.iter().for_each(|warning| errln!("{}", warning.render(locale(args))));
+    if let Some((path, column)) = args.gradebook.as_ref().zip(column) {
+        written &= output::announce(path, write_gradebook(args, path, &column, &course, &attempts));
+    }
     let outcomes = || attempts.iter().map(|attempt| &attempt.grade.outcome);
     if !written || outcomes().any(|outcome| matches!(outcome, Outcome::Unknown(_))) {
         return 2;
@@ -60,9 +72,49 @@ pub fn grade(args: &GradeArgs) -> u8 {
     u8::from(outcomes().any(|outcome| *outcome != Outcome::Passed))
 }
 
-fn read_roster(path: &Path) -> Result<Roster, String> {
-    let roster = input::read(path, MAX_ROSTER_BYTES).and_then(|bytes| Roster::parse(&bytes));
-    roster.map_err(|problem| format!("{}: {problem}", path.display()))
+/// Reads `--roster`, and says how it was understood.
+fn read_roster(args: &GradeArgs) -> Result<Option<Roster>, String> {
+    let Some(path) = &args.roster else { return Ok(None) };
+    let roster = input::read(path, MAX_ROSTER_BYTES).and_then(|bytes| Roster::parse(&bytes, args.id_column.as_deref()));
+    let roster = roster.map_err(|problem| format!("{}: {problem}", path.display()))?;
+    errln!("{}: {}", path.display(), roster.summary().render(locale(args)));
+    Ok(Some(roster))
+}
+
+/// The column that `--gradebook` fills. It is checked before any recording is replayed.
+fn grade_column<'a>(args: &GradeArgs, roster: Option<&'a Roster>) -> Result<Option<GradeColumn<'a>>, String> {
+    let Some(gradebook) = &args.gradebook else { return Ok(None) };
+    let Some((path, roster)) = args.roster.as_ref().zip(roster) else { return Ok(None) };
+    if gradebook.as_os_str() == "-" {
+        return Err("--gradebook keeps the roster's encoding, so it needs a file name".into());
+    }
+    let column = GradeColumn::find(roster, args.column.as_deref());
+    column.map(Some).map_err(|problem| format!("{}: {}", path.display(), problem.render(locale(args))))
+}
+
+/// Returns the backup of the file's earlier content, which the instructor may have edited.
+fn write_gradebook(
+    args: &GradeArgs,
+    path: &Path,
+    column: &GradeColumn,
+    course: &TranslatedCourse,
+    attempts: &[Attempt],
+) -> Result<Option<PathBuf>, String> {
+    let export =
+        column.fill(course, attempts, args.lesson.as_deref()).map_err(|problem| problem.render(locale(args)))?;
+    let exists = path.is_file() && !is_stream(path);
+    let differs = exists && !input::read(path, MAX_ROSTER_BYTES).is_ok_and(|old| old == export.bytes);
+    let backup = differs.then(|| output::back_up(path)).transpose()?;
+    write_atomically(path, &export.bytes, Access::Default).map_err(output::write_error)?;
+    export.notes.iter().for_each(|note| errln!("{}: {}", path.display(), note.render(locale(args))));
+    Ok(backup)
+}
+
+/// Writes the pages of `--report`, unless the path of one leads to an input. Returns whether all were written.
+fn write_pages(folder: &Path, pages: &[(String, String)], inputs: &[PathBuf]) -> bool {
+    let paths: Vec<_> = pages.iter().map(|(name, _)| Some(folder.join(name))).collect();
+    output::check_reports(&Vec::from_iter(&paths), inputs)
+        && pages.iter().all(|(name, page)| write(&folder.join(name), page))
 }
 
 /// The files of `--course`, or else of the local or built-in course that has this lesson. A course that only adds
@@ -81,22 +133,16 @@ fn locale(args: &GradeArgs) -> Locale {
     args.lang.unwrap_or_default()
 }
 
-/// Writes every requested format. Returns false if one could not be written.
+/// Writes the CSV, JSON and XML reports. Returns false if one could not be written.
 fn write_results(args: &GradeArgs, course: &TranslatedCourse, attempts: &[Attempt], skipped: &[Skipped]) -> bool {
     let stdout = PathBuf::from("-");
     let stdout_is_free = ![&args.students, &args.json, &args.junit].into_iter().flatten().any(|path| *path == stdout);
-    let mut outputs = vec![
+    let outputs = [
         (args.out.clone().or_else(|| stdout_is_free.then(|| stdout.clone())), marks::attempts_csv(attempts)),
         (args.students.clone(), marks::students_csv(course, attempts)),
         (args.json.clone(), marks::class_json(attempts, serde_json::json!(skipped))),
         (args.junit.clone(), marks::attempts_junit(attempts)),
     ];
-    if let Some(folder) = &args.report {
-        // Writing the pages reports a folder that cannot be created.
-        let _ = std::fs::create_dir_all(folder);
-        let pages = class::pages(course, attempts, locale(args));
-        outputs.extend(pages.into_iter().map(|(name, page)| (Some(folder.join(name)), page)));
-    }
     let mut written = true;
     for (path, text) in outputs {
         match path {

@@ -5,6 +5,8 @@
 mod activity;
 mod attempt;
 pub mod class;
+#[cfg(feature = "native")]
+mod export;
 mod gradebook;
 mod group;
 mod incident;
@@ -13,6 +15,8 @@ pub mod marks;
 mod roster;
 #[cfg(feature = "native")]
 mod submission;
+#[cfg(feature = "native")]
+mod table;
 
 use super::progress::is_right;
 use super::{Answer, Course, Flow, Lesson, Phase, Points, Sources};
@@ -24,6 +28,7 @@ pub use self::personal_seed as own_seed;
 pub use attempt::{Attempt, Grader};
 #[cfg(feature = "native")]
 pub(crate) use {
+    export::GradeColumn,
     roster::Roster,
     submission::{Class, Origin, Skipped},
 };

@@ -93,6 +93,11 @@ impl Attempt {
     }
 }
 
+/// The refusal of a recording that was made without `--student`.
+pub(super) fn lacks_personal_seed(student: &str) -> Outcome {
+    Outcome::Refused(format!("not recorded with `--student {student}`: the seed does not match"))
+}
+
 /// Grades the recordings of one course.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
@@ -148,7 +153,7 @@ impl<'a> Grader<'a> {
         };
         let owner = student::owner(recording, &grade.lesson, file);
         if self.personal && owner.is_none() {
-            return Err(Outcome::Refused(format!("not recorded with `--student {file}`: the seed does not match")));
+            return Err(lacks_personal_seed(file));
         }
         grade.fingerprint = Some(restored.session.fingerprint());
         grade.student = file.to_owned();

@@ -1,7 +1,7 @@
 //! HTML reports: where a class struggled, which misconceptions it holds, and one page per recording.
 
 use super::activity::{LineStatus, TypedLine};
-use super::gradebook::Gradebook;
+use super::gradebook::{Gradebook, Submission};
 use super::{Attempt, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Course, Language, LessonText, TranslatedCourse};
@@ -142,7 +142,7 @@ impl<'a> Report<'a> {
     fn students(&self, gradebook: &Gradebook, attempts: &[Attempt], files: &[String]) -> Value {
         let lessons = gradebook.lessons(self.course);
         let rows = gradebook.0.iter().map(|(student, row)| {
-            let is_missing = attempts.iter().any(|attempt| attempt.is_missing && attempt.student() == *student);
+            let submissions = Submission::of_student(attempts, student);
             let cells = lessons.iter().map(|lesson| match row.0.get(lesson) {
                 Some(cell) => {
                     let grade = &cell.attempt.grade;
@@ -151,7 +151,9 @@ impl<'a> Report<'a> {
                     parts.extend((!cell.attempt.same_history.is_empty()).then(|| t!(grade_same_history_short)));
                     json!({"href": files[cell.index], "text": self.text(&Text::join(parts, ", "))})
                 }
-                None if is_missing => json!(self.text(&t!(grade_missing))),
+                None if submissions.contains(&Submission::Unreadable) => json!(self.text(&t!(grade_unreadable))),
+                None if submissions.contains(&Submission::Skipped) => json!(self.text(&t!(grade_only_skipped))),
+                None if submissions.contains(&Submission::Missing) => json!(self.text(&t!(grade_missing))),
                 None => json!(""),
             });
             [json!(student), json!(row.passed()), json!(row.points())].into_iter().chain(cells).collect()

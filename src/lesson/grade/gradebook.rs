@@ -2,7 +2,46 @@
 
 use super::{Attempt, Outcome};
 use crate::lesson::Course;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What became of a student's file.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Submission {
+    Graded,
+    Refused,
+    Unreadable,
+    /// The student has only files that are not recordings, such as an archive.
+    Skipped,
+    Missing,
+}
+
+impl Submission {
+    pub fn of(attempt: &Attempt) -> Self {
+        match attempt.grade.outcome {
+            // The remarks on a missing recording name the student's skipped files.
+            _ if attempt.is_missing && attempt.remarks.is_empty() => Self::Missing,
+            _ if attempt.is_missing => Self::Skipped,
+            Outcome::Passed | Outcome::Open => Self::Graded,
+            Outcome::Refused(_) => Self::Refused,
+            Outcome::Unknown(_) => Self::Unreadable,
+        }
+    }
+
+    pub fn of_student(attempts: &[Attempt], student: &str) -> BTreeSet<Self> {
+        attempts.iter().filter(|attempt| attempt.student() == student).map(Self::of).collect()
+    }
+
+    /// The label used in tables.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Graded => "graded",
+            Self::Refused => "refused",
+            Self::Unreadable => "unreadable",
+            Self::Skipped => "skipped",
+            Self::Missing => "missing",
+        }
+    }
+}
 
 /// A student's result in one lesson.
 #[derive(Clone, Copy)]

@@ -1,7 +1,7 @@
 //! Machine-readable grades: CSV, JSON and JUnit XML.
 
 use super::activity::LineStatus;
-use super::gradebook::Gradebook;
+use super::gradebook::{Gradebook, Submission};
 use super::{Attempt, Grade, Outcome};
 use crate::i18n::Locale;
 use crate::lesson::Course;
@@ -56,7 +56,7 @@ pub fn attempts_csv(attempts: &[Attempt]) -> String {
     out
 }
 
-/// One row per student: the lessons passed, the total points, and then three columns for each lesson.
+/// One row per student: the lessons passed, the total points, three columns for each lesson, and what was handed in.
 pub fn students_csv(course: &Course, attempts: &[Attempt]) -> String {
     let gradebook = Gradebook::of(attempts);
     let lessons = gradebook.lessons(course);
@@ -64,12 +64,15 @@ pub fn students_csv(course: &Course, attempts: &[Attempt]) -> String {
     for lesson in &lessons {
         out.extend(["points", "of", "state"].map(|column| format!(",{}", quoted(&format!("{lesson} {column}")))));
     }
+    out += ",submission";
     for (student, row) in &gradebook.0 {
         out += &format!("\n{},{},{}", quoted(student), row.passed(), row.points());
         for grade in lessons.iter().map(|lesson| row.0.get(lesson).map(|cell| &cell.attempt.grade)) {
             out += &grade
                 .map_or(",,,".into(), |grade| format!(",{},{},{}", grade.points, grade.most, grade.outcome.word()));
         }
+        let words: Vec<&str> = Submission::of_student(attempts, student).into_iter().map(Submission::word).collect();
+        out += &format!(",{}", words.join(" "));
     }
     out + "\n"
 }

@@ -1,9 +1,10 @@
 //! The class list: one student per line, or the CSV file that a learning management system (LMS) exports.
 
-use std::collections::BTreeMap;
+use super::table::{Document, Encoding, Row};
+use crate::i18n::{Text, t};
 
 /// The headers of columns that identify a student, as [`squeezed`]. The first column with a value names the student.
-const ID_HEADERS: [&str; 17] = [
+const ID_HEADERS: [&str; 21] = [
     "username",
     "sisloginid",
     "loginid",
@@ -21,29 +22,69 @@ const ID_HEADERS: [&str; 17] = [
     "адресэлектроннойпочты",
     "identifier",
     "githubusername",
+    "netid",
+    "orgdefinedid",
+    "имяпользователя",
+    "идентификатор",
 ];
-const NAME_HEADERS: [&str; 7] = ["student", "students", "fullname", "studentname", "name", "фио", "студент"];
+const NAME_HEADERS: [&str; 8] =
+    ["student", "students", "fullname", "studentname", "name", "фио", "студент", "полноеимя"];
 const FIRST_NAME_HEADERS: [&str; 3] = ["firstname", "givenname", "имя"];
 const LAST_NAME_HEADERS: [&str; 4] = ["lastname", "surname", "familyname", "фамилия"];
 
-/// Rows of a Canvas gradebook that are not students.
-const NOT_STUDENTS: [&str; 2] = ["pointspossible", "studenttest"];
+/// Moodle's string `recordid`, which heads the participant numbers of a grading worksheet.
+const PARTICIPANT_HEADERS: [&str; 2] = ["identifier", "идентификатор"];
+/// A grading worksheet has at least the participant, the status, the grade, its maximum, its lock and its date.
+const MIN_WORKSHEET_COLUMNS: usize = 6;
 
-/// The students of a class.
-#[derive(Debug, Default)]
+const POINTS_POSSIBLE: &str = "pointspossible";
+/// Rows of a Canvas gradebook that are not students.
+const NOT_STUDENTS: [&str; 2] = [POINTS_POSSIBLE, "studenttest"];
+
+const NOT_TEXT: &str = "is not text in UTF-8 or UTF-16; save it as CSV UTF-8";
+
+/// The students of a class, and the file that lists them.
+#[derive(Debug)]
 pub(crate) struct Roster {
     pub(super) students: Vec<Student>,
+    pub(super) document: Document,
+    /// Empty for a list of ids.
+    pub(super) header: Vec<String>,
+    /// The row in which Canvas gives each assignment's maximum.
+    pub(super) points_possible: Option<Row>,
+    columns: Columns,
+}
+
+/// The positions of the columns that identify a student, each list in order of preference.
+#[derive(Debug, Default)]
+struct Columns {
+    ids: Vec<usize>,
+    names: Vec<usize>,
+    first_names: Vec<usize>,
+    last_names: Vec<usize>,
+    /// The column of Moodle's `Participant 101`.
+    participant: Option<usize>,
+    /// The column of Canvas's own number for a user.
+    canvas_id: Option<usize>,
+    /// GitHub Classroom's `identifier`, which often holds a name.
+    identifier: Option<usize>,
 }
 
 /// A student, and everything by which a file may name them.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub(super) struct Student {
     /// What the reports call them.
     pub id: String,
-    /// As [`normalized`].
+    /// As [`normalized`]: `id`, and then the values of the columns of ids.
     pub ids: Vec<String>,
     /// As [`squeezed`].
     names: Vec<String>,
+    /// The id that the LMS puts in the names of downloaded files.
+    lms_id: Option<String>,
+    /// Whether the roster gives more than a name, an address and a participant number.
+    pub has_login: bool,
+    /// More than one if the student is listed again, as for a second section.
+    pub rows: Vec<Row>,
 }
 
 /// An id without its surrounding spaces, in lowercase.
@@ -52,56 +93,174 @@ pub(super) fn normalized(id: &str) -> String {
 }
 
 /// The letters and digits of a name, in lowercase. Each LMS drops or replaces the rest in its own way.
-fn squeezed(name: &str) -> String {
+pub(super) fn squeezed(name: &str) -> String {
     name.to_lowercase().chars().filter(|c| c.is_alphanumeric()).collect()
 }
 
-type Row = (u64, Vec<String>);
+/// The id of a Moodle participant, whatever the language of the site.
+pub(super) fn participant_id(number: &str) -> String {
+    format!("Participant {number}")
+}
+
+/// Splits `Participant 101` or `Участник101` into its word and its number. An id such as `s1` or `student7` is no match.
+fn split_participant(cell: &str) -> Option<(&str, &str)> {
+    let (word, number) = cell.split_at(cell.find(|c: char| c.is_ascii_digit())?);
+    let is_word = word.len() > "Student ".len() && !word.starts_with(char::is_lowercase);
+    (is_word && number.bytes().all(|byte| byte.is_ascii_digit())).then_some((word, number))
+}
+
+/// Whether the first cell with text starts with `prefix`.
+fn starts_with(row: &Row, prefix: &str) -> bool {
+    let first = row.cells.iter().find(|cell| cell.contains(char::is_alphanumeric) || cell.starts_with("# "));
+    first.is_some_and(|cell| cell.starts_with(prefix))
+}
 
 impl Roster {
-    /// Reads a roster in UTF-8 or UTF-16. The error is worded to follow the file name.
-    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, String> {
-        let text = decode(bytes)?.replace("\r\n", "\n").replace('\r', "\n");
-        let tables = [b',', b';', b'\t', b'|'].map(|delimiter| rows(&text, delimiter));
+    /// Reads a roster. `id_header` names a column of ids that takes precedence. The error is worded to follow the file name.
+    pub(crate) fn parse(bytes: &[u8], id_header: Option<&str>) -> Result<Self, String> {
+        let document = Document::decode(bytes).ok_or(NOT_TEXT)?;
+        let tables = [b',', b';', b'\t', b'|'].map(|delimiter| document.rows(delimiter));
+        let wanted = id_header.map(squeezed);
+        let is_known = |cell: &&String| is_header(cell) || wanted == Some(squeezed(cell));
         // The header is the row with the most known columns. It also shows which delimiter the file uses.
-        let headers = tables.iter().flat_map(|rows| (0..rows.len()).map(move |at| &rows[at..]));
-        let known = |rows: &&[Row]| rows[0].1.iter().filter(|cell| is_header(cell)).count();
-        let mut roster = Self::default();
-        match headers.rev().filter(|rows| known(rows) > 0).max_by_key(known) {
-            Some(rows) => {
-                let header: Vec<String> = rows[0].1.iter().map(|cell| squeezed(cell)).collect();
-                for (line, cells) in rows[1..].iter().filter(|(_, cells)| *cells != rows[0].1) {
-                    if cells.iter().skip(header.len()).any(|cell| !cell.is_empty()) {
-                        return Err(format!("line {line}: more cells than headers; put a name with a comma in quotes"));
-                    }
-                    roster.add(*line, Student::of_row(&header, cells))?;
-                }
-            }
-            None => {
-                let filled = |(_, cells): &Row| cells.iter().filter(|cell| !cell.is_empty()).count();
-                if let Some((line, _)) = tables.iter().flatten().find(|row| filled(row) > 1) {
-                    return Err(format!(
-                        "line {line}: several columns, but no known header; write one id per line, or add a header row \
-                         with `id`, `username`, `email` or `name`"
-                    ));
-                }
-                for (line, cells) in &tables[0] {
-                    let id = cells.concat().trim_matches([';', '|']).to_owned();
-                    roster.add(*line, Student::of_row(&["id".into(), "name".into()], &[id.clone(), id]))?;
-                }
-            }
+        let candidates = tables.iter().flat_map(|rows| (0..rows.len()).map(move |at| &rows[at..]));
+        let known = |rows: &&[Row]| rows[0].cells.iter().filter(is_known).count();
+        let table = candidates.rev().filter(|rows| known(rows) > 0 && !starts_with(&rows[0], "#")).max_by_key(known);
+        let header = table.map(|rows| rows[0].cells.clone()).unwrap_or_default();
+        // Only a Russian header tells Windows-1251 from other code pages.
+        if document.encoding == Encoding::Windows1251
+            && header.iter().filter(is_known).all(|it| squeezed(it).is_ascii())
+        {
+            return Err(NOT_TEXT.into());
+        }
+        let mut roster =
+            Self { students: Vec::new(), document, header, points_possible: None, columns: Columns::default() };
+        if let Some(name) = id_header {
+            let column = roster.column(&[squeezed(name).as_str()]);
+            roster
+                .columns
+                .ids
+                .push(column.ok_or_else(|| format!("has no column {name:?}; give --id-column a header"))?);
+        }
+        match table {
+            Some(rows) => roster.read_table(&rows[1..])?,
+            None => roster.read_list(&tables)?,
         }
         if roster.students.is_empty() { Err("lists no students; write one id per line".into()) } else { Ok(roster) }
     }
 
-    fn add(&mut self, line: u64, student: Option<Student>) -> Result<(), String> {
-        let Some(student) = student else { return Ok(()) };
-        match self.students.iter().find(|other| normalized(&other.id) == normalized(&student.id)) {
-            Some(other) if (&other.ids, &other.names) == (&student.ids, &student.names) => {}
+    fn read_table(&mut self, rows: &[Row]) -> Result<(), String> {
+        // Brightspace puts `#` before each id, so a comment needs the space.
+        let rows: Vec<&Row> = rows.iter().filter(|row| row.cells != self.header && !starts_with(row, "# ")).collect();
+        self.points_possible = rows.iter().copied().find(|row| squeezed(row.cell(0)) == POINTS_POSSIBLE).cloned();
+        let all =
+            |headers: &[&str]| -> Vec<usize> { headers.iter().filter_map(|name| self.column(&[*name])).collect() };
+        let columns = Columns {
+            ids: [self.columns.ids.clone(), all(&ID_HEADERS)].concat(),
+            names: all(&NAME_HEADERS),
+            first_names: all(&FIRST_NAME_HEADERS),
+            last_names: all(&LAST_NAME_HEADERS),
+            participant: self.participant_column(&rows),
+            canvas_id: self.column(&["id"]),
+            identifier: self.column(&["identifier"]),
+        };
+        self.columns = columns;
+        for row in rows {
+            if row.cells.iter().skip(self.header.len()).any(|cell| !cell.is_empty()) {
+                return Err(format!("line {}: more cells than headers; put a name with a comma in quotes", row.line));
+            }
+            self.add(row)?;
+        }
+        Ok(())
+    }
+
+    /// In a language whose headers are unknown, the first column must hold one word with a different number in each row.
+    fn participant_column(&self, rows: &[&Row]) -> Option<usize> {
+        if let Some(column) = self.column(&PARTICIPANT_HEADERS) {
+            return rows.iter().any(|row| split_participant(row.cell(column)).is_some()).then_some(column);
+        }
+        let mut cells = rows.iter().map(|row| split_participant(row.cell(0))).collect::<Option<Vec<_>>>()?;
+        cells.sort_unstable();
+        let is_numbered = cells.windows(2).all(|pair| pair[0].0 == pair[1].0 && pair[0].1 != pair[1].1);
+        (is_numbered && self.header.len() >= MIN_WORKSHEET_COLUMNS).then_some(0)
+    }
+
+    /// `tables` has the rows for each delimiter, starting with the comma.
+    fn read_list(&mut self, tables: &[Vec<Row>]) -> Result<(), String> {
+        let is_entry = |row: &&Row| !starts_with(row, "#");
+        let filled = |row: &Row| row.cells.iter().filter(|cell| !cell.is_empty()).count();
+        if let Some(Row { line, .. }) = tables.iter().flatten().filter(is_entry).find(|row| filled(row) > 1) {
+            return Err(format!(
+                "line {line}: several columns, but no known header; write one id per line, add a header row with `id`, \
+                 `username`, `email` or `name`, or use --id-column"
+            ));
+        }
+        self.columns = Columns { ids: vec![0], names: vec![0], ..Columns::default() };
+        for mut row in tables[0].iter().filter(is_entry).cloned() {
+            row.cells = vec![row.cells.concat().trim_matches([';', '|']).to_owned()];
+            self.add(&row)?;
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, row: &Row) -> Result<(), String> {
+        let line = row.line;
+        if self.document.spans(row).is_none() {
+            return Err(format!("line {line}: a quote is never closed; add the second one"));
+        }
+        let Some(student) = Student::of_row(&self.columns, row) else { return Ok(()) };
+        let id = normalized(&student.id);
+        match self.students.iter_mut().find(|other| other.ids[0] == id) {
+            Some(other)
+                if other.ids == student.ids && other.names == student.names && other.lms_id == student.lms_id =>
+            {
+                other.rows.push(row.clone());
+            }
             Some(_) => return Err(format!("line {line}: {:?} names two students; give each their own id", student.id)),
             None => self.students.push(student),
         }
         Ok(())
+    }
+
+    /// The last column with one of these headers, which are [`squeezed`].
+    pub(super) fn column(&self, headers: &[&str]) -> Option<usize> {
+        self.header.iter().rposition(|cell| headers.contains(&squeezed(cell).as_str()))
+    }
+
+    /// Whether this is the grading worksheet of a Moodle assignment.
+    pub(super) fn is_worksheet(&self) -> bool {
+        self.columns.participant.is_some()
+    }
+
+    /// Says how many students were read, and from which columns.
+    pub(crate) fn summary(&self) -> Text {
+        let count = self.students.len();
+        if self.header.is_empty() {
+            return t!(grade_roster_list, count);
+        }
+        let Columns { ids, names, first_names, last_names, participant, .. } = &self.columns;
+        let mut headers = Vec::new();
+        for column in ids.iter().chain(participant).chain(names).chain(first_names).chain(last_names) {
+            let header = format!("`{}`", self.header[*column]);
+            if !headers.contains(&header) && self.students.iter().any(|it| !it.rows[0].cell(*column).is_empty()) {
+                headers.push(header);
+            }
+        }
+        t!(grade_roster_columns, count, columns = Text::join(&headers, ", "))
+    }
+
+    /// The student to whom the LMS has given this id. It may equal another student's id in another column.
+    pub(super) fn find_by_lms_id(&self, id: &str) -> Option<&Student> {
+        let mut found = self.students.iter().filter(|student| student.lms_id.as_deref() == Some(id));
+        match (found.next(), found.next()) {
+            (Some(student), None) => Some(student),
+            _ => self.find(id),
+        }
+    }
+
+    /// The student who records with this id. It may have a suffix, as in `s1-k7` or `s1@example.org`.
+    pub(super) fn find_owner(&self, id: &str) -> Option<&Student> {
+        self.find(id).or_else(|| id.rmatch_indices(['-', '_', '@']).find_map(|(at, _)| self.find(&id[..at])))
     }
 
     /// The only student with this id, or else the only one with this name.
@@ -118,14 +277,18 @@ impl Roster {
 }
 
 impl Student {
-    fn of_row(header: &[String], cells: &[String]) -> Option<Self> {
-        let row: BTreeMap<&str, &str> = header.iter().zip(cells).map(|(name, cell)| (&**name, &**cell)).collect();
-        let values = |headers: &[&str]| -> Vec<String> {
-            let cells = headers.iter().filter_map(|name| row.get(name)).filter(|cell| !cell.is_empty());
-            cells.map(|cell| (*cell).to_owned()).collect()
+    fn of_row(columns: &Columns, row: &Row) -> Option<Self> {
+        let values = |columns: &[usize]| -> Vec<String> {
+            let cells = columns.iter().map(|column| row.cell(*column).trim_start_matches('#'));
+            cells.filter(|cell| !cell.is_empty()).map(str::to_owned).collect()
         };
-        let (ids, mut names) = (values(&ID_HEADERS), values(&NAME_HEADERS));
-        let (first, last) = (values(&FIRST_NAME_HEADERS).join(" "), values(&LAST_NAME_HEADERS).join(" "));
+        let participant = columns.participant.map_or("", |column| row.cell(column));
+        let mut ids = values(&columns.ids);
+        let has_login = ids.iter().any(|id| id != participant && !id.contains(['@', ' ']));
+        ids.extend(values(columns.participant.as_slice()));
+        let mut names = values(&columns.names);
+        let first = values(&columns.first_names).join(" ");
+        let last = values(&columns.last_names).join(" ");
         names.extend([format!("{first} {last}"), format!("{last} {first}")].map(|name| name.trim().to_owned()));
         let reversed =
             names.iter().filter_map(|name| name.split_once(',')).map(|(last, first)| format!("{first} {last}"));
@@ -136,43 +299,29 @@ impl Student {
         }
         let id = ids.first().or(names.first())?.clone();
         let mailboxes = ids.iter().filter_map(|id| Some(id.split_once('@')?.0));
-        let all = ids.iter().map(String::as_str).chain(mailboxes).chain([id.as_str()]);
-        // GitHub Classroom's `identifier` often holds a name.
-        names.extend(values(&["identifier"]));
-        Some(Self { ids: all.map(normalized).collect(), names: names.iter().map(|name| squeezed(name)).collect(), id })
+        let all = [id.as_str()].into_iter().chain(ids.iter().map(String::as_str)).chain(mailboxes);
+        names.extend(values(columns.identifier.as_slice()));
+        let lms_id = match split_participant(participant) {
+            Some((_, number)) => Some(participant_id(number)),
+            None => values(columns.canvas_id.as_slice()).pop(),
+        };
+        Some(Self {
+            ids: all.map(normalized).collect(),
+            names: names.iter().map(|name| squeezed(name)).collect(),
+            id,
+            lms_id,
+            has_login,
+            rows: vec![row.clone()],
+        })
+    }
+
+    /// Whether several rows have this name, and no id shows that they are one person.
+    pub(super) fn may_be_namesakes(&self) -> bool {
+        self.rows.len() > 1 && self.ids.len() == 1
     }
 }
 
 fn is_header(cell: &str) -> bool {
     let known = [&ID_HEADERS[..], &NAME_HEADERS, &FIRST_NAME_HEADERS, &LAST_NAME_HEADERS];
     known.iter().any(|headers| headers.contains(&squeezed(cell).as_str()))
-}
-
-fn decode(bytes: &[u8]) -> Result<String, String> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        String::from_utf16(&bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]])).collect::<Vec<_>>()).ok()
-    };
-    let text = match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        _ => String::from_utf8(bytes.to_vec()).ok(),
-    };
-    let text =
-        text.filter(|text| !text.contains('\0')).ok_or("is not text in UTF-8 or UTF-16; save it as CSV UTF-8")?;
-    Ok(text.replace(['\u{feff}', '\u{200b}', '\u{1a}'], ""))
-}
-
-/// The rows with their line numbers and trimmed cells. Blank rows and `#` comments are dropped.
-fn rows(text: &str, delimiter: u8) -> Vec<Row> {
-    let mut reader = csv::ReaderBuilder::new();
-    let reader = reader.delimiter(delimiter).has_headers(false).flexible(true).from_reader(text.as_bytes());
-    let row = |record: csv::StringRecord| {
-        let position = record.position()?;
-        let blank_lines = text.bytes().skip(position.byte() as usize).take_while(|byte| *byte == b'\n').count();
-        let cells: Vec<String> = record.iter().map(|cell| cell.trim().trim_matches('"').to_owned()).collect();
-        let first = cells.iter().find(|cell| cell.contains(char::is_alphanumeric) || cell.starts_with("# "))?;
-        (!first.starts_with('#')).then_some((position.line() + blank_lines as u64, cells))
-    };
-    // A flexible reader cannot fail on valid UTF-8 in memory.
-    reader.into_records().flatten().filter_map(row).collect()
 }

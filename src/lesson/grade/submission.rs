@@ -1,8 +1,9 @@
 //! Works out who handed in each file, from its path and the roster, and who handed in nothing.
 
-use super::roster::{Roster, Student, normalized};
+use super::attempt::lacks_personal_seed;
+use super::roster::{Roster, Student, normalized, participant_id};
 use super::{Attempt, Grade, Outcome};
-use crate::i18n::{Locale, t};
+use crate::i18n::{Locale, Text, t};
 use crate::lesson::student::{is_named_after, name_parts};
 use regex::Regex;
 use serde::Serialize;
@@ -57,15 +58,22 @@ impl Origin {
     fn uploader(&self) -> Option<Uploader> {
         let found = self.folders.iter().chain([&self.stem]);
         let found = found.into_iter().find_map(|name| LMS_NAMES.iter().find_map(|pattern| pattern.captures(name)))?;
-        let participant = found.name("participant").map(|number| format!("Participant {}", number.as_str()));
+        let participant = found.name("participant").map(|number| participant_id(number.as_str()));
         let id = participant.or_else(|| Some(found.name("id")?.as_str().to_owned()));
         Some(Uploader { name: found["name"].trim().to_owned(), id })
+    }
+
+    /// Moodle numbers the participants anew for each assignment, and skips a row with another assignment's number.
+    pub(crate) fn worksheet_warning(&self, roster: &Roster) -> Option<Text> {
+        let id = self.uploader()?.id?;
+        let is_absent = roster.is_worksheet() && roster.find_by_lms_id(&id).is_none();
+        is_absent.then(|| t!(grade_other_worksheet, path = self.path))
     }
 
     /// The student on the roster who handed this in. A folder is better evidence than the file name, which students choose.
     fn student<'r>(&self, roster: &'r Roster, owner: Option<&str>) -> Option<&'r Student> {
         if let Some(Uploader { name, id }) = self.uploader() {
-            return id.and_then(|id| roster.find(&id)).or_else(|| roster.find(&name));
+            return id.and_then(|id| roster.find_by_lms_id(&id)).or_else(|| roster.find(&name));
         }
         let by_folder = self.folders.iter().rev().find_map(|folder| {
             // GitHub Classroom names a repository ASSIGNMENT-USERNAME.
@@ -114,7 +122,11 @@ impl Class<'_> {
     /// Names and groups the attempts, and adds a row for each student on the roster who has none.
     pub(crate) fn collate(&self, files: Vec<(Origin, Attempt)>, skipped: &[Skipped]) -> Vec<Attempt> {
         let uploaders: Vec<Uploader> = files.iter().filter_map(|(origin, _)| origin.uploader()).collect();
-        let identify = |(origin, attempt): (Origin, Attempt)| self.identify(&origin, attempt, &uploaders);
+        let mut owners = files.iter().filter_map(|(_, attempt)| attempt.owner.as_deref());
+        let has_ids = self.roster.is_some_and(|roster| {
+            roster.students.iter().any(|student| student.has_login) || owners.any(|id| roster.find_owner(id).is_some())
+        });
+        let identify = |(origin, attempt): (Origin, Attempt)| self.identify(&origin, attempt, &uploaders, has_ids);
         let mut attempts: Vec<Attempt> = files.into_iter().map(identify).collect();
         self.compare_submitters(&mut attempts);
         unify_spellings(&mut attempts);
@@ -122,7 +134,8 @@ impl Class<'_> {
         let Some(roster) = self.roster else { return attempts };
         let is_absent = |student: &&Student| attempts.iter().all(|attempt| attempt.student() != student.id);
         let missing = roster.students.iter().filter(is_absent).map(|student| {
-            let own = skipped.iter().filter(|file| file.origin.student(roster, None) == Some(student));
+            let own =
+                skipped.iter().filter(|file| file.origin.student(roster, None).is_some_and(|it| it.id == student.id));
             let remarks = own.map(|file| t!(grade_skipped_file, path = file.origin.path, reason = file.reason));
             Attempt::missing(&student.id, remarks.map(|remark| remark.render(self.locale)).collect())
         });
@@ -131,7 +144,21 @@ impl Class<'_> {
         attempts
     }
 
-    fn identify(&self, origin: &Origin, mut attempt: Attempt, uploaders: &[Uploader]) -> Attempt {
+    /// Why a recording with the id `owner` cannot count for the student who handed it in.
+    fn reason_to_refuse(&self, student: &Student, owner: &str, has_ids: bool) -> Option<String> {
+        match self.roster?.find_owner(owner) {
+            Some(other) if other.id == student.id => None,
+            Some(other) => Some(format!("recorded by {}, but handed in by {}", other.id, student.id)),
+            None if !has_ids || student.ids.contains(&normalized(owner)) => None,
+            None => Some(format!(
+                "recorded by {owner}, but handed in by {}; if both are one student, add that id to the roster",
+                student.id
+            )),
+        }
+    }
+
+    /// `has_ids` says that the roster has the ids with which students record, so that any other id is someone else's.
+    fn identify(&self, origin: &Origin, mut attempt: Attempt, uploaders: &[Uploader], has_ids: bool) -> Attempt {
         let owner = attempt.owner.as_ref().map(|owner| owner.trim().to_owned());
         let listed = self.roster.and_then(|roster| origin.student(roster, owner.as_deref()));
         let listed_owner = self.roster.zip(owner.as_ref()).and_then(|(roster, owner)| roster.find(owner));
@@ -143,7 +170,7 @@ impl Class<'_> {
         attempt.submitter = submitter.or_else(|| origin.folder_of_student(&attempt));
         attempt.path.clone_from(&origin.path);
         attempt.is_own = match (listed.zip(listed_owner), attempt.submitter.as_ref().zip(owner.as_ref())) {
-            (Some((listed, owner)), _) => listed == owner,
+            (Some((listed, owner)), _) => listed.id == owner.id,
             (None, names) => names.is_some_and(|(submitter, owner)| is_named_after(submitter, owner)),
         };
         // The grader saw only the file name.
@@ -152,11 +179,17 @@ impl Class<'_> {
             attempt.remarks.retain(|other| *other != remark);
             attempt.remarks.extend((!attempt.is_own).then_some(remark));
         }
+        if attempt.grade.outcome == lacks_personal_seed(&attempt.file) {
+            let unnamed = if GENERIC_NAME.is_match(&attempt.file) { "ID" } else { attempt.file.as_str() };
+            attempt.grade.outcome = lacks_personal_seed(attempt.submitter.as_deref().unwrap_or(unnamed));
+        }
+        if self.personal
+            && let Some((listed, owner)) = listed.zip(owner.as_deref())
+            && let Some(reason) = self.reason_to_refuse(listed, owner, has_ids)
+        {
+            attempt.refuse(reason);
+        }
         let student = match (listed, listed_owner) {
-            (Some(listed), Some(owner)) if self.personal && listed != owner => {
-                attempt.refuse(format!("recorded by {}, but handed in by {}", owner.id, listed.id));
-                Some(listed.id.clone())
-            }
             (Some(student), _) | (None, Some(student)) => Some(student.id.clone()),
             (None, None) => owner.filter(|_| self.personal || attempt.is_own).or(attempt.submitter.clone()),
         };
@@ -201,6 +234,14 @@ fn unify_spellings(attempts: &mut [Attempt]) {
 }
 
 impl Attempt {
+    /// Warns if the attempt counts for a student on the roster although its id is not exactly one of theirs.
+    pub(crate) fn id_warning(&self, roster: &Roster) -> Option<Text> {
+        let owner = self.owner.as_deref()?;
+        let student = &roster.find(self.student())?.id;
+        let is_own = roster.find(owner).is_some_and(|listed| listed.id == *student);
+        (!is_own).then(|| t!(grade_other_id, path = self.path, student, owner))
+    }
+
     /// The row of a student who has handed in no recording.
     fn missing(student: &str, remarks: Vec<String>) -> Self {
         let attempt = Self::from(Grade::ungraded(student, "", Outcome::Open));

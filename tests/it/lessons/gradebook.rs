@@ -137,7 +137,7 @@ fn every_format_counts_each_student_once() {
         let table = sandbox.read("s.csv");
         assert_eq!(
             table.lines().skip(1).collect::<Vec<_>>(),
-            ["s1", "s2", "s3"].map(|id| format!("{id},1,12,12,12,passed"))
+            ["s1", "s2", "s3"].map(|id| format!("{id},1,12,12,12,passed,graded"))
         );
         assert!(sandbox.read("g.csv").lines().nth(1).unwrap().contains(",1,,,1,c"), "one abandoned command");
         assert_eq!(sandbox.read("g.xml").matches("<skipped").count(), 3);
@@ -156,6 +156,6 @@ fn students_with_a_shared_seed_are_not_taken_for_duplicates() {
     assert_eq!(column(&grades, "file"), json!(["=bob", "ann", "ann - Copy", "ann-lee"]));
     assert_eq!(column(&grades, "duplicate_of"), json!([null, null, "ann", null]));
     assert_eq!(column(&grades, "same_history"), json!([[], ["ann-lee"], [], ["ann"]]));
-    assert_eq!(sandbox.read("s.csv").lines().nth(1), Some("'=bob,0,0,,,"));
+    assert_eq!(sandbox.read("s.csv").lines().nth(1), Some("'=bob,0,0,,,,unreadable"));
     assert_eq!(sandbox.run("grade c --students c/ann.rec", "").status, Some(2));
 }

@@ -6,6 +6,7 @@ mod detours;
 mod dialogue;
 mod gradebook;
 mod grading;
+mod lms;
 mod recorded;
 mod roster;
 mod setbacks;

@@ -1,4 +1,4 @@
-//! `swarmlab grade` on a real class: a roster, the downloads of learning management systems, and the manual's autograder.
+//! `swarmlab grade` on a real class: a roster, the downloads of learning management systems, and the manual's CI step.
 
 use super::gradebook::{WRONG_GUESS, class_of, column};
 use super::*;
@@ -37,9 +37,9 @@ fn everyone_on_the_roster_has_a_row_and_every_skipped_file_a_reason() {
     assert_eq!(column(grades, "state"), json!(["passed", "passed", "missing", "missing"]));
     assert!(grades[2]["remarks"][0].as_str().unwrap().contains("s3.zip"));
     let reasons: std::collections::BTreeSet<_> = skipped.iter().map(|file| file["reason"].as_str()).collect();
-    assert_eq!((skipped.len(), reasons.len(), output.stderr.lines().count()), (6, 6, 6));
+    assert_eq!((skipped.len(), reasons.len(), output.stderr.matches(": skipped: ").count()), (6, 6, 6));
     assert!(output.stdout.lines().nth(2).unwrap().ends_with("s2.rec.txt,S2"), "{}", output.stdout);
-    assert!(sandbox.read("s.csv").ends_with("s3,0,0,,,\ns4,0,0,,,\n"));
+    assert!(sandbox.read("s.csv").ends_with("s3,0,0,,,,skipped\ns4,0,0,,,,missing\n"));
     assert_eq!(sandbox.read("g.xml").matches("<failure").count(), 2);
     assert!(sandbox.read("pages/class.html").contains("s4"));
 }
@@ -77,6 +77,51 @@ fn downloads_are_matched_with_the_roster_of_the_same_system() {
         let found = results(&sandbox, &format!("{index} --personal --roster roster.csv"));
         assert_eq!(found, ["s1 passed", "s2 refused", "s3 missing"], "{roster}");
     }
+}
+
+#[test]
+fn the_column_of_ids_is_found_and_named() {
+    let sandbox = handed_in("roster-columns", &[("s1", "s1.rec")]);
+    sandbox.copy_in(&root().join("tests/cases/rosters"), ".");
+    sandbox.write("single.csv", "# students\nNetID\ns1\n# joined late\ns2\n");
+    sandbox.write("other.csv", "Name,Kennung\nOne,s1\nTwo,s2\n");
+    for (roster, header) in [
+        ("brightspace.csv", "Username"),
+        ("netid.csv", "NetID"),
+        ("single.csv", "NetID"),
+        ("other.csv --id-column kennung", "Kennung"),
+    ] {
+        let arguments = format!("class --personal --roster {roster}");
+        assert_eq!(results(&sandbox, &arguments), ["s1 passed", "s2 missing"], "{roster}");
+        assert!(sandbox.run(&format!("grade {arguments}"), "").stderr.contains(header), "{roster}");
+    }
+}
+
+#[test]
+fn a_moodle_worksheet_gives_the_same_results_in_english_and_russian() {
+    let files = [("s2", "A_101_assignsubmission_file/lab.rec"), ("s1", "B_102_assignsubmission_file/lab.rec")];
+    let sandbox = handed_in("roster-languages", &files);
+    for (header, word) in
+        [("Identifier,Email address", "Participant "), ("Идентификатор,Адрес электронной почты", "Участник")]
+    {
+        let arguments = "class --personal --roster roster.csv";
+        sandbox.write("roster.csv", &format!("{header}\n{word}101,s1@example.org\n{word}102,s2@example.org\n"));
+        assert_eq!(results(&sandbox, arguments), ["s1@example.org refused", "s2@example.org refused"]);
+        // This roster has none of the ids, so it cannot tell whose they are.
+        sandbox.edit("roster.csv", ",s", ",mail");
+        assert_eq!(results(&sandbox, arguments), ["mail1@example.org passed", "mail2@example.org passed"]);
+        assert_eq!(sandbox.run(&format!("grade {arguments}"), "").stderr.matches("lab.rec").count(), 2);
+    }
+}
+
+#[test]
+fn an_id_outside_the_roster_is_refused_unless_it_only_adds_a_suffix() {
+    let attempts =
+        [("s1-k7", "s1/lab"), ("s20", "s2/lab"), ("s4-k7", "s3/lab")].map(|(id, file)| (id, file, WRONG_GUESS));
+    let sandbox = class_of("roster-outsider", &attempts);
+    sandbox.write("roster.txt", "s1\ns2\ns3\ns4\n");
+    let found = results(&sandbox, "c --personal --roster roster.txt");
+    assert_eq!(found, ["s1 passed", "s2 refused", "s3 refused", "s4 missing"]);
 }
 
 #[test]
@@ -141,22 +186,21 @@ fn a_course_that_only_adds_incidents_grades_them() {
 
 #[test]
 #[cfg(unix)]
-fn the_autograder_of_the_manual_passes_only_the_students_own_finished_lesson() {
+fn the_ci_step_of_the_manual_passes_only_the_students_own_finished_lesson() {
     let manual = std::fs::read_to_string(root().join("docs/teaching.md")).unwrap();
-    let line = |start: &str| manual.lines().find_map(|line| line.trim().strip_prefix(start)).unwrap();
-    let (learn, setup, command) = (line("swarmlab learn 5 "), line("setup-command: "), line("command: "));
+    let step = manual.split_once("  run: |\n").unwrap().1.split_once("```").unwrap().0;
     let sandbox = Sandbox::empty("autograder");
-    let passes = |repository: &str| {
+    let passes = |student: &str| {
         let folder = Path::new(env!("CARGO_BIN_EXE_swarmlab")).parent().unwrap().display();
         let mut shell = std::process::Command::new("sh");
-        shell.args(["-ec", &format!("{setup}\n{command}")]).current_dir(&sandbox.0);
-        shell.env("PATH", format!("{folder}:/usr/bin:/bin")).env("GITHUB_REPOSITORY", repository);
+        shell.args(["-ec", &step.replace("s1", student)]).current_dir(&sandbox.0);
+        shell.env_clear().env("PATH", format!("{folder}:/usr/bin:/bin"));
         shell.output().unwrap().status.success()
     };
-    assert!(!passes("school/lab5-ann-lee"), "nothing is handed in");
-    let learn = format!("learn 5 {}", learn.replace("GITHUB-USERNAME", "Ann-Lee"));
-    sandbox.ok(&learn, "\n");
-    assert!(!passes("school/lab5-ann-lee"), "the lesson is only begun");
+    assert!(!passes("s1"), "nothing is handed in");
+    let learn = "learn 5 --student S1 --record lesson5.rec";
+    sandbox.ok(learn, "\n");
+    assert!(!passes("s1"), "the lesson is only begun");
 
     let (course, _) = straying::course_with("05-");
     let mut input = String::new();
@@ -165,7 +209,9 @@ fn the_autograder_of_the_manual_passes_only_the_students_own_finished_lesson() {
         input.extend(step.solution.iter().map(|line| format!("{}\n", line.source())));
         input += "\n";
     }
-    sandbox.ok(&learn, &input);
-    assert!(passes("school/lab5-ann-lee"), "{}", sandbox.read("grades.csv"));
-    assert!(!passes("school/lab5-bob"), "the file is a copy");
+    sandbox.ok(learn, &input);
+    assert!(passes("s1"), "{}", sandbox.read("grades.csv"));
+    assert!(!passes("s2"), "the file is a copy");
+    sandbox.copy_in(&root().join("tests/compat/f45fd38/class/s4/lesson11.rec"), "lesson5.rec");
+    assert!(!passes("s4"), "the file is that of another lesson");
 }

@@ -81,6 +81,7 @@ fn the_page_names_of_earlier_releases_and_of_the_subcommands_find_their_text() {
         ("proxies", "Traefik"),
         ("randomness", "shuffled"),
         ("docs/recovery.md", "--force-new-cluster"),
+        ("reference/grading", "--gradebook"),
         ("traces", "shuffle"),
         ("why", "why"),
         ("writing-lessons", "lesson.toml"),
