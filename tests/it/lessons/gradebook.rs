@@ -112,7 +112,7 @@ pub fn column(grades: &[Value], key: &str) -> Value {
 fn every_format_counts_each_student_once() {
     let stray = "\nb\n3\ndocker service rm web\nagain\n";
     let own = "\na\n2\ndocker service ls\ndocker service scale web=3\n\n";
-    let attempts = [("s1", "s1", stray), ("s1", "s1", WRONG_GUESS), ("s2", "s2", WRONG_GUESS), ("s3", "s3", own)];
+    let attempts = [("s1", "s1", stray), ("s1", "s1-2", WRONG_GUESS), ("s2", "s2", WRONG_GUESS), ("s3", "s3", own)];
     let sandbox = class_of("class-formats", &attempts);
     sandbox.write("c/s2 (1).rec", &sandbox.read("c/s2.rec"));
     for personal in crate::support::sample(["--personal", ""], 2) {
