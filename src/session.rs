@@ -216,6 +216,11 @@ impl Session {
         &self.inputs
     }
 
+    /// The inputs so far, without a copy. Comparing two results costs nothing while the inputs are unchanged.
+    pub(crate) fn shared_inputs(&self) -> Arc<Vec<Entry>> {
+        self.inputs.clone()
+    }
+
     /// The named moments, in order of creation.
     pub fn marks(&self) -> &[Mark] {
         &self.marks

@@ -1,7 +1,7 @@
 //! Keeps one window's work saved. It writes after each input, so a killed process loses at most that input.
 
 use super::decision::Change;
-use super::history::{command, is_work};
+use super::history::{command, is_too_long, is_work};
 use super::record_file::{Holds, RecordFile};
 use super::slot::Slot;
 use super::{FORMAT, Files, Group, Store, Summary};
@@ -13,6 +13,7 @@ use crate::lesson::{LessonPresenter, Phase, Points};
 use crate::session::{Entry, Input, Recording, Session, TerminalId, Timeline};
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// Real milliseconds after which a failed save is tried again, or a running command's progress is saved.
 const REPEAT_MILLISECONDS: u64 = 2_000;
@@ -60,8 +61,8 @@ pub(super) enum Stage {
 /// Changes whenever there may be something to save: an input, a mark, the end of a command, or a completed step.
 #[derive(PartialEq)]
 struct Activity {
-    inputs: usize,
-    last_input: Option<Entry>,
+    /// All of them, because a branch may have as many inputs and the same last one.
+    inputs: Arc<Vec<Entry>>,
     marks: usize,
     busy: usize,
     phase: Option<Phase>,
@@ -140,7 +141,7 @@ impl Autosave {
 
     /// The number of inputs at the last update.
     pub(crate) fn saved_inputs(&self) -> usize {
-        self.activity.as_ref().map_or(0, |activity| activity.inputs)
+        self.activity.as_ref().map_or(0, |activity| activity.inputs.len())
     }
 
     pub(crate) fn take_notices(&mut self) -> Vec<Notice> {
@@ -205,8 +206,7 @@ impl Autosave {
     pub(crate) fn update(&mut self, session: &Session, presenter: Option<&LessonPresenter>) -> bool {
         let busy = session.terminals().iter().filter(|terminal| !terminal.is_idle()).count();
         let activity = Some(Activity {
-            inputs: session.inputs().len(),
-            last_input: session.inputs().last().cloned(),
+            inputs: session.shared_inputs(),
             marks: session.marks().len(),
             busy,
             phase: presenter.map(|presenter| presenter.guide.flow.phase()),
@@ -281,7 +281,8 @@ impl Autosave {
     }
 
     fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, change: Change) {
-        let mut summary = Summary { format: FORMAT, score: version.score, ..Summary::of(&version.recording) };
+        let score = if is_too_long(&version.recording) { None } else { version.score };
+        let mut summary = Summary { format: FORMAT, score, ..Summary::of(&version.recording) };
         let is_storable = |path: &&Path| path.to_str().is_some();
         summary.file = self.file().filter(|_| self.is_attempt()).filter(is_storable).map(Path::to_owned);
         summary.course = self.details.course.as_deref().filter(is_storable).map(Path::to_owned);

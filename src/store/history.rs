@@ -1,6 +1,7 @@
 //! What recordings tell without a replay: whether one continues another, and whether a lesson is finished.
 
 use crate::engine::Time;
+use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::lesson::Claim;
 use crate::session::{Directive, Entry, Input, Marker, Moment, Recording};
 use std::sync::Arc;
@@ -11,8 +12,11 @@ const COMMAND_CHARS: usize = 60;
 /// Whether `new` holds everything that `old` does, so that replacing `old` loses nothing.
 ///
 /// Time counts too, because a step may be completed by waiting. The width of a window does not, and neither does a final
-/// `exit`, which a resumed lesson drops.
+/// `exit`, which a resumed lesson drops. An attempt that has grown too long to be graded has lost its result.
 pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
+    if is_too_long(new) && !is_too_long(old) && Claim::of(old).is_some() {
+        return false;
+    }
     let is_exit = |entry: &Entry| matches!(&entry.input, Input::Typed { text, .. } if text.trim() == "exit");
     let mut old_inputs: Vec<&Entry> = without_resizes(old).collect();
     let old_end = old_inputs.pop_if(|last| is_exit(last)).map_or(old.end, |exit| exit.at);
@@ -20,6 +24,11 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     old_inputs.into_iter().all(|entry| new_inputs.next() == Some(entry))
         && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
+}
+
+/// Whether the grader refuses a recording for its number of events.
+pub(super) fn is_too_long(recording: &Recording) -> bool {
+    recording.end.event > MAX_GRADED_EVENTS
 }
 
 fn without_resizes(recording: &Recording) -> impl Iterator<Item = &Entry> {

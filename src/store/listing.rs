@@ -105,8 +105,10 @@ impl Store {
         let mut damaged = self.backend.as_ref().map_or_else(|_| Vec::new(), |backend| backend.unreadable(group));
         for entry in self.entries(group) {
             match entry.intact_recording() {
-                Some(recording) => listing.versions.push(Stored { entry, recording }),
-                None => damaged.push(entry),
+                Some(recording) if !self.is_start_of_its_file(&entry) => {
+                    listing.versions.push(Stored { entry, recording })
+                }
+                _ => damaged.push(entry),
             }
         }
         for entry in damaged {
@@ -122,6 +124,14 @@ impl Store {
         }
         listing.versions.sort_by_key(|it| Reverse(it.entry.summary.saved_at));
         listing
+    }
+
+    /// Finds a cut in an entry that stores no length. A recording's header names its end, so an earlier state of it
+    /// is not the start of its text.
+    fn is_start_of_its_file(&self, entry: &Entry) -> bool {
+        let Summary { bytes: None, file: Some(path), .. } = &entry.summary else { return false };
+        let content = self.files.as_ref().and_then(|files| files.disk.read(path).ok()).unwrap_or_default();
+        content.trim_ascii_end().len() > entry.text.len() && content.starts_with(entry.text.as_bytes())
     }
 
     /// What an entry's file to hand in holds, as an entry without a score, if it is the same student's work on that lesson.

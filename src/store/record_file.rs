@@ -4,7 +4,7 @@ use super::autosave::Version;
 use super::decision::{Change, Content, FileAction, FileFacts};
 use super::files::{Files, back_up, numbered, parse, write_failed};
 use super::hand_in::file_beside;
-use super::history::{continues, is_same_exercise};
+use super::history::{continues, is_same_exercise, is_too_long};
 use super::{Entry, Group, Store, Summary};
 use crate::i18n::Text;
 use crate::lesson::Claim;
@@ -78,7 +78,7 @@ impl RecordFile {
             content: found.content,
             change: if change == Change::Nothing { self.when_idle } else { change },
             in_file: found.version.as_ref().and_then(|version| version.score),
-            present: present.score,
+            present: if is_too_long(&present.recording) { None } else { present.score },
             stored: None,
         };
         // Only the grader's own verdict may displace a result.

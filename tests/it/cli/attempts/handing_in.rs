@@ -185,7 +185,10 @@ fn a_damaged_entry_of_a_release_is_named_and_its_file_is_used() {
     }
     for name in ["spread-scale.rec~", "rollback.rec"] {
         let entry = format!("data/swarmlab/lessons/{name}");
-        let cut = sandbox.read(&entry)[..9_000].replace("@HOME@", &sandbox.0.join("home").display().to_string());
+        let whole = sandbox.read(&entry);
+        // What is left of the second one still parses.
+        let length = if name.ends_with('~') { 9_000 } else { whole.rfind("[[input]]").unwrap() };
+        let cut = whole[..length].replace("@HOME@", &sandbox.0.join("home").display().to_string());
         sandbox.write(&entry, &cut);
     }
     let list = sandbox.run("learn --list", "");
