@@ -16,6 +16,9 @@ use std::io;
 use std::path::Path;
 
 const LESSON: &str = "two";
+/// The lesson after it, which has the same steps.
+const NEXT_LESSON: &str = "more";
+const SETUP_SECONDS: usize = 30;
 
 const LESSON_FILE: &str = r#"
 format = 1
@@ -24,7 +27,7 @@ revision = 1
 minutes = 1
 commands = ["docker run"]
 on = "h1"
-settle = "0s"
+settle = "30s"
 
 [cluster]
 hosts = 1
@@ -93,7 +96,7 @@ impl Disk for MemoryDisk {
     }
 
     fn exists(&self, path: &Path) -> bool {
-        self.files.borrow().contains_key(path)
+        self.files.borrow().keys().any(|file| file.starts_with(path))
     }
 
     fn list(&self, folder: &Path) -> Vec<String> {
@@ -128,10 +131,13 @@ struct School {
 
 impl School {
     fn new() -> Rc<Self> {
+        let next = LESSON_FILE.replace(LESSON, NEXT_LESSON);
         let files = [
-            ("course.toml", "format = 1\n[[lesson]]\nid = \"two\"\n"),
+            ("course.toml", "format = 1\n[[lesson]]\nid = \"two\"\n[[lesson]]\nid = \"more\"\n"),
             ("01-two/lesson.toml", LESSON_FILE),
             ("01-two/en.toml", TEXT_FILE),
+            ("02-more/lesson.toml", next.as_str()),
+            ("02-more/en.toml", TEXT_FILE),
         ];
         let sources: Sources = files.into_iter().map(|(path, text)| (path.into(), text.into())).collect();
         let (course, errors) = TranslatedCourse::read("lessons", &sources);
@@ -146,19 +152,20 @@ impl School {
     }
 
     /// Resumes a recording, or starts the lesson as s1.
-    fn open(&self, recording: Option<&Recording>) -> (Timeline, LessonPresenter) {
-        let (entry, locale) = (&self.course.lessons[0], Locale::ENGLISH);
+    fn open(&self, lesson: &str, recording: Option<&Recording>) -> (Timeline, LessonPresenter) {
+        let (_, entry) = self.course.find(lesson).unwrap();
+        let locale = Locale::ENGLISH;
         let attempt = match recording {
             Some(recording) => Attempt::reopen(recording, entry, &self.sources, locale).unwrap(),
-            None => Attempt::start(entry.lesson.as_ref().unwrap(), Some(seed()), Some("s1"), None).unwrap(),
+            None => Attempt::start(entry.lesson.as_ref().unwrap(), Some(seed(lesson)), Some("s1"), None).unwrap(),
         };
         let words = self.course.words(entry, locale).unwrap().clone();
         (attempt.timeline, LessonPresenter::localized(attempt.guide, words, locale, 1))
     }
 }
 
-fn seed() -> u64 {
-    crate::lesson::grade::personal_seed("s1", LESSON)
+fn seed(lesson: &str) -> u64 {
+    crate::lesson::grade::personal_seed("s1", lesson)
 }
 
 fn store_on(disk: &Rc<MemoryDisk>, school: &Rc<School>) -> Store {
@@ -227,7 +234,7 @@ fn a_file_that_now_holds_other_work_is_left_alone() {
     let (disk, school, file) = (Rc::new(MemoryDisk::default()), School::new(), Path::new("/home/s1.rec"));
     let store = store_on(&disk, &school);
     let mut autosave = store.open_attempt(&Wanted { lesson: LESSON, file: Some(file), ..Wanted::default() }).autosave;
-    let (mut timeline, mut presenter) = school.open(None);
+    let (mut timeline, mut presenter) = school.open(LESSON, None);
     autosave.update(timeline.present(), Some(&presenter));
     disk.write(file, b"my essay", false).unwrap();
     presenter.guide.next(&mut timeline);
@@ -235,4 +242,26 @@ fn a_file_that_now_holds_other_work_is_left_alone() {
     assert_eq!(disk.text(file), "my essay");
     assert_eq!(store.entries(None)[0].summary.file.as_deref(), Some(Path::new("/home/s1-two.rec")));
     assert_eq!(disk.text(Path::new("/home/s1-two.rec")), timeline.recording().to_text());
+}
+
+#[test]
+fn an_attempt_that_grows_too_long_to_be_graded_keeps_its_earlier_result() {
+    let disk = Rc::new(MemoryDisk::default());
+    let school = School::new();
+    let store = store_on(&disk, &school);
+    let file = Path::new("/home/s1.rec");
+    let mut autosave = store.open_attempt(&Wanted { lesson: LESSON, file: Some(file), ..Wanted::default() }).autosave;
+    let (timeline, presenter) = school.open(LESSON, None);
+    autosave.request_save();
+    autosave.update(timeline.present(), Some(&presenter));
+    let gradable = disk.text(file);
+
+    let mut recording = timeline.recording();
+    recording.end.event = crate::engine::limits::MAX_GRADED_EVENTS + 1;
+    let summary = Summary::of(&recording);
+    let long = autosave::Version { text: recording.to_text().into(), recording, score: school.grade(&gradable) };
+    autosave.file.unwrap().save(&long, decision::Change::Work, Some(&store)).unwrap();
+    autosave.slot.unwrap().save(&long, &summary, decision::Change::Work, &mut Vec::new()).unwrap();
+    assert_eq!(disk.text(file), gradable);
+    assert!(store.entries(None).iter().any(|entry| entry.text == gradable));
 }
