@@ -390,10 +390,8 @@ fn recordings_are_resumed_and_never_overwritten() {
     assert!(ann.contains("Step 2 of 9"), "{ann}");
     let saved = std::fs::read_to_string(recording_path("ann")).expect("the item exists");
     let restarted = learn("ann", &["--anew"], "\n");
-    assert!(
-        restarted.contains("ann.rec. This attempt is recorded in") && restarted.contains("Step 1 of 9"),
-        "{restarted}"
-    );
+    assert!(restarted.contains("10 of 102") && restarted.contains("Step 1 of 9"), "{restarted}");
     assert_eq!(std::fs::read_to_string(recording_path("ann")).expect("the item exists"), saved);
-    assert!(Path::new(&recording_path("ann-2")).exists());
+    assert!(!Path::new(&recording_path("ann-2")).exists(), "a student has one file for a lesson");
+    assert!(learn("ann", &[], "").contains("Step 1 of 9"), "the new attempt is kept too");
 }
