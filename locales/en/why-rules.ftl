@@ -383,6 +383,9 @@ cause_quorum_holds = The quorum holds: { $reachable } of { $total } managers rea
 cause_electing = A quorum of managers is reachable, but they have not elected a leader yet.
 evidence_without_quorum = Running tasks continue, but nothing is scheduled or changed.
 evidence_even_managers = An even number of managers survives no more failures than one manager fewer.
+next_return_managers = Bring the managers back:
+answer_if_gone = If they are gone for good:
+next_force_new_cluster = Run `docker swarm init --force-new-cluster` on { $node }: no survivor has a newer log. That cannot be undone.
 next_restore_quorum = Bring managers back. If they are gone for good, run `docker swarm init --force-new-cluster` on { $node }: no survivor has a newer log. That cannot be undone.
 
 ## Volumes, secrets and configs
@@ -442,6 +445,8 @@ next_prune = If this file is the whole stack, deploy with --prune.
 
 cause_worker = { $node } is a worker, and `docker { $command }` works only on a manager. Workers do not have the cluster's state.
 cause_join_pending = An earlier join of { $node } timed out and continues in the background, so the host counts as part of a swarm.
+next_leave_removed = { $node } was removed from the swarm, so you need not bring it back. List the remaining nodes:
+cause_joined_without_quorum = { $node } is already in a swarm, which has lost its quorum. Do not leave it.
 cause_already_joined = { $node } is already in a swarm, and a host can be in only one. To change its role, use `docker node promote` or `demote`; to start over, leave first.
 cause_wrong_token = The join token is not valid for this swarm: it is mistyped, was rotated, or belongs to another swarm.
 cause_manager_leaving = A manager that leaves would still count towards the quorum, or take the swarm's state with it. Demote it first, or use --force for the last one.

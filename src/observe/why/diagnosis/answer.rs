@@ -2,7 +2,7 @@
 
 use super::assessment::{Assessment, Entry, Level, Tone, Verdict};
 use super::context::Context;
-use super::finding::{Finding, Severity, argument, message_id, shortened, some_of};
+use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
 use super::{Edition, caution};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
@@ -166,8 +166,8 @@ fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
     let warnings = warnings_for(&finding.command);
     let alternative = finding.alternative.take();
     let mut out = arranged(finding, warnings.clone());
-    if let Some((advice, command)) = alternative {
-        out.note(t!(answer_alternative));
+    if let Some(Alternative { heading, advice, command }) = alternative {
+        out.note(heading);
         let further = warnings_for(&command).into_iter().filter(|warning| !warnings.contains(warning));
         out.extend(further.map(|warning| Line::Detail(t!(answer_warning, warning))));
         out.detail(advice);

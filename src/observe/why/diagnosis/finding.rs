@@ -36,8 +36,7 @@ pub(super) struct Finding {
     pub(super) advice: Option<Text>,
     /// A line that works as it is on the user's host.
     pub(super) command: Option<String>,
-    /// The advice and the command for someone who would rather keep the change than reverse it.
-    pub(super) alternative: Option<(Text, Option<String>)>,
+    pub(super) alternative: Option<Alternative>,
     /// Its harm to the swarm, if its severity does not imply that.
     pub(super) level: Option<Level>,
     /// Someone chose this state, so the command does not undo it.
@@ -48,6 +47,14 @@ pub(super) struct Finding {
     pub(super) typed_at: Option<Time>,
     /// The advice and the command that [`Self::instead`] replaced. Release dde44de printed them.
     pub(super) former: Option<(Option<Text>, Option<String>)>,
+}
+
+/// A second way forward, under a heading that says when to take it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Alternative {
+    pub(super) heading: Text,
+    pub(super) advice: Text,
+    pub(super) command: Option<String>,
 }
 
 impl Finding {
@@ -111,7 +118,8 @@ impl Finding {
 
     /// Advises reversing a change, and keeps the present advice as the alternative.
     pub(super) fn reversed_by(self, advice: Text, command: String) -> Self {
-        let alternative = self.advice.map(|own| (own, self.command));
+        let alternative =
+            self.advice.map(|advice| Alternative { heading: t!(answer_alternative), advice, command: self.command });
         Self { alternative, advice: Some(advice), command: Some(command), ..self }
     }
 

@@ -55,6 +55,10 @@ pub(super) fn faults(cx: &Context<'_>, host: &Host) -> Vec<Finding> {
         // A worker is drained in order to be stopped.
         let is_drained = cx.node_of(host).is_some_and(|node| node.spec.availability == Availability::Drain);
         let is_removed = membership::removed(cx, host).is_some();
+        if is_removed && cx.edition == super::Edition::Current {
+            let advice = t!(next_leave_removed, node = host.name);
+            return vec![finding.instead(advice, cx.manager("docker node ls")).harmless()];
+        }
         return vec![if is_removed || (is_drained && !host.manages()) { finding.harmless() } else { finding }];
     }
     out_of_contact(cx, host).into_iter().chain(RULES.iter().filter_map(|rule| rule(cx, host))).collect()

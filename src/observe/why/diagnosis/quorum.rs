@@ -2,7 +2,7 @@
 
 use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Finding, Severity, message_id, some_of};
+use super::finding::{Alternative, Finding, Severity, message_id, some_of};
 use super::{Edition, membership, network, node};
 use crate::i18n::t;
 use crate::net::HostId;
@@ -89,6 +89,16 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     };
     if let Some(Finding { advice, command, former, .. }) = repair {
         (finding.advice, finding.command, finding.former) = (advice, command, former);
+        // Above the command, the warning about a forced cluster would seem to be about that command.
+        if let Some(host) = survivor
+            && cx.edition == Edition::Current
+            && finding.advice.is_none()
+            && !host.autolock_prevents_recovery(&cx.world.env)
+        {
+            finding.advice = Some(t!(next_return_managers));
+            let advice = t!(next_force_new_cluster, node = host.name);
+            finding.alternative = Some(Alternative { heading: t!(answer_if_gone), advice, command: None });
+        }
     } else if survivor.is_some() {
         finding = finding.advise(restore.clone()).run(last_resort);
     }
