@@ -9,5 +9,5 @@ assume_ip_routed = routing is not modelled, so { $address } is reachable from ev
 assume_no_effect = `{ $setting }` is accepted, but its effect is not modelled
 assume_docker_ignores = `{ $setting }` has no effect here, because Docker ignores it
 assume_stack_ignores = `{ $key }` has no effect, because `docker stack deploy` ignores it
-put_hint = { $path } is on your computer, but not on the simulated host; copy it with `put { $path } as { $path }`
+put_hint = { $path } is on your computer, but not at that path on the simulated host; check the folder with `pwd`, or copy it with `put { $path } as { $path }`
 assume_impossible = `{ $setting }` is not modelled, so the results may differ from Docker

@@ -43,6 +43,13 @@ impl Source {
             return Err("this is a folder; name a scenario file in it".into());
         }
         let text = read_text(path, SCENARIO_FILE_BYTES).map_err(|problem| {
+            let mut with_extension = ["toml", "rec"].into_iter().map(|extension| path.with_extension(extension));
+            if path.extension().is_none()
+                && !path.exists()
+                && let Some(file) = with_extension.find(|file| file.is_file())
+            {
+                return format!("{problem}; did you mean `{}`?", file.display());
+            }
             match nearest(&path.file_stem().unwrap_or_default().to_string_lossy(), names()) {
                 _ if path.exists() => problem,
                 Some(name) => format!("{problem}; did you mean the built-in scenario `{name}`?"),

@@ -1,4 +1,4 @@
-//! A command that a report suggests works where the report is read.
+//! A suggested command works where it is read, and helps.
 
 use super::examples::sh;
 use crate::support::sandbox::Sandbox;
@@ -41,10 +41,25 @@ fn why_says_how_to_open_the_prompt_that_its_advice_is_for() {
 }
 
 #[test]
-fn a_command_that_found_no_leader_is_not_taken_for_a_usage_error() {
+fn the_advice_during_a_recovery_does_not_undo_it() {
     let mut lab = swarmlab::Lab::new(3, 0);
-    lab.run("docker service create -d --name web nginx; kill m2; kill m3; wait 1m").unwrap();
-    assert!(lab.run("docker service scale web=3").is_err());
-    let answer = lab.run("boot m2; boot m3; wait 2m; why last").unwrap();
-    assert!(!answer.contains("--help") && answer.contains("docker node ls"), "{answer}");
+    let answer = lab.run("kill m2; kill m3; wait 1m; why").unwrap();
+    assert!(answer.find("boot m2").unwrap() < answer.find("--force-new-cluster").unwrap(), "{answer}");
+    assert!(lab.run("docker swarm init").is_err());
+    let answer = lab.run("why last").unwrap();
+    assert!(answer.contains("--force-new-cluster") && !answer.contains("docker node promote"), "{answer}");
+    lab.run("docker swarm init --force-new-cluster; wait 1m; docker node rm m2 m3").unwrap();
+    for question in ["why", "why m2"] {
+        let answer = lab.run(question).unwrap();
+        assert!(!answer.contains("boot m"), "{answer}");
+    }
+}
+
+#[test]
+fn a_file_that_is_named_without_its_extension_is_suggested() {
+    let sandbox = Sandbox::empty("hints-extension");
+    sandbox.write("mine.toml", SCENARIO);
+    let result = sandbox.run("run mine", "");
+    assert_eq!(result.status, Some(2));
+    assert!(result.stderr.contains("mine.toml"), "{}", result.stderr);
 }

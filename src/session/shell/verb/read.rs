@@ -141,7 +141,10 @@ impl<'a> Reader<'a> {
             None => Ok(()),
             Some(arg) => {
                 let message = format!("`{}` cannot be used after this lab command", arg.text);
-                let help = "put the next command on a new line, or after `;`";
+                let help = match arg.text.as_str() {
+                    "|" | ">" | ">>" => "to use its output, put it in parentheses, as in `(hosts) | grep w1`",
+                    _ => "put the next command on a new line, or after `;`",
+                };
                 Err(ShellError::new(arg.span, message).help(help))
             }
         }
