@@ -9,6 +9,7 @@ use std::path::{Component, Path, PathBuf};
 const MAX_DEPTH: usize = 4;
 
 const ARCHIVES: [&str; 8] = ["zip", "tar", "gz", "tgz", "bz2", "xz", "7z", "rar"];
+const UNPACK: &str = "an archive; unpack it, and grade again";
 
 /// The files below the arguments of `grade`, in name order.
 #[derive(Default)]
@@ -32,6 +33,9 @@ impl Files {
         if path.is_dir() {
             self.add_folder(path, &folders, 0);
         } else {
+            if is_archive(path) {
+                errln!("{}: {UNPACK}", path.display());
+            }
             self.recordings.push((path.to_owned(), origin(path, &folders)));
         }
     }
@@ -65,6 +69,10 @@ fn origin(path: &Path, folders: &[String]) -> Origin {
     Origin { path: path.display().to_string(), folders: folders.to_vec(), stem: stem.to_string_lossy().into_owned() }
 }
 
+fn is_archive(path: &Path) -> bool {
+    ARCHIVES.iter().any(|archive| has_extension(path, archive))
+}
+
 fn has_extension(path: &Path, wanted: &str) -> bool {
     path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(wanted))
 }
@@ -80,7 +88,7 @@ fn reason_to_skip(path: &Path, name: &str, depth: usize) -> Option<String> {
         _ if name.trim_end_matches(|c: char| c.is_ascii_digit()).ends_with('~') => {
             "a backup of an earlier attempt; to grade it, name it on the command line"
         }
-        _ if ARCHIVES.iter().any(|archive| has_extension(path, archive)) => "an archive; unpack it, and grade again",
+        _ if is_archive(path) => UNPACK,
         _ => {
             let mut head = Vec::new();
             if let Err(error) = std::fs::File::open(path).and_then(|file| file.take(64).read_to_end(&mut head)) {

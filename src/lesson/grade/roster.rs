@@ -315,6 +315,10 @@ impl Student {
         })
     }
 
+    pub(super) fn has_name(&self, name: &str) -> bool {
+        self.names.contains(&squeezed(name))
+    }
+
     /// Whether several rows have this name, and no id shows that they are one person.
     pub(super) fn may_be_namesakes(&self) -> bool {
         self.rows.len() > 1 && self.ids.len() == 1

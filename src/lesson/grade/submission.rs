@@ -20,6 +20,11 @@ static LMS_NAMES: LazyLock<[Regex; 3]> = LazyLock::new(|| {
     .map(|pattern| Regex::new(pattern).expect("a valid pattern"))
 });
 
+/// Canvas's pattern on a site whose file numbers are still short. A student may name a file like that too, so it counts
+/// only if the name and the id belong to one student.
+static SHORT_CANVAS_NAME: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"^(?<name>[^_]+)_((LATE|late)_)?(?<id>\d+)_\d+_.").expect("a valid pattern"));
+
 /// A name that says what a file or folder holds, and not whose it is.
 static GENERIC_NAME: LazyLock<Regex> = LazyLock::new(|| {
     let words = "lessons?|labs?|incidents?|attempts?|submissions?|recordings?|assignments?|homework|hw|solutions?|work|last|\
@@ -74,6 +79,12 @@ impl Origin {
     fn student<'r>(&self, roster: &'r Roster, owner: Option<&str>) -> Option<&'r Student> {
         if let Some(Uploader { name, id }) = self.uploader() {
             return id.and_then(|id| roster.find_by_lms_id(&id)).or_else(|| roster.find(&name));
+        }
+        if let Some(found) = SHORT_CANVAS_NAME.captures(&self.stem)
+            && let Some(student) = roster.find_by_lms_id(&found["id"])
+            && student.has_name(&found["name"])
+        {
+            return Some(student);
         }
         let by_folder = self.folders.iter().rev().find_map(|folder| {
             // GitHub Classroom names a repository ASSIGNMENT-USERNAME.

@@ -272,3 +272,14 @@ fn no_output_replaces_an_input() {
     assert_eq!(sandbox.read("roster.csv"), roster);
     assert_eq!(sandbox.read("c/s1.rec"), recording);
 }
+
+#[test]
+fn a_short_canvas_file_number_still_shows_who_uploaded_it() {
+    let sandbox = one_student("lms-short");
+    let recording = sandbox.read("c/s1.rec");
+    sandbox.write("roster.csv", "Student,ID,SIS Login ID\n\"One, Student\",4,s1\n\"Two, Student\",5,s2\n");
+    for (name, state) in [("onestudent_4_93_s1", "open"), ("twostudent_5_94_s1", "refused"), ("lab_5_2_s1", "open")] {
+        sandbox.write(&format!("{name}.rec"), &recording);
+        assert_eq!(sandbox.grades(&format!("{name}.rec --personal --roster roster.csv"))[0]["state"], state, "{name}");
+    }
+}
