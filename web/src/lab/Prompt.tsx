@@ -106,7 +106,8 @@ export function Prompt({ lab }: { lab: Lab }) {
             placeholder={t(view.busy ? "prompt_busy" : "prompt_placeholder")}
             autocomplete="off"
             autocapitalize="off"
-            autocorrect="off"
+            // In lowercase, this sets a boolean property, for which "off" is true.
+            autoCorrect="off"
             spellcheck={false}
             enterkeyhint="send"
             onInput={sendDraft}
