@@ -62,6 +62,7 @@ store_column_result = РЕЗУЛЬТАТ
 store_column_saved = СОХРАНЕНО
 store_column_file = ФАЙЛ ДЛЯ СДАЧИ
 store_column_versions = ДРУГИЕ ВЕРСИИ
+store_file_stale = нет (в { $file } нет этого результата)
 store_versions_with_latest = { $numbers } (последняя: { $result })
 store_latest_result = последняя версия: { $result }
 store_result_ungraded = здесь оценить не удаётся

@@ -242,7 +242,8 @@ fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, sto
         used.extend(files.used(&beside));
     }
     // With one seed there is one file, the first. Otherwise the last file has the newest attempt.
-    if wanted.seed.is_none() {
+    let is_personal = |it: Recording| wanted.accepts(&it) && !Summary::of(&it).student.is_empty();
+    if wanted.seed.is_none() && !files.recording(requested).is_some_and(is_personal) {
         used.reverse();
     }
     let is_in_used_file = |it: &Stored| it.file().is_some_and(|file| used.iter().any(|path| path == file));

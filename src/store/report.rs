@@ -175,6 +175,14 @@ impl Store {
         [Text::Verbatim(summary.student.clone()), result(summary), age, Text::Verbatim(file.unwrap_or_default())]
     }
 
+    /// Whether the entry has a file to hand in that is missing, is damaged or earns less than the entry.
+    fn is_file_stale(&self, entry: &Entry) -> bool {
+        match self.file_of(entry) {
+            Some(in_file) => in_file.entry.text != entry.text && self.score(&in_file.entry) < entry.summary.score,
+            None => entry.summary.file.is_some(),
+        }
+    }
+
     /// Describes the latest version, after the best result if that is another.
     pub(crate) fn describe_row(&self, row: &Row<'_>) -> Text {
         let best = &row.best().summary;
@@ -243,7 +251,11 @@ pub(crate) fn attempts_table(store: &Store, listing: &Listing, command: &str) ->
         let mut best = attempt.best().clone();
         best.summary.file = attempt.versions.iter().find_map(|entry| entry.summary.file.clone());
         let first = [number(&best).to_string(), best.summary.lesson.clone().unwrap_or_default()];
-        let mut cells: Vec<Text> = first.map(Text::Verbatim).into_iter().chain(store.cells(&best)).collect();
+        let [student, outcome, age, mut file] = store.cells(&best);
+        if store.is_file_stale(&best) {
+            file = t!(store_file_stale, file);
+        }
+        let mut cells: Vec<Text> = first.map(Text::Verbatim).into_iter().chain([student, outcome, age, file]).collect();
         let others: Vec<usize> =
             attempt.versions.iter().copied().filter(|it| it.name != best.name).map(number).collect();
         let numbers = ranges(&others);

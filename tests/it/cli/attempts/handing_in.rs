@@ -226,3 +226,27 @@ fn a_version_that_does_not_earn_its_listed_result_is_not_exported() {
     assert!(sandbox.run("learn --export s1.rec", "").stderr.contains(ENTRY));
     assert_eq!(grade(&sandbox, "s1.rec"), ("open".into(), 2));
 }
+
+#[test]
+fn the_list_offers_a_file_only_while_it_earns_the_listed_result() {
+    let sandbox = classroom("hand-in-listed");
+    sandbox.ok(LEARN, BEGIN);
+    let older = sandbox.read("s1.rec");
+    sandbox.ok(LEARN, FINISH);
+    let whole = sandbox.read("s1.rec");
+    let is_offered = || sandbox.ok("learn --list", "").split_whitespace().any(|word| word == "s1.rec");
+    assert!(is_offered());
+    for content in [&older, &whole[..whole.len() / 2], ""] {
+        sandbox.write("s1.rec", content);
+        assert!(!is_offered());
+    }
+}
+
+#[test]
+fn a_student_resumes_in_their_own_file_although_a_copy_lies_beside_it() {
+    let sandbox = classroom("hand-in-copy");
+    sandbox.ok(LEARN, BEGIN);
+    sandbox.write("s1-own-scale.rec", &sandbox.read("s1.rec"));
+    sandbox.ok("learn own-scale --record s1.rec", FINISH);
+    assert_passed(&sandbox, "s1.rec");
+}
