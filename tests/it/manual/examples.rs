@@ -168,7 +168,8 @@ pub(super) fn run_page(page: &str) -> Sandbox {
 }
 
 /// The pages that every sample includes.
-const ALWAYS_RUN: [&str; 4] = ["README.md", "docs/getting-started.md", "docs/project.md", "docs/internals/architecture.md"];
+const ALWAYS_RUN: [&str; 4] =
+    ["README.md", "docs/getting-started.md", "docs/project.md", "docs/internals/architecture.md"];
 
 fn selected_pages() -> BTreeSet<String> {
     if let Some(pages) = std::env::var_os("SWARMLAB_MANUAL_PAGES") {
