@@ -44,4 +44,4 @@ lesson_second_swarm = { $host } has started a second swarm, which this lesson do
 lesson_wrong_founder = The swarm was started on { $host }, but this step needs it on { $wanted }. Run `docker swarm leave --force` on { $host }, then switch with `on { $wanted }`.
 lesson_too_early = This command came too early: the cluster is not ready for it yet. Run `wait { $seconds }s`, then repeat it.
 lesson_stalled = This command keeps waiting, because tasks of `{ $name }` cannot run. Press Ctrl-C to return to the prompt. The error is:
-lesson_confidence_first = Say how confident you are before you run a command.
+lesson_confidence_first = Give your confidence level before you run a command.
