@@ -50,6 +50,7 @@ cause_no_managers = The swarm has no managers left, so its state is lost. Its wo
 cause_not_reported = { $node } has not reported to the current leader yet.
 cause_daemon_restarted = { $task } was replaced because the Docker daemon on { $node } was restarted, which ends its tasks.
 cause_killed = The container of { $task } on { $node } was stopped or removed from outside Swarm, which counts as the end of its task.
+cause_replaced_by_recovery = { $task } was replaced because `--force-new-cluster` restarted swarm mode on { $node }, which ends its tasks.
 cause_stopped_not_restarted = { $task } was stopped from outside Swarm, and its server shut down with code 0. It is not restarted: { $reason }.
 cause_runs_twice = { $task } runs twice: Swarm replaced it on { $other }, but cannot reach { $node } to stop the old container.
 evidence_no_fencing = A node keeps its containers while it has no manager. The old one stops only when { $node } reconnects, and what it has written stays there.

@@ -381,6 +381,7 @@ cause_quorum_degraded = { $count ->
 }
 cause_quorum_holds = The quorum holds: { $reachable } of { $total } managers reachable, { $needed } needed. Manager failures that it can survive: { $spare }.
 cause_electing = A quorum of managers is reachable, but they have not elected a leader yet.
+cause_leader_cut_off = The leader { $node } has lost its majority. The other managers have not elected a new leader yet.
 evidence_without_quorum = Running tasks continue, but nothing is scheduled or changed.
 evidence_even_managers = An even number of managers survives no more failures than one manager fewer.
 next_return_managers = Bring the managers back:

@@ -76,7 +76,9 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
             None => out.lines[0] = Line::Note(opening),
         }
     }
-    list(&mut out, entries.iter().skip(1).map(reference).collect(), MAX_OTHERS.1);
+    let further = entries.iter().skip(1);
+    let further = further.filter(|entry| cx.edition == Edition::Released || !is_repetition(entry, finding));
+    list(&mut out, further.map(reference).collect(), MAX_OTHERS.1);
     if cx.edition == Edition::Current {
         if has_swarm {
             let verdicts = assessment.verdicts().map(Verdict::text);
@@ -85,7 +87,7 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
         for other in others {
             let [services, control_plane] = other.verdicts().map(Verdict::text);
             let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
-            out.note(Text::join([verdicts].into_iter().chain(other.cause()), " "));
+            out.note(Text::join([verdicts].into_iter().chain(other.own_cause()), " "));
         }
         return out;
     }
@@ -102,6 +104,11 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
     list(&mut earlier, entries.into_iter().skip(1).map(reference).collect(), MAX_OTHERS.1);
     out.extend([Line::Former(earlier.lines)]);
     out
+}
+
+/// Whether the first finding of an answer quotes an entry's cause as evidence.
+fn is_repetition(entry: &Entry, first: &Finding) -> bool {
+    first.evidence.iter().any(|line| matches!(line, Line::Detail(text) if *text == entry.finding.cause))
 }
 
 /// A finding's cause, with the command that shows it in full.

@@ -211,6 +211,14 @@ impl Assessment {
         })
     }
 
+    /// The most harmful cause, apart from the existence of another swarm.
+    pub(super) fn own_cause(&self) -> Option<Text> {
+        let is_own =
+            |entry: &&Entry| !entry.finding.is("cause_separate_swarm") && !entry.finding.is("cause_split_swarm");
+        let worst = self.ranked().into_iter().find(is_own)?;
+        (worst.level > Level::Healthy).then(|| worst.finding.summary())
+    }
+
     /// The words before the first finding in the answer of `why`.
     pub(super) fn opening(&self, first: Option<&Entry>) -> Text {
         let headline = &self.headline;
@@ -280,16 +288,20 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
         add(&host.name, Topic::Node, vec![finding]);
     }
     let is_current = |finding: &Finding| finding.lead != Some(t!(cause_earlier_request));
+    let mut explains_spread = false;
     for service in cx.services() {
         let mut findings = service_findings(cx, service);
         findings.retain(is_current);
+        explains_spread |= findings.iter().any(|finding| finding.is("cause_no_rebalancing"));
         let (refusals, findings): (Vec<_>, _) = findings.into_iter().partition(|each| each.typed_at.is_some());
         add(service.name(), Topic::Service(Replicas::of(cx, service)), findings);
         let is_recent = |refusal: &Finding| refusal.typed_at.is_some_and(|at| command::is_recent(cx, at));
         add(service.name(), Topic::Command, refusals.into_iter().filter(is_recent).collect());
     }
     add("", Topic::Node, replicas::removed_service(cx).into_iter().collect());
-    if let Some((host, finding)) = placement::empty_node(cx, None) {
+    if let Some((host, finding)) = placement::empty_node(cx, None)
+        && (cx.edition == Edition::Released || !explains_spread)
+    {
         add(&host.name, Topic::Node, vec![finding]);
     }
     add("request", Topic::Request, request::current_failure(cx, &|_| true).into_iter().filter(is_current).collect());

@@ -13,7 +13,7 @@ use crate::swarm::api;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{familiar, repository, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
-use crate::swarm::object::{Id, PortConfig, Service, Task, TaskState};
+use crate::swarm::object::{Id, PortConfig, Service, Task, TaskState, UpdateState};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, FaultRole};
 
@@ -23,10 +23,12 @@ const ONSET: Duration = Duration::from_minutes(5);
 const QUIET: Duration = Duration::from_minutes(1);
 /// The links from a failed task back to the fault that ended its container.
 const INJECTION_LINKS: usize = 4;
+/// How many of a service's latest updates are searched for the one that a problem began with.
+const MAX_UPDATES: usize = 4;
 /// Maximum length of a quoted command.
 const MAX_COMMAND: usize = 70;
 
-/// The last change of a service's task template or ports, other than `--force`.
+/// A change of a service's task template or ports, other than `--force`.
 pub(super) struct Update<'a> {
     cx: &'a Context<'a>,
     service: &'a Service,
@@ -34,6 +36,7 @@ pub(super) struct Update<'a> {
     index: usize,
     old_task: &'a api::TaskSpec,
     old_ports: &'a [PortConfig],
+    new_task: &'a api::TaskSpec,
 }
 
 /// A task that failed, or that no node would take.
@@ -43,13 +46,35 @@ struct Trouble<'a> {
 }
 
 impl<'a> Update<'a> {
-    /// `None` if that change was a rollback, which is a repair.
+    /// The last change, unless it was a rollback, which is a repair.
     pub(super) fn of(cx: &'a Context<'a>, service: &'a Service) -> Option<Self> {
+        Self::latest(cx, service).next().filter(|update| !update.is_rollback())
+    }
+
+    /// The update that a slot's failure began with. Later updates may have tried in vain to repair it.
+    fn that_broke(cx: &'a Context<'a>, service: &'a Service, slot: &[&Task]) -> Option<Self> {
+        let mut updates = Self::latest(cx, service).take_while(|update| !update.is_rollback());
+        updates.find(Self::worked_before).filter(|update| update.broke(slot))
+    }
+
+    /// The update since which the requests that go to a container's `port` find no server.
+    pub(super) fn that_closed(cx: &'a Context<'a>, service: &'a Service, port: u16) -> Option<Self> {
+        Self::latest(cx, service).find(|update| update.listened_before(port)).filter(Self::worked_before)
+    }
+
+    /// The latest changes, newest first.
+    fn latest(cx: &'a Context<'a>, service: &'a Service) -> impl Iterator<Item = Self> {
+        let last = Self::before(cx, service, cx.history.records.len());
+        std::iter::successors(last, |later| Self::before(cx, service, later.index)).take(MAX_UPDATES)
+    }
+
+    /// The last change before the record at `end`.
+    fn before(cx: &'a Context<'a>, service: &'a Service, end: usize) -> Option<Self> {
         if cx.edition == Edition::Released {
             return None;
         }
         let history = &cx.history;
-        let mut index = history.last_spec_change(history.records.len(), service.name())?;
+        let mut index = history.last_spec_change(end, service.name())?;
         loop {
             let TraceEvent::Service { task, ports, created: false, .. } = history.event_at(index) else { return None };
             let before = history.last_spec_change(index, service.name())?;
@@ -57,10 +82,14 @@ impl<'a> Update<'a> {
                 return None;
             };
             if !update::is_same_spec(task, old_task) || ports != old_ports {
-                return (!history.is_rollback(index)).then_some(Self { cx, service, index, old_task, old_ports });
+                return Some(Self { cx, service, index, old_task, old_ports, new_task: task });
             }
             index = before;
         }
+    }
+
+    fn is_rollback(&self) -> bool {
+        self.cx.history.is_rollback(self.index)
     }
 
     /// Whether the task of a record was created from this spec.
@@ -85,7 +114,7 @@ impl<'a> Update<'a> {
     }
 
     /// Whether the earlier spec had a running task, and none had failed by itself since or shortly before the update.
-    pub(super) fn worked_before(&self) -> bool {
+    fn worked_before(&self) -> bool {
         let history = &self.cx.history;
         let name = self.service.name();
         let is_start = |index: &usize| {
@@ -112,15 +141,18 @@ impl<'a> Update<'a> {
     }
 
     /// Whether a slot still has the trouble that first followed the update, with no other event in between.
-    pub(super) fn broke(&self, slot: &[&Task]) -> bool {
+    fn broke(&self, slot: &[&Task]) -> bool {
         let history = &self.cx.history;
         let mut later = self.index..history.records.len();
-        let Some((first, trouble)) =
-            later.find_map(|index| Some((index, self.trouble_at(index, &self.service.spec.task.api)?)))
+        let Some((first, trouble)) = later.find_map(|index| Some((index, self.trouble_at(index, self.new_task)?)))
         else {
             return false;
         };
-        let ended = self.service.update_status.as_ref().and_then(|status| status.completed_at);
+        let is_completion = |index: &usize| {
+            matches!(history.event_at(*index), TraceEvent::Service { name, update: Some((UpdateState::Completed, _)), .. }
+                if name == self.service.name())
+        };
+        let ended = (self.index..first).rfind(is_completion).map(|index| history.records[index].at);
         let is_same = |task: &&Task| {
             let is_alike = task.id == trouble.task || task.status.err.as_deref() == trouble.error;
             is_alike && update::is_same_spec(&task.spec.api, &self.service.spec.task.api)
@@ -128,11 +160,10 @@ impl<'a> Update<'a> {
         ended.is_none_or(|ended| history.records[first].at - ended < ONSET)
             && !(self.index..first).any(|index| self.is_disturbance(index))
             && slot.iter().rev().take(2).any(is_same)
-            && self.worked_before()
     }
 
     /// Whether the requests that now go to a container's `port` found a server before the update.
-    pub(super) fn closed(&self, port: u16) -> bool {
+    fn listened_before(&self, port: u16) -> bool {
         let published = self.service.spec.task.ports.iter().find(|config| config.target == port);
         let old_port = match published {
             Some(new) => self.old_ports.iter().find(|old| old.published == new.published).map(|old| old.target),
@@ -147,12 +178,10 @@ impl<'a> Update<'a> {
             return false;
         }
         let old_tasks = self.cx.tasks(self.service).filter(|task| update::is_same_spec(&task.spec.api, self.old_task));
-        let listened = match old_tasks.filter_map(|task| self.cx.container_of(task)).find(|it| it.started_at.is_some())
-        {
+        match old_tasks.filter_map(|task| self.cx.container_of(task)).find(|it| it.started_at.is_some()) {
             Some(old) => super::ports::declared(old).contains(&old_port) && !old.is_loopback_only(old_port),
             None => self.cx.world.env.catalogue.behaviour(&old.image).listen.contains(&old_port),
-        };
-        listened && self.worked_before()
+        }
     }
 
     /// Whether the update took the service off a network of its peer.
@@ -170,7 +199,7 @@ impl<'a> Update<'a> {
     }
 
     pub(super) fn changed_image(&self) -> bool {
-        image_name(self.old_task) != image_name(&self.service.spec.task.api)
+        image_name(self.old_task) != image_name(self.new_task)
     }
 
     fn is_deploy(&self) -> bool {
@@ -183,7 +212,7 @@ impl<'a> Update<'a> {
         let deploy = self.is_deploy();
         let change = if self.changed_image() {
             let old = image_name(self.old_task);
-            t!(change_image, service, old, new = image_name(&self.service.spec.task.api), deploy)
+            t!(change_image, service, old, new = image_name(self.new_task), deploy)
         } else {
             t!(change_spec, service, deploy)
         };
@@ -230,7 +259,7 @@ impl<'a> Update<'a> {
         if is_complete && *previous.api == *self.old_task && *previous.ports == *self.old_ports {
             return Some((t!(next_rollback), cx.manager(&format!("docker service rollback -d {}", service.name()))?));
         }
-        let mut restored = api::TaskSpec::clone(&service.spec.task.api);
+        let mut restored = self.new_task.clone();
         restored.container_spec.image.clone_from(&self.old_task.container_spec.image);
         if restored.container_spec != self.old_task.container_spec || !self.changed_image() {
             return None;
@@ -265,7 +294,7 @@ pub(super) fn of_slot(cx: &Context<'_>, service: &Service, slot: &[&Task], findi
     if finding.severity != Severity::Error || finding.change.is_some() || is_cut_off {
         return finding;
     }
-    match (Update::of(cx, service).filter(|update| update.broke(slot)), slot) {
+    match (Update::that_broke(cx, service, slot), slot) {
         // The new spec is sound, and only the order of the update blocks it.
         (Some(update), _) if finding.is("cause_pending_start_first") => update.name_in(finding),
         (Some(update), _) => update.blame(finding),

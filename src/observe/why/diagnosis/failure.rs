@@ -1,8 +1,8 @@
 //! Rules for a task that was rejected or whose container did not start. `image` and `exit` have the other failures.
 
-use super::context::Context;
+use super::context::{Command, Context};
 use super::finding::{Finding, Severity, between, shortened, some_of};
-use super::{exit, image, network, node, storage};
+use super::{Edition, exit, image, network, node, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::observe::words::docker_name_of;
@@ -113,7 +113,16 @@ pub(super) fn killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let applies =
         is_recent && !service.spec.mode.is_job() && interrupted(cx, task).is_none() && has_ended_from_outside(cx, task);
     let (name, host) = (docker_name_of(task), cx.host_of(task).filter(|_| applies)?);
-    let finding = Finding::note(t!(cause_killed, task = name, node = host.name));
+    let is_recovery = |command: &Command<'_>| {
+        command.host == host.id
+            && command.words.iter().any(|word| word == "--force-new-cluster")
+            && (command.started..command.started + RESTART_TAKES).contains(&task.status.applied_at)
+    };
+    let finding = if cx.edition == Edition::Current && cx.commands.iter().any(is_recovery) {
+        Finding::note(t!(cause_replaced_by_recovery, task = name, node = host.name))
+    } else {
+        Finding::note(t!(cause_killed, task = name, node = host.name))
+    };
     Some(finding.advise(t!(next_events)).run(format!("why {} --events", task.id.text())))
 }
 

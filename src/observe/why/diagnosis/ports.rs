@@ -3,12 +3,12 @@
 use super::change::Update;
 use super::context::Context;
 use super::finding::{Finding, Severity, some_of};
-use super::{Edition, dependency, service};
+use super::{Edition, dependency, eviction, service};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
 use crate::swarm::daemon::image::{familiar, without_digest};
-use crate::swarm::object::{PortConfig, Protocol, Service};
+use crate::swarm::object::{Mode, PortConfig, Protocol, Service, Task};
 use crate::swarm::world::Host;
 use std::collections::BTreeSet;
 
@@ -82,12 +82,12 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
     };
     let Some(service) = owner else { return Some(finding) };
     let wrong_image = Finding::error(t!(cause_image_port_closed, name, port, image, ports));
-    if listens_elsewhere && container.spec().image != service.spec.task.api.container_spec.image {
+    if listens_elsewhere && container.spec() != &service.spec.task.api.container_spec {
         return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
     }
     let would_expose = finding.is("cause_wrong_target") && container.keeps_data() && WEB_PORTS.contains(&port);
     let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
-    Some(match Update::of(cx, service).filter(|update| update.closed(port)) {
+    Some(match Update::that_closed(cx, service, port) {
         Some(update) if listens_elsewhere && update.changed_image() => update.blame(wrong_image),
         Some(update) => update.blame(finding),
         None => finding,
@@ -190,7 +190,28 @@ pub(super) fn unserved(cx: &Context<'_>, host: &Host, port: u16) -> Option<Findi
     let nodes: BTreeSet<_> = running.iter().map(|(host, _)| &host.name).collect();
     let command = format!("open http://{}:{port}/", nodes.first()?);
     let cause = t!(cause_host_mode_port, service = name, port, nodes = some_of(&nodes));
-    (!nodes.contains(&host.name)).then(|| Finding::error(cause).advise(t!(next_ingress_or_global)).run(command))
+    if nodes.contains(&host.name) {
+        return None;
+    }
+    let finding = Finding::error(cause);
+    if service.spec.mode == Mode::Global && cx.edition == Edition::Current {
+        return Some(without_global_task(cx, service, host, finding));
+    }
+    Some(finding.advise(t!(next_ingress_or_global)).run(command))
+}
+
+/// Adds the reason why a global service runs no task on a host.
+fn without_global_task(cx: &Context<'_>, service: &Service, host: &Host, finding: Finding) -> Finding {
+    let is_here = |task: &Task| cx.host_of(task).is_some_and(|own| own.id == host.id);
+    let reasons = || service::task_findings(cx, service, &is_here).into_iter().min_by_key(|reason| reason.severity);
+    if let Some(reason) = cx.nested(reasons) {
+        return reason.after(finding.cause).rated(Severity::Error);
+    }
+    let finding = finding.run(cx.list_tasks(service));
+    match cx.tasks(service).filter(|task| is_here(task)).max_by_key(|task| task.key) {
+        Some(last) => eviction::blame(cx, last, finding),
+        None => finding,
+    }
 }
 
 fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
@@ -251,5 +272,9 @@ pub(super) fn host_mode(cx: &Context<'_>, service: &Service) -> Option<Finding> 
     let nodes: BTreeSet<_> = cx.running(service).iter().map(|(host, _)| &host.name).collect();
     let cause = t!(cause_host_mode_port, service = service.name(), port = config.published, nodes = some_of(&nodes));
     let is_partial = !nodes.is_empty() && nodes.len() < cx.nodes().count();
-    is_partial.then(|| Finding::note(cause).advise(t!(next_ingress_or_global)).run(cx.list_tasks(service)))
+    let finding = Finding::note(cause).run(cx.list_tasks(service));
+    if service.spec.mode == Mode::Global && cx.edition == Edition::Current {
+        return is_partial.then_some(finding);
+    }
+    is_partial.then(|| finding.advise(t!(next_ingress_or_global)))
 }

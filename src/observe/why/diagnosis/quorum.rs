@@ -133,12 +133,16 @@ fn electing(cx: &Context<'_>) -> Option<Finding> {
     let applies = cx.quorum.is_available() && cx.leader.is_none();
     let waits = reconnecting(cx, None).filter(|_| cx.world.election_waits_for_tcp());
     let finding = waits.map(|waits| waits.after(t!(cause_election_waits)));
-    let reason = || absences(cx).into_iter().next().filter(|_| applies).map(|reason| reason.after(t!(cause_electing)));
+    let cause = match cx.world.swarm_leader() {
+        Some((leader, _)) if cx.edition == Edition::Current => t!(cause_leader_cut_off, node = cx.name(leader)),
+        _ => t!(cause_electing),
+    };
+    let reason = || absences(cx).into_iter().next().filter(|_| applies).map(|reason| reason.after(cause.clone()));
     let wait = |finding| Finding { advice: None, former: None, ..finding }.run("wait 20s".to_owned());
     let finding = finding.unwrap_or_else(|| match reason() {
         // The election ends by itself, but the fault behind it does not.
         Some(fault) if fault.command.is_some() && cx.edition == Edition::Current => fault,
-        reason => wait(reason.unwrap_or_else(|| Finding::error(t!(cause_electing)))),
+        reason => wait(reason.unwrap_or_else(|| Finding::error(cause.clone()))),
     });
     applies.then(|| finding.rated(Severity::Outage).harms(Level::Degraded))
 }

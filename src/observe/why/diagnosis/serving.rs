@@ -98,7 +98,8 @@ impl Survey<'_> {
         let mut probes = self.traffic(service, containers);
         for port in &ports {
             for details in requests_for(port, containers) {
-                probes.extend(self.through_each_backend(&self.clients(port, containers, &details), containers));
+                probes
+                    .extend(self.through_each_backend(&self.clients(service, port, containers, &details), containers));
             }
         }
         let has_clients = !ports.is_empty() || !probes.is_empty();
@@ -141,7 +142,13 @@ impl Survey<'_> {
     }
 
     /// A request from outside to each node that should answer on a port.
-    fn clients(&self, port: &PortConfig, containers: &Containers<'_>, details: &Arc<RequestDetails>) -> Vec<Probe> {
+    fn clients(
+        &self,
+        service: &Service,
+        port: &PortConfig,
+        containers: &Containers<'_>,
+        details: &Arc<RequestDetails>,
+    ) -> Vec<Probe> {
         let probe = |host: &Host, published: u16| Probe {
             from: RequestSource::Outside,
             to: (host.interface, published),
@@ -155,7 +162,25 @@ impl Survey<'_> {
             let binding = bound_ports(container).find(|each| each.target == port.target && each.protocol == "tcp")?;
             Some(probe(host, binding.published))
         };
-        containers.iter().filter_map(bound).collect()
+        let mut probes: Vec<Probe> = containers.iter().filter_map(bound).collect();
+        if service.spec.mode == Mode::Global && port.published > 0 {
+            let occupied: BTreeSet<HostId> = containers.iter().map(|(host, _)| host.id).collect();
+            let expected = self.global_hosts(service);
+            let vacant =
+                self.entry_nodes.iter().filter(|host| expected.contains(&host.id) && !occupied.contains(&host.id));
+            probes.extend(vacant.map(|host| probe(host, port.published)));
+        }
+        probes
+    }
+
+    /// The hosts on which clients expect a global service: it has had a task there, and its constraints still allow one.
+    fn global_hosts(&self, service: &Service) -> BTreeSet<HostId> {
+        let nodes = self.state.tasks_of_service(service.key).filter_map(|task| self.state.nodes.get(task.node?));
+        let constraints = &service.spec.task.constraints;
+        nodes
+            .filter(|node| constraints.iter().all(|constraint| constraint.matches(node)))
+            .map(|node| node.host)
+            .collect()
     }
 
     /// The requests of running loads that have a single address, even that of a node that is off.
