@@ -9,6 +9,9 @@ screen_lines_above = { $count } earlier { $count ->
        *[other] lines
     }
 screen_earlier_events = { $count } earlier in the Time view
+screen_log_ends_earlier = log ends at entry { $index }
+screen_ask_why = Type `why` to see the cause.
+screen_more_services = Other services: { $count }
 
 ## Tasks and hosts in the Cluster view
 
@@ -27,6 +30,10 @@ screen_failed_requests = { $count ->
        *[other] requests failed
     }
 screen_notices = notices
+screen_volumes = { $count } { $count ->
+        [one] volume
+       *[other] volumes
+    }
 
 ## The help of a lesson. A description has at most 25 characters.
 

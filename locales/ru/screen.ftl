@@ -6,6 +6,9 @@ screen_press_two = { $first }, затем { $key }
 screen_scroll_or_enlarge = прокрутите или увеличьте окно
 screen_lines_above = строк выше — { $count }
 screen_earlier_events = ещё { $count } на вкладке «Время»
+screen_log_ends_earlier = журнал кончается на записи { $index }
+screen_ask_why = Введите `why`, чтобы узнать причину.
+screen_more_services = Других сервисов: { $count }
 
 ## Tasks and hosts in the Cluster view
 
@@ -24,6 +27,11 @@ screen_failed_requests = { $count ->
        *[other] запр. с ошибкой
     }
 screen_notices = сообщения
+screen_volumes = { $count } { $count ->
+        [one] том
+        [few] тома
+       *[many] томов
+    }
 
 ## The help of a lesson. A description has at most 25 characters.
 

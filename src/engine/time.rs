@@ -27,6 +27,12 @@ impl Time {
     /// The earliest representable time.
     pub const MIN: Time = Time(i64::MIN);
 
+    /// The time as text, without its milliseconds.
+    pub(crate) fn in_whole_seconds(self) -> String {
+        let whole = Time::ZERO + Duration::from_secs((self - Time::ZERO).as_secs());
+        whole.to_string().replace(".000", "")
+    }
+
     /// The time `nanos` nanoseconds after the start (before it, if negative).
     pub const fn from_nanos(nanos: i64) -> Time {
         Time(nanos)

@@ -380,7 +380,7 @@ impl Lab {
     }
 
     /// Whether a key that the view receives is the first letter of a command: a letter without an action, or in a
-    /// lesson one whose action is about a selection that does not exist.
+    /// lesson one whose action is about a selection or a search that does not exist.
     fn starts_command(&self, key: &KeyEvent) -> bool {
         let is_letter =
             matches!(key.code, KeyCode::Char(letter) if letter.is_lowercase()) && key.modifiers == KeyModifiers::NONE;
@@ -396,6 +396,7 @@ impl Lab {
                     && self.views.selected().is_none()
                     && self.views.followed.is_none()
             }
+            Some(Action::FindNext) => self.lesson.is_some() && self.views.search_query.is_empty(),
             Some(_) => false,
         }
     }

@@ -17,7 +17,7 @@ use super::history::EventHistory;
 use super::layout::{self, Rows};
 use super::messages::Messages;
 use super::snapshot::ClusterSnapshot;
-use crate::engine::{Duration, Time};
+use crate::engine::Time;
 use crate::i18n::t;
 use crate::observe::assessment::Assessment;
 use crate::observe::diagram::Options;
@@ -61,11 +61,7 @@ impl<'a> ViewContext<'a> {
 
     /// A time for display. A lesson leaves out the milliseconds.
     pub(super) fn time(&self, at: Time) -> String {
-        if !self.timeline.is_in_lesson() {
-            return at.to_string();
-        }
-        let whole = Time::ZERO + Duration::from_secs((at - Time::ZERO).as_secs());
-        whole.to_string().replace(".000", "")
+        if self.timeline.is_in_lesson() { at.in_whole_seconds() } else { at.to_string() }
     }
 
     pub(super) fn diagram_options(&self, assessments: &'a [Assessment]) -> Options<'a> {

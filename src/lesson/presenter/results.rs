@@ -63,7 +63,7 @@ impl LessonPresenter {
             let message = message.map(|message| self.guide.result_text(timeline, message));
             reasons.push(message.filter(|message| !message.is_empty()).unwrap_or_else(|| observed.clone()));
         }
-        text += &self.item("  ", &format!("{at}: {}", reasons.join(" ")));
+        text += &self.item("  ", &format!("{}: {}", at.in_whole_seconds(), reasons.join(" ")));
         text
     }
 

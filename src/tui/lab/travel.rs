@@ -175,7 +175,10 @@ impl Lab {
                 self.rebuild_history();
                 self.after_seek(Ok(()));
                 let line = line.lines().next().unwrap_or_default().to_owned();
-                self.status_message = Some(self.labels.render(&t!(ui_undone, line, branch)));
+                let message = self.labels.render(&t!(ui_undone, line, branch));
+                // The next key clears the status line, and it comes at once if `u` began the word `undo`.
+                self.console.print(&format!("{message}\n"));
+                self.status_message = Some(message);
             }
             Err(error) => self.status_message = Some(self.timeline.error_message(&error, self.labels.locale())),
         }

@@ -303,6 +303,7 @@ fn dns<'a>(cx: &'a ViewContext<'_>, width: u16) -> Option<Section<'a>> {
     let reported = cx.picture.services.iter().flat_map(|services| services.iter()).map(|service| &service.name);
     // Names resolve while their containers run, even without a leader.
     let services: BTreeSet<&Text> = reported.chain(cx.picture.truly.keys()).filter(|name| !name.is_empty()).collect();
+    let omitted = services.len().saturating_sub(MAX_NAMES / 2);
     let queries = services.into_iter().flat_map(|name| [name.to_string(), format!("tasks.{name}")]);
     let queries: Vec<String> = queries.take(MAX_NAMES).collect();
     let client = dns_client(cx, &queries)?;
@@ -319,6 +320,9 @@ fn dns<'a>(cx: &'a ViewContext<'_>, width: u16) -> Option<Section<'a>> {
     let columns = Columns::of(&[""; 2], rows.iter().map(Vec::as_slice));
     Some(Section::new(labels.names, rows.len(), move |canvas, area| {
         let inside = indented(canvas.pane(area, &[(&title, StyleRole::Plain)], false));
+        if omitted > 0 {
+            canvas.footnote(area, &labels.render(&t!(screen_more_services, count = omitted)));
+        }
         let inside = canvas.fit_list(inside, rows.len());
         for (row, cells) in (0..inside.height).zip(&rows) {
             let rect = Rect { y: inside.y + row, height: 1, ..inside };

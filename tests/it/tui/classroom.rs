@@ -35,7 +35,7 @@ fn the_first_command_can_be_typed_as_shown_and_its_last_line_is_visible() {
 #[test]
 fn a_command_typed_after_esc_reaches_the_prompt() {
     let mut ui = lesson("orchestration", NORMAL);
-    for command in ["docker service update", "kill w1", "curl m1", "load m1", "hint", "wait 1s"] {
+    for command in ["docker service update", "kill w1", "curl m1", "load m1", "hint", "wait 1s", "nano a"] {
         ui.press("ctrl-u esc");
         assert_eq!(ui.input(json!({ "text": command }))["running"], false);
         assert!(ui.screen().contains(&format!("$ {command}")), "{}", ui.screen());
@@ -88,6 +88,44 @@ fn the_table_of_services_counts_the_rows_that_it_hides() {
     shows(&mut lab, NORMAL, &[&format!("Hidden: {} (Esc, then +)", 12 - shown)]);
     press(&mut lab, "esc +");
     assert_eq!(shows(&mut lab, NORMAL, &[]).matches(" 0/0 ").count(), 12);
+}
+
+#[test]
+fn a_host_counts_the_volumes_that_it_does_not_name() {
+    let mut lab = swarm();
+    run(&mut lab, "for n in $(seq 10 29); do docker volume create data$n; done >/dev/null; clear", 5);
+    let screen = shows(&mut lab, NORMAL, &[]);
+    let named = (10..30).filter(|number| screen.contains(&format!("data{number}"))).count();
+    assert!(screen.contains(&format!(" +{}", 20 - named)), "{screen}");
+}
+
+#[test]
+fn the_dns_pane_counts_the_services_that_it_does_not_resolve() {
+    let mut lab = swarm();
+    let services = "for n in $(seq 8); do docker service create -d --network net --name s$n nginx; done";
+    run(&mut lab, &format!("docker network create -d overlay net; {services}; wait 20s"), 60);
+    press(&mut lab, "esc 3 +");
+    let listed = shows(&mut lab, (160, 60), &[]).matches("tasks.s").count();
+    shows(&mut lab, (160, 60), &[&format!("services: {} ", 8 - listed)]);
+}
+
+#[test]
+fn the_banner_points_to_why_if_the_cause_does_not_fit() {
+    let mut ui = Ui::open(json!("traffic"), "ru", NORMAL);
+    ui.enter("docker service update -d --image redis:7 web");
+    ui.watch(60);
+    let screen = ui.screen();
+    assert!(screen.lines().nth(2).unwrap().contains("`why`"), "{screen}");
+}
+
+#[test]
+fn an_undo_by_key_is_still_reported_after_the_next_keys() {
+    let mut ui = lesson("orchestration", NORMAL);
+    ui.enter("docker volume create data");
+    ui.watch(5);
+    ui.press("esc u n d o");
+    assert!(ui.screen().contains("docker volume create data"), "{}", ui.screen());
+    assert!(ui.replay().world().hosts().iter().all(|host| !host.engine.volumes.has("data")));
 }
 
 #[test]

@@ -97,3 +97,12 @@ fn a_committed_entry_stays_committed_on_a_manager_that_is_off() {
     let stops: Vec<(String, Value)> = (0..3).map(|_| next(&mut ui)).collect();
     assert_eq!(stops[2].0.matches(" .2.").count(), 1, "{}", stops[2].0);
 }
+
+#[test]
+fn a_log_that_ends_before_the_shown_entries_does_not_look_empty() {
+    let mut ui = Ui::open(json!({ "scenario": { "name": "demo-quorum-loss" } }), "en", (110, 32));
+    let stops: Vec<(String, Value)> = (0..6).map(|_| next(&mut ui)).collect();
+    let row = |stop: usize| stops[stop].0.lines().find(|line| line.contains("✗ m3")).unwrap();
+    let entries = row(2).matches('(').count();
+    assert!(row(5).contains(&format!(" {entries} ")) && !row(5).contains('('), "{}", stops[5].0);
+}

@@ -82,9 +82,10 @@ impl Console {
         if is_cut || !hidden.is_empty() {
             let [right, left] = canvas.theme.glyphs.arrows;
             let keys = format!("{left} {right} {}", cx.labels.render(&t!(ui_scroll_table)));
-            let named = cx.labels.render(&t!(screen_hidden, names = hidden.join(", "), keys));
-            let note = if hidden.is_empty() { keys } else { fitting([named, keys], area.width - 4) };
-            return Some(note);
+            let Some(first) = hidden.first() else { return Some(keys) };
+            let named = |names: String| cx.labels.render(&t!(screen_hidden, names, keys = keys.clone()));
+            let notes = [named(hidden.join(", ")), named(format!("{first}{}", canvas.theme.glyphs.more)), keys.clone()];
+            return Some(fitting(notes, area.width - 4));
         }
         None
     }

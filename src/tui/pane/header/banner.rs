@@ -102,7 +102,7 @@ impl Banner {
         }
     }
 
-    /// As many whole sentences of the main cause as fit in `limit` rows.
+    /// As many whole sentences of the main cause as fit in `limit` rows, or else where to find it.
     fn cause_rows(&self, assessment: &Assessment, width: u16, limit: u16) -> Vec<String> {
         if assessment.level < Level::AtRisk || self.hides_cause {
             return Vec::new();
@@ -110,7 +110,8 @@ impl Banner {
         let cause = self.labels.render(&assessment.cause().unwrap_or_default());
         let ends = std::iter::once(cause.len()).chain(cause.rmatch_indices(". ").map(|(at, _)| at + 1));
         let mut wrapped = ends.map(|end| wrap_line(&cause[..end], usize::from(width.saturating_sub(2)).max(1)));
-        wrapped.find(|rows| rows.len() <= usize::from(limit)).unwrap_or_default()
+        let fitted = wrapped.find(|rows| rows.len() <= usize::from(limit));
+        fitted.unwrap_or_else(|| vec![self.labels.render(&t!(screen_ask_why))])
     }
 
     pub fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {

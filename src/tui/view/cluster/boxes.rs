@@ -135,8 +135,12 @@ fn draw_box(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_
     // Volumes take the remaining rows, and then the bottom border.
     let free = below(body, task_rows as u16);
     let border = Rect { x, width: end.saturating_sub(x), ..border };
-    for (line, volume) in (0..free.height).map(|number| row(free, number)).chain([border]).zip(&volumes) {
-        canvas.row(line, 0, &[(&overlay::volume_label(cx, volume, line.width), overlay::volume_style(volume))]);
+    let (own_rows, others) = volumes.split_at(usize::from(free.height).min(volumes.len()));
+    for (number, volume) in (0..).zip(own_rows) {
+        canvas.row(free, number, &[(&overlay::volume_label(cx, volume, free.width), overlay::volume_style(volume))]);
+    }
+    if let Some(first) = others.first() {
+        canvas.row(border, 0, &[(&overlay::volumes_label(cx, others, border.width), overlay::volume_style(first))]);
     }
 }
 

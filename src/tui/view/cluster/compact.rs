@@ -88,7 +88,9 @@ fn host_fields(cx: &Panel<'_>, theme: Theme, host: &Shown<'_>, width: u16, name_
     let volumes = cx.inventory.volumes(actual);
     let volume = volumes.first().filter(|volume| is_roomy || volume.state == VolumeState::LeftBehind);
     fields.extend(
-        volume.map(|it| (format!("[{}]", overlay::volume_label(cx, it, width * 2 / 5)), overlay::volume_style(it))),
+        volume.map(|it| {
+            (format!("[{}]", overlay::volumes_label(cx, &volumes, width * 2 / 5)), overlay::volume_style(it))
+        }),
     );
     fields.retain(|(text, _)| !text.is_empty());
     fields

@@ -91,6 +91,17 @@ pub(super) fn volume_label(cx: &Panel<'_>, volume: &VolumeTag, room: u16) -> Str
     }
 }
 
+/// The first of several volumes that share a line, and the number of the others.
+pub(super) fn volumes_label(cx: &Panel<'_>, volumes: &[VolumeTag], room: u16) -> String {
+    let [first, others @ ..] = volumes else { return String::new() };
+    if others.is_empty() {
+        return volume_label(cx, first, room);
+    }
+    let more = format!(" +{}", others.len());
+    let named = volume_label(cx, first, room.saturating_sub(columns(&more))) + &more;
+    fitting([named, cx.words.render(&t!(screen_volumes, count = volumes.len()))], room)
+}
+
 pub(super) fn volume_style(volume: &VolumeTag) -> StyleRole {
     match volume.state {
         VolumeState::LeftBehind => StyleRole::Bad,

@@ -148,6 +148,11 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         };
         let x = canvas.text(rect.x, rect.y, rect.x + indent, mark, style);
         canvas.text(x + 1, rect.y, rect.x + indent, &member.name, StyleRole::Plain);
+        let own_last = member.log_holder().and_then(entries::log).map(Log::last_index);
+        if let Some(index) = own_last.filter(|index| *index < first) {
+            let note = labels.render(&t!(screen_log_ends_earlier, index));
+            canvas.text(column(first), rect.y, rect.right() - progress_width, &note, StyleRole::Quiet);
+        }
         for index in first..=end {
             let (text, style) = match shown_entry(members, member, index) {
                 Some((term, EntryState::Applied)) => (format!("[{term}]"), StyleRole::Good),
