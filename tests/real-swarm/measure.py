@@ -62,24 +62,30 @@ def describe(name: str, values: list[float], unit: str) -> str:
     return text
 
 
-def report(name: str, real: list[float], simulated: list[float], unit: str) -> None:
-    print(
-        f"{name}\n  Docker:   {describe(name, real, unit)}\n  swarmlab: {describe(name, simulated, unit)}", flush=True
-    )
+def report(name: str, results: dict[str, list[float]], unit: str) -> None:
+    print(name)
+    for source, values in results.items():
+        print(f"  {source + ':':15}{describe(name, values, unit)}", flush=True)
+
+
+def recorded_results(name: str, folder: Path) -> list[float]:
+    files = folder.glob(f"{name}.*.jsonl")
+    values = [value for file in files for value in EXPERIMENTS[name].results(recording.load(file).rows)]
+    if not values:
+        raise InputError(f"there is no recording {name}.N.jsonl in {folder}")
+    return values
 
 
 def measure_experiment(name: str, binary: Path, seeds: range) -> None:
     experiment = EXPERIMENTS[name]
-    files = RECORDINGS.glob(f"{name}.*.jsonl")
-    real = [value for file in files for value in experiment.results(recording.load(file).rows)]
-    if not real:
-        raise InputError(f"there is no recording {name}.N.jsonl in {RECORDINGS}")
+    busy = recorded_results(name, RECORDINGS)
+    quiet = recorded_results(name, RECORDINGS / "quiet")
     source = script.parse("\n".join(experiment.lines(1)), Path(name))
     simulated = []
     for seed in seeds:
         with closing(Simulator(binary, source.managers, source.workers, seed)) as simulator:
             simulated += experiment.results(simulate(source, simulator))
-    report(name, real, simulated, experiment.unit)
+    report(name, {"Docker, busy": busy, "Docker, quiet": quiet, "swarmlab": simulated}, experiment.unit)
 
 
 def measure_intervals(binary: Path, seeds: range) -> None:
@@ -90,7 +96,7 @@ def measure_intervals(binary: Path, seeds: range) -> None:
                 simulator.prepare(1000 * SETTLE_SECONDS)
                 runs.append(procedure(simulator))
     for name, real in json.loads(script.read_text(RECORDINGS / "intervals.json")).items():
-        report(name, real, [run[name] for run in runs if name in run], "s")
+        report(name, {"Docker, busy": real, "swarmlab": [run[name] for run in runs if name in run]}, "s")
 
 
 def main() -> int:

@@ -213,7 +213,7 @@ class Traffic(unittest.TestCase):
 class Measurements(unittest.TestCase):
     def test_the_recordings_follow_the_scripts_that_swarmlab_runs(self):
         for name, experiment in EXPERIMENTS.items():
-            paths = list(measure.RECORDINGS.glob(f"{name}.*.jsonl"))
+            paths = list(measure.RECORDINGS.rglob(f"{name}.*.jsonl"))
             self.assertTrue(paths, name)
             for path in paths:
                 rows = recording.load(path).rows
@@ -234,7 +234,7 @@ class Measurements(unittest.TestCase):
 
     def test_every_experiment_and_interval_has_a_result(self):
         output = subprocess.check_output([sys.executable, "-B", HERE / "measure.py", BINARY, "--seeds", "1"], text=True)
-        self.assertEqual(output.count("swarmlab: 1 "), len(EXPERIMENTS) + 6)
+        self.assertEqual(" ".join(output.split()).count("swarmlab: 1 "), len(EXPERIMENTS) + 6)
 
 
 class Judge(unittest.TestCase):
