@@ -83,6 +83,7 @@ why_hop_icc_disabled = Dropped: inter-container communication is disabled on { $
 why_hop_ingress_entry = Entered the ingress routing mesh on published port { $port }
 why_hop_ingress_only = This is the address of the ingress sandbox, which serves only published ports
 why_hop_host_port = Host port { $port } is mapped directly to { $task }
+why_hop_host_listener = { $program } accepts the connection on port { $port }. The lab then closes it, because only the handshake is modelled
 why_no_backend = this node has no backend for it
 why_hop_port_closed = Nothing is listening on port { $port }: { $reason }
 why_traffic_esp = IP protocol 50 (ESP)

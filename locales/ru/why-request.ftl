@@ -84,6 +84,7 @@ why_hop_icc_disabled = Пакет отброшен: в { $network } запрещ
 why_hop_ingress_entry = Пакет вошёл в routing mesh через опубликованный порт { $port }
 why_hop_ingress_only = Это адрес ingress sandbox; он обслуживает только опубликованные порты
 why_hop_host_port = Порт хоста { $port } направлен напрямую в { $task }
+why_hop_host_listener = { $program } принимает соединение на порту { $port }. Затем лаборатория закрывает его: моделируется только установка соединения
 why_no_backend = у этого узла нет для него бэкендов
 why_hop_port_closed = Порт { $port } никто не слушает: { $reason }
 why_traffic_esp = IP-протокол 50 (ESP)

@@ -13,6 +13,7 @@ use crate::engine::limits::{MAX_DURATION, MAX_REQUESTS_IN_FLIGHT};
 use crate::i18n::{Text, t};
 use crate::observe::reach;
 use crate::swarm::network::connection::Outcome;
+use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::client::{JournalEntry, Pending, PendingOperation};
@@ -241,6 +242,13 @@ impl Session {
         };
         journal.extend(new_entries.iter().cloned());
         self.world.names_failed(RequestSource::Host(host), &new_entries);
+        for entry in &new_entries {
+            if let JournalEntry::Name(name, Answer::NoSuchName) = entry
+                && programs::is_public_name(name)
+            {
+                self.world.env.assume(t!(container_no_internet, name));
+            }
+        }
         match pending {
             Some(Pending { operation: PendingOperation::Moment(at), .. }) => {
                 self.world.client_timer(client, 0, at - now);

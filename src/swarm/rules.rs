@@ -51,6 +51,8 @@ pub(crate) struct Rules {
     pub suspicions_overlap: bool,
     /// A server on the host's network holds its ports, and exits if one is in use.
     pub host_servers_hold_ports: bool,
+    /// A host accepts connections to SSH and to its own swarm ports.
+    pub hosts_accept_connections: bool,
     /// BusyBox's `httpd` listens on port 80 or that of `-p`, and has no handler for SIGTERM.
     pub busybox_httpd_is_known: bool,
     /// Built tags, exposed ports and a replaced entrypoint take precedence over guesses about an image.
@@ -92,6 +94,7 @@ impl Rules {
         probes_are_one_way: true,
         suspicions_overlap: true,
         host_servers_hold_ports: true,
+        hosts_accept_connections: true,
         busybox_httpd_is_known: true,
         image_facts_apply: true,
         attachments_are_tasks: true,
@@ -112,6 +115,7 @@ impl Rules {
         probes_are_one_way: false,
         suspicions_overlap: false,
         host_servers_hold_ports: false,
+        hosts_accept_connections: false,
         busybox_httpd_is_known: false,
         image_facts_apply: false,
         attachments_are_tasks: false,

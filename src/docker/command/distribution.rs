@@ -58,7 +58,15 @@ pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Resul
         let failed = |reason| {
             format!("ERROR: failed to build: failed to solve: failed to read dockerfile: open {path}: {reason}")
         };
-        build.dockerfile = String::from_utf8_lossy(&context.file(path)?.map_err(failed)?).into_owned();
+        let mut content = context.file(path)?;
+        // BuildKit also accepts the default name in lower case.
+        if content.is_err()
+            && let Some(folder) = path.strip_suffix("Dockerfile")
+            && (folder.is_empty() || folder.ends_with('/'))
+        {
+            content = context.file(&format!("{folder}dockerfile"))?.or(content);
+        }
+        build.dockerfile = String::from_utf8_lossy(&content.map_err(failed)?).into_owned();
     }
     let output = run_operation(context, Operation::Build(build))?;
     if output.status != 0 || !context.flags.is_set("quiet") {

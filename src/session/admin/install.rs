@@ -7,8 +7,8 @@ use crate::session::{Session, TerminalId};
 /// Docker's packages, what its installation guides ask for first, and the packages of the shell's tools.
 const PACKAGES: &str = "apt-transport-https ca-certificates containerd containerd.io curl device-mapper-persistent-data \
     dnf-plugins-core docker docker-buildx docker-buildx-plugin docker-ce docker-ce-cli docker-ce-rootless-extras \
-    docker-compose docker-compose-plugin docker-compose-v2 docker.io gnupg gnupg-agent gnupg2 gpg jq lsb-release lvm2 \
-    openssl software-properties-common sshpass ufw wget yum-utils";
+    docker-compose docker-compose-plugin docker-compose-v2 docker-engine docker.io gnupg gnupg-agent gnupg2 gpg jq \
+    lsb-release lvm2 openssl software-properties-common sshpass ufw wget yum-utils";
 
 /// Packages that a swarm does not depend on, so that a script can go on without them. `*` ends a prefix.
 const UTILITIES: &str = "ansible apache2-utils apt-utils bash-completion bind-utils bridge-utils build-essential chrony \

@@ -80,6 +80,8 @@ pub(super) enum Frame {
         jobs: Vec<usize>,
         keeps_status: bool,
     },
+    /// `wait -n`, which ends with the first of these jobs.
+    WaitAny(Vec<usize>),
     /// `timer` is `None` once it has fired.
     Timeout {
         child: usize,
@@ -158,6 +160,7 @@ impl Shell {
         match frame {
             Frame::Pipeline { stages: children, .. } | Frame::Wait { jobs: children, .. } => children.iter().any(alive),
             Frame::Capture { child, pipe, .. } => alive(child) || self.is_open(&Descriptor::Writer(*pipe)),
+            Frame::WaitAny(jobs) => jobs.iter().all(alive),
             Frame::Join(child) => alive(child),
             Frame::Timeout { child, timer, .. } => alive(child) && timer.iter().all(alive),
             Frame::Reading(_, reading) => !self.has_input_beyond(reading.seen),
@@ -328,6 +331,11 @@ impl Machine<'_> {
                 jobs.into_iter().for_each(|job| self.reap(job));
                 if !keeps_status {
                     self.set_status(0);
+                }
+            }
+            Frame::WaitAny(jobs) => {
+                if let Some(job) = jobs.into_iter().find(|job| self.processes[*job].state == State::Exited) {
+                    self.reap(job);
                 }
             }
             Frame::Timeout { child, timer, signal } => self.resume_timeout(child, timer, signal),

@@ -227,7 +227,7 @@ impl Machine<'_> {
             return true;
         }
         match process.frames.last() {
-            Some(Frame::Wait { .. }) => {
+            Some(Frame::Wait { .. } | Frame::WaitAny(_)) => {
                 self.process().frames.pop();
                 self.set_status(128 + signal);
             }
@@ -329,12 +329,19 @@ impl Machine<'_> {
     }
 
     pub(super) fn wait(&mut self, args: &[&str]) -> Outcome {
-        let mut jobs = if args.is_empty() { self.process().jobs.clone() } else { Vec::new() };
-        for name in Options::leading("wait", args, "")?.operands {
+        let options = Options::leading("wait", args, if self.shell.grammar.is_basic { "" } else { "n" })?;
+        let mut jobs = if options.operands.is_empty() { self.process().jobs.clone() } else { Vec::new() };
+        for name in &options.operands {
             let job = self.find_process(name).filter(|job| self.processes[self.current].jobs.contains(job));
             jobs.push(job.ok_or_else(|| Failure::Error(127, format!("pid {name} is not a child of this shell")))?);
         }
-        self.push(Frame::Wait { jobs, keeps_status: !args.is_empty() });
+        if !options.has('n') {
+            self.push(Frame::Wait { jobs, keeps_status: !options.operands.is_empty() });
+        } else if jobs.is_empty() {
+            self.set_status(127);
+        } else {
+            self.push(Frame::WaitAny(jobs));
+        }
         Ok(())
     }
 

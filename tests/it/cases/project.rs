@@ -168,3 +168,34 @@ fn vagrant_reaches_stops_and_starts_hosts() {
         assert!(lab.run(line).is_err(), "{line}");
     }
 }
+
+#[test]
+fn a_script_can_wait_for_the_ports_of_a_host() {
+    let probe = "for port in 22 2377 7946; do ssh left nc -z -w 1 boss $port && echo $port; done; echo -\n";
+    let script = format!("{probe}docker swarm init >/dev/null\n{probe}block boss 2377\n{probe}");
+    let output = project("project-ports").ok(&format!("shell {FLAGS}"), &script);
+    assert_eq!(
+        output.split_whitespace().collect::<Vec<_>>(),
+        ["22", "-", "22", "2377", "7946", "-", "22", "7946", "-"]
+    );
+}
+
+#[test]
+fn a_build_finds_a_dockerfile_in_lower_case() {
+    let mut lab = lab_after("mkdir app; echo 'FROM nginx' > app/dockerfile; docker build -q -t own app", 0, 1);
+    assert_has(&lab.run("docker images --format '{{.Repository}}'").unwrap(), "own");
+    assert_fails(&mut lab, "docker build -f app/My.Dockerfile app", "My.Dockerfile");
+}
+
+#[test]
+fn wait_n_ends_with_the_first_job() {
+    let script = "sleep 9 & (sleep 1; exit 3) & wait -n; echo $?; wait -n; echo $?; wait -n; echo $?";
+    let output = project("project-wait").ok("shell", &format!("docker run --rm -q debian bash -c '{script}'\n"));
+    assert_eq!(output, "3\n0\n127\n");
+}
+
+#[test]
+fn a_download_fails_with_a_note() {
+    let result = crate::support::run_program(&["shell", "-c", "curl -s https://downloads.example.com/stack.yml"]);
+    assert_has(&result.stderr, "swarmlab: note: downloads.example.com");
+}

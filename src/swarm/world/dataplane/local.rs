@@ -13,10 +13,14 @@ use crate::swarm::api::PortRequest;
 use crate::swarm::daemon::bridge::GATEWAY_BRIDGE;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::engine::networking::bound_ports;
+use crate::swarm::network::GOSSIP_PORT;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::Protocol;
+use crate::swarm::rpc::SWARM_PORT;
 use crate::swarm::world::Host;
 use std::net::Ipv4Addr;
+
+const SSH_PORT: u16 = 22;
 
 impl<'a> PacketWalk<'a> {
     /// Whether a container listens on a port of the packet's protocol.
@@ -152,6 +156,10 @@ impl<'a> PacketWalk<'a> {
                 return self.deliver_to_container(endpoint, binding.target, source);
             }
         }
+        if let Some(program) = self.host_listener(target_host, port) {
+            self.record_hop(|_| (target_host.name.to_text(), t!(why_hop_host_listener, port, program)));
+            return PacketOutcome::Reset;
+        }
         let mut cause = DropCause::Nobody(host, port);
         self.record_hop(|walk| {
             let missing_backend = walk.missing_backend_reason(target_host, port);
@@ -164,6 +172,19 @@ impl<'a> PacketWalk<'a> {
         });
         self.set_drop_cause(Some(cause));
         PacketOutcome::Refused
+    }
+
+    /// The host's own program that accepts connections to a port. Only the TCP handshake is modelled (networking.md §5.5).
+    fn host_listener(&self, host: &Host, port: u16) -> Option<&'static str> {
+        if !self.env.rules.hosts_accept_connections || self.protocol != Protocol::Tcp {
+            return None;
+        }
+        match port {
+            SSH_PORT => Some("sshd"),
+            SWARM_PORT if host.manager.is_some() => Some("dockerd"),
+            GOSSIP_PORT if host.agent.is_some() => Some("dockerd"),
+            _ => None,
+        }
     }
 }
 
