@@ -23,6 +23,7 @@ mod names;
 mod network;
 mod node;
 mod overload;
+mod ping;
 mod placement;
 mod ports;
 mod proxy;
@@ -125,7 +126,7 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
     let mut words = name.split_whitespace();
     if words.next() == Some("request") {
         let number = words.next();
-        if let Some(ping) = request::newer_ping(cx).filter(|_| number.is_none()) {
+        if let Some(ping) = ping::after_last_request(cx).filter(|_| number.is_none()) {
             return Ok(Answer { events: None, ..answer }.of(vec![ping]));
         }
         let events = events.as_ref().map_err(Clone::clone)?;

@@ -10,7 +10,7 @@ use crate::shell::expand::{Error, Expander, Journal};
 use crate::shell::limits::CALL_DEPTH;
 use crate::shell::socket::Target;
 use crate::shell::syntax::{Chain, Command, Kind, List, Pipeline};
-use crate::shell::{Effect, Stream, quote};
+use crate::shell::{Effect, Pid, Stream, quote};
 use std::sync::Arc;
 
 /// Variables to put back, with their earlier values.
@@ -183,6 +183,15 @@ impl Shell {
             _ => None,
         };
         frames.filter_map(next).last()
+    }
+
+    /// Whether a process belongs to a job that `wait -n` is waiting for.
+    pub(crate) fn is_supervised(&self, pid: Pid) -> bool {
+        let is_awaited = |child: usize| {
+            let frame = self.processes[child].parent.and_then(|parent| self.processes[parent].frames.last());
+            matches!(frame, Some(Frame::WaitAny(jobs)) if jobs.contains(&child))
+        };
+        std::iter::successors(Some(pid.0 as usize), |child| self.processes[*child].parent).any(is_awaited)
     }
 
     /// Whether the outermost running loop is an `until` loop.

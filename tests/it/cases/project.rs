@@ -195,6 +195,14 @@ fn wait_n_ends_with_the_first_job() {
 }
 
 #[test]
+fn a_program_under_wait_n_is_taken_for_the_server() {
+    let script = "printf '{ node a.js; } &\\ncrond -f &\\nwait -n\\npkill -P $$\\necho bye\\n' > s.sh
+        printf 'FROM node:20-alpine\\nCOPY s.sh .\\nEXPOSE 8080\\nCMD [\"sh\", \"s.sh\"]\\n' > Dockerfile
+        docker build -q -t own .; docker run -d -p 80:8080 own; wait 1m";
+    lab_after(script, 0, 1).run("curl -fsS http://m1/").unwrap();
+}
+
+#[test]
 fn a_download_fails_with_a_note() {
     let result = crate::support::run_program(&["shell", "-c", "curl -s https://downloads.example.com/stack.yml"]);
     assert_has(&result.stderr, "swarmlab: note: downloads.example.com");

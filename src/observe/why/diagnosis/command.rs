@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, between, shortened};
-use super::{Edition, exit, membership, refusal, request, service, stack};
+use super::{Edition, exit, membership, ping, refusal, request, service, stack};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::world::Host;
@@ -110,7 +110,7 @@ pub(super) fn diagnose(cx: &Context<'_>, index: usize) -> Finding {
     let finding = membership::join_obstacle(cx, command)
         .filter(|_| !command.output.contains("already part of a swarm") && !command.output.contains("token"))
         .or_else(|| refusal::diagnose(cx, command))
-        .or_else(|| request::ping(cx, command))
+        .or_else(|| ping::diagnose(cx, command))
         .or_else(|| {
             Some(request::diagnose(
                 cx,

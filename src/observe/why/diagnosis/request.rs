@@ -1,7 +1,7 @@
 //! Rules for a request. They start from the hop at which it ended, and look for the cause in the present state.
 
 use super::context::{Command, Context};
-use super::finding::{Finding, Severity, argument, between, message_id};
+use super::finding::{Finding, Severity, argument, message_id};
 use super::{Edition, names, network, node, overload, ports, proxy, replicas, service, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
@@ -122,7 +122,10 @@ pub(super) fn failed_lookups(cx: &Context<'_>, selects: &dyn Fn(&Container) -> b
 
 /// The newest selected request that failed, if it would still fail.
 pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option<Finding> {
-    let trace = newest_failure(cx, selects)?;
+    // A port check has succeeded, although the lab resets its connection.
+    let is_port_check =
+        |trace: &RequestTrace| attempt(cx, trace).is_some_and(|attempt| attempt.hop("why_hop_host_listener").is_some());
+    let trace = newest_failure(cx, &|trace| selects(trace) && !is_port_check(trace))?;
     // A host that is off now was on when it sent the request, so that is not why the request failed.
     let is_sender_off = client(cx, &trace).is_some_and(|(host, _)| node::powered_off(cx, host).is_some());
     if is_sender_off && cx.edition != Edition::Released {
@@ -561,38 +564,9 @@ fn stale_address(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     }
 }
 
-/// Diagnoses a `ping` that failed after the last request. Echo requests leave no trace, so the packet is followed again.
-pub(super) fn newer_ping(cx: &Context<'_>) -> Option<Finding> {
-    let command = cx.commands.iter().rev().find(|command| command.output.contains("PING "))?;
-    let is_newest = recent(cx).next().is_none_or(|trace| trace.begun < command.started);
-    ping(cx, command).filter(|_| is_newest && command.failed)
-}
-
-pub(super) fn ping(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
-    let address: Ipv4Addr = between(between(command.output, "PING ", "\n")?, "(", ")")?.parse().ok()?;
-    let host = cx.world.host(command.host);
-    let is_named = |container: &&Container| {
-        let names =
-            |word: &String| **word == *container.name || (word.len() >= 4 && container.id.text().starts_with(word));
-        container.runs() && command.words.iter().any(names)
-    };
-    let from = match host.engine.containers.values().find(is_named) {
-        Some(container) if command.docker == "exec" => RequestSource::Container(Endpoint::new(host.id, container.id)),
-        _ if command.docker.is_empty() => RequestSource::Host(host.id),
-        _ => return Some(Finding::error(t!(cause_ping_untraced, address)).run("why".to_owned())),
-    };
-    let (outcome, walk) = follow(cx.world.hosts(), &cx.world.env, from, (address, 0), None, true);
-    let steps = walk.steps.unwrap_or_default();
-    if matches!(outcome, PacketOutcome::Taken { .. } | PacketOutcome::Echo) {
-        let mtu = cx
-            .networks()
-            .filter(|each| each.subnet_of(address).is_some())
-            .find_map(|each| network::mtu_too_large(cx, each));
-        return Some(mtu.unwrap_or_else(|| Finding::note(t!(cause_ping_recovered, address))));
-    }
-    let attempt = Attempt { from, to: (address, 0), backend: None, steps: &steps, for_another: false };
+/// Explains an echo request that took `steps` and got no reply, by the rules for any packet.
+pub(super) fn lost_echo(cx: &Context<'_>, from: RequestSource, to: Ipv4Addr, steps: &[Step]) -> Option<Finding> {
+    let attempt = Attempt { from, to: (to, 0), backend: None, steps, for_another: false };
     let found = RULES.iter().find_map(|rule| rule(cx, &attempt));
-    let finding = found.or_else(|| Some(Finding::error(last_hop(steps.last()?, t!(cause_no_reply)))))?;
-    let rows = steps.iter().map(|step| vec![step.location.clone(), step.description.clone()]).collect();
-    Some(finding.fact(t!(evidence_ping, address)).lines([crate::observe::why::explanation::Line::Path(rows)]))
+    found.or_else(|| Some(Finding::error(last_hop(steps.last()?, t!(cause_no_reply)))))
 }

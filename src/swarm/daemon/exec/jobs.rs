@@ -446,9 +446,10 @@ impl<'a> Step<'a, '_> {
             return self.assume_idle(program);
         }
         let last = exec.replaces_shell || is_last_command(&self.process.shell, exec.pid);
+        let is_meant_to_last = last || self.process.shell.is_supervised(exec.pid);
         if !(is_image_server
             || programs::is_daemon(&exec.argv)
-            || (last && !programs::is_tool(&container.contents, program)))
+            || (is_meant_to_last && !programs::is_tool(&container.contents, program)))
         {
             self.progress.assumptions.push(t!(container_success_assumed, image, program));
             if self.process.shell.writes_to_pipe(exec.pid) {
