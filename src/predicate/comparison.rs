@@ -170,7 +170,7 @@ impl Condition {
             return None;
         }
         let operator = if holds { *operator } else { negated(*operator)? };
-        let is_mirrored = is_literal(left);
+        let is_mirrored = is_constant(left);
         Some(Comparison {
             span: node.span,
             is_mirrored,
@@ -180,6 +180,14 @@ impl Condition {
             loads: Loads::of(node),
             operands: None,
         })
+    }
+}
+
+/// Whether an expression is a literal, or arithmetic on literals.
+fn is_constant(node: &Node) -> bool {
+    match &node.kind {
+        Kind::Binary(_, left, right) => is_constant(left) && is_constant(right),
+        _ => is_literal(node),
     }
 }
 

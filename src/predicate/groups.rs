@@ -69,7 +69,7 @@ pub(super) fn find_aggregates(node: &Node, depth: usize, out: &mut Vec<Aggregate
         let mut first_test = None;
         if let Kind::Macro { kind: macro_kind, body, .. } = &node.kind {
             first_test = (*macro_kind != Macro::All).then_some(body);
-            find_terms(body, depth, depth + 1, &mut terms);
+            find_operands(body, depth, depth + 1, &mut terms);
         }
         while let Kind::Macro { kind: Macro::Filter, target, body, .. } = &source.kind {
             find_terms(body, depth, depth + 1, &mut terms);
@@ -106,6 +106,22 @@ fn find_probe(test: &Node, element: usize) -> Option<(&Node, &Node)> {
             _ => None,
         },
         _ => None,
+    }
+}
+
+/// Like [`find_terms`], but makes the operands of a comparison terms of their own. The table of checks reports the worst
+/// of them, so an example must stand only for elements with the same values.
+fn find_operands(node: &Node, element: usize, depth: usize, out: &mut Vec<(Node, usize)>) {
+    let is_numeric = |side: &Node| !matches!(side.kind, Kind::Literal(Value::Text(_) | Value::Bool(_) | Value::Null));
+    match &node.kind {
+        Kind::Not(_) | Kind::And(..) | Kind::Or(..) | Kind::Conditional(..) | Kind::Macro { .. } => {
+            scoped_children(node, depth, &mut |child, depth| find_operands(child, element, depth, out));
+        }
+        Kind::Binary(_, left, right) if is_numeric(left) && is_numeric(right) => {
+            find_terms(left, element, depth, out);
+            find_terms(right, element, depth, out);
+        }
+        _ => find_terms(node, element, depth, out),
     }
 }
 

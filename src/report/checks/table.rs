@@ -40,10 +40,13 @@ impl Worst {
     fn value_text(&self) -> String {
         let Operands { value, bound } = self.operands;
         match self.unit {
+            // Rounding must not hide on which side of the bound the value is.
+            Unit::Seconds if value.total_cmp(&bound).is_ne() && duration(value) == duration(bound) => {
+                format!("{value}s")
+            }
             Unit::Seconds => duration(value),
             Unit::Seeds if value as u64 == 1 => "1 seed".into(),
             Unit::Seeds => format!("{value} seeds"),
-            // Rounding must not hide on which side of the bound the value is.
             Unit::Number if number(value) == number(bound) => value.to_string(),
             Unit::Number => number(value),
         }

@@ -50,6 +50,9 @@ fn comparisons_report_their_worst_operands() {
     let report = report(&cases("operands"), "sweep margins.toml --seeds 1..1");
     for (name, verdict, expected) in [
         ("mirrored", "held", json!([[1.0, ">=", 1.0]])),
+        ("computed bound", "held", json!([[3.0, "<=", 10.0]])),
+        ("every task", "held", json!([[3.0, "<=", 3.0]])),
+        ("no task", "held", json!([[3.0, "<=", 3.0]])),
         ("negated", "held", json!([[3.0, "<=", 7.0]])),
         ("worse after failing", "failed", json!([[1.0, "==", 3.0]])),
         ("before the fault", "held", json!([[3.0, ">", 0.0]])),
