@@ -174,7 +174,9 @@ impl<'a> Planner<'a> {
         available.retain(|host| *host != victim);
         let hosts: Vec<&str> = world.hosts().iter().map(|host| &*host.name).collect();
         let others: Vec<&str> = hosts.iter().copied().filter(|host| *host != victim).collect();
+        let is_target = |host: &str| self.chaos.targets.iter().any(|target| target == host);
         let context = Context {
+            spared: hosts.iter().copied().filter(|host| !is_target(host)).collect(),
             victim,
             peer: favoured.choose(&others, &mut self.rng),
             group: self.options.group_of(victim),

@@ -29,6 +29,8 @@ pub(super) struct Context<'a> {
     pub(super) group: &'a [String],
     /// Every host of the cluster.
     pub(super) hosts: Vec<&'a str>,
+    /// The hosts that a partition must not cut off.
+    pub(super) spared: Vec<&'a str>,
     /// How many hosts may be affected, the victim included.
     pub(super) max_affected: usize,
     /// The settings of a healthy link.
@@ -199,7 +201,7 @@ fn kill_group(context: &Context, _: &mut Stream) -> Option<GeneratedFault> {
     })
 }
 
-/// The affected hosts go to one side, the other available targets to the other, and every other host to either.
+/// The affected hosts go to one side, the available targets and the spared hosts to the other, and the rest to either.
 fn partition(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
     let mut spare = context.available.clone();
     rng.shuffle(&mut spare);
@@ -207,7 +209,8 @@ fn partition(context: &Context, rng: &mut Stream) -> Option<GeneratedFault> {
     let affected: Vec<&str> = std::iter::once(context.victim).chain(spare.into_iter().take(extra)).collect();
     let (mut isolated, mut rest) = (Vec::new(), Vec::new());
     for &host in &context.hosts {
-        let side = match (affected.contains(&host), context.available.contains(&host)) {
+        let stays = context.available.contains(&host) || context.spared.contains(&host);
+        let side = match (affected.contains(&host), stays) {
             (true, _) => true,
             (false, true) => false,
             (false, false) => rng.chance(1, 2),

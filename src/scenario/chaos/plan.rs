@@ -77,7 +77,16 @@ pub(in crate::scenario) fn draw(
         let victim = available.remove(rng.below(available.len() as u64) as usize);
         let kind_name = kinds[rng.below(kinds.len() as u64) as usize];
         let group = options.group_of(victim);
-        let context = Context { victim, peer: None, group, available, hosts: hosts.to_vec(), max_affected, link };
+        let context = Context {
+            victim,
+            peer: None,
+            group,
+            available,
+            hosts: hosts.to_vec(),
+            spared: Vec::new(),
+            max_affected,
+            link,
+        };
         let kind = all_kinds().find(|kind| kind.word == kind_name);
         let Some(GeneratedFault { line, recovery, affected: fault_hosts }) =
             kind.and_then(|kind| (kind.draw)(&context, &mut rng))

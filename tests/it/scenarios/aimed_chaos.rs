@@ -96,6 +96,13 @@ fn only_targets_are_down_and_never_more_than_at_most() {
 }
 
 #[test]
+fn a_partition_cuts_off_only_targets() {
+    let plan = parse(&file("faults = ['partition']\nevery = '2s'\nlasts = '3s'\ntargets = ['w1']"));
+    let lines: Vec<String> = (0..4).flat_map(|seed| plan.run(&seeded(seed)).faults).map(|fault| fault.line).collect();
+    assert!(!lines.is_empty() && lines.iter().all(|line| line.starts_with("partition w1 |")), "{lines:?}");
+}
+
+#[test]
 fn a_run_equals_its_schedule_as_ordinary_steps() {
     let plan = parse(&file("every = '5s'\nlasts = '5s'\nat_most = 2"));
     for seed in 0..4 {
