@@ -4,10 +4,11 @@ use super::History;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::{WorldView, queue};
-use crate::swarm::object::{Resources, Task, TaskState};
+use crate::swarm::api::{Resources, TaskSpec};
+use crate::swarm::object::{Task, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::record::TraceEvent;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How many overtaking services are named.
 const MAX_NAMES: usize = 3;
@@ -56,11 +57,19 @@ fn overtaken_note(history: &History<'_>, store: &State, task: &Task) -> Option<T
     (count > 0).then(|| t!(queue_why_overtaken, count, names))
 }
 
-/// The services that do not compete for resources.
-fn without_reservations(store: &State) -> BTreeSet<&str> {
-    let specs = store.services.values().map(|service| &service.spec);
-    let specs = specs.filter(|spec| spec.task.reserved == Resources::default() && spec.task.generic.is_empty());
-    specs.map(|spec| &*spec.name).collect()
+/// The services that do not compete for resources, including those that have been removed.
+fn without_reservations<'a>(history: &'a History<'_>, store: &'a State) -> BTreeSet<&'a str> {
+    let recorded = history.records.iter().filter_map(|record| match &record.what {
+        TraceEvent::Service { name, task, .. } => Some((&**name, &**task)),
+        _ => None,
+    });
+    let current = store.services.values().map(|service| (&*service.spec.name, &*service.spec.task.api));
+    let latest: BTreeMap<&str, &TaskSpec> = recorded.chain(current).collect();
+    let reserves = |spec: &TaskSpec| {
+        let reservations = spec.resources.as_ref().and_then(|resources| resources.reservations.as_ref());
+        reservations.is_some_and(|reserved| *reserved != Resources::default())
+    };
+    latest.into_iter().filter(|(_, spec)| !reserves(spec)).map(|(name, _)| name).collect()
 }
 
 /// The service and time of assignment of each task of another service that entered the queue after `own` and left it
@@ -69,7 +78,7 @@ fn overtakers<'h>(history: &'h History<'_>, store: &State, own: &Task) -> Option
     let is_creation =
         |event: &TraceEvent| matches!(event, TraceEvent::Task { id, from: None, by_node: false, .. } if *id == own.id);
     let start = history.records.iter().position(|record| is_creation(&record.what))?;
-    let ignored = without_reservations(store);
+    let ignored = without_reservations(history, store);
     let mut later = BTreeSet::new();
     let mut overtakers: Vec<(&str, Time)> = Vec::new();
     let mut has_waited = false;

@@ -190,6 +190,14 @@ fn why_gives_the_position_and_names_only_later_arrivals_as_overtakers() {
 }
 
 #[test]
+fn a_removed_service_without_reservations_overtook_nobody() {
+    let mut lab = backlog(1);
+    lab.run("docker service create -d --name free nginx; wait 10s; docker service rm free; wait 10s").unwrap();
+    let text = lab.run("why old").unwrap();
+    assert!(!text.contains("overtook"), "{text}");
+}
+
+#[test]
 fn a_script_keeps_its_own_function_of_this_name() {
     let mut lab = Lab::new(1, 0);
     lab.run("queue priority").unwrap();
