@@ -11,7 +11,7 @@ use crate::lesson::Course;
 use std::collections::BTreeSet;
 
 /// Moodle's strings `grade`, `maxgrade` with `scale`, `gradecanbechanged` and `no`, as [`squeezed`].
-const GRADE_HEADERS: [&str; 2] = ["grade", "оценка"];
+pub(super) const GRADE_HEADERS: [&str; 2] = ["grade", "оценка"];
 const MAXIMUM_HEADERS: [&str; 4] = ["maximumgrade", "максимальнаяоценка", "scale", "шкала"];
 const EDITABLE_HEADERS: [&str; 2] = ["gradecanbechanged", "оценкаможетбытьизменена"];
 const NO: [&str; 2] = ["no", "нет"];

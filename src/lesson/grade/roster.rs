@@ -179,6 +179,10 @@ impl Roster {
         if let Some(column) = self.column(&PARTICIPANT_HEADERS) {
             return rows.iter().any(|row| split_participant(row.cell(column)).is_some()).then_some(column);
         }
+        // Moodle would have used the same language for the participant.
+        if self.column(&super::export::GRADE_HEADERS).is_some() {
+            return None;
+        }
         let mut cells = rows.iter().map(|row| split_participant(row.cell(0))).collect::<Option<Vec<_>>>()?;
         cells.sort_unstable();
         let is_numbered = cells.windows(2).all(|pair| pair[0].0 == pair[1].0 && pair[0].1 != pair[1].1);

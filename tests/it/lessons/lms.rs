@@ -218,6 +218,13 @@ fn a_grade_that_is_not_written_is_reported() {
 }
 
 #[test]
+fn numbered_tickets_do_not_make_a_table_a_moodle_worksheet() {
+    let roster = |grade: &str| format!("Ticket,id,Name,Grade,Year,Note\nA-101,s1,One,{grade},3,\nA-102,s2,Two,,3,\n");
+    let (written, messages) = fill(&one_student("lms-own-table"), roster(""), "");
+    assert_eq!(String::from_utf8(written.unwrap()).unwrap(), roster("2"), "{messages}");
+}
+
+#[test]
 fn an_unclear_column_maximum_or_lesson_is_an_error() {
     let sandbox = one_student("lms-unclear");
     for (roster, flags, hint) in [
