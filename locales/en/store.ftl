@@ -21,6 +21,7 @@ store_only_in_file = Work is saved only in the file of `--record`, not in the da
 store_editor_unsaved = Wrote { $file } on the simulated host, but the lab is not saved
 store_kept = An earlier version is kept as { $file }. `--list` shows it.
 store_kept_several = { $count } earlier versions are kept, the last as { $file }. `--list` shows them.
+store_lab_kept = An earlier version of this lab is saved too. `swarmlab play --list` shows it.
 store_other_file = { $old } holds other work and is left unchanged. This session is recorded in { $new }.
 store_holds_other_attempt = holds an attempt ({ $lesson }) with another lesson, student or seed, and was not replaced; choose another name
 store_damaged = Saved work is damaged: { $entry }.
@@ -67,6 +68,7 @@ store_versions_with_latest = { $numbers } (latest: { $result })
 store_latest_result = latest: { $result }
 store_result_ungraded = cannot be graded here
 store_passed_over = { $entry } was not used: its replay does not earn the listed result ({ $result }).
+store_passed_over_without_id = { $entry } has a better result ({ $result }), but was made without a student id. `--list` shows its number for `--attempt`.
 store_list_usage =
     To open one, run `{ $command } --attempt N`.
     To get a file to hand in, run `{ $command } --attempt N --export FILE`.

@@ -21,6 +21,7 @@ store_only_in_file = Работа сохраняется только в фай�
 store_editor_unsaved = Файл { $file } записан на модельном хосте, но сеанс не сохранён
 store_kept = Прежняя версия сохранена как { $file }. Она есть в выводе `--list`.
 store_kept_several = Сохранены прежние версии ({ $count }), последняя — как { $file }. Они есть в выводе `--list`.
+store_lab_kept = Прежняя версия этой лаборатории тоже сохранена. Её покажет `swarmlab play --list`.
 store_other_file = Файл { $old } содержит другую работу и не изменён. Этот сеанс записывается в { $new }.
 store_holds_other_attempt = содержит попытку ({ $lesson }) с другим уроком, студентом или seed и не заменён; выберите другое имя
 store_damaged = Сохранённая работа повреждена: { $entry }.
@@ -67,6 +68,7 @@ store_versions_with_latest = { $numbers } (последняя: { $result })
 store_latest_result = последняя версия: { $result }
 store_result_ungraded = здесь оценить не удаётся
 store_passed_over = Версия { $entry } не использована: её воспроизведение не даёт указанного результата ({ $result }).
+store_passed_over_without_id = В { $entry } результат лучше ({ $result }), но эта попытка сделана без идентификатора студента. Её номер для `--attempt` покажет `--list`.
 store_list_usage =
     Чтобы открыть попытку, выполните `{ $command } --attempt N`.
     Чтобы получить файл для сдачи, выполните `{ $command } --attempt N --export FILE`.

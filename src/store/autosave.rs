@@ -1,7 +1,7 @@
 //! Keeps one window's work saved. It writes after each input, so a killed process loses at most that input.
 
 use super::decision::Change;
-use super::history::{command, is_too_long, is_work};
+use super::history::{ReplayCost, command, is_work};
 use super::record_file::{Holds, RecordFile};
 use super::slot::Slot;
 use super::{FORMAT, Files, Group, Store, Summary};
@@ -281,7 +281,7 @@ impl Autosave {
     }
 
     fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, change: Change) {
-        let score = if is_too_long(&version.recording) { None } else { version.score };
+        let score = if ReplayCost::of(&version.recording) == ReplayCost::Excessive { None } else { version.score };
         let mut summary = Summary { format: FORMAT, score, ..Summary::of(&version.recording) };
         let is_storable = |path: &&Path| path.to_str().is_some();
         summary.file = self.file().filter(|_| self.is_attempt()).filter(is_storable).map(Path::to_owned);

@@ -1,6 +1,6 @@
 //! The rule for every way of handing in: one file for a student and a lesson, with the best version that can be graded.
 
-use super::history::is_same_exercise;
+use super::history::{ReplayCost, is_same_exercise};
 use super::{Autosave, Entry, Group, Store, Summary, nothing_saved};
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
@@ -95,7 +95,10 @@ impl Store {
         for entry in &mut versions {
             entry.summary.score = self.score(entry);
         }
-        versions.sort_by_key(|entry| Reverse((entry.summary.score, entry.summary.is_finished())));
+        versions.sort_by_cached_key(|entry| {
+            let cost = entry.recording().map(|recording| ReplayCost::of(&recording));
+            (Reverse(entry.summary.score), cost, !entry.summary.is_finished())
+        });
         let mut best = None;
         for mut entry in versions {
             if entry.summary.score <= floor {
@@ -128,9 +131,13 @@ impl Autosave {
         let mut related = store.related(&recording, self.file());
         // Before the first save, no entry leads to this window's file.
         related.extend(self.file.as_ref().and_then(|file| file.better_version(lesson)));
-        Some(match store.better_version(&recording, related, None, score) {
-            Some(better) => HandIn { name, text: better.text, score: better.summary.score, is_present: false },
-            None => HandIn { name, text, score, is_present: true },
+        // A shorter version with the same result is surer to be graded in time.
+        let floor = if ReplayCost::of(&recording) == ReplayCost::Low { score } else { None };
+        Some(match store.better_version(&recording, related, None, floor) {
+            Some(better) if better.summary.score >= score && better.text != text => {
+                HandIn { name, text: better.text, score: better.summary.score, is_present: false }
+            }
+            _ => HandIn { name, text, score, is_present: true },
         })
     }
 }

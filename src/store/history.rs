@@ -12,9 +12,9 @@ const COMMAND_CHARS: usize = 60;
 /// Whether `new` holds everything that `old` does, so that replacing `old` loses nothing.
 ///
 /// Time counts too, because a step may be completed by waiting. The width of a window does not, and neither does a final
-/// `exit`, which a resumed lesson drops. An attempt that has grown too long to be graded has lost its result.
+/// `exit`, which a resumed lesson drops. An attempt that has grown much longer may not be graded in time.
 pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
-    if is_too_long(new) && !is_too_long(old) && Claim::of(old).is_some() {
+    if ReplayCost::of(new) > ReplayCost::of(old) && Claim::of(old).is_some() {
         return false;
     }
     let is_exit = |entry: &Entry| matches!(&entry.input, Input::Typed { text, .. } if text.trim() == "exit");
@@ -26,9 +26,24 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
 }
 
-/// Whether the grader refuses a recording for its number of events.
-pub(super) fn is_too_long(recording: &Recording) -> bool {
-    recording.end.event > MAX_GRADED_EVENTS
+/// What it takes to grade a recording, least first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ReplayCost {
+    Low,
+    /// The replay takes seconds, so it may exceed the grader's timeout on a slow or busy machine.
+    High,
+    /// The grader refuses it for its number of events.
+    Excessive,
+}
+
+impl ReplayCost {
+    pub fn of(recording: &Recording) -> Self {
+        match recording.end.event {
+            events if events > MAX_GRADED_EVENTS => Self::Excessive,
+            events if events > MAX_GRADED_EVENTS / 10 => Self::High,
+            _ => Self::Low,
+        }
+    }
 }
 
 fn without_resizes(recording: &Recording) -> impl Iterator<Item = &Entry> {

@@ -4,7 +4,7 @@ use super::autosave::Version;
 use super::decision::{Change, Content, FileAction, FileFacts};
 use super::files::{Files, back_up, numbered, parse, write_failed};
 use super::hand_in::file_beside;
-use super::history::{continues, is_same_exercise, is_too_long};
+use super::history::{ReplayCost, continues, is_same_exercise};
 use super::{Entry, Group, Store, Summary};
 use crate::i18n::Text;
 use crate::lesson::Claim;
@@ -78,7 +78,7 @@ impl RecordFile {
             content: found.content,
             change: if change == Change::Nothing { self.when_idle } else { change },
             in_file: found.version.as_ref().and_then(|version| version.score),
-            present: if is_too_long(&present.recording) { None } else { present.score },
+            present: eligible_score(present, found.version.as_ref()),
             stored: None,
         };
         // Only the grader's own verdict may displace a result.
@@ -180,6 +180,13 @@ impl RecordFile {
             self.when_idle = Change::Nothing;
         }
     }
+}
+
+/// The score with which the present competes for the file. Of two equal results, the file keeps the one that is surer to be graded.
+fn eligible_score(present: &Version, in_file: Option<&Version>) -> Option<Score> {
+    let cost = ReplayCost::of(&present.recording);
+    let is_surer = |old: &Version| old.score == present.score && ReplayCost::of(&old.recording) < cost;
+    if cost == ReplayCost::Excessive || in_file.is_some_and(is_surer) { None } else { present.score }
 }
 
 fn related(store: Option<&Store>, present: &Version, path: &Path) -> Vec<Entry> {

@@ -1,7 +1,7 @@
 //! What the user is told about saved work. "Saved" is said only of what the last save has written.
 
 use super::record_file::Holds;
-use super::{Autosave, Damaged, Entry, HandIn, Listing, Row, Store, Summary, file_name};
+use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summary, file_name};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
 use crate::lesson::{LessonPresenter, Phase};
@@ -106,6 +106,7 @@ impl Autosave {
         if let Some(slot) = &self.slot {
             match slot.kept.as_slice() {
                 [] => {}
+                _ if slot.group == Group::Labs => remarks.push(t!(store_lab_kept)),
                 [name] => remarks.push(t!(store_kept, file = slot.backend.location(name))),
                 [.., name] => {
                     remarks.push(t!(store_kept_several, count = slot.kept.len(), file = slot.backend.location(name)))
@@ -202,17 +203,25 @@ impl Store {
         t!(store_exported, lesson = entry.summary.lesson.clone().unwrap_or_default(), attempt, file)
     }
 
-    /// Names the versions that are listed with a better result than `best`, but do not earn it when they are graded.
+    /// Names the versions that are listed with a better result than `best`, but lack the student's id or do not earn that
+    /// result when they are graded.
     pub(crate) fn passed_over(&self, attempts: &[Entry], best: &Entry) -> Vec<Text> {
-        let is_passed_over = |entry: &&Entry| {
-            let is_rival = entry.group == best.group && entry.summary.student == best.summary.student;
-            is_rival
+        let is_better = |entry: &&Entry| {
+            entry.group == best.group
                 && entry.text != best.text
                 && best.summary.score.is_some()
                 && entry.summary.score > best.summary.score
         };
-        let remark = |it: &Entry| t!(store_passed_over, entry = self.location(it), result = result(&it.summary));
-        attempts.iter().filter(is_passed_over).map(remark).collect()
+        let remark = |it: &Entry| {
+            let entry = self.location(it);
+            let result = result(&it.summary);
+            match &it.summary.student {
+                student if *student == best.summary.student => Some(t!(store_passed_over, entry, result)),
+                student if student.is_empty() => Some(t!(store_passed_over_without_id, entry, result)),
+                _ => None,
+            }
+        };
+        attempts.iter().filter(is_better).filter_map(remark).collect()
     }
 }
 
@@ -249,7 +258,9 @@ pub(crate) fn attempts_table(store: &Store, listing: &Listing, command: &str) ->
     let mut rows = vec![head];
     for attempt in &attempts {
         let mut best = attempt.best().clone();
-        best.summary.file = attempt.versions.iter().find_map(|entry| entry.summary.file.clone());
+        if best.summary.file.is_none() || store.is_file_stale(&best) {
+            best.summary.file = attempt.versions.iter().find_map(|entry| entry.summary.file.clone());
+        }
         let first = [number(&best).to_string(), best.summary.lesson.clone().unwrap_or_default()];
         let [student, outcome, age, mut file] = store.cells(&best);
         if store.is_file_stale(&best) {

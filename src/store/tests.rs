@@ -246,6 +246,14 @@ fn a_file_that_now_holds_other_work_is_left_alone() {
 
 #[test]
 fn an_attempt_that_grows_too_long_to_be_graded_keeps_its_earlier_result() {
+    use crate::engine::limits::MAX_GRADED_EVENTS;
+    // The shorter one is allowed, but its replay may exceed the grader's timeout.
+    for events in [MAX_GRADED_EVENTS + 1, MAX_GRADED_EVENTS / 2] {
+        check_earlier_result_is_kept(events);
+    }
+}
+
+fn check_earlier_result_is_kept(events: u64) {
     let disk = Rc::new(MemoryDisk::default());
     let school = School::new();
     let store = store_on(&disk, &school);
@@ -257,7 +265,7 @@ fn an_attempt_that_grows_too_long_to_be_graded_keeps_its_earlier_result() {
     let gradable = disk.text(file);
 
     let mut recording = timeline.recording();
-    recording.end.event = crate::engine::limits::MAX_GRADED_EVENTS + 1;
+    recording.end.event = events;
     let summary = Summary::of(&recording);
     let long = autosave::Version { text: recording.to_text().into(), recording, score: school.grade(&gradable) };
     autosave.file.unwrap().save(&long, decision::Change::Work, Some(&store)).unwrap();

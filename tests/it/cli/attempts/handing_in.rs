@@ -250,3 +250,24 @@ fn a_student_resumes_in_their_own_file_although_a_copy_lies_beside_it() {
     sandbox.ok("learn own-scale --record s1.rec", FINISH);
     assert_passed(&sandbox, "s1.rec");
 }
+
+#[test]
+fn the_list_names_the_file_that_has_the_best_result() {
+    let sandbox = Sandbox::empty("hand-in-two-files");
+    let first_step: String = lesson_5().split_inclusive('\n').take(5).collect();
+    sandbox.ok("learn 5 --plain --record a.rec", &lesson_5());
+    sandbox.ok("learn 5 --plain --record b.rec --anew", &first_step);
+    let list = sandbox.ok("learn --list", "");
+    assert!(list.lines().any(|row| row.contains("58 of 58") && row.contains("a.rec")), "{list}");
+}
+
+#[test]
+fn an_export_names_a_better_attempt_without_an_id() {
+    let sandbox = Sandbox::empty("hand-in-without-id");
+    let first_step: String = lesson_5().split_inclusive('\n').take(5).collect();
+    sandbox.ok(LESSON_5, &first_step);
+    sandbox.ok("learn 5 --plain --anew", &lesson_5());
+    let result = sandbox.run("learn 5 --export e.rec", "");
+    let output = result.stdout + &result.stderr;
+    assert!(output.contains("12 of 58") && output.contains("58 of 58"), "{output}");
+}
