@@ -32,6 +32,7 @@ shell_use_stop = use `stop HOST`, or `kill HOST` for a power failure
 shell_use_ps = use `docker ps` for containers, or `look` for the whole cluster
 shell_not_simulated = `{ $program }` is not simulated; run `help` for the available commands
 shell_use_instead = `{ $program }` is not simulated; { $advice }
+shell_use_own_terminal = run it in your own terminal, outside the lab
 verb_why_empty = why: the argument expanded to nothing; name a task, node or service
 verb_no_host = no such host: { $name }
 verb_ambiguous_container = { $name } matches several running containers; use a container ID from `docker ps`

@@ -32,6 +32,7 @@ shell_use_stop = используйте `stop HOST` или `kill HOST` для о
 shell_use_ps = `docker ps` покажет контейнеры, `look` — весь кластер
 shell_not_simulated = { $program } не моделируется; список команд: `help`
 shell_use_instead = { $program } не моделируется; { $advice }
+shell_use_own_terminal = запустите эту команду в своём терминале, вне лаборатории
 verb_why_empty = why: после подстановки аргумент пуст; укажите задачу, узел или сервис
 verb_no_host = нет такого хоста: { $name }
 verb_ambiguous_container = имени { $name } соответствует несколько контейнеров; укажите ID из `docker ps`

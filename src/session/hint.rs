@@ -66,6 +66,7 @@ pub(super) fn not_simulated_hint(program: &str, is_restricted: bool) -> Option<T
         "docker-compose" => t!(shell_use_stack),
         _ if super::EDITORS.contains(&program) => t!(shell_use_cat),
         "reboot" => t!(shell_use_reboot),
+        "swarmlab" => t!(shell_use_own_terminal),
         "firewall-cmd" | "iptables" | "nft" if is_restricted => t!(restricted_use_ufw),
         "shutdown" if is_restricted => t!(restricted_use_stop),
         "tar" if is_restricted => t!(restricted_use_cp),
