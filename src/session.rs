@@ -242,7 +242,7 @@ impl Session {
     }
 
     /// Reseeds all further random draws. For tests only: recordings do not capture it.
-    #[doc(hidden)]
+    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
     pub fn redraw(&mut self, seed: u64) {
         self.world.redraw(Seed(seed));
     }

@@ -73,7 +73,7 @@ pub struct Raft<D: Payload, T> {
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Replaces the timeout source and resamples the election timeout, unless the new value has already elapsed.
-    #[doc(hidden)]
+    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
     pub fn redraw(&mut self, timeouts: T) {
         self.timeouts = timeouts;
         let low = self.config.election_tick;

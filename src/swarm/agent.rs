@@ -109,7 +109,7 @@ enum Session {
 
 impl Agent {
     /// Replaces the random number stream.
-    #[doc(hidden)]
+    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
     pub fn reseed(&mut self, stream: Stream) {
         self.rng = stream;
     }

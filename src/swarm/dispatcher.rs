@@ -491,7 +491,7 @@ impl Dispatcher {
     }
 
     /// Reseeds the heartbeat jitter.
-    #[doc(hidden)]
+    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
     pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
         let term = self.term;

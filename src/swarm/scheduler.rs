@@ -171,7 +171,7 @@ impl Scheduler {
     }
 
     /// Replaces the tie-breaking order.
-    #[doc(hidden)]
+    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
     pub fn set_ties(&mut self, ties: Ties) {
         self.ties = ties;
     }

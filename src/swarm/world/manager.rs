@@ -367,7 +367,7 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
 
 impl World {
     /// Reseeds all randomness from `seed`. Conformance tests use it to follow a recording of a real swarm.
-    #[doc(hidden)]
+    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
     pub fn redraw(&mut self, seed: crate::engine::Seed) {
         self.env.seed = seed;
         self.each_host(|host, env| {
