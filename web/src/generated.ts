@@ -261,7 +261,11 @@ export type ManagerLog = { name: string,
 /**
  * For each index, the entry's term and whether it is known to be committed. The term is 0 after compaction.
  */
-entries: Array<[number, boolean] | null>, };
+entries: Array<[number, boolean] | null>,
+/**
+ * The last index, if the log ends before these entries.
+ */
+end: number | null, };
 
 export type Marker = { at: number, kind: MarkerKind, text: string, };
 
@@ -403,7 +407,11 @@ source: SourceError | null, };
 
 export type ProblemKind = "failed" | "pending" | "volume";
 
-export type PromptView = { label: string, draft: [string, string], suggestion: string | null, menu: MenuView | null, busy: boolean, queued: Array<string>, status: string | null, fork: string | null, };
+export type PromptView = { label: string, draft: [string, string], suggestion: string | null, menu: MenuView | null, busy: boolean, queued: Array<string>, status: string | null, fork: string | null,
+/**
+ * The texts in the output that a completed step points at.
+ */
+evidence: Array<string>, };
 
 export type QuorumStatus = { reachable: number, total: number, needed: number, text: string, };
 

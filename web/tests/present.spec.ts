@@ -104,6 +104,8 @@ for (const language of ["en", "ru"]) {
         expect((chart?.width ?? 0) / (track?.width ?? 1)).toBeCloseTo(1, 1);
         // Only the last leader has an entry that no majority has stored.
         if (name === "quorum-loss" && stop === 3) await expect(page.locator(".entry-uncommitted")).toHaveCount(1);
+        // The log of m3, which is still off, ends before the entries that are shown.
+        if (name === "quorum-loss" && stop === 6) await expect(page.locator(".log-end")).toHaveCount(1);
         // Nothing has failed at the first stop, and later faults are not revealed.
         if (stop === 1) await expect(page.locator(".marker-fault, .span-requests")).toHaveCount(0);
       }

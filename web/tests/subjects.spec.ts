@@ -40,6 +40,25 @@ test("a lesson on scheduling draws the reservations", async ({ page }) => {
   await keepScreenshot(page, "reservations");
 });
 
+for (const viewport of [
+  { width: 1280, height: 720 },
+  { width: 390, height: 844 },
+]) {
+  test(`the first step shows the container ID at the end of its output, at width ${viewport.width}`, async ({
+    page,
+  }) => {
+    await page.setViewportSize(viewport);
+    await page.goto("#lesson=1&seed=1");
+    await page.locator(".lesson-actions .primary").click();
+    await page.locator(".lesson-commands .next").click();
+    await expect(page.locator(".lesson")).toHaveAttribute("data-phase", "done");
+    const evidence = page.locator("[data-evidence]");
+    await expect(evidence).toHaveText(/^[0-9a-f]{64}$/);
+    await expect(evidence).toBeInViewport({ ratio: 0.99 });
+    await keepScreenshot(page, "evidence");
+  });
+}
+
 test("a phone shows what to break on its first screen", async ({ page }) => {
   await page.goto("#traffic");
   await expect(page.locator(".suggestion-fault").last()).toBeInViewport();

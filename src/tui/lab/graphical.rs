@@ -105,6 +105,8 @@ struct PromptView<'a> {
     queued: &'a [String],
     status: Option<&'a str>,
     fork: Option<&'a str>,
+    /// The texts in the output that a completed step points at.
+    evidence: &'a [String],
 }
 
 #[derive(Serialize)]
@@ -154,6 +156,7 @@ impl Lab {
             queued: &console.type_ahead,
             status: self.status_message.as_deref(),
             fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
+            evidence: &console.evidence,
         };
         let editor = self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.save_warning.is_none()));
         let columns = usize::from(self.size.width.saturating_sub(2));

@@ -164,3 +164,4 @@ logs = Raft log
 log_term = term { $term }
 log_uncommitted = term { $term }, uncommitted
 log_snapshot = snapshot
+log_ends_earlier = log ends at entry { $index }

@@ -166,3 +166,4 @@ logs = Журнал Raft
 log_term = терм { $term }
 log_uncommitted = терм { $term }, не зафиксирована
 log_snapshot = снимок
+log_ends_earlier = журнал кончается на записи { $index }

@@ -20,12 +20,16 @@ export function Logs({ logs: { indexes, managers } }: { logs: RaftLogs }) {
           </tr>
         </thead>
         <tbody>
-          {managers.map(({ name, entries }, row) => (
+          {managers.map(({ name, entries, end }, row) => (
             <tr key={row}>
               <th scope="row">{name}</th>
-              {entries.map((entry, column) => (
-                <Entry key={indexes[column]} entry={entry} />
-              ))}
+              {end === null ? (
+                entries.map((entry, column) => <Entry key={indexes[column]} entry={entry} />)
+              ) : (
+                <td class="log-end" colSpan={indexes.length}>
+                  {t("log_ends_earlier", { index: String(end) })}
+                </td>
+              )}
             </tr>
           ))}
         </tbody>

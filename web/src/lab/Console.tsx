@@ -11,6 +11,8 @@ import { Prompt } from "./Prompt";
 /** The first commands of any investigation. They reveal nothing about an incident. */
 const FIRST_LOOK = ["docker service ls", "docker node ls"];
 
+const MARGIN_PX = 8;
+
 export function Console({ lab }: { lab: Lab }) {
   const [enlarged, setEnlarged] = useState(false);
   return (
@@ -28,18 +30,34 @@ export function Console({ lab }: { lab: Lab }) {
   );
 }
 
+/** Where long output is shown from: its command, or as much later as a step's evidence needs. */
+function restingTop(log: HTMLElement): number {
+  const command = [...log.querySelectorAll<HTMLElement>(".console-command")].at(-1);
+  if (!command) return log.scrollHeight;
+  const start = command.offsetTop - MARGIN_PX;
+  const evidence = [...log.querySelectorAll<HTMLElement>("[data-evidence]")];
+  const first = evidence.at(0);
+  const last = evidence.at(-1);
+  if (!first || !last) return start;
+  const toShowLast = last.offsetTop + last.offsetHeight + MARGIN_PX - log.clientHeight;
+  return Math.max(start, Math.min(toShowLast, first.offsetTop - MARGIN_PX));
+}
+
 function Output({ lab }: { lab: Lab }) {
   const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
   const busy = useComputed(() => lab.prompt.value?.busy).value;
+  // One string, so that typing at the prompt does not draw the output again.
+  const evidence = useComputed(() => lab.prompt.value?.evidence.join("\n")).value;
+  const marked = evidence
+    ? evidence.split("\n").map((part) => lines.findLastIndex(([text]) => text.includes(part)))
+    : [];
 
-  // Long output is shown from its command, except while the command is still printing.
   const scroll = () => {
-    const commands = log.current?.querySelectorAll<HTMLElement>(".console-command") ?? [];
-    const start = lab.prompt.peek()?.busy ? undefined : commands[commands.length - 1]?.offsetTop;
-    log.current?.scrollTo(0, start === undefined ? log.current.scrollHeight : start - 8);
+    if (!log.current) return;
+    log.current.scrollTo(0, lab.prompt.peek()?.busy ? log.current.scrollHeight : restingTop(log.current));
   };
-  useLayoutEffect(scroll, [lines, busy]);
+  useLayoutEffect(scroll, [lines, busy, evidence]);
 
   useEffect(() => {
     let reported = 0;
@@ -66,7 +84,11 @@ function Output({ lab }: { lab: Lab }) {
         </div>
       )}
       {lines.map(([text, isTable, prompt, clippedError], index) => (
-        <div key={index} class={prompt ? "console-command" : isTable ? "console-table" : undefined}>
+        <div
+          key={index}
+          class={prompt ? "console-command" : isTable ? "console-table" : undefined}
+          data-evidence={marked.includes(index) || undefined}
+        >
           {prompt && <span>{prompt}</span>}
           {prompt ? <Command line={text.slice(prompt.length)} /> : text}
           {clippedError && <p class="console-error">ERROR: {clippedError}</p>}

@@ -63,6 +63,8 @@ struct ManagerLog {
     name: String,
     /// For each index, the entry's term and whether it is known to be committed. The term is 0 after compaction.
     entries: Vec<Option<(u64, bool)>>,
+    /// The last index, if the log ends before these entries.
+    end: Option<u64>,
 }
 
 impl RaftLogs {
@@ -77,10 +79,17 @@ impl RaftLogs {
                 let (term, state) = shown_entry(&members, member, *index)?;
                 Some((term, state != EntryState::Written))
             };
-            ManagerLog { name: member.name.to_string(), entries: indexes.iter().map(entry).collect() }
+            let end = indexes.first().and_then(|first| end_before(member, *first));
+            ManagerLog { name: member.name.to_string(), entries: indexes.iter().map(entry).collect(), end }
         };
         Self { managers: members.iter().map(log).collect(), indexes }
     }
+}
+
+/// The last index of a member's log, if it is before `first`.
+fn end_before(member: &MemberRow<'_>, first: u64) -> Option<u64> {
+    let last = entries::log(member.log_holder()?)?.last_index();
+    (last < first).then_some(last)
 }
 
 /// Draws the log pane.
@@ -148,8 +157,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         };
         let x = canvas.text(rect.x, rect.y, rect.x + indent, mark, style);
         canvas.text(x + 1, rect.y, rect.x + indent, &member.name, StyleRole::Plain);
-        let own_last = member.log_holder().and_then(entries::log).map(Log::last_index);
-        if let Some(index) = own_last.filter(|index| *index < first) {
+        if let Some(index) = end_before(member, first) {
             let note = labels.render(&t!(screen_log_ends_earlier, index));
             canvas.text(column(first), rect.y, rect.right() - progress_width, &note, StyleRole::Quiet);
         }
