@@ -126,7 +126,9 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
     let mut words = name.split_whitespace();
     if words.next() == Some("request") {
         let number = words.next();
-        if let Some(ping) = ping::after_last_request(cx).filter(|_| number.is_none()) {
+        if number.is_none()
+            && let Some(ping) = ping::after_last_request(cx)
+        {
             return Ok(Answer { events: None, ..answer }.of(vec![ping]));
         }
         let events = events.as_ref().map_err(Clone::clone)?;

@@ -15,7 +15,10 @@ use std::net::Ipv4Addr;
 pub(super) fn after_last_request(cx: &Context<'_>) -> Option<Finding> {
     let command = cx.commands.iter().rev().find(|command| command.output.contains("PING "))?;
     let is_newest = request::recent(cx).next().is_none_or(|trace| trace.begun < command.started);
-    diagnose(cx, command).filter(|_| is_newest && command.failed)
+    if !is_newest || !command.failed {
+        return None;
+    }
+    diagnose(cx, command)
 }
 
 pub(super) fn diagnose(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
