@@ -64,6 +64,7 @@ store_column_saved = SAVED
 store_column_file = FILE TO HAND IN
 store_column_versions = OTHER VERSIONS
 store_file_stale = none ({ $file } lacks this result)
+store_file_better = { $file } (better: { $result })
 store_versions_with_latest = { $numbers } (latest: { $result })
 store_latest_result = latest: { $result }
 store_result_ungraded = cannot be graded here

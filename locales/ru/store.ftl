@@ -64,6 +64,7 @@ store_column_saved = СОХРАНЕНО
 store_column_file = ФАЙЛ ДЛЯ СДАЧИ
 store_column_versions = ДРУГИЕ ВЕРСИИ
 store_file_stale = нет (в { $file } нет этого результата)
+store_file_better = { $file } (результат лучше: { $result })
 store_versions_with_latest = { $numbers } (последняя: { $result })
 store_latest_result = последняя версия: { $result }
 store_result_ungraded = здесь оценить не удаётся

@@ -5,8 +5,20 @@ use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summar
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
 use crate::lesson::{LessonPresenter, Phase};
+use std::cmp::Ordering;
 
 const MINUTE_MILLISECONDS: u64 = 60_000;
+
+/// What an entry's file to hand in earns, compared with the entry.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FileResult {
+    /// It earns the same, or the entry has no file.
+    AsListed,
+    /// It is missing, is damaged or earns less.
+    Stale,
+    /// It earns this higher score, as after work on another computer.
+    Better(Option<Score>),
+}
 
 fn suggested_name(presenter: &LessonPresenter) -> String {
     file_name(&presenter.student().unwrap_or_default(), &presenter.guide.flow.lesson.id)
@@ -176,11 +188,18 @@ impl Store {
         [Text::Verbatim(summary.student.clone()), result(summary), age, Text::Verbatim(file.unwrap_or_default())]
     }
 
-    /// Whether the entry has a file to hand in that is missing, is damaged or earns less than the entry.
-    fn is_file_stale(&self, entry: &Entry) -> bool {
-        match self.file_of(entry) {
-            Some(in_file) => in_file.entry.text != entry.text && self.score(&in_file.entry) < entry.summary.score,
-            None => entry.summary.file.is_some(),
+    fn file_result(&self, entry: &Entry) -> FileResult {
+        let Some(in_file) = self.file_of(entry) else {
+            return if entry.summary.file.is_some() { FileResult::Stale } else { FileResult::AsListed };
+        };
+        if in_file.entry.text == entry.text {
+            return FileResult::AsListed;
+        }
+        let score = self.score(&in_file.entry);
+        match score.cmp(&entry.summary.score) {
+            Ordering::Less => FileResult::Stale,
+            Ordering::Equal => FileResult::AsListed,
+            Ordering::Greater => FileResult::Better(score),
         }
     }
 
@@ -258,14 +277,16 @@ pub(crate) fn attempts_table(store: &Store, listing: &Listing, command: &str) ->
     let mut rows = vec![head];
     for attempt in &attempts {
         let mut best = attempt.best().clone();
-        if best.summary.file.is_none() || store.is_file_stale(&best) {
+        if best.summary.file.is_none() || store.file_result(&best) == FileResult::Stale {
             best.summary.file = attempt.versions.iter().find_map(|entry| entry.summary.file.clone());
         }
         let first = [number(&best).to_string(), best.summary.lesson.clone().unwrap_or_default()];
-        let [student, outcome, age, mut file] = store.cells(&best);
-        if store.is_file_stale(&best) {
-            file = t!(store_file_stale, file);
-        }
+        let [student, outcome, age, file] = store.cells(&best);
+        let file = match store.file_result(&best) {
+            FileResult::AsListed => file,
+            FileResult::Stale => t!(store_file_stale, file),
+            FileResult::Better(score) => t!(store_file_better, file, result = grade(score)),
+        };
         let mut cells: Vec<Text> = first.map(Text::Verbatim).into_iter().chain([student, outcome, age, file]).collect();
         let others: Vec<usize> =
             attempt.versions.iter().copied().filter(|it| it.name != best.name).map(number).collect();

@@ -243,6 +243,19 @@ fn the_list_offers_a_file_only_while_it_earns_the_listed_result() {
 }
 
 #[test]
+fn the_list_shows_a_better_result_from_another_computer() {
+    let sandbox = classroom("hand-in-here");
+    sandbox.ok(LEARN, BEGIN);
+    let elsewhere = passed("hand-in-elsewhere");
+    sandbox.write("s1.rec", &elsewhere.read("s1.rec"));
+    let list = sandbox.ok("learn --list", "");
+    let (saved, in_file) = list.split_once("s1.rec").unwrap();
+    assert!(saved.contains(" 2 of 12") && in_file.contains("12 of 12"), "{list}");
+    sandbox.ok("learn --export s1-best.rec", "");
+    assert_passed(&sandbox, "s1-best.rec");
+}
+
+#[test]
 fn a_student_resumes_in_their_own_file_although_a_copy_lies_beside_it() {
     let sandbox = classroom("hand-in-copy");
     sandbox.ok(LEARN, BEGIN);
