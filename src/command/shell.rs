@@ -492,15 +492,14 @@ impl<'a> ShellFrontend<'a> {
     }
 
     /// Serves the session's requests to read or write real files and to read input, prompting with `question`. Returns
-    /// true if input was read.
+    /// true if the user has typed input or used the editor.
     fn serve_io_requests(&mut self, prompt_kind: Option<PromptKind>, question: &str) -> bool {
         for file in self.timeline.take_saves() {
             if !self.save(Path::new(&file)) {
                 self.status = Some(1);
             }
         }
-        self.serve_editor();
-        let mut typed = false;
+        let mut typed = self.serve_editor();
         for want in self.timeline.present().file_requests() {
             let content = match want.local.as_str() {
                 TERMINAL => {

@@ -10,9 +10,9 @@ use std::process::Command;
 const DEFAULT_EDITOR: &str = if cfg!(windows) { "notepad" } else { "vi" };
 
 impl ShellFrontend<'_> {
-    /// Serves an editor command, if one is waiting.
-    pub(super) fn serve_editor(&mut self) {
-        let Some(request) = self.timeline.edit_request(self.terminal) else { return };
+    /// Serves an editor command, if one is waiting. Returns whether there was one.
+    pub(super) fn serve_editor(&mut self) -> bool {
+        let Some(request) = self.timeline.edit_request(self.terminal) else { return false };
         let result = self.edit(&request);
         // The editor received any Ctrl-C that was pressed meanwhile.
         if let Some(tty) = &self.tty {
@@ -23,6 +23,7 @@ impl ShellFrontend<'_> {
             Err(notice) => self.timeline.supply_input(self.terminal, Err(notice.render(self.timeline.locale()))),
         }
         self.autosave();
+        true
     }
 
     fn edit(&mut self, request: &EditRequest) -> Result<(), EditorNotice> {

@@ -265,6 +265,18 @@ fn the_check_reports_what_deploy_would_with_its_line() {
 
 #[test]
 #[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+fn time_in_the_users_editor_is_not_reported_as_a_slow_simulation() {
+    let home = scratch_folder("slow-editor");
+    std::fs::write(home.join("editor.sh"), "sleep 3\necho edited > \"$1\"\n").unwrap();
+    let terminal = Pty::spawn_with(true, &home, &home, &["shell"], &[("VISUAL", "sh editor.sh")]);
+    terminal.wait_for_text("m1");
+    terminal.send("nano notes; cat notes\r");
+    terminal.wait_for_text("edited");
+    assert!(!terminal.text().contains("Still simulating"), "{}", terminal.text());
+}
+
+#[test]
+#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
 fn the_line_based_shell_runs_the_users_editor_on_a_private_copy() {
     let home = scratch_folder("editor");
     // It fails on a file that it has already edited.
