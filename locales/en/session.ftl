@@ -35,6 +35,7 @@ shell_use_instead = `{ $program }` is not simulated; { $advice }
 shell_use_own_terminal = run it in your own terminal, outside the lab
 verb_why_empty = why: the argument expanded to nothing; name a task, node or service
 verb_no_host = no such host: { $name }
+verb_client_is_outside = this client is outside the cluster, so name a host such as { $host }, or use `curl` on a host
 verb_ambiguous_container = { $name } matches several running containers; use a container ID from `docker ps`
 verb_no_task = no running task named { $name }; `docker service ps SERVICE` lists tasks and `hosts` lists hosts
 verb_mark_exists = mark { $name } already exists at { $at }; choose another name

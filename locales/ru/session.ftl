@@ -35,6 +35,7 @@ shell_use_instead = { $program } не моделируется; { $advice }
 shell_use_own_terminal = запустите эту команду в своём терминале, вне лаборатории
 verb_why_empty = why: после подстановки аргумент пуст; укажите задачу, узел или сервис
 verb_no_host = нет такого хоста: { $name }
+verb_client_is_outside = этот клиент находится вне кластера, поэтому укажите хост, например { $host }, или выполните `curl` на хосте
 verb_ambiguous_container = имени { $name } соответствует несколько контейнеров; укажите ID из `docker ps`
 verb_no_task = нет работающей задачи { $name }; список задач: `docker service ps SERVICE`, список хостов: `hosts`
 verb_mark_exists = метка { $name } уже есть ({ $at }); выберите другое имя

@@ -42,9 +42,16 @@ const MAX_ENDLESS_RATE: i64 = 10_000;
 impl Session {
     /// Resolves a host name or an IP address.
     pub(super) fn address(&self, host: &str) -> Result<Ipv4Addr, Text> {
-        match host.parse() {
-            Ok(address) => Ok(address),
-            Err(_) => self.host(host).map(|host| self.world.host(host).interface),
+        if let Ok(address) = host.parse() {
+            return Ok(address);
+        }
+        match self.host(host) {
+            Ok(id) => Ok(self.world.host(id).interface),
+            Err(error) if host == "localhost" => {
+                let advice = t!(verb_client_is_outside, host = self.world.hosts()[0].name);
+                Err(Text::join([error, advice], "; "))
+            }
+            Err(error) => Err(error),
         }
     }
 

@@ -152,6 +152,15 @@ fn two_terminals_at_once() {
 }
 
 #[test]
+fn a_request_from_outside_to_localhost_suggests_a_host() {
+    let mut lab = TestShell::new();
+    for line in ["open http://localhost:8080", "load http://localhost:8080 rate=5/s for=1s"] {
+        let (_, err, status) = lab.run(line);
+        assert!(err.contains("localhost") && err.contains("m1") && status == 1, "{err}");
+    }
+}
+
+#[test]
 fn on_and_exit() {
     let mut lab = TestShell::new();
     assert_eq!(lab.run("hostname; on w2; hostname"), ok("m1\nw2\n"));
