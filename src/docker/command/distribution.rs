@@ -59,7 +59,7 @@ pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Resul
             format!("ERROR: failed to build: failed to solve: failed to read dockerfile: open {path}: {reason}")
         };
         let mut content = context.file(path)?;
-        // BuildKit also accepts the default name in lower case.
+        // BuildKit also accepts the default name in lower case (`ReadEntrypoint` in its frontend/dockerui/config.go).
         if content.is_err()
             && let Some(folder) = path.strip_suffix("Dockerfile")
             && (folder.is_empty() || folder.ends_with('/'))
