@@ -256,6 +256,21 @@ fn the_list_shows_a_better_result_from_another_computer() {
 }
 
 #[test]
+fn the_list_does_not_credit_an_edited_pass_or_that_of_another_student() {
+    let sandbox = classroom("hand-in-uncredited");
+    sandbox.ok(LEARN, BEGIN);
+    let elsewhere = passed("hand-in-uncredited-elsewhere");
+    elsewhere.edit("s1.rec", "scale web=3", "scale web=1");
+    elsewhere.ok("learn own-scale --student s2 --record s2.rec", &format!("{BEGIN}{FINISH}"));
+    assert_passed(&elsewhere, "s2.rec");
+    for file in ["s1.rec", "s2.rec"] {
+        sandbox.write("s1.rec", &elsewhere.read(file));
+        let list = sandbox.ok("learn --list", "");
+        assert!(list.contains(" 2 of 12") && !list.contains("12 of 12"), "{file}: {list}");
+    }
+}
+
+#[test]
 fn a_student_resumes_in_their_own_file_although_a_copy_lies_beside_it() {
     let sandbox = classroom("hand-in-copy");
     sandbox.ok(LEARN, BEGIN);
