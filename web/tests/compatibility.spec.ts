@@ -86,3 +86,29 @@ test("a shared link of f45fd38 opens with its state", async ({ page }) => {
   await openSandbox(page, fixture("link-fragment.txt", "f45fd38").trim());
   await expectRolledBackSwarm(page);
 });
+
+async function expectProject(page: Page) {
+  await run(page, "echo copy=$(vagrant ssh node-a -c 'cat /tmp/one.txt') files=$(ls /vagrant/app)");
+  await shows(page, "copy=copied files=Dockerfile app.bin");
+}
+
+test("the four labs of f999f1b are listed with its progress, and its project opens", async ({ page }) => {
+  await restoreStorage(page, "f999f1b");
+  const labs = page.locator("#saved a");
+  await expect(labs).toHaveCount(4);
+  for (const score of ["76 of 76", "126 of 126", "34 of 126"]) {
+    await expect(labs.filter({ hasText: score })).toHaveCount(1);
+  }
+  for (const lesson of [1, 6]) {
+    await expect(page.locator("#lessons a").nth(lesson - 1)).toContainText("Completed");
+  }
+  await labs.filter({ hasText: "project.rec" }).click();
+  await click(page, "Pause");
+  await paused(page);
+  await expectProject(page);
+});
+
+test("a shared link of f999f1b opens with its project", async ({ page }) => {
+  await openSandbox(page, fixture("link-fragment.txt", "f999f1b").trim());
+  await expectProject(page);
+});

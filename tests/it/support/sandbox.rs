@@ -49,8 +49,12 @@ impl Sandbox {
 
     /// Runs a command line whose arguments contain no spaces.
     pub fn run(&self, line: &str, stdin: &str) -> ProcessOutput {
+        self.run_with(&line.split_whitespace().collect::<Vec<_>>(), stdin)
+    }
+
+    pub fn run_with(&self, arguments: &[&str], stdin: &str) -> ProcessOutput {
         self.write(".stdin", stdin);
-        let mut command = program(&line.split_whitespace().collect::<Vec<_>>());
+        let mut command = program(arguments);
         command.current_dir(&self.0).env("HOME", &self.0).env("SWARMLAB_LANG", "en");
         command.env("XDG_DATA_HOME", self.0.join("data")).env("XDG_CONFIG_HOME", self.0.join("config"));
         command.env("APPDATA", self.0.join("data"));

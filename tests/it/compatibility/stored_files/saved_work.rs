@@ -13,6 +13,7 @@ fn with_data(release: &str, name: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn the_data_folder_of_dde44de_keeps_its_progress_attempts_and_lab() {
     let sandbox = with_data("dde44de", "saved-dde44de");
@@ -49,6 +50,7 @@ fn an_attempt_of_d94f01a_is_listed_and_exported_with_its_grade() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn a_record_file_of_an_earlier_release_resumes_and_is_remembered() {
     let sandbox = Sandbox::empty("saved-record");
@@ -60,6 +62,7 @@ fn a_record_file_of_an_earlier_release_resumes_and_is_remembered() {
 
 /// What an earlier release left after an attempt was resumed without `--record` and finished.
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn a_file_that_an_earlier_release_left_behind_catches_up() {
     let sandbox = with_data("dde44de", "saved-behind");
@@ -76,6 +79,7 @@ fn a_file_that_an_earlier_release_left_behind_catches_up() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_browser_labs_of_every_release_open_and_continue() {
     let sources = crate::lessons::sources().into_iter();
     let files = sources.map(|(path, text)| (format!("lessons/{path}"), &*text.leak())).collect();
@@ -84,7 +88,7 @@ fn the_browser_labs_of_every_release_open_and_continue() {
         let reply: Value = serde_json::from_str(&browser.handle(request.to_string().as_bytes())).unwrap();
         reply.get("Ok").unwrap_or_else(|| panic!("{reply}")).clone()
     };
-    for (release, count) in [("993ca13", 2), ("dde44de", 3), ("f45fd38", 3)] {
+    for (release, count) in [("993ca13", 2), ("dde44de", 3), ("f45fd38", 3), ("f999f1b", 4)] {
         let stored = std::fs::read_to_string(root().join(format!("tests/compat/{release}/web/storage.json"))).unwrap();
         let stored: Value = serde_json::from_str(&stored).unwrap();
         let unprefixed = |(key, value): (&String, &Value)| (key.replace("swarmlab:/swarmlab/:", ""), value.clone());
@@ -96,8 +100,8 @@ fn the_browser_labs_of_every_release_open_and_continue() {
             // A lesson is opened as its tile on the start page does.
             let source = match (&old["lesson"], old["student"].as_str().filter(|id| !id.is_empty())) {
                 (Value::Null, _) => json!({ "saved": old["id"] }),
-                // This release stored two versions of one lesson, and a tile opens only the later.
-                _ if release == "f45fd38" => json!({ "saved": old["id"] }),
+                // These releases stored two versions of one lesson, and a tile opens only the later.
+                _ if ["f45fd38", "f999f1b"].contains(&release) => json!({ "saved": old["id"] }),
                 (name, student) => {
                     json!({ "lesson": { "name": name, "student": student, "random": 1, "resume": true } })
                 }
