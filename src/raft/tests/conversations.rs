@@ -55,9 +55,15 @@ use crate::raft::{
 };
 
 /// Runs one file and compares it with the actual output.
-fn check_script(text: &str) {
-    let actual = run_script(text);
-    assert!(actual == text, "the conversation went differently:\n{}", difference(text, &actual));
+/// `SWARMLAB_UPDATE_CONVERSATIONS=1` rewrites the file instead, for use after a change of the format.
+fn check_script(name: &str) {
+    let path = format!("{}/src/raft/tests/conversations/{name}.txt", env!("CARGO_MANIFEST_DIR"));
+    let text = std::fs::read_to_string(&path).expect("a file for each test");
+    let actual = run_script(&text);
+    if std::env::var_os("SWARMLAB_UPDATE_CONVERSATIONS").is_some() {
+        return std::fs::write(&path, actual).expect("a writable file");
+    }
+    assert!(actual == text, "the conversation went differently:\n{}", difference(&text, &actual));
 }
 
 /// Runs a file's commands and returns the file with their actual output.
@@ -354,20 +360,9 @@ macro_rules! conversations {
         $(
             #[test]
             fn $name() {
-                check_script(include_str!(concat!("conversations/", stringify!($name), ".txt")));
+                check_script(stringify!($name));
             }
         )*
-
-        /// Regenerates the expected output after a format change. Review the diff before committing it.
-        #[test]
-        #[ignore = "it rewrites the conversations"]
-        fn rewrite() {
-            for name in [$(stringify!($name)),*] {
-                let path = format!("{}/src/raft/tests/conversations/{name}.txt", env!("CARGO_MANIFEST_DIR"));
-                let text = std::fs::read_to_string(&path).expect("a file for each test");
-                std::fs::write(&path, run_script(&text)).expect("a writable file");
-            }
-        }
 
         /// Every file is listed in the macro invocation.
         #[test]

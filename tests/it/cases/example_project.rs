@@ -69,6 +69,7 @@ fn a_missing_network() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_database_host() {
     for (name, cause) in [("postgres", "is named postgres"), ("localhost", "localhost is that container itself")] {
         let edit = database_host(name);

@@ -24,6 +24,7 @@ fn assert_within_ranges(name: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_sometimes_return_long_after_a_partition() {
     assert_within_ranges("1-heal-9s");
     assert_within_ranges("1-heal-45s");
@@ -38,6 +39,7 @@ fn records_return_promptly_once_both_sides_have_forgotten_the_failure() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rollback_waits_for_the_unstarted_replacement_or_the_restart_delay() {
     assert_within_ranges("2-rollback");
     assert_within_ranges("2-rollback-mesh");

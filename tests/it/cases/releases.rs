@@ -5,6 +5,7 @@ use crate::support::run_program;
 use std::collections::BTreeSet;
 
 #[test]
+#[ignore = "slow"]
 fn a_program_that_exits_at_once_costs_old_tasks_in_either_order() {
     let script = case_text("releases/crash-at-start.lab");
     let harm = r#"services["two"].live == 0 && services["first"].live in [2, 3]"#;
@@ -14,6 +15,7 @@ fn a_program_that_exits_at_once_costs_old_tasks_in_either_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_seed_decides_whether_the_managers_see_a_crashing_task_running() {
     let script =
         "docker service create -d --name app -p 80:80 --restart-delay 5m --update-order start-first nginx; wait 10s
@@ -49,6 +51,7 @@ fn a_server_that_has_exited_answers_nothing_while_its_task_is_running() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_seed_decides_whether_a_rollback_overtakes_the_restart() {
     let script = case_text("mesh/2-rollback-mesh.lab");
     let overtakes = |seed| {
@@ -69,6 +72,7 @@ fn nginx_forwards_after_a_reload_with_a_request_in_flight() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nginx_forwards_after_a_start_under_traffic() {
     let result = run_program(&["sweep", "tests/cases/releases/nginx-update.toml", "--seeds", "1..8"]);
     assert_eq!(result.status, Some(0), "{}", result.stdout);

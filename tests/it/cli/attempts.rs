@@ -65,6 +65,7 @@ fn screen(sandbox: &Sandbox, line: &str) -> Pty {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_assignment_resumed_without_its_options_is_graded_as_finished() {
     let sandbox = Sandbox::empty("attempt-two-days");
     let day = |name: &str| std::fs::read_to_string(root().join("tests/cases/attempts").join(name)).unwrap();
@@ -75,6 +76,7 @@ fn an_assignment_resumed_without_its_options_is_graded_as_finished() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_start_menu_resumes_an_attempt_and_its_last_screen_names_the_file() {
     for (name, keys) in sample([("first", "\r"), ("saved", "/attempts s1\r"), ("file", "/recordings s1\r")], 2) {
         let sandbox = classroom(&format!("attempt-menu-{name}"));
@@ -103,6 +105,7 @@ fn the_start_menu_offers_lesson_1_to_a_newcomer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lesson_finished_without_a_file_gets_one_afterwards() {
     let sandbox = classroom("attempt-late-file");
     let output = sandbox.ok("learn own-scale --student s1", &format!("{BEGIN}{FINISH}"));
@@ -120,6 +123,7 @@ fn a_lesson_finished_without_a_file_gets_one_afterwards() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exporting_refuses_to_guess_or_to_overwrite() {
     let sandbox = classroom("attempt-export-errors");
     assert_eq!(sandbox.run("learn own-scale --export a.rec", "").status, Some(2));
@@ -135,6 +139,7 @@ fn exporting_refuses_to_guess_or_to_overwrite() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_forgotten_window_does_not_replace_a_finished_attempt() {
     for (name, last_input, versions) in [("leaves", "", 1), ("types", "echo forgotten\n", 2)] {
         let sandbox = classroom(&format!("attempt-window-{name}"));
@@ -153,6 +158,7 @@ fn a_forgotten_window_does_not_replace_a_finished_attempt() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_branch_keeps_the_finished_attempt_and_both_can_be_opened() {
     let sandbox = classroom("attempt-branch");
     let result = sandbox.run(LEARN, &format!("{BEGIN}{FINISH}undo\nundo\nundo\nwhich=branch\nsave s1.rec\n"));
@@ -196,6 +202,7 @@ fn looking_at_a_students_file_changes_neither_it_nor_the_progress() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lesson_closed_during_a_command_reopens_at_its_prompt() {
     let stuck = "docker service create --name stuck --constraint node.role==none nginx:1.25";
     let lines = [("create", stuck), ("wait", "wait 20m"), ("editor", "nano a.yml"), ("shell", "docker run -it alpine")];
@@ -229,6 +236,7 @@ fn a_full_disk_never_ends_with_saved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_file_that_could_not_be_written_is_not_offered_and_catches_up_later() {
     let sandbox = classroom("attempt-lost-folder");
     sandbox.ok("learn own-scale --student s1 --record usb/s1.rec", BEGIN);
@@ -242,6 +250,7 @@ fn a_file_that_could_not_be_written_is_not_offered_and_catches_up_later() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_warning_stays_in_the_editor_until_saving_works_again() {
     let sandbox = Sandbox::empty("attempt-warning");
     // A folder in place of the file makes every write fail.
@@ -262,6 +271,7 @@ fn the_warning_stays_in_the_editor_until_saving_works_again() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_full_or_closed_standard_output_is_neither_a_panic_nor_a_success() {
     let sandbox = classroom("attempt-stdout");
     sandbox.ok(LEARN, &format!("{BEGIN}{FINISH}"));

@@ -442,6 +442,7 @@ fn reaching_the_time_limit_is_reported() {
 
 /// Huge numbers, malformed commands and meaningless faults.
 #[test]
+#[ignore = "slow"]
 fn extreme_input_does_not_panic() {
     for lines in [
         "docker service create --replicas 1000000 nginx",

@@ -37,7 +37,7 @@ fn characters_typed_with_altgr_reach_every_text_field() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn a_paste_that_arrives_as_keys_is_saved_whole() {
     let home = scratch_folder("paste-as-keys");
     let terminal = Pty::start_in(&home, &home, &["learn", "3"]);
@@ -51,6 +51,7 @@ fn a_paste_that_arrives_as_keys_is_saved_whole() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn line_endings_of_a_course_do_not_change_a_grade() {
     let application = std::fs::read_to_string(root().join("incidents/applications/three-tier.toml")).unwrap();
     let application = application.replace("since = 2", "since = 1\nexclusive = true");

@@ -24,6 +24,7 @@ fn assert_works(lab: &Lab, command: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_fault_works_and_its_repair_removes_it_from_the_diagram() {
     let link = DiagramSubject::Link("m2".into(), "m3".into());
     for subject in [DiagramSubject::Host("m2".into()), link] {
@@ -100,6 +101,7 @@ fn suggested_faults(lab: &Lab) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_first_advice_of_why_restores_the_service_after_every_suggested_fault() {
     let faults = suggested_faults(&swarm(3, 3));
     println!("{} faults", faults.len());

@@ -102,6 +102,7 @@ impl Bench {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_accepted_setting_is_ignored_silently() {
     let mut bench = Bench::new();
     let inventory = Inventory::take(&bench.cluster);
@@ -141,6 +142,7 @@ fn no_accepted_setting_is_ignored_silently() {
 
 /// The control: in place of the flag under test, a label that nothing reads must make no difference.
 #[test]
+#[ignore = "slow"]
 fn a_setting_that_is_only_stored_is_reported() {
     let mut bench = Bench::new();
     let inventory = Inventory::take(&bench.cluster);

@@ -18,6 +18,7 @@ volumes: { data: { driver: glusterfs, name: shared/app } }";
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_error_quotes_its_cause() {
     let read_only = include_str!("../../cases/drill-advice/advice-no-cause.yml");
     for (stack, cause, key) in [
@@ -32,6 +33,7 @@ fn an_error_quotes_its_cause() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_other_services_are_rehearsed_and_the_error_can_be_ignored() {
     let failed = report(&format!("{WEB}{BROKEN}"), "update");
     assert_eq!(ids(&failed), ["broken not-converged", "web update-downtime"]);
@@ -49,6 +51,7 @@ fn an_ignore_cannot_pass_a_drill_that_tested_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_change_is_rehearsed_despite_a_service_that_fails_in_both_versions() {
     let old = format!("{IGNORE}{WEB}{BROKEN}");
     let report = run(&prepare(&[("old.yml", &old), ("stack.yml", &old.replace("nginx", "'nginx:1.27'"))]), "");

@@ -70,6 +70,7 @@ fn assert_findings(stack: &str, only: &str, expected: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_example_stack_is_sound() {
     assert_findings(include_str!("../../../examples/stacks/shop.yml"), "", &[]);
 }

@@ -54,6 +54,7 @@ fn a_set_up_task_is_not_measured() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failure_that_docker_would_have_stays_an_error() {
     let bind = "volumes: ['./conf:/etc/app']";
     let check = |test: &str| format!("healthcheck: {{ test: '{test}', interval: 2s }}");

@@ -8,6 +8,7 @@ const LOSES_DATA: &str = "services:\n  db:\n    image: postgres:17\n    environm
 const SINGLE: &str = "services:\n  web:\n    image: nginx\n    ports: ['80:80']\n";
 
 #[test]
+#[ignore = "slow"]
 fn the_gate_fails_on_the_chosen_impacts_and_the_report_folds_the_others() {
     let sandbox = Sandbox::empty("drill-gate");
     let drill =
@@ -31,6 +32,7 @@ fn the_gate_fails_on_the_chosen_impacts_and_the_report_folds_the_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn several_stacks_share_each_report_and_other_yaml_is_skipped() {
     let sandbox = Sandbox::empty("drill-each");
     let files = [

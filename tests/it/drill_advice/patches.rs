@@ -61,6 +61,7 @@ services:
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_shared_definition_changes_only_if_all_its_users_need_the_fix() {
     assert_patched(
         "patch-anchors",
@@ -103,6 +104,7 @@ volumes: { data: , other: }
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_patch_edits_the_file_that_decides_and_raises_the_version_of_all() {
     let sandbox = Sandbox::empty("patch-files");
     let base = "version: \"3.3\"\nservices:\n  web:\n    image: a/a\n    ports: ['80:80']\n    \
@@ -120,6 +122,7 @@ fn a_patch_edits_the_file_that_decides_and_raises_the_version_of_all() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_patch_quotes_no_confidential_line_and_overwrites_no_variable() {
     let sandbox = Sandbox::empty("patch-secrets");
     let stack = "x-env: &env { mode: hunter2 }
@@ -146,6 +149,7 @@ services:
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_patch_reverses_no_setting_and_duplicates_only_a_service_with_clients() {
     let stack = case("advice-second-bot.yml")
         + "  mailer: { image: a/mailer }
@@ -166,6 +170,7 @@ fn a_patch_reverses_no_setting_and_duplicates_only_a_service_with_clients() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_patched_stack_has_nothing_left_to_patch() {
     // The rollback that the first round adds has an outage, which the second round removes.
     let revealing = "services:

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use swarmlab::drill::Drill;
 
 #[test]
+#[ignore = "slow"]
 fn forty_services_fit_in_sixty_lines_with_the_most_harmful_finding_first() {
     let mut stack = String::from("services:\n");
     for number in 0..40 {
@@ -73,6 +74,7 @@ secrets: { key: { external: true, name: key-1 } }";
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_report_reveals_what_follows_a_dollar_or_the_arguments_of_a_health_check() {
     let case = std::fs::read_to_string(root().join("tests/cases/drill-advice/leak-unescaped-dollar.yml")).unwrap();
     let stack = case
@@ -178,6 +180,7 @@ fn a_stack_can_come_from_standard_input_and_files_can_be_separate_stacks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_downtime_of_a_single_replica_is_listed_under_one_fix_and_stays_a_finding() {
     let stack = "services:\n  web: { image: nginx, ports: ['80:80'] }\n";
     drill(&two_workers(), &[("stack.yml", stack)], "", true, |report| {

@@ -13,6 +13,7 @@ fn edited(from: &str, to: &str) -> Sources {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_are_reported_with_their_position() {
     for (from, to, expected) in [
         ("%db_node%", "%db_nod%", "%db_node%"),
@@ -31,6 +32,7 @@ fn mistakes_are_reported_with_their_position() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verification_finds_unsound_causes() {
     let edits = [
         ("--label-rm storage", "--label-add other=1", "symptom"),
@@ -45,6 +47,7 @@ fn verification_finds_unsound_causes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_documented_cause_is_sound() {
     let page = std::fs::read_to_string(root().join("docs/authoring.md")).expect("readable");
     let example = page.split("```").find(|block| block.contains("# file: lessons/incidents/causes/"));
@@ -80,6 +83,7 @@ configs: { site: { file: site.conf } }
 "#;
 
 #[test]
+#[ignore = "slow"]
 fn a_stack_file_becomes_the_application_of_a_course() {
     let sandbox = Sandbox::empty("incident-stack");
     sandbox.write("shop.yml", STACK);

@@ -9,6 +9,7 @@ fn items(response: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_check_names_every_offender_and_no_other_service() {
     let mut student = Student::with_cause("scaled-to-zero");
     student.repair();
@@ -25,6 +26,7 @@ fn a_check_names_every_offender_and_no_other_service() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_check_lists_every_complaint_that_is_still_true() {
     let mut student = Student::with_cause("scaled-to-zero");
     student.repair();
@@ -35,6 +37,7 @@ fn a_check_lists_every_complaint_that_is_still_true() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn old_entries_in_the_node_list_must_be_removed() {
     let mut student = Student::with_cause("managers-left");
     let (_, solution) = student.answer_key();
@@ -49,6 +52,7 @@ fn old_entries_in_the_node_list_must_be_removed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn refused_submissions_and_needless_changes_cost_points() {
     let mut student = Student::with_cause("label-removed");
     student.name_causes();
@@ -73,6 +77,7 @@ fn hosts_are_listed_as_prose_except_in_commands() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn switching_seeds_reports_no_backup_and_loses_no_attempt() {
     let sandbox = Sandbox::empty("incident-seeds");
     let play = |options: &str, input: &str| sandbox.run(&format!("incident --plain {options}"), input);

@@ -15,6 +15,7 @@ use swarmlab::tui::{Lab, export, keymap};
 const ALLOWED: [&str; 10] = ["on", "wait", "open", "load", "boot", "stop", "put", "save", "mark", "help"];
 
 #[test]
+#[ignore = "slow"]
 fn lab_commands_are_refused_however_they_are_reached() {
     let mut student = Student::with_cause("managers-powered-off");
     let examples = table().iter().filter(|doc| !ALLOWED.contains(&doc.name)).map(|doc| doc.example);
@@ -111,6 +112,7 @@ fn screen_of(lab: &mut Lab, width: u16, height: u16) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_key_reveals_a_view_until_the_submission() {
     let student = Student::with_cause("managers-powered-off");
     let reopened = Exercise::reopen(&catalogue(&student.sources), &student.timeline.recording(), Locale::ENGLISH);

@@ -179,6 +179,7 @@ fn the_catalogue_covers_every_topic_in_both_languages() {
 
 /// `swarmlab incident --verify 1..1000` is the full test.
 #[test]
+#[ignore = "slow"]
 fn sampled_incidents_are_sound() {
     let catalogue = catalogue(&Sources::new());
     for (level, seed) in sample((1..=10).flat_map(|seed| [(2, seed), (1, seed), (3, seed)]), 30) {
@@ -188,6 +189,7 @@ fn sampled_incidents_are_sound() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_solution_earns_every_point_and_the_debrief_explains_it() {
     let mut student = Student::start(Sources::new(), 2, Some("quorum"), 5);
     student.repair();
@@ -199,6 +201,7 @@ fn the_solution_earns_every_point_and_the_debrief_explains_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hints_and_needless_restarts_cost_points_but_time_does_not() {
     let mut student = Student::with_cause("label-removed");
     student.name_causes();

@@ -20,12 +20,14 @@ fn without_fingerprint(recording: &str) -> String {
 
 /// The file was recorded with revision 1 of the built-in causes. Never regenerate it after a release.
 #[test]
+#[ignore = "slow"]
 fn a_stored_recording_keeps_its_grade() {
     let recording = std::fs::read_to_string(root().join("tests/it/incident/revision-1.rec")).expect("readable");
     assert_eq!(result(&grade(&Sources::new(), &recording)), (Outcome::Passed, 100));
 }
 
 #[test]
+#[ignore = "slow"]
 fn causes_can_be_added_and_changed_in_a_new_revision() {
     let mut course = only("scaled-to-zero");
     let recording = solved(Student::start(course.clone(), 1, Some(super::CHOSEN), 3));
@@ -45,6 +47,7 @@ fn causes_can_be_added_and_changed_in_a_new_revision() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_edited_recording_cannot_claim_another_incident() {
     let recording = solved(Student::start(Sources::new(), 1, None, 2));
     for (from, to) in
@@ -56,6 +59,7 @@ fn an_edited_recording_cannot_claim_another_incident() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn editing_the_setup_or_the_notes_earns_nothing() {
     let mut student = Student::with_cause("scaled-to-zero");
     student.name_causes();
@@ -73,6 +77,7 @@ fn editing_the_setup_or_the_notes_earns_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn students_get_different_incidents() {
     let (catalogue, request) = (catalogue(&Sources::new()), Request::new(1, None).expect("valid"));
     let causes = |student: usize| request.causes(&catalogue, personal_seed(&format!("s{student}"), &request.id()));
@@ -83,6 +88,7 @@ fn students_get_different_incidents() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_student_resumes_and_is_graded_from_the_command_line() {
     let request = Request::new(1, None).expect("valid");
     let seed = personal_seed("s1", &request.id());

@@ -13,6 +13,7 @@ const BLANKET_REPAIR: &str = include_str!("blanket-repair.txt");
 const EVERY_HOST: &str = "for h in $(docker node ls --format {{.Hostname}}); do";
 
 #[test]
+#[ignore = "slow"]
 fn a_blanket_repair_earns_at_most_half() {
     for number in sample(1..=60, 60) {
         let mut student = Student::of_class(number);
@@ -24,6 +25,7 @@ fn a_blanket_repair_earns_at_most_half() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn blanket_changes_cancel_a_repair_even_with_the_right_diagnosis() {
     let mut student = Student::with_cause("label-removed");
     student.repair();
@@ -47,6 +49,7 @@ fn blanket_changes_cancel_a_repair_even_with_the_right_diagnosis() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_careful_repair_loses_nothing() {
     let repairs = [
         (
@@ -72,6 +75,7 @@ fn a_careful_repair_loses_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_that_is_still_in_progress_is_awaited_and_not_charged() {
     let mut student = Student::with_cause("label-removed");
     student.run("docker service update -d --update-delay 4m DB");
@@ -86,6 +90,7 @@ fn a_repair_that_is_still_in_progress_is_awaited_and_not_charged() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_attempt_after_the_debrief_is_marked_and_halved() {
     let (numbers, commands) = Student::of_class(1).answer_key();
     let solution = format!("{}\ndiagnose {}\nsubmit\n", commands.join("\n"), numbers[0]);
@@ -104,6 +109,7 @@ fn an_attempt_after_the_debrief_is_marked_and_halved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unfinished_incident_of_revision_1_is_scored_by_its_own_rules() {
     let path = root().join("tests/compat/dde44de/data/swarmlab/lessons/incident-1-networks.rec");
     let recording = Recording::parse(&std::fs::read_to_string(path).expect("readable")).expect("a recording");

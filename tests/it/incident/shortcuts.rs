@@ -41,6 +41,7 @@ fn recreating_a_service_does_not_pass() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_must_keep_replicas_safeguards_and_data() {
     let mut student = Student::with_cause("label-removed");
     student.repair();
@@ -62,6 +63,7 @@ fn a_repair_must_keep_replicas_safeguards_and_data() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_value_or_a_bypass_is_no_repair() {
     let mut student = Student::with_cause("label-removed");
     student.repair();
@@ -84,6 +86,7 @@ fn a_wrong_value_or_a_bypass_is_no_repair() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_last_diagnosis_counts_and_none_gets_feedback() {
     let mut student = Student::with_cause("scaled-to-zero");
     student.repair();

@@ -6,6 +6,7 @@ use crate::support::{compiled, root, sample};
 use std::collections::BTreeMap;
 
 #[test]
+#[ignore = "slow"]
 fn no_report_occurs_in_more_than_a_fifth_of_a_class() {
     let mut counts = BTreeMap::<String, usize>::new();
     for number in sample(1..=60, 12) {
@@ -23,6 +24,7 @@ fn seed_of(catalogue: &Catalogue, cause: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_causes_of_each_application_and_of_the_recovery_rules_are_sound_and_earn_every_point() {
     let catalogue = catalogue(&Sources::new());
     let causes = [
@@ -74,6 +76,7 @@ fn every_cause_has_one_of_the_taught_topics_at_every_level() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_limited_incident_resumes_and_is_graded_under_its_topics() {
     let sandbox = Sandbox::empty("incident-only");
     let first =

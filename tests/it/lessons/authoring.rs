@@ -60,6 +60,7 @@ fn errors_name_their_cause() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_example_in_the_manual_passes_check() {
     let home = scratch_folder("author-manual");
     run(&home, "lesson new scale-up", 0);

@@ -73,6 +73,7 @@ fn the_plain_solution_can_be_pasted_and_manual_changes_do_not_repair_a_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn neither_the_banner_nor_why_names_the_cause_until_the_solution_is_opened() {
     let course = course();
     let entry = course.find("15").unwrap().1;

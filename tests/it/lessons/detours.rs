@@ -73,6 +73,7 @@ fn assert_passes(sources: &Sources) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_released_lesson_9_completes_falsely_after_leave_and_init() {
     let (course, sources) = course_with("09-");
     let released = revision(course.find("lost-quorum").unwrap().1, &sources, 2).unwrap();
@@ -98,6 +99,7 @@ fn changes_does_not_exempt_a_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_typo_or_another_host_that_completes_a_step_is_found() {
     let update =
         "[[step]]\nid = 'update'\ndo = ['docker service update -d web --image nginx:1.26']\nchanges = ['image']\n";
@@ -118,6 +120,7 @@ check = 'printed("docker ps", "tool")'
 }
 
 #[test]
+#[ignore = "slow"]
 fn fixed_feedback_contradicts_a_late_or_attached_experiment() {
     let step = r#"
 [[step]]
@@ -171,6 +174,7 @@ options = [
 }
 
 #[test]
+#[ignore = "slow"]
 fn feedback_on_an_unused_flag_or_with_an_unknown_value_is_found() {
     let step = r#"
 [[step]]
@@ -201,6 +205,7 @@ check = 'printed("docker service ls", "2/2")'
 }
 
 #[test]
+#[ignore = "slow"]
 fn findings_are_warnings_unless_the_course_asks_for_errors() {
     let home = scratch_folder("detour-levels");
     std::fs::create_dir_all(home.join("01-demo")).unwrap();
@@ -221,6 +226,7 @@ fn findings_are_warnings_unless_the_course_asks_for_errors() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_beginners_do_is_checked_and_fails_only_a_strict_course() {
     let incomplete = r#"
 [[step]]

@@ -109,6 +109,7 @@ pub fn column(grades: &[Value], key: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_format_counts_each_student_once() {
     let stray = "\nb\n3\ndocker service rm web\nagain\n";
     let own = "\na\n2\ndocker service ls\ndocker service scale web=3\n\n";
@@ -148,6 +149,7 @@ fn every_format_counts_each_student_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn students_with_a_shared_seed_are_not_taken_for_duplicates() {
     let sandbox = class_of("class-shared", &[("", "ann", WRONG_GUESS), ("", "ann-lee", WRONG_GUESS)]);
     sandbox.write("c/ann - Copy.rec", &sandbox.read("c/ann.rec"));

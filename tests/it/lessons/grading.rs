@@ -11,6 +11,7 @@ fn column(grades: &[Value], key: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn differences_from_an_old_release_are_graded_with_a_remark() {
     let sandbox = Sandbox::with_fixtures("grade-old");
     let edits = [
@@ -44,6 +45,7 @@ fn a_recording_is_graded_against_its_own_revision() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn claiming_an_old_model_earns_no_points() {
     let sandbox = Sandbox::with_fixtures("grade-forged");
     let honest = sandbox.read(CUSTOM);
@@ -63,6 +65,7 @@ fn claiming_an_old_model_earns_no_points() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn attempts_are_grouped_by_student_and_copies_are_refused() {
     let sandbox = Sandbox::with_fixtures("grade-attempts");
     sandbox.copy_in(&sandbox.0.join("custom/lessons"), "lessons");
@@ -107,6 +110,7 @@ fn names_stay_text_and_every_recording_gets_a_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn a_recording_over_its_budget_does_not_stop_the_class() {
     let sandbox = Sandbox::with_fixtures("grade-budget");

@@ -104,6 +104,7 @@ fn canvas_import(text: &str) -> Imported {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_class_of_30_makes_the_round_trip_with_moodle_and_canvas() {
     let sandbox = class_of("lms-class", &[("last-year", "old", WRONG_GUESS), ("", "shared", WRONG_GUESS)]);
     let hand_in = |n: u32, name: &str, text: &str| {
@@ -166,6 +167,7 @@ fn fill(sandbox: &Sandbox, roster: impl AsRef<[u8]>, flags: &str) -> (Option<Vec
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_bytes_of_the_grade_change() {
     let sandbox = one_student("lms-bytes");
     for (roster, flags, grade) in [
@@ -197,6 +199,7 @@ fn only_the_bytes_of_the_grade_change() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_grade_that_is_not_written_is_reported() {
     let sandbox = one_student("lms-kept");
     for roster in [
@@ -225,6 +228,7 @@ fn numbered_tickets_do_not_make_a_table_a_moodle_worksheet() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unclear_column_maximum_or_lesson_is_an_error() {
     let sandbox = one_student("lms-unclear");
     for (roster, flags, hint) in [
@@ -256,6 +260,7 @@ fn an_unclear_column_maximum_or_lesson_is_an_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn no_output_replaces_an_input() {
     let sandbox = one_student("lms-inputs");

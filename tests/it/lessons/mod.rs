@@ -105,6 +105,7 @@ const FIRST_STEPS: [&str; 15] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn every_bundled_solution_passes_its_checks() {
     let (course, sources) = (course(), sources());
     for entry in crate::support::sample(&course.lessons, 16) {
@@ -118,6 +119,7 @@ fn every_bundled_solution_passes_its_checks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn plain_mode_transcript_in_each_language() {
     let course = course();
     for language in Language::ALL {
@@ -199,6 +201,7 @@ fn solve(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) 
 }
 
 #[test]
+#[ignore = "slow"]
 fn grades_reflect_completed_steps_and_reject_forgeries() {
     let course = course();
     let lesson = node_failure(&course);
@@ -235,6 +238,7 @@ fn grades_reflect_completed_steps_and_reject_forgeries() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_personal_seed_ties_a_recording_to_its_student() {
     let course = course();
     let lesson = node_failure(&course);
@@ -245,6 +249,7 @@ fn a_personal_seed_ties_a_recording_to_its_student() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn class_reports_in_every_format() {
     let course = course();
     let lesson = node_failure(&course);
@@ -314,7 +319,8 @@ fn run_with_input(home: &Path, args: &[&str], lines: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
+#[ignore = "slow"]
+#[cfg(target_os = "linux")]
 fn a_lesson_resumes_where_it_was_left() {
     let home = scratch_folder("lesson");
     let first = run_with_input(&home, &["learn", "6", "--lang", "en"], "\ndocker service ps web\n\n");
@@ -332,6 +338,7 @@ fn a_lesson_resumes_where_it_was_left() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_errors_have_a_position_and_a_reason() {
     let mut sources = sources();
     let mut corrupt = |file: &str, from: &str, to: &str| {
@@ -348,6 +355,7 @@ fn lesson_errors_have_a_position_and_a_reason() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_draft_can_be_played() {
     let mut session = Session::new(&WorldConfig::swarm(3, 1, 2));
     let terminal = session.open(HostId(0), None);
@@ -376,6 +384,7 @@ fn a_draft_can_be_played() {
 
 /// Students who share an account resume their own recordings, and a new attempt overwrites nothing.
 #[test]
+#[ignore = "slow"]
 fn recordings_are_resumed_and_never_overwritten() {
     let home = scratch_folder("class");
     let recording_path = |student: &str| home.join(format!("class/{student}.rec")).display().to_string();

@@ -35,6 +35,7 @@ fn completes(lesson: &Arc<Lesson>, solved: usize, commands: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_are_left_out_and_checks_read_the_state() {
     let script = "docker service create -d --name web -p 80:80 my/app:1\n\
                   docker service sacle web=5; docker service scale wbe=5; docker service scale -d web=5\n\

@@ -45,6 +45,7 @@ fn everyone_on_the_roster_has_a_row_and_every_skipped_file_a_reason() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn downloads_are_matched_with_the_roster_of_the_same_system() {
     let systems = [
         (
@@ -80,6 +81,7 @@ fn downloads_are_matched_with_the_roster_of_the_same_system() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_column_of_ids_is_found_and_named() {
     let sandbox = handed_in("roster-columns", &[("s1", "s1.rec")]);
     sandbox.copy_in(&root().join("tests/cases/rosters"), ".");
@@ -98,6 +100,7 @@ fn the_column_of_ids_is_found_and_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_moodle_worksheet_gives_the_same_results_in_english_and_russian() {
     let files = [("s2", "A_101_assignsubmission_file/lab.rec"), ("s1", "B_102_assignsubmission_file/lab.rec")];
     let sandbox = handed_in("roster-languages", &files);
@@ -115,6 +118,7 @@ fn a_moodle_worksheet_gives_the_same_results_in_english_and_russian() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_id_outside_the_roster_is_refused_unless_it_only_adds_a_suffix() {
     let attempts =
         [("s1-k7", "s1/lab"), ("s20", "s2/lab"), ("s4-k7", "s3/lab")].map(|(id, file)| (id, file, WRONG_GUESS));
@@ -125,6 +129,7 @@ fn an_id_outside_the_roster_is_refused_unless_it_only_adds_a_suffix() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn without_a_roster_the_folder_or_the_download_names_the_student() {
     let sandbox =
         handed_in("roster-none", &[("s1", "s1/lesson9.rec"), ("s1", "s2/lesson9.rec"), ("s2", "week1/s2.rec")]);
@@ -143,6 +148,7 @@ fn without_a_roster_the_folder_or_the_download_names_the_student() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ids_that_differ_in_case_or_spaces_are_one_student() {
     let sandbox = class_of("roster-spaces", &[("s10", "a", WRONG_GUESS), ("S10", "b", WRONG_GUESS)]);
     let mut spaced = program(&["learn", "own-scale", "--student", "S10 ", "--record", "c/c.rec"]);
@@ -159,6 +165,7 @@ fn ids_that_differ_in_case_or_spaces_are_one_student() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unusable_roster_is_rejected_with_its_line() {
     let sandbox = handed_in("roster-errors", &[]);
     for (text, error) in [("", "no students"), ("a\nb,c\n", "line 2"), ("id,name\ns1,Ann\nS1,Bob\n", "line 3")] {
@@ -172,6 +179,7 @@ fn an_unusable_roster_is_rejected_with_its_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_course_that_only_adds_incidents_grades_them() {
     let sandbox = Sandbox::empty("causes-only");
     let stored = root().join("tests/compat/dde44de/custom");
@@ -185,6 +193,7 @@ fn a_course_that_only_adds_incidents_grades_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn the_ci_step_of_the_manual_passes_only_the_students_own_finished_lesson() {
     let manual = std::fs::read_to_string(root().join("docs/teaching.md")).unwrap();

@@ -83,6 +83,7 @@ fn a_challenge_lists_only_what_is_left() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_command_that_comes_too_early_is_told_to_wait() {
     let output = play_case(2, "hand-over", "wait 10s\ndocker node demote h3\nwait 30s\n");
     assert_mentions(&output, &["too early", "`wait 10s`", "You can change roles"]);
@@ -100,6 +101,7 @@ fn the_first_compose_file_of_lesson_16_starts_without_rejected_tasks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_command_that_never_ends_shows_its_error_and_the_way_out() {
     let mut lab = in_pane(Student::at("01-orchestration", "order"));
     lab.enter("on m1");
@@ -144,6 +146,7 @@ fn goals_are_sentences_with_whole_commands() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_step_opens_its_view_and_an_old_attempt_keeps_its_text() {
     let sandbox = Sandbox::empty("step-view");
     sandbox.ok("learn 8 --record new.rec", "\n");
@@ -196,6 +199,7 @@ fn the_quorum_of_two_is_not_shown_with_three_managers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_5_requires_the_memory_that_the_service_needs() {
     let start = Student::at("05-spread-scale", "fit");
     for flags in ["1G", "0", "2900M", "1G --update-delay 20s"] {
@@ -209,6 +213,7 @@ fn lesson_5_requires_the_memory_that_the_service_needs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_attempt_at_revision_3_of_lesson_5_keeps_its_grade() {
     let sandbox = Sandbox::empty("small-reservation");
     let (course, mut sources) = course_with("05-");
@@ -237,6 +242,7 @@ fn time_runs_on_until_the_promoted_nodes_of_lesson_9_are_managers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_broken_release_fails_requests_unless_it_has_a_health_check() {
     let mut student = Student::before("11-rollback", "unready", None);
     let failed = |student: &Student| student.timeline.present().world().requests().failed;

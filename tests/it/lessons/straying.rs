@@ -102,6 +102,7 @@ pub fn assert_mentions(text: &str, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_input_that_destroys_the_swarm_does_not_pass_lesson_9() {
     let home = scratch_folder("destroyed-swarm");
     let class = home.join("class").display().to_string();
@@ -263,6 +264,7 @@ fn a_request_to_the_wrong_port_is_pointed_out() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_solution_continues_from_what_is_already_done() {
     let mut student = Student::at("11-rollback", "twice");
     student.enter("docker service rollback web");

@@ -26,6 +26,7 @@ fn the_mean_response_time_matches_theory_for_constant_service_times() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_mean_response_time_matches_theory_for_exponential_service_times() {
     assert_processor_sharing("exponential(1s)", &[(30, 8_000), (60, 25_000), (80, 500_000)]);
 }

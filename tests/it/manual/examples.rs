@@ -2,7 +2,7 @@
 
 use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
-use crate::support::{ProcessOutput, full_run, root, sample};
+use crate::support::{ProcessOutput, full_run, root};
 use regex::Regex;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -167,24 +167,28 @@ pub(super) fn run_page(page: &str) -> Sandbox {
     sandbox
 }
 
-/// The pages that every sample includes.
-const ALWAYS_RUN: [&str; 4] =
-    ["README.md", "docs/getting-started.md", "docs/project.md", "docs/internals/architecture.md"];
-
 fn selected_pages() -> BTreeSet<String> {
     if let Some(pages) = std::env::var_os("SWARMLAB_MANUAL_PAGES") {
         return pages.to_string_lossy().split_whitespace().map(str::to_owned).collect();
     }
-    let mut pages = BTreeSet::new();
+    let mut pages = BTreeSet::from(["README.md", "docs/internals/architecture.md"].map(str::to_owned));
     for folder in ["docs", "docs/reference"] {
         let files = std::fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().file_name());
         pages.extend(files.map(|name| format!("{folder}/{}", name.display())).filter(|page| page.ends_with(".md")));
     }
-    sample(pages, 4).chain(ALWAYS_RUN.map(str::to_owned)).collect()
+    pages
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
+#[cfg(unix)]
+fn the_tutorial_kills_a_node_loses_the_quorum_and_rolls_back() {
+    let text = std::fs::read_to_string(root().join("docs/getting-started.md")).unwrap();
+    assert_eq!(run_blocks(&Sandbox::empty("manual-tutorial"), &text), Ok(()));
+}
+
+#[test]
+#[ignore = "slow"]
+#[cfg(unix)]
 fn every_example_prints_what_the_manual_quotes() {
     let has_failed = |page: &String| std::panic::catch_unwind(|| run_page(page)).is_err();
     let failed: Vec<String> = selected_pages().into_iter().filter(has_failed).collect();
@@ -192,7 +196,8 @@ fn every_example_prints_what_the_manual_quotes() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
+#[ignore = "slow"]
+#[cfg(unix)]
 fn every_kind_of_example_can_fail() {
     let sandbox = Sandbox::empty("manual-mistakes");
     for (right, word, mistake) in [

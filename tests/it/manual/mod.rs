@@ -16,7 +16,8 @@ fn assert_current(path: &str, expected: &str) {
         std::fs::write(root().join(path), expected).unwrap();
     }
     let is_current = std::fs::read_to_string(root().join(path)).is_ok_and(|text| text == expected);
-    assert!(is_current, "{path} is out of date; run `SWARMLAB_UPDATE_DOCS=1 cargo test --test it manual`");
+    let command = "SWARMLAB_UPDATE_DOCS=1 cargo test --test it -- --include-ignored manual";
+    assert!(is_current, "{path} is out of date; run `{command}`");
 }
 
 #[test]
@@ -28,7 +29,8 @@ fn the_checked_in_references_are_those_of_the_program() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "the examples need a POSIX shell")]
+#[ignore = "slow"]
+#[cfg(unix)]
 fn the_pictures_are_made_by_the_documented_commands() {
     let sandbox = run_page("docs/internals/pictures.md");
     let files = std::fs::read_dir(&sandbox.0).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());

@@ -15,6 +15,7 @@ fn assert_converges(scenario: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_swarm_mode_restarts() {
     assert_converges(include_str!("../../cases/gossip/disk-full.toml"));
 }

@@ -414,6 +414,7 @@ fn gossip_delays(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
 
 /// The default gossip model uses measured delays. The packet-level protocol must produce similar ones.
 #[test]
+#[ignore = "slow"]
 fn all_gossip_models_have_similar_delays() {
     let mut summary = Vec::new();
     for fidelity in [None, Some(Fidelity::Packets), Some(Fidelity::Quick)] {

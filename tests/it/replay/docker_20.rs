@@ -116,6 +116,7 @@ fn summary_row(tally: &Tally, upgraded: &Upgraded) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 #[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
 fn upgraded_recordings_match_the_replay() {
     let pairs = || crate::support::sample(RECORDING_PAIRS, 6);

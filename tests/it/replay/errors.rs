@@ -351,6 +351,7 @@ fn reproduce(prepared: &[Prepared], command: &str, text: &str) -> Result<String,
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_recorded_error_is_reproduced_or_excused() {
     let prepared: Vec<Prepared> = std::thread::scope(|scope| {
         let threads: Vec<_> = SETUPS.iter().map(|setup| scope.spawn(|| prepare(setup))).collect();

@@ -116,6 +116,7 @@ const RECORDINGS: &[RecordedSession] = &[
 const SLOW: [&str; 2] = ["docker-29/02-multinode", "docker-29/04-updates"];
 
 #[test]
+#[ignore = "slow"]
 #[allow(clippy::disallowed_methods, reason = "recordings are replayed in parallel")]
 fn replayed_output_matches_the_recordings() {
     let sessions = || RECORDINGS.iter().filter(|session| crate::support::full_run() || !SLOW.contains(&session.name));

@@ -1,15 +1,13 @@
 //! Reseeds the model during a replay so that its random choices match the recording. The seeds are in
 //! `tests/recordings/draws.txt`.
 //!
-//! Update order, scheduling ties and elections are random in both Swarm and the model. An ignored test searches for
+//! Update order, scheduling ties and elections are random in both Swarm and the model. A search finds
 //! seeds that reproduce the recorded choices. Only the seed changes: no state is injected, and the comparison is as
 //! strict as without reseeding.
 
 use super::player::{Player, RecordedSession};
-use super::recording::{Item, read};
+use super::recording::Item;
 use super::tally::Tally;
-use super::version_changes::upgrade;
-use super::{RECORDINGS, docker_20};
 use crate::support::root;
 use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};
@@ -34,8 +32,12 @@ const CHECKPOINT_MAX_AGE: i64 = 50_000;
 /// The search budget for one recording, in steps.
 const MAX_STEPS: usize = 150_000;
 
+/// Guards `draws.txt`, because recordings are searched in parallel.
+static DRAWS_LOCK: Mutex<()> = Mutex::new(());
+
 /// Loads the stored reseeds of a recording.
 fn stored_reseeds(name: &str) -> Vec<Reseed> {
+    let _lock = DRAWS_LOCK.lock().expect("the lock is not poisoned");
     let text = std::fs::read_to_string(root().join("tests/recordings/draws.txt")).expect("draws.txt exists");
     let reseed = |line: &str| {
         let (at, seed) = line.strip_prefix(name)?.strip_prefix(" [")?.split_once("] ")?;
@@ -109,8 +111,14 @@ impl Attempt {
     }
 }
 
-/// Replays a recording with its stored reseeds.
+/// Replays a recording with its stored reseeds. It first searches for new ones if its name starts with
+/// `SWARMLAB_UPDATE_DRAWS`.
 pub fn replay(session: &'static RecordedSession, items: &[Item]) -> Tally {
+    if let Some(prefix) = std::env::var_os("SWARMLAB_UPDATE_DRAWS")
+        && session.name.starts_with(&*prefix.to_string_lossy())
+    {
+        store_reseeds(session.name, &search(session, items).1);
+    }
     let stored = stored_reseeds(session.name);
     let mut attempt = Attempt::new(session, initial_seed(session), items);
     while !attempt.player.is_done() {
@@ -198,43 +206,18 @@ fn backtrack(attempt: Attempt, accepted: usize, steps: &mut usize) -> Attempt {
     best
 }
 
-#[test]
-#[ignore = "rewrites tests/recordings/draws.txt; run it when the model's random choices change"]
-#[allow(clippy::disallowed_methods, reason = "RECORDING=docker/01 selects one recording")]
-fn search_for_reseeds() {
-    let only = std::env::var("RECORDING").unwrap_or_default();
-    let newer = RECORDINGS.iter().map(|session| (session, read(session.recording)));
-    let older = docker_20::RECORDING_PAIRS
-        .iter()
-        .map(|older| (&older.session, upgrade(older.session.name, older.session.recording, older.newer).items));
-    let mut work: Vec<(&'static RecordedSession, Vec<Item>)> =
-        newer.chain(older).filter(|(session, _)| session.name.starts_with(&only)).collect();
-    work.reverse();
-    let work = Mutex::new(work);
+/// Replaces the stored reseeds of a recording.
+fn store_reseeds(name: &str, reseeds: &[Reseed]) {
+    let _lock = DRAWS_LOCK.lock().expect("the lock is not poisoned");
     let file = root().join("tests/recordings/draws.txt");
-    std::thread::scope(|scope| {
-        for _ in 0..2 {
-            scope.spawn(|| {
-                loop {
-                    let Some((session, items)) = work.lock().expect("the lock is not poisoned").pop() else { break };
-                    let (tally, reseeds) = search(session, &items);
-                    println!("{}", tally.summary_row());
-                    tally.write();
-                    let _file_lock = work.lock().expect("the lock is not poisoned");
-                    let text = std::fs::read_to_string(&file).expect("draws.txt exists");
-                    let prefix = format!("{} [", session.name);
-                    let mut text: Vec<&str> = text.lines().filter(|line| !line.starts_with(&prefix)).collect();
-                    let mut new = String::new();
-                    for Reseed { at, seed } in reseeds {
-                        let _ = match at {
-                            INITIAL_SEED_TIME => writeln!(new, "{prefix}before] {seed}"),
-                            at => writeln!(new, "{prefix}{}.{:03}] {seed}", at / 1000, at % 1000),
-                        };
-                    }
-                    text.extend(new.lines());
-                    std::fs::write(&file, text.join("\n") + "\n").expect("the tool writes it");
-                }
-            });
-        }
-    });
+    let text = std::fs::read_to_string(&file).expect("draws.txt exists");
+    let prefix = format!("{name} [");
+    let mut text: String = text.split_inclusive('\n').filter(|line| !line.starts_with(&prefix)).collect();
+    for &Reseed { at, seed } in reseeds {
+        let _ = match at {
+            INITIAL_SEED_TIME => writeln!(text, "{prefix}before] {seed}"),
+            at => writeln!(text, "{prefix}{}.{:03}] {seed}", at / 1000, at % 1000),
+        };
+    }
+    std::fs::write(&file, text).expect("draws.txt is writable");
 }

@@ -127,6 +127,7 @@ fn a_forced_cluster_starts_with_one_ready_node() {
 /// docker-29/02: replacements wait in desired state Ready and run 5.4 s after the worker is Down. The old tasks show
 /// Shutdown / Running until the daemon returns, then Failed. No task moves back.
 #[test]
+#[ignore = "slow"]
 fn a_killed_worker_loses_its_tasks_with_any_seed() {
     let [down, preparing, ready, replicas, back, failed, settled] =
         recorded("docker-29/02-multinode", [88_943, 88_986, 92_246, 92_294, 103_976, 105_009, 124_267]);

@@ -119,6 +119,7 @@ fn table_row(name: &str, counts: &[usize]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn transcripts_differ_only_as_listed() {
     let names: Vec<&str> = TRANSCRIPTS.iter().map(|transcript| transcript.name).collect();
     let mut known = KnownDifferences::load("differing-transcripts.txt", &names);

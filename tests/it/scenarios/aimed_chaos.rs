@@ -43,6 +43,7 @@ fn seeded(seed: u64) -> Options {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rare_weaknesses_fail_within_100_seeds_and_shrink_to_three_faults() {
     let all = full_run();
     let first_seeds: &[u64] = if all { &[1, 1001, 2001] } else { &[1] };
@@ -61,6 +62,7 @@ fn rare_weaknesses_fail_within_100_seeds_and_shrink_to_three_faults() {
 
 /// In these seeds, earlier faults move a replica to the host that a later one hits, so removal alone leaves four or five.
 #[test]
+#[ignore = "slow"]
 fn shrinking_drops_faults_that_only_move_a_task() {
     for (name, seed) in [("both-replicas", 2001), ("leader-then-worker", 1001)] {
         let shrunk = shrink(&aimed_case(name), &seeded(seed), &|| false).unwrap();
@@ -70,6 +72,7 @@ fn shrinking_drops_faults_that_only_move_a_task() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_targets_are_down_and_never_more_than_at_most() {
     for at_most in [1, 2] {
         let kinds = "faults = ['kill', 'kill daemon', 'stop daemon']";

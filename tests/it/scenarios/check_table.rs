@@ -91,6 +91,7 @@ fn worst_values_and_seeds_agree_with_the_measures() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn merged_shards_give_the_same_table() {
     let sandbox = cases("merge");
     for file in ["margins.toml", "never-replaced.toml"] {

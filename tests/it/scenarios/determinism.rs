@@ -164,6 +164,7 @@ impl Replay for Stepper {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_queue_trace_and_checks_do_not_change_a_run() {
     for (name, scenario) in scenarios() {
         let first = fingerprint_of(&scenario, &Options::default());
@@ -193,6 +194,7 @@ fn different_seeds_give_different_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[allow(clippy::disallowed_methods, reason = "what is tested is that threads change nothing")]
 fn parallel_runs_are_identical() {
     for (name, scenario) in scenarios() {
@@ -218,6 +220,7 @@ fn runs_in_separate_processes_are_identical() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn seeking_through_checkpoints_reproduces_the_run() {
     // Repeated steps have no fixed times. `sweep` tests their replay.
     let fixed = |scenario: &Scenario| scenario.steps.iter().all(|step| step.repeat.is_none());

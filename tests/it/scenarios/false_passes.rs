@@ -153,6 +153,7 @@ fn other_forms_of_each_mistake_are_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sound_checks_get_no_warning() {
     let (sandbox, load) = (cases("sound"), step(20, "load m1 rate=2/s for=60s"));
     let (kill, running) = (step(30, "kill w1"), "services['web'].running == 2");

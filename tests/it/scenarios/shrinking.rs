@@ -24,6 +24,7 @@ fn shrunk(text: &str) -> (Shrunk, Vec<String>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_planted_failure_is_isolated_from_200_faults() {
     // The same number of faults in a tenth of the time, to keep the test cheap.
     let text = include_str!("../../shrink/planted.toml").replace("10s", "1s").replace("33m", "3m");

@@ -54,6 +54,7 @@ fn stdout_without_paths(result: &ProcessOutput) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
     let path = file("tiny.toml", TINY);
     let sweep = |extra_args: &[&str]| run_program(&[&["sweep", &path, "--seeds", "1..40"], extra_args].concat());
@@ -234,6 +235,7 @@ fn chaos_has_its_own_random_stream_and_replays_as_steps() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_chaos_the_swarm_recovers() {
     for name in ["chaos-3-managers.toml", "chaos-4-managers.toml", "chaos-5-managers.toml"] {
         let scenario = crate::support::scenario(name);

@@ -219,6 +219,7 @@ fn a_check_with_data_is_not_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shipped_scenarios_have_no_warnings() {
     for (path, plan) in crate::support::sample(crate::support::bundled_scenarios(), 4) {
         let outcome = plan.run(&Options { trace: false, ..Options::default() });

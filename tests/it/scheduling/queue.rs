@@ -70,7 +70,7 @@ fn one_slot_serves_each_job_when_the_textbook_queue_does() {
 /// The Pollaczek-Khinchine formula, and Cobham's for non-pre-emptive priorities. Sampling error falls well below 5 %
 /// only with tens of thousands of jobs.
 #[test]
-#[ignore = "simulates 72,000 jobs"]
+#[ignore = "slow"]
 fn mean_waits_are_within_five_percent_of_the_formulas() {
     let sandbox = one_slot("queue-formulas", 100);
     for order in ["first-come", "priority"] {

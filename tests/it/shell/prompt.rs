@@ -12,7 +12,7 @@ use std::time::Duration;
 use swarmlab::session::{Recording, Session};
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn an_interrupted_create_continues_and_the_recording_replays() {
     let home = scratch_folder("interrupt");
     let file = home.join("lab.rec");
@@ -41,7 +41,7 @@ fn an_interrupted_create_continues_and_the_recording_replays() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn history_persists_except_for_lines_that_start_with_a_space() {
     let home = scratch_folder("history");
     let terminal = Pty::shell(&home, &["--hosts", "1"]);
@@ -62,7 +62,7 @@ fn history_persists_except_for_lines_that_start_with_a_space() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn a_shell_in_a_container_has_a_prompt_of_its_own() {
     let home = scratch_folder("exec");
     let terminal = Pty::shell(&home, &["--hosts", "1"]);
@@ -87,7 +87,7 @@ fn a_shell_in_a_container_has_a_prompt_of_its_own() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn every_line_typed_during_a_command_runs() {
     let terminal = Pty::shell(&scratch_folder("type-ahead"), &["--hosts", "1", "--pace", "1x"]);
     terminal.wait_for_text("h1 0s$");
@@ -102,7 +102,7 @@ fn every_line_typed_during_a_command_runs() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn ctrl_p_ctrl_q_detaches_from_a_container() {
     let home = scratch_folder("detach");
     let terminal = Pty::shell(&home, &["--hosts", "1"]);
@@ -123,7 +123,7 @@ fn ctrl_p_ctrl_q_detaches_from_a_container() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn virtual_time_runs_while_the_user_types_and_is_recorded() {
     let home = scratch_folder("clock");
     let terminal = Pty::spawn(true, &home, &home, &["shell", "--record", "r.rec"]);

@@ -133,7 +133,7 @@ pub fn cases(default: u32) -> u32 {
     std::env::var("PROPTEST_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(default)
 }
 
-/// Whether `SWARMLAB_TEST_ALL` is set, as it is in CI.
+/// Whether `SWARMLAB_TEST_ALL` is set, as it is in `.ci/run --all`.
 pub fn full_run() -> bool {
     std::env::var_os("SWARMLAB_TEST_ALL").is_some()
 }

@@ -264,7 +264,8 @@ fn the_check_reports_what_deploy_would_with_its_line() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[ignore = "slow"]
+#[cfg(unix)]
 fn time_in_the_users_editor_is_not_reported_as_a_slow_simulation() {
     let home = scratch_folder("slow-editor");
     std::fs::write(home.join("editor.sh"), "sleep 3\necho edited > \"$1\"\n").unwrap();
@@ -276,7 +277,7 @@ fn time_in_the_users_editor_is_not_reported_as_a_slow_simulation() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn the_line_based_shell_runs_the_users_editor_on_a_private_copy() {
     let home = scratch_folder("editor");
     // It fails on a file that it has already edited.

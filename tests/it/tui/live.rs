@@ -156,6 +156,7 @@ fn the_speed_that_is_shown_is_the_speed_in_use() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_presentation_runs_on_one_key_and_every_stop_fits() {
     let words = |text: &str| text.replace(|c: char| c.is_whitespace() || c == '│', "");
     let names = ["demo-node-failure", "demo-quorum-loss", "demo-partition", "demo-rollback"];

@@ -435,7 +435,7 @@ fn an_interactive_session_exports_as_a_scenario() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn the_ui_runs_and_resizes_in_a_real_terminal() {
     let home = scratch_folder("screens");
     let terminal = Pty::start_in(&home, root(), &[]);
@@ -458,7 +458,7 @@ fn the_ui_runs_and_resizes_in_a_real_terminal() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn a_panic_leaves_the_terminal_as_it_was() {
     let home = scratch_folder("screens-panic");
     let terminal = Pty::start_in(&home, root(), &["play", "scenarios/kill-node.toml", "--panic"]);
@@ -467,7 +467,7 @@ fn a_panic_leaves_the_terminal_as_it_was() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn ctrl_z_suspends_and_restores_the_ui() {
     let home = scratch_folder("screens-stop");
     let terminal = Pty::start_in(&home, root(), &["play", "scenarios/kill-node.toml"]);
@@ -481,7 +481,7 @@ fn ctrl_z_suspends_and_restores_the_ui() {
 }
 
 #[test]
-#[cfg_attr(not(target_os = "linux"), ignore = "needs the XDG folders")]
+#[cfg(target_os = "linux")]
 fn conflicting_key_bindings_are_reported() {
     let home = scratch_folder("screens-settings");
     std::fs::create_dir_all(home.join("swarmlab")).expect("a writable folder");
@@ -491,7 +491,7 @@ fn conflicting_key_bindings_are_reported() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn a_signal_leaves_the_terminal_as_it_was() {
     let home = scratch_folder("screens-signal");
     let terminal = Pty::start_in(&home, root(), &["play", "scenarios/kill-node.toml"]);

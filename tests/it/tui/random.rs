@@ -19,6 +19,7 @@ fn seeds() -> std::ops::Range<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_input_panics_in_the_terminal_ui_or_the_page() {
     let lesson = json!({ "lesson": { "name": "node-failure", "random": 0 } });
     let recorded = |source| json!({ "recording": Ui::open(source, "en", (80, 24)).recording().to_text() });
@@ -60,6 +61,7 @@ fn no_input_panics_in_the_terminal_ui_or_the_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_line_panics_in_plain_mode() {
     for seed in seeds() {
         let folder = scratch_folder(&format!("random-plain-{seed}"));

@@ -128,7 +128,7 @@ fn commands_typed_ahead_run_in_order() {
 }
 
 #[test]
-#[cfg_attr(not(unix), ignore = "needs a Unix pseudo-terminal")]
+#[cfg(unix)]
 fn a_session_survives_resizing_and_saves_files() {
     let home = scratch_folder("newcomer");
     let terminal = Pty::start_in(&home, &home, &[]);

@@ -231,20 +231,36 @@ fn run_topic(topic: &str) {
 }
 
 macro_rules! topics {
-    ($($topic:ident),*) => {
+    ($($(#[$attribute:meta])? $topic:ident),*) => {
         const TOPICS: &[&str] = &[$(stringify!($topic)),*];
         $(#[test]
+        $(#[$attribute])?
         fn $topic() {
             run_topic(stringify!($topic));
         })*
     };
 }
 topics!(
-    verdicts, changes, assessment, advice, placement, images, containers, updates, storage, stacks, networks, nodes,
+    verdicts,
+    changes,
+    assessment,
+    #[ignore = "slow"]
+    advice,
+    placement,
+    images,
+    #[ignore = "slow"]
+    containers,
+    updates,
+    storage,
+    stacks,
+    #[ignore = "slow"]
+    networks,
+    nodes,
     commands
 );
 
 #[test]
+#[ignore = "slow"]
 fn no_command_loses_the_data_of_a_service_without_a_warning() {
     let text: String = TOPICS.iter().map(|topic| cases(topic)).collect();
     let repairs = text.split("\n== ").filter(|case| case.contains("service create ") && case.contains("\nfix"));

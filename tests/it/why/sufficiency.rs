@@ -204,6 +204,7 @@ fn first_seed() -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn named_faults_reproduce_the_symptom() {
     let mut tally = Tally::default();
     for seed in sample((first_seed()..).take(500), 31) {

@@ -145,6 +145,7 @@ fn run(seed: u64, counts: &mut Counts) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_verdict_predicts_what_happens() {
     let mut counts = Counts::new();
     let failures: Vec<String> = (1..=seeds()).filter_map(|seed| run(seed, &mut counts).err()).collect();

@@ -12,9 +12,9 @@
 //! sequence, and all messages and errors. Further seeds are tried until the recording's fully logged first run has been
 //! reproduced.
 //!
-//! `snapshots/conformance_reach.snap` shows which recorded values 200 seeds reach (`coverage`). The significant deviations
-//! in it are the phases of long crash loops, where a real clock drifts by a few milliseconds per round, and recording
-//! 10, where the replay always terminates a node's first task.
+//! `coverage` counts the recorded values that the seeds reach. They miss the phases of long crash loops, where a real
+//! clock drifts by a few milliseconds per round, and some values of recording 10, where the replay always terminates a
+//! node's first task.
 //!
 //! Timestamps of individual tasks are not compared, because each real step takes a few extra milliseconds.
 
@@ -107,15 +107,4 @@ fn coverage_report(seeds: u64) -> String {
     }
     let (listed, reached) = coverage::totals(&recordings, &coverages);
     format!("of {listed} recorded values of varying forms {reached} are reached with {seeds} seeds\n\n{text}")
-}
-
-/// The coverage report with 200 seeds. Run it after changing the model; it takes minutes.
-#[test]
-#[ignore = "takes minutes: run it by name"]
-fn coverage_with_200_seeds() {
-    let mut settings = insta::Settings::clone_current();
-    settings.set_snapshot_path(concat!(env!("CARGO_MANIFEST_DIR"), "/snapshots"));
-    settings.set_prepend_module_to_snapshot(false);
-    settings.set_omit_expression(true);
-    settings.bind(|| insta::assert_snapshot!("conformance_reach", coverage_report(200)));
 }

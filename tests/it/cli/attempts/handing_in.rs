@@ -31,6 +31,7 @@ fn assert_names_file(output: &str, file: &str, score: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_branch_cannot_start_in_the_setup_of_a_lesson() {
     let sandbox = Sandbox::empty("hand-in-early-branch");
     let result = sandbox.run(LESSON_5, &(lesson_5() + "seek 20s\nfork\nkill w1\nundo\n"));
@@ -61,6 +62,7 @@ fn the_terminal_ui_refuses_a_branch_in_the_setup() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_incident_has_one_file_and_never_suggests_a_fork_that_it_refuses() {
     let sandbox = Sandbox::empty("hand-in-incident");
     let line = "incident --student s1 --record s1.rec";
@@ -72,6 +74,7 @@ fn an_incident_has_one_file_and_never_suggests_a_fork_that_it_refuses() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_retake_replaces_the_file_only_with_a_result_that_is_as_good() {
     let sandbox = classroom("hand-in-retake");
     sandbox.ok(LEARN, &format!("{BEGIN}solution\n{FINISH}"));
@@ -84,6 +87,7 @@ fn a_retake_replaces_the_file_only_with_a_result_that_is_as_good() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn save_and_a_new_record_file_get_the_best_version() {
     let sandbox = passed("hand-in-save");
     let result =
@@ -94,6 +98,7 @@ fn save_and_a_new_record_file_get_the_best_version() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_deleted_or_damaged_file_gets_the_best_result_again() {
     let sandbox = passed("hand-in-restored");
     let whole = sandbox.read("s1.rec");
@@ -109,6 +114,7 @@ fn a_deleted_or_damaged_file_gets_the_best_result_again() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_next_lesson_has_its_own_file_and_cannot_take_the_last_one() {
     let sandbox = Sandbox::empty("hand-in-next");
     let output = sandbox.ok(LESSON_5, &lesson_5());
@@ -124,6 +130,7 @@ fn the_next_lesson_has_its_own_file_and_cannot_take_the_last_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn neither_another_student_nor_a_lab_takes_the_file_or_its_result() {
     let sandbox = passed("hand-in-others");
     let pass = sandbox.read("s1.rec");
@@ -136,6 +143,7 @@ fn neither_another_student_nor_a_lab_takes_the_file_or_its_result() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn students_without_ids_are_told_apart_by_their_files() {
     let sandbox = classroom("hand-in-no-ids");
     sandbox.ok("learn own-scale --record a.rec", &format!("{BEGIN}{FINISH}"));
@@ -149,6 +157,7 @@ fn students_without_ids_are_told_apart_by_their_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn progress_comes_from_the_attempts_and_from_the_progress_file() {
     let listed = |sandbox: &Sandbox| sandbox.ok("learn", "");
     let finished = passed("hand-in-progress");
@@ -166,6 +175,7 @@ fn progress_comes_from_the_attempts_and_from_the_progress_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn twenty_undone_changes_are_one_row_and_each_can_be_exported() {
     let sandbox = classroom("hand-in-folded");
     let changes: String = (0..20).map(|number| format!("touch file{number}\nundo\n")).collect();
@@ -178,6 +188,7 @@ fn twenty_undone_changes_are_one_row_and_each_can_be_exported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_damaged_entry_of_a_release_is_named_and_its_file_is_used() {
     let sandbox = Sandbox::empty("hand-in-damaged");
     for folder in ["data", "home"] {
@@ -203,6 +214,7 @@ fn a_damaged_entry_of_a_release_is_named_and_its_file_is_used() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_kind_of_damage_to_an_entry_is_named() {
     let sandbox = passed("hand-in-kinds");
     let whole = sandbox.read(ENTRY);
@@ -218,6 +230,7 @@ fn every_kind_of_damage_to_an_entry_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_version_that_does_not_earn_its_listed_result_is_not_exported() {
     let sandbox = classroom("hand-in-edited");
     sandbox.ok("learn own-scale --student s1", BEGIN);
@@ -256,6 +269,7 @@ fn the_list_shows_a_better_result_from_another_computer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_list_does_not_credit_an_edited_pass_or_that_of_another_student() {
     let sandbox = classroom("hand-in-uncredited");
     sandbox.ok(LEARN, BEGIN);
@@ -271,6 +285,7 @@ fn the_list_does_not_credit_an_edited_pass_or_that_of_another_student() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_student_resumes_in_their_own_file_although_a_copy_lies_beside_it() {
     let sandbox = classroom("hand-in-copy");
     sandbox.ok(LEARN, BEGIN);
@@ -280,6 +295,7 @@ fn a_student_resumes_in_their_own_file_although_a_copy_lies_beside_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_list_names_the_file_that_has_the_best_result() {
     let sandbox = Sandbox::empty("hand-in-two-files");
     let first_step: String = lesson_5().split_inclusive('\n').take(5).collect();
@@ -290,6 +306,7 @@ fn the_list_names_the_file_that_has_the_best_result() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_export_names_a_better_attempt_without_an_id() {
     let sandbox = Sandbox::empty("hand-in-without-id");
     let first_step: String = lesson_5().split_inclusive('\n').take(5).collect();

@@ -29,11 +29,13 @@ fn assert_grades_are_kept(release: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn attempts_of_dde44de_keep_their_grades() {
     assert_grades_are_kept("dde44de");
 }
 
 #[test]
+#[ignore = "slow"]
 fn attempts_of_f45fd38_keep_their_grades() {
     assert_grades_are_kept("f45fd38");
 }

@@ -51,6 +51,7 @@ fn scenarios_keep_their_verdicts_and_json_keys() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_comparison_with_a_policy_file_keeps_its_keys_and_columns() {
     let sandbox = fixtures("compare");
     let policies =
@@ -76,6 +77,7 @@ fn shards_merge_into_the_same_values() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_killed_sweep_finishes_with_the_results_of_a_fresh_one() {
     let sandbox = fixtures("resume");
     for report in ["resume/sweep.json", "fresh.json"] {
@@ -94,6 +96,7 @@ fn a_shrunk_scenario_fails_the_same_check() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_drill_keeps_its_findings_and_its_scenario_passes() {
     let sandbox = fixtures("drill");
     let result =

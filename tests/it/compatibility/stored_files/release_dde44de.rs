@@ -23,6 +23,7 @@ fn labs_open_with_the_same_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lessons_and_incidents_keep_their_grades() {
     let sandbox = fixtures("grades");
     assert_json(
@@ -39,6 +40,7 @@ fn lessons_and_incidents_keep_their_grades() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_instructors_course_and_cause_stay_valid() {
     let sandbox = fixtures("custom");
     sandbox.ok("check custom/lessons", "");
@@ -68,6 +70,7 @@ fn shards_merge_into_the_same_values() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_drill_keeps_its_findings_ignores_and_patch() {
     let sandbox = fixtures("drill");
     let reports = "--json drill.json --junit drill.xml --sarif drill.sarif --patch drill.patch";

@@ -29,6 +29,7 @@ fn points(sandbox: &Sandbox, file: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn both_versions_of_a_lesson_are_kept_and_the_best_is_handed_in() {
     let sandbox = saved_work("versions");
@@ -44,6 +45,7 @@ fn both_versions_of_a_lesson_are_kept_and_the_best_is_handed_in() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn a_begun_lesson_and_incident_resume_without_flags() {
     let sandbox = saved_work("resume");
@@ -68,6 +70,7 @@ fn labs_open_with_the_same_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_class_keeps_its_grades_with_every_roster() {
     let sandbox = fixtures("class");
     for roster in sample(["moodle.csv", "ids.txt", "canvas-utf16.csv"], 3) {
@@ -85,6 +88,7 @@ fn a_class_keeps_its_grades_with_every_roster() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_instructors_course_and_application_stay_valid() {
     let sandbox = fixtures("custom");
     sandbox.ok("check custom/lessons", "");
@@ -94,6 +98,7 @@ fn an_instructors_course_and_application_stay_valid() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scenarios_keep_their_verdicts_warnings_and_json_keys() {
     let sandbox = fixtures("scenarios");
     let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line", "strict"].contains(&key);
@@ -151,6 +156,7 @@ fn shards_merge_into_the_same_values() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn drills_keep_their_verdicts_ignores_and_data_findings() {
     let sandbox = fixtures("drill");
     let files = "drill/facts.yml drill/no-facts.yml drill/ignored.yml drill/other.yml";
@@ -171,6 +177,7 @@ fn drills_keep_their_verdicts_ignores_and_data_findings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_released_flag_field_page_and_presentation_exists() {
     let sandbox = fixtures("flags");
     assert_flags(&sandbox);

@@ -67,6 +67,7 @@ fn assert_same(name: &str, plan: &Plan, seed: Option<u64>) -> [u64; 2] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn bundled_scenarios_run_the_same() {
     let mut totals = [0, 0];
     for (path, plan) in sample(bundled_scenarios(), 6) {
