@@ -56,12 +56,17 @@ jobs:
           name: ${{ matrix.target }}
           path: dist/
 
+  checks:
+    uses: ./.github/workflows/checks.yml
+    with:
+      all: true
+
   site:
     uses: ./.github/workflows/site.yml
 
   publish:
     if: github.ref_type == 'tag'
-    needs: [build, site]
+    needs: [build, checks, site]
     runs-on: ubuntu-latest
     permissions:
       contents: write

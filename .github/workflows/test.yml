@@ -14,11 +14,17 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  linux:
+    uses: ./.github/workflows/checks.yml
+    with:
+      all: ${{ github.event_name == 'workflow_dispatch' }}
+
+  # .ci/run needs Linux.
+  other-platforms:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     env:
@@ -29,4 +35,4 @@ jobs:
       # .gitattributes turns off the conversion of line endings, which would change fingerprints and snapshots.
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal --no-self-update
-      - run: cargo test --locked --no-fail-fast
+      - run: cargo test --locked --no-fail-fast -- --include-ignored

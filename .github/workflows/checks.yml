@@ -1,0 +1,31 @@
+# Runs .ci/run for the Test and Release workflows.
+name: Checks
+
+on:
+  workflow_call:
+    inputs:
+      all:
+        description: Add the checks of a release
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    env:
+      CHROMIUM: google-chrome
+      RUSTUP_TOOLCHAIN: stable
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+      - run: rustup toolchain install stable --profile minimal --no-self-update
+      - run: .ci/run ${{ inputs.all && '--all' || '' }}
