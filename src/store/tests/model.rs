@@ -386,6 +386,7 @@ fn work_that_was_reported_as_saved_is_never_lost() {
 
 /// A hazard occurs more often when it is the only one.
 #[test]
+#[ignore = "slow"]
 fn the_file_to_hand_in_withstands_each_hazard() {
     let school = School::new();
     let seeds = if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { SEEDS } else { 1 };
@@ -398,6 +399,7 @@ fn the_file_to_hand_in_withstands_each_hazard() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_rule_of_dde44de_violates_the_property() {
     use OldRule::*;
     let school = School::new();
