@@ -368,7 +368,7 @@ proptest! {
     }
 }
 
-/// `.ci/run` also compares these fingerprints between debug and release builds.
+/// `.ci/run --all` also compares these fingerprints between debug and release builds.
 #[test]
 fn kill_node_passes_and_prints_a_fingerprint() {
     let path = root().join("scenarios/kill-node.toml");
