@@ -32,7 +32,9 @@ fn assert_compatible(old: &Value, new: &Value, key: &str, is_stable: &dyn Fn(&st
                 );
             }
         }
-        Value::Array(items) if key == "story" => assert_compatible(&items[0], &new[0], key, is_stable),
+        Value::Array(items) if key == "story" && !items.is_empty() => {
+            assert_compatible(&items[0], &new[0], key, is_stable)
+        }
         Value::Array(items) if key == "remarks" => {
             // Another model may replay a recording by time, and says so (docs/compatibility.md, "Model versions").
             // So does an incident of an earlier revision (docs/teaching.md, "Revisions").

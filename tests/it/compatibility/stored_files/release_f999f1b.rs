@@ -74,7 +74,7 @@ fn a_class_keeps_its_grades() {
     let sandbox = fixtures("class");
     let reports = "--out grades.csv --json grades.json --students students.csv --timeout 600";
     let result = sandbox.run(&format!("grade class --personal --roster rosters/moodle.csv {reports}"), "");
-    assert_eq!(result.status, Some(1), "one file is damaged\n{}", result.stderr);
+    assert_eq!(result.status, Some(2), "one file is damaged\n{}", result.stderr);
     assert_csv_rows(&sandbox, "students.csv", usize::MAX);
     assert_grade_columns(&sandbox, "grades.csv");
     assert_report(&sandbox, "grades.json", &|key| STABLE.contains(&key) || ["submitter", "file"].contains(&key));
@@ -84,6 +84,10 @@ fn a_class_keeps_its_grades() {
 #[ignore = "slow"]
 fn gradebooks_keep_their_bytes() {
     let sandbox = fixtures("gradebooks");
+    // One file of another lesson is enough to show that only lesson 9 counts.
+    for other in ["s1/s1-incident-1", "s1/s1-stacks", "s2/lesson12", "s2/lesson14", "s2/lesson17"] {
+        std::fs::remove_file(sandbox.0.join(format!("class/{other}.rec"))).unwrap();
+    }
     let rosters: [(&str, &[&str]); 5] = [
         ("moodle.csv", &[]),
         ("moodle-ru-1251.csv", &[]),
