@@ -1,37 +1,22 @@
 # Copy to .gitlab-ci.yml, and set the CI/CD variable SWARMLAB_GIT to the URL of swarmlab's repository.
-# Add `--tag` or `--rev` to `cargo install` to pin a version.
-stages: [build, sweep, merge]
-
-default:
+# The first pipeline builds swarmlab, and later ones take it from the cache.
+swarmlab:
   image: rust:1-bookworm
-
-variables:
-  SCENARIOS: scenarios
-  SEEDS: "1..2000"
-
-build:
-  stage: build
+  variables:
+    # A tag or a commit. With a branch, the cache would keep its first version.
+    SWARMLAB_VERSION: v0.5.0
+    SCENARIOS: scenarios
+    SEEDS: "1..2000"
+  cache:
+    key: swarmlab-$SWARMLAB_VERSION
+    paths: [.swarmlab]
+    # A failed sweep must not discard the build.
+    when: always
   script:
-    - cargo install --locked --root .swarmlab --git "$SWARMLAB_GIT" swarmlab
-  artifacts:
-    paths: [.swarmlab/bin]
-
-sweep:
-  stage: sweep
-  parallel: 4
-  script:
-    # Statuses 1 (failed) and 3 (inconclusive) are left to the merge job.
+    - root=.swarmlab/$SWARMLAB_VERSION
+    - test -x "$root/bin/swarmlab" || cargo install --locked --root "$root" --git "$SWARMLAB_GIT" --rev "$SWARMLAB_VERSION" swarmlab
     - >-
-      .swarmlab/bin/swarmlab sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
-      --json "results/shard-$CI_NODE_INDEX.json" --shrink --out "results/failures-$CI_NODE_INDEX" || [[ $? == [13] ]]
-  artifacts:
-    paths: [results]
-
-merge:
-  stage: merge
-  script:
-    - >-
-      .swarmlab/bin/swarmlab merge --strict results/shard-*.json
+      "$root/bin/swarmlab" sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shrink --out results/failures
       --json results/sweep.json --junit results/junit.xml --report results/report.html
   artifacts:
     when: always

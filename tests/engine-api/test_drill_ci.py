@@ -1,4 +1,4 @@
-"""Runs the drill's GitHub action against a mock of the releases on loopback, and its hook under pre-commit."""
+"""Runs the GitHub action and the CI templates against mocks of the releases and of Cargo, and the pre-commit hook."""
 
 import functools
 import hashlib
@@ -24,6 +24,13 @@ ARGS = "--fail-on data,outage --seeds 1..1 --workers 1 --managers 1"
 
 WEB = "services:\n  web:\n    image: nginx:1.27\n    ports: ['80:80']\n"
 LOSES_DATA = "services:\n  db:\n    image: postgres:17\n    environment: [POSTGRES_PASSWORD=x]\n"
+SCENARIO = """format = 1
+name = "hosts"
+duration = "10s"
+cluster = { managers = 1, workers = 1 }
+expect = [{ always = "truth.hosts.all(h, h.up)" }]
+"""
+FAULT = 'step = [{ at = "5s", run = "kill w1" }]\n'
 FILES = {
     "deploy/stacks/web.yml": WEB,
     "deploy/stacks/web.prod.yml": "services:\n  web:\n    deploy: { replicas: 3 }\n",
@@ -87,7 +94,10 @@ class Action(Repository):
         # This cargo installs the binary under test, and notes that it was called.
         cargo = self.folder / "bin/cargo"
         cargo.parent.mkdir()
-        cargo.write_text(f'#!/bin/sh\nmkdir -p "$6/bin" && cp "{SWARMLAB}" "$6/bin" && touch "{self.folder}/built"\n')
+        cargo.write_text(
+            '#!/bin/sh\nuntil [ "$1" = --root ]; do shift; done\n'
+            f'mkdir -p "$2/bin" && cp "{SWARMLAB}" "$2/bin" && echo "$@" >> "{self.folder}/built"\n'
+        )
         cargo.chmod(0o755)
         self.env |= {
             "PATH": f"{cargo.parent}:{os.environ['PATH']}",
@@ -131,7 +141,8 @@ class Action(Repository):
                 for name, _, value in (line.partition("=") for line in (self.folder / "output").read_text().split()):
                     context[f"steps.{step['id']}.outputs.{name}"] = value
         self.outputs = {name: Path(expand(it["value"])) for name, it in action["outputs"].items()}
-        self.results = json.loads(self.outputs["sarif"].read_text())["runs"][0]["results"]
+        if "scenarios" not in inputs:
+            self.results = json.loads(self.outputs["sarif"].read_text())["runs"][0]["results"]
         return status
 
     def test_the_release_drills_several_stacks_and_its_patch_applies_at_the_root(self):
@@ -161,3 +172,31 @@ class Action(Repository):
         self.assertEqual(self.run_action(binary=SWARMLAB, files="deploy/stacks/web.prod.yml"), 2, self.log)
         self.assertEqual([result["ruleId"] for result in self.results], ["invalid-input"])
         self.assertIn("::error file=deploy/stacks/web.prod.yml,line=2,", self.log)
+
+    def test_the_github_template_sweeps_with_the_released_binary(self):
+        (job,) = yaml.safe_load((ROOT / "ci-templates/github-actions.yml").read_text())["jobs"].values()
+        inputs = job["steps"][1]["with"] | {"seeds": "1..3"}
+        self.assertEqual(self.run_action(**inputs), 2, self.log)
+        for text, status in ((SCENARIO, 0), (SCENARIO + FAULT, 1)):
+            self.create(self.repository, {"scenarios/my hosts.toml": text})
+            self.assertEqual(self.run_action(**inputs), status, self.log)
+            self.assertTrue(self.outputs["report"].exists() and self.outputs["json"].exists())
+            self.assertEqual("<failure" in (self.outputs["results"] / "junit.xml").read_text(), status == 1)
+        self.assertTrue(list(self.outputs["results"].rglob("*.min.toml")))
+        self.assertFalse((self.folder / "built").exists())
+        for mistake in ({"files": "deploy/stacks/web.yml"}, {"scenarios": " "}):
+            self.assertEqual(self.run_action(binary=SWARMLAB, **(inputs | mistake)), 2, self.log)
+
+    def test_the_gitlab_template_builds_its_pinned_version_once(self):
+        (job,) = yaml.safe_load((ROOT / "ci-templates/gitlab-ci.yml").read_text()).values()
+        env = self.env | job["variables"] | {"SEEDS": "1..3", "GITHUB_ACTIONS": "false"}
+        (self.repository / "scenarios").mkdir()
+        for text, status in ((SCENARIO + FAULT, 1), (SCENARIO, 0)):
+            (self.repository / "scenarios/hosts.toml").write_text(text)
+            command = ["bash", "-eo", "pipefail", "-c", "\n".join(job["script"])]
+            ended = subprocess.run(command, cwd=self.repository, env=env, capture_output=True, text=True)
+            self.assertEqual(ended.returncode, status, ended.stderr)
+            self.assertTrue((self.repository / job["artifacts"]["reports"]["junit"]).exists())
+        (build,) = (self.folder / "built").read_text().splitlines()
+        self.assertIn(f"--rev {job['variables']['SWARMLAB_VERSION']}", build)
+        self.assertIn(f"--root {job['cache']['paths'][0]}/", build)
