@@ -41,21 +41,14 @@ impl Locale {
     /// The wording of release 0.1.0. It is never displayed: scenarios and lessons that match on it keep their verdicts.
     pub(crate) const LEGACY: Self = Self("en-legacy");
 
-    /// The output of release 993ca13. It has no catalogue: it is English, except where [`Text::formerly`] says otherwise.
-    pub(crate) const PREVIOUS: Self = Self("en-993ca13");
-
-    /// The output of release dde44de. Its catalogue has the messages that were reworded since.
-    pub(crate) const DDE44DE: Self = Self("en-dde44de");
-
-    /// The output of release f45fd38.
-    pub(crate) const F45FD38: Self = Self("en-f45fd38");
-
-    /// The wordings that checks match besides the current one, newest first.
-    pub(crate) const EARLIER: [Self; 4] = [Self::F45FD38, Self::DDE44DE, Self::PREVIOUS, Self::LEGACY];
+    /// A catalogue `en-RELEASE`, with the messages that were reworded since that release.
+    pub(crate) const fn of_release(code: &'static str) -> Self {
+        Self(code)
+    }
 
     /// Every locale that a user can choose.
     pub fn all() -> impl Iterator<Item = Self> {
-        SOURCES.iter().map(|(code, _)| Self(code)).filter(|locale| !Self::EARLIER.contains(locale))
+        SOURCES.iter().map(|(code, _)| Self(code)).filter(|locale| !locale.0.starts_with("en-"))
     }
 
     /// Finds the locale for a language code or a POSIX locale name, such as `ru` or `ru_RU.UTF-8`.
@@ -169,13 +162,6 @@ impl Text {
     /// Text that `render` produces on demand for each locale.
     pub(crate) fn deferred(render: impl Fn(Locale) -> String + Send + Sync + RefUnwindSafe + 'static) -> Self {
         Self::Deferred(Renderer(Arc::new(render)))
-    }
-
-    /// This text, in place of what the releases before dde44de printed.
-    pub(crate) fn formerly(self, earlier: Self) -> Self {
-        Self::deferred(move |locale| {
-            if [Locale::PREVIOUS, Locale::LEGACY].contains(&locale) { &earlier } else { &self }.render(locale)
-        })
     }
 
     /// Appends a newline.

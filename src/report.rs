@@ -8,6 +8,7 @@ pub mod compare;
 mod hints;
 mod html;
 mod json;
+mod notes;
 mod run;
 mod story;
 mod summary;

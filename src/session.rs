@@ -48,6 +48,7 @@ mod writes;
 
 #[allow(deprecated)]
 pub use crate::compat::shell::is_reading;
+pub(crate) use crate::compat::wording::Wording;
 pub(crate) use crate::shell::Transcript;
 pub(crate) use background::TrafficSwitch;
 pub use command_log::CompletedCommand;
@@ -89,7 +90,7 @@ use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
 use shell::ShellError;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use terminal::Process;
 
@@ -116,6 +117,9 @@ pub struct Session {
     failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
     locale: Locale,
+    wording: Wording,
+    /// The terminals in which a filter has matched only an earlier wording.
+    reworded: BTreeSet<TerminalId>,
     /// Scheduling settings that commands cannot change. Set only in a rerun.
     pinned: rerun::Pinned,
     /// The earlier scheduling settings under which there were tasks, each with the time at which it ended.
@@ -182,6 +186,8 @@ impl Session {
             command_log: command_log::CommandLog::default(),
             failures: None,
             locale: Locale::ENGLISH,
+            wording: Wording::default(),
+            reworded: BTreeSet::new(),
             pinned: rerun::Pinned::default(),
             earlier_policies: Vec::new(),
             announced: Vec::new(),
@@ -320,7 +326,7 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(Directive::Restrict | Directive::Rules(_)) => {
+            Some(Directive::Restrict | Directive::Rules(_) | Directive::CurrentWording) => {
                 self.start_lines(id, &Marker::PlainNote.append_to(text), None)
             }
             _ => self.start_lines(id, text, None),
@@ -344,8 +350,10 @@ impl Session {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
         self.update_restriction(id, text);
-        if let Some(Directive::Rules(model)) = Directive::parse(text) {
-            self.world.env.rules = Rules::of_model(&model);
+        match Directive::parse(text) {
+            Some(Directive::Rules(model)) => self.world.env.rules = Rules::of_model(&model),
+            Some(Directive::CurrentWording) => self.wording = Wording::Current,
+            _ => {}
         }
         let is_basic = !self.world.env.rules.start_up_scripts_run;
         self.terminals[id.0].shell.set_grammar(crate::shell::Grammar { is_basic, ..shell::LAB });

@@ -3,6 +3,7 @@ replay_no_fingerprint = The fingerprint is missing, so the file may have been ed
 replay_other_revision = Recorded with lesson revision { $recorded }, but checked against revision { $current }.
 replay_not_exact = The recorded fingerprint could not be verified (changed model or edited file), so the inputs were replayed by time.
 replay_other_setup = The recorded setup differs from the lesson's, so the inputs were replayed on the lesson's setup.
+replay_why_not_matched = Step { $step } needs text that `why` did not print. The release that made this recording may have counted the step.
 replay_step_not_reproduced = Step `{ $step }` did not complete during the replay; later steps were not replayed.
 grade_archived_revision = Graded against archived lesson revision { $revision }.
 grade_recorded_by = This file was recorded by { $student }.

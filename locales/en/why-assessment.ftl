@@ -12,7 +12,6 @@ assessment_no_fault = Nothing is failing.
 assessment_command_failed = { $headline }, but a command failed.
 assessment_request_failed = { $headline }, but a request failed.
 assessment_swarm = Swarm of { $node }
-assessment_other = { $swarm }: { $headline }. { $sentence }
 assessment_quorum = Quorum: { $reachable } of { $total } managers reachable, { $needed } needed. { $spare ->
     [0] The next failure loses it.
     [one] It survives 1 failure.

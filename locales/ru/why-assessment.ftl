@@ -10,7 +10,6 @@ assessment_no_fault = Сбоев нет.
 assessment_command_failed = { $headline }, но команда не выполнилась.
 assessment_request_failed = { $headline }, но запрос не прошёл.
 assessment_swarm = Кластер { $node }
-assessment_other = { $swarm }: { $headline }. { $sentence }
 assessment_quorum = Кворум: доступно менеджеров { $reachable } из { $total }, нужно { $needed }. { $spare ->
     [0] Запаса нет.
    *[other] Допустимо отказов: { $spare }.

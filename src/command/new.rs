@@ -67,19 +67,23 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
     Ok(())
 }
 
-/// Replaces the value of the top-level `name`, and adds `strict = true` unless `strict` is set. Keeps comments and layout.
+/// Replaces the value of the top-level `name`, and sets `strict` and `wording` if they are unset. Keeps comments and layout.
 fn renamed(text: &str, name: &str) -> String {
     #[derive(serde::Deserialize)]
     struct Named {
         name: toml::Spanned<String>,
         strict: Option<toml::Value>,
+        wording: Option<toml::Value>,
     }
     let mut text = text.to_owned();
     if let Ok(old) = toml::from_str::<Named>(&text) {
-        if old.strict.is_none() {
-            let end = text[old.name.span().end..].find('\n').map_or(text.len(), |end| old.name.span().end + end);
-            let end = text[..end].trim_end_matches('\r').len();
-            text.insert_str(end, if text.contains("\r\n") { "\r\nstrict = true" } else { "\nstrict = true" });
+        let end = text[old.name.span().end..].find('\n').map_or(text.len(), |end| old.name.span().end + end);
+        let end = text[..end].trim_end_matches('\r').len();
+        let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
+        for (value, line) in [(old.wording, "wording = \"current\""), (old.strict, "strict = true")] {
+            if value.is_none() {
+                text.insert_str(end, &format!("{newline}{line}"));
+            }
         }
         text.replace_range(old.name.span(), &toml::Value::from(name).to_string());
     }

@@ -1,4 +1,6 @@
-//! Event descriptions in the wording of release 0.1.0, which is kept in `locales/en-legacy`.
+//! The wordings of earlier releases, which are kept in `locales/en-*`.
+//!
+//! They render only the messages that were really printed. Nothing computes what an earlier release would have answered.
 
 use crate::engine::Record;
 use crate::i18n::Locale;
@@ -7,6 +9,29 @@ use crate::observe::words::mention;
 use crate::swarm::object::Mode;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
+
+/// Newest first.
+const EARLIER: [Locale; 3] = [Locale::of_release("en-f45fd38"), Locale::of_release("en-dde44de"), Locale::LEGACY];
+
+/// The wordings that the checks and filters of a file may match.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Wording {
+    /// The file has `wording = "current"`.
+    Current,
+    /// The file may have been written for any release.
+    #[default]
+    Any,
+}
+
+impl Wording {
+    /// The catalogues to try if the printed text does not match.
+    pub(crate) fn fallbacks(self) -> &'static [Locale] {
+        match self {
+            Self::Current => &[],
+            Self::Any => &EARLIER,
+        }
+    }
+}
 
 /// Describes a task transition as a verb, the task's name and a reason.
 #[deprecated(note = "the wording is that of release 0.1.0; use `report::story`")]

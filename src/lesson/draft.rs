@@ -13,7 +13,8 @@ use crate::session::Recording;
 pub use recorded::Draft;
 use std::fmt::Write;
 
-const SKELETON: &str = r#"minutes = 10
+const SKELETON: &str = r#"wording = "current"
+minutes = 10
 commands = ["docker node ls"]
 keep = ["swarm"]
 

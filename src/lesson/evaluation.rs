@@ -31,6 +31,8 @@ pub struct StepView<'a> {
     baseline: Option<&'a Inventory>,
     /// Whether commands that are still running count as having succeeded.
     counts_running: bool,
+    /// Whether `why` counts as having printed any text.
+    assumes_why_matches: bool,
 }
 
 /// Whether a command is read-only. `load` is excluded, because it takes too long to make the student repeat it.
@@ -49,6 +51,7 @@ impl<'a> StepView<'a> {
             counted: None,
             baseline: None,
             counts_running: false,
+            assumes_why_matches: false,
         }
     }
 }
@@ -104,7 +107,9 @@ impl View for StepView<'_> {
             counted.is_none_or(|counted| counted.contains(&(first + number)))
                 && record.is(words)
                 && success.is_none_or(|success| record.succeeded() == success)
-                && printed.is_none_or(|text| record.printed(text))
+                && printed.is_none_or(|text| {
+                    record.printed(text, self.session.wording()) || (self.assumes_why_matches && record.is("why"))
+                })
         }))
     }
     fn kept(&self, items: &str, except: &str) -> Result<bool, String> {
@@ -150,8 +155,11 @@ pub struct StepEvaluator {
     /// What was lost at the time of the violation.
     losses: Vec<Loss>,
     has_failed_at_start: bool,
-    /// The check has passed while the student's command was attached to a container.
+    /// The check has passed while the student's command was attached to a container,
+    /// or may have passed by the rules of an earlier model.
     was_held: bool,
+    /// The check has failed only on the text of `why`.
+    pub(super) missed_why: bool,
     check: Watcher,
     /// Number of finished commands processed.
     commands_seen: usize,
@@ -185,6 +193,7 @@ impl StepEvaluator {
             losses: Vec::new(),
             has_failed_at_start: false,
             was_held: false,
+            missed_why: false,
             check: watcher(&step.check),
             commands_seen: session.done(),
             counted: BTreeSet::new(),
@@ -320,6 +329,9 @@ impl StepEvaluator {
             if self.step.check.holds_without(&view, &is_read_only) {
                 self.counted.extend(self.commands_seen..session.done());
             }
+            self.missed_why |= self.fails_only_on_why(&view);
+            // An earlier model also matched answers that it did not print. Its recording shows that by entering the next step.
+            self.was_held |= self.missed_why && !session.world().env.rules.why_has_one_answer;
             self.commands_seen = session.done();
         }
         let check_view = StepView { counted: Some(&self.counted), ..view };
@@ -333,6 +345,15 @@ impl StepEvaluator {
                 self.complete(session);
             }
         }
+    }
+
+    fn fails_only_on_why(&self, view: &StepView) -> bool {
+        if !view.session.done_since(view.commands_before).iter().any(|command| command.words[0] == "why") {
+            return false;
+        }
+        let exact = StepView { counted: Some(&self.counted), ..*view };
+        let assumed = StepView { assumes_why_matches: true, ..exact };
+        self.step.check.judge(&assumed) == Verdict::True && self.step.check.judge(&exact) != Verdict::True
     }
 
     fn find_violation(&mut self, session: &Session, view: &StepView) {

@@ -86,6 +86,8 @@ pub struct Flow {
     early_losses: Vec<Loss>,
     /// Number of finished commands when `early_losses` was last updated.
     commands_checked: usize,
+    /// The inputs went on to the next step, although the current one was not complete.
+    pub(super) missed_step: bool,
     /// The fault that the lesson must type next.
     pending_fault: Option<String>,
     /// The first unexpected input at the lesson's terminal, which indicates tampering.
@@ -118,6 +120,7 @@ impl Flow {
             commands_checked: session.done(),
             pending_fault: None,
             foul: None,
+            missed_step: false,
             records,
         }
     }
@@ -172,8 +175,7 @@ impl Flow {
         matches!(self.phase, Phase::Intro | Phase::Done) || self.was_held()
     }
 
-    /// Whether the step's check passed while the student's command was attached to a container. Earlier releases completed
-    /// the step then, so their recordings continue with `next`.
+    /// Whether an earlier release may have completed the step by now, so that its recording continues with `next`.
     fn was_held(&self) -> bool {
         self.phase == Phase::Works && self.evaluator.as_ref().is_some_and(StepEvaluator::was_held)
     }
@@ -300,6 +302,7 @@ impl Flow {
                 self.evaluate(session);
                 self.enter(self.step_index + 1, session);
             }
+            (Directive::Next(_), Phase::Works | Phase::Broken) => self.missed_step = true,
             (Directive::Help { step, hints, assisted }, _) => {
                 if let Some(record) = self.lesson.step(&step).and_then(|(index, _)| self.records.get_mut(index)) {
                     record.hints = record.hints.max(hints);

@@ -12,6 +12,7 @@ use crate::scenario::check;
 use crate::scenario::presentation::Tab;
 use crate::scenario::read::{File, Table};
 use crate::scenario::text::SpannedText;
+use crate::session::{Directive, Wording};
 use std::sync::Arc;
 
 /// The default of a step's `stable`.
@@ -127,11 +128,21 @@ impl Reader<'_, '_> {
             minutes: minutes.unwrap_or(1),
             commands: self.commands(top),
             on: on.map(|on| on.text).or(first).unwrap_or_default(),
-            prelude: self.lines(top, "prelude"),
+            prelude: self.prelude(top),
             settle: top.duration("settle").map_or(Duration::ZERO, |(settle, _)| settle),
             steps: self.steps(top),
             start,
         }
+    }
+
+    /// The setup commands. The choice of wording is one of them, so that recordings keep it.
+    fn prelude(&self, top: &Table) -> Vec<Line> {
+        let mut lines = Vec::new();
+        if check::wording(self.file, top) == Wording::Current {
+            lines.extend(Line::parse(&Directive::CurrentWording.to_string()));
+        }
+        lines.extend(self.lines(top, "prelude"));
+        lines
     }
 
     /// Reads `commands = ["docker service ps"]` as the CLI's canonical command names.

@@ -82,8 +82,10 @@ impl Restored {
         }
         if same_setup || same_model {
             match replay_exactly(recording, start_index, lesson) {
+                // The events are the same, but that model may have judged them by other rules.
+                Ok((_, Some(flow))) if !same_model && (flow.missed_step || flow.phase() == Phase::Broken) => {}
                 Ok((session, Some(flow))) if same_setup && flow.foul.is_none() => {
-                    return Ok(Self { session, flow, remarks });
+                    return Ok(Self { session, flow, remarks }.with_remark_on_why(recording));
                 }
                 Err(error) if same_model => return Err(Outcome::Refused(error.to_string())),
                 _ => {}
@@ -92,7 +94,18 @@ impl Restored {
         remarks.push(if same_commands { t!(replay_not_exact) } else { t!(replay_other_setup) });
         let mut restored = Self { session: timeline.present().clone(), flow: guide.flow, remarks };
         restored.replay_student(recording, start_index, claim.revision == lesson.revision)?;
-        Ok(restored)
+        Ok(restored.with_remark_on_why(recording))
+    }
+
+    /// Says so if the recording ends in a step that its own model may have completed with an answer that it did not print.
+    fn with_remark_on_why(mut self, recording: &Recording) -> Self {
+        if !Rules::of_model(&recording.model).why_has_one_answer
+            && self.flow.phase() == Phase::Works
+            && self.flow.evaluator().is_some_and(|evaluator| evaluator.missed_why)
+        {
+            self.remarks.extend(self.flow.step().map(|step| t!(replay_why_not_matched, step = step.id)));
+        }
+        self
     }
 
     /// Warnings about this replay, one sentence each.

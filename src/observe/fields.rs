@@ -271,7 +271,7 @@ const ROOTS: &[RootDoc] = &[
         name: "services",
         root: Root::Services,
         kind: Kind::Named(&SERVICE),
-        about: "services as reported by the leader; unknown without a leader",
+        about: "services as reported by the leader; without one, only `name`, `id`, `mode` and `live` are known",
     },
     RootDoc {
         name: "nodes",

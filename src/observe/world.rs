@@ -71,6 +71,13 @@ impl<'a> WorldView<'a> {
         }
     }
 
+    /// The services of a store, sorted by name.
+    pub(super) fn services_of(state: &State) -> Arc<Vec<Service>> {
+        let mut services: Vec<_> = state.services.values().map(|service| Self::service(service, state)).collect();
+        services.sort_by(|a, b| a.name.cmp(&b.name));
+        Arc::new(services)
+    }
+
     fn service(service: &object::Service, state: &State) -> Service {
         let counts = control::counts(service, state);
         Service {
@@ -177,10 +184,7 @@ impl View for WorldView<'_> {
     }
 
     fn services(&self) -> Option<Arc<Vec<Service>>> {
-        let state = self.state()?;
-        let mut services: Vec<_> = state.services.values().map(|service| Self::service(service, state)).collect();
-        services.sort_by(|a, b| a.name.cmp(&b.name));
-        Some(Arc::new(services))
+        self.state().map(Self::services_of)
     }
 
     fn nodes(&self) -> Option<Arc<Vec<Node>>> {

@@ -82,7 +82,7 @@ pub(super) fn check_measure(source: &str) -> Result<Node, ConditionError> {
     }
 }
 
-/// Lowers `SERVICE.live`. A literal name is not looked up in `services`, so the value needs no leader.
+/// Lowers `SERVICE.live`. A literal name is not looked up in `services`, so it also counts the containers of a removed service.
 fn live_replicas(service: Node) -> Kind {
     let name = match &service.kind {
         Kind::Index(list, name)

@@ -9,8 +9,9 @@ use std::sync::Arc;
 
 use super::comparison::{self, Comparison};
 use super::groups::{Index, operand};
+use super::select::{element_of, field_of};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
-use super::value::{Key, Value, absolute, arithmetic, double, extreme, length, lookup, objects};
+use super::value::{Key, Value, absolute, arithmetic, double, elements, extreme, length, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, resources, traffic};
 use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView, live};
 use crate::swarm::world::load::RequestStats;
@@ -91,10 +92,10 @@ impl<'a> Evaluator<'a> {
             return value.clone();
         }
         let require_leader = |list_objects: Option<ObjectList>| {
-            list_objects.map(Value::ObjectList).ok_or_else(|| "there is no leader".to_string())
+            list_objects.map(Value::ObjectList).ok_or_else(|| live::NO_LEADER.to_string())
         };
         let value = match root {
-            Root::Services => require_leader(self.view()?.services().map(ObjectList::Services)),
+            Root::Services => self.services(),
             Root::Nodes => require_leader(self.view()?.nodes().map(ObjectList::Nodes)),
             Root::Tasks => require_leader(self.view()?.tasks().map(ObjectList::Tasks)),
             Root::Networks => require_leader(self.view()?.networks().map(ObjectList::Networks)),
@@ -106,6 +107,18 @@ impl<'a> Evaluator<'a> {
         };
         self.root_cache.insert(root, value.clone());
         value
+    }
+
+    fn services(&self) -> Result<Value> {
+        let view = self.view()?;
+        let reported = match self.index {
+            Some(index) => index.services(view),
+            None => view.services(),
+        };
+        match reported {
+            Some(services) => Ok(Value::ObjectList(ObjectList::Services(services))),
+            None => Ok(Value::StoredServices(ObjectList::Services(live::stored_services(view)?))),
+        }
     }
 
     pub(super) fn bool(&mut self, node: &Node) -> Result<bool> {
@@ -124,7 +137,10 @@ impl<'a> Evaluator<'a> {
             return Ok(value);
         }
         // A chain such as `1 + 1 + ..` recurses once per operator, and unoptimised frames are large.
-        stacker::maybe_grow(512 << 10, 4 << 20, || self.evaluate(node))
+        stacker::maybe_grow(512 << 10, 4 << 20, || match self.evaluate(node) {
+            Err(reason) if reason == live::NO_LEADER => self.decide_by_bounds(node).map(Value::Bool).ok_or(reason),
+            result => result,
+        })
     }
 
     /// Evaluates a count or quantifier once per group. Where the result is unknown this returns `None` and leaves the
@@ -187,11 +203,7 @@ impl<'a> Evaluator<'a> {
 
     /// The elements of a list; none if it is unknown or not a list.
     pub(super) fn elements(&mut self, list: &Node) -> Vec<Value> {
-        match self.value(list) {
-            Ok(Value::List(list)) => list.to_vec(),
-            Ok(Value::ObjectList(list_objects)) => objects(&list_objects).collect(),
-            _ => Vec::new(),
-        }
+        self.value(list).ok().and_then(|list| elements(&list)).unwrap_or_default()
     }
 
     /// Whether the innermost variable passes a chain of filters.
@@ -232,14 +244,14 @@ impl<'a> Evaluator<'a> {
                 field_of(&of, field)
             }
             Kind::Has(of, field) => Ok(Value::Bool(match self.value(of)? {
-                Value::Object(object) => object.get(field).is_some(),
+                Value::Object(object) | Value::StoredService(object) => object.get(field).is_some(),
                 Value::Labels(labels) => labels.contains_key(&**field),
                 Value::Map(map) => map.contains_key(&Key::Text(Arc::clone(field))),
                 other => return Err(format!("{} has no fields", other.noun())),
             })),
             Kind::Index(of, index) => {
                 let (of, index) = (self.value(of)?, self.value(index)?);
-                if let Value::ObjectList(list_objects) = &of {
+                if let Value::ObjectList(list_objects) | Value::StoredServices(list_objects) = &of {
                     self.step(list_objects.len() as u64)?;
                 }
                 element_of(&of, &index)
@@ -323,6 +335,10 @@ impl<'a> Evaluator<'a> {
     }
 
     fn binary(&mut self, operator: Operator, a: &Value, b: &Value) -> Result<Value> {
+        // Membership and equality read only the names.
+        if let Value::StoredServices(list) = b {
+            return self.binary(operator, a, &Value::ObjectList(list.clone()));
+        }
         if let (Value::List(list), _) | (_, Value::List(list)) = (a, b) {
             self.step(list.len() as u64)?;
         }
@@ -345,7 +361,7 @@ impl<'a> Evaluator<'a> {
                 (Value::Text(name), Value::ObjectList(list_objects)) => list_objects.named(name).is_some(),
                 (Value::Text(name), Value::Labels(labels)) => labels.contains_key(name),
                 (_, Value::Map(map)) => lookup(map, a).is_some(),
-                (Value::Object(_), Value::ObjectList(list_objects)) => {
+                (Value::Object(_) | Value::StoredService(_), Value::ObjectList(list_objects)) => {
                     objects(list_objects).any(|object| object.equals(a))
                 }
                 (_, Value::ObjectList(_) | Value::Labels(_)) => false,
@@ -365,6 +381,7 @@ impl<'a> Evaluator<'a> {
         let keys: Vec<Value> = match &target {
             Value::Map(map) => map.keys().map(Key::value).collect(),
             Value::Labels(labels) => labels.keys().cloned().map(Value::Text).collect(),
+            Value::StoredServices(_) => elements(&target).unwrap_or_default(),
             _ => Vec::new(),
         };
         for position in 0..length {
@@ -475,7 +492,13 @@ impl<'a> Evaluator<'a> {
                 other => return Err(format!("cannot convert {} to a string", other.noun())),
             },
             Function::Spread => self.spread(node, text(0)?)?,
-            Function::Live => Value::Int(i64::try_from(live::replicas(self.view()?, text(0)?)?).unwrap_or(i64::MAX)),
+            Function::Live => {
+                let count = match self.index.and_then(|index| index.live.as_ref()) {
+                    Some(counts) => counts.replicas(self.view()?, text(0)?)?,
+                    None => live::replicas(self.view()?, text(0)?)?,
+                };
+                Value::Int(i64::try_from(count).unwrap_or(i64::MAX))
+            }
             Function::Answer => {
                 let port = match args.get(1) {
                     Some(Value::Int(port)) => u16::try_from(*port).ok(),
@@ -509,7 +532,9 @@ impl<'a> Evaluator<'a> {
     }
 
     fn spread(&mut self, site: &Node, name: &str) -> Result<Value> {
-        element_of(&self.root(Root::Services)?, &Value::Text(name.into()))?;
+        if let Value::StoredService(_) = element_of(&self.root(Root::Services)?, &Value::Text(name.into()))? {
+            return Err(live::NO_LEADER.into());
+        }
         let mut scanned = Vec::new();
         let mut elements: Vec<&(ObjectRef, usize)> = Vec::new();
         if let Some(index) = self.index {
@@ -552,40 +577,4 @@ enum BodyResult {
     Bool(bool),
     Value(Value),
     Skipped,
-}
-
-fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {
-    match of {
-        Value::Object(object) => {
-            object.get(field).map(Value::from).ok_or_else(|| format!("{} has no field `{field}`", object.title()))
-        }
-        Value::Labels(labels) => {
-            let label = labels.get(field).cloned().map(Value::Text);
-            label.ok_or_else(|| format!("there is no label {field:?}"))
-        }
-        Value::Map(map) => {
-            map.get(&Key::Text(Arc::clone(field))).cloned().ok_or_else(|| format!("there is no key {field:?}"))
-        }
-        other => Err(format!("{} has no fields", other.noun())),
-    }
-}
-
-fn element_of(of: &Value, index: &Value) -> Result<Value> {
-    let position = index.integral().and_then(|n| usize::try_from(n).ok());
-    let found = match (of, index) {
-        (Value::ObjectList(list_objects), Value::Text(name)) => {
-            return list_objects
-                .named(name)
-                .map(Value::Object)
-                .ok_or_else(|| format!("there is no {} {name:?}", list_objects.noun()));
-        }
-        (Value::ObjectList(list_objects), _) => {
-            position.and_then(|position| list_objects.at(position)).map(Value::Object)
-        }
-        (Value::List(list), _) => position.and_then(|position| list.get(position).cloned()),
-        (Value::Labels(labels), Value::Text(name)) => return field_of(&Value::Labels(Arc::clone(labels)), name),
-        (Value::Map(map), _) => lookup(map, index).cloned(),
-        (other, _) => return Err(format!("expected a list or a map, found {}", other.noun())),
-    };
-    found.ok_or_else(|| format!("there is no element {}", index.display()))
 }

@@ -104,7 +104,7 @@ fn deciding_elements(macro_kind: Macro, target: &Node, body: &Node, view: &dyn V
         span: body.span,
     };
     let total = match &all {
-        Value::ObjectList(objects) => format!("{} {}s", objects.len(), objects.noun()),
+        Value::ObjectList(objects) | Value::StoredServices(objects) => format!("{} {}s", objects.len(), objects.noun()),
         Value::List(list) => format!("{} elements", list.len()),
         other => other.display(),
     };

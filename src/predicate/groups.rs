@@ -6,14 +6,15 @@
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use super::evaluate::with_variables;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::{Key, Value};
 use crate::observe::feed::{ElementId, Feed};
+use crate::observe::live::LiveCounts;
 use crate::observe::reservations::Reservations;
-use crate::observe::{ObjectRef, Root, Text, WorldView};
+use crate::observe::{ObjectRef, Root, Service, Text, View, WorldView};
 
 /// An expression whose value does not depend on the order of a list.
 #[derive(Debug)]
@@ -203,6 +204,11 @@ pub(super) struct Index {
     /// Up to date only if the condition reads them.
     pub(super) reservations: Reservations,
     reads_reservations: bool,
+    /// `None` unless the condition reads `live`.
+    pub(super) live: Option<LiveCounts>,
+    /// The services that the leader reported at `services_stamp`, once they have been read.
+    services: OnceLock<Option<Arc<Vec<Service>>>>,
+    services_stamp: u64,
 }
 
 impl Index {
@@ -213,6 +219,9 @@ impl Index {
             feeds: lists.map(|list| (list, Feed::new(list, files()), false)).collect(),
             groups: vec![Groups::default(); aggregates.len()],
             aggregates: aggregates.clone(),
+            live: contains(tree, &|kind| matches!(kind, Kind::Call(Function::Live, _))).then(LiveCounts::new),
+            services: OnceLock::new(),
+            services_stamp: 0,
             reservations: Reservations::default(),
             reads_reservations: contains(tree, &|kind| {
                 matches!(kind, Kind::Call(Function::Capacity | Function::Reserved, _))
@@ -220,7 +229,19 @@ impl Index {
         }
     }
 
+    /// [`View::services`], built once for each state of the store.
+    pub(super) fn services(&self, view: &dyn View) -> Option<Arc<Vec<Service>>> {
+        self.services.get_or_init(|| view.services()).clone()
+    }
+
     pub(super) fn update(&mut self, view: WorldView<'_>) {
+        if self.services_stamp != view.stamp(Root::Services) {
+            self.services_stamp = view.stamp(Root::Services);
+            self.services.take();
+        }
+        if let Some(live) = &mut self.live {
+            live.update(view);
+        }
         if self.reads_reservations
             && let Some((_, leader)) = view.leader()
         {

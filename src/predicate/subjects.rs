@@ -55,7 +55,7 @@ impl Search<'_> {
             self.evaluator.locals.pop();
             found
         });
-        if let Some(Value::Object(object)) = element
+        if let Some(Value::Object(object) | Value::StoredService(object)) = element
             && let Some(FieldValue::Text(name)) =
                 object.get(if matches!(object, ObjectRef::Container(..)) { "task" } else { "name" })
         {

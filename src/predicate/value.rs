@@ -24,6 +24,10 @@ pub(super) enum Value {
     Labels(Arc<BTreeMap<Text, Text>>),
     Object(ObjectRef),
     ObjectList(ObjectList),
+    /// The services while there is no leader.
+    StoredServices(ObjectList),
+    /// One of those. Few of its fields are known.
+    StoredService(ObjectRef),
 }
 
 /// A key of a map.
@@ -68,6 +72,16 @@ pub(super) fn objects(list_value: &ObjectList) -> impl Iterator<Item = Value> {
     (0..list_value.len()).filter_map(|index| list_value.at(index)).map(Value::Object)
 }
 
+/// The elements of any list.
+pub(super) fn elements(list: &Value) -> Option<Vec<Value>> {
+    Some(match list {
+        Value::List(list) => list.to_vec(),
+        Value::ObjectList(list) => objects(list).collect(),
+        Value::StoredServices(list) => (0..list.len()).filter_map(|at| list.at(at)).map(Value::StoredService).collect(),
+        _ => return None,
+    })
+}
+
 impl From<FieldValue> for Value {
     fn from(field: FieldValue) -> Self {
         match field {
@@ -91,9 +105,9 @@ impl Value {
             Self::Int(_) | Self::Uint(_) => "an integer",
             Self::Double(_) => "a number",
             Self::Text(_) => "a string",
-            Self::List(_) | Self::ObjectList(_) => "a list",
+            Self::List(_) | Self::ObjectList(_) | Self::StoredServices(_) => "a list",
             Self::Map(_) | Self::Labels(_) => "a map",
-            Self::Object(_) => "an object",
+            Self::Object(_) | Self::StoredService(_) => "an object",
         }
     }
 
@@ -127,8 +141,10 @@ impl Value {
                 let parts: Vec<String> = labels.iter().take(5).map(|(key, value)| format!("{key}={value}")).collect();
                 format!("{{{}}}", parts.join(", "))
             }
-            Self::Object(object) => object.title(),
-            Self::ObjectList(list_value) => format!("{} {}s", list_value.len(), list_value.noun()),
+            Self::Object(object) | Self::StoredService(object) => object.title(),
+            Self::ObjectList(list_value) | Self::StoredServices(list_value) => {
+                format!("{} {}s", list_value.len(), list_value.noun())
+            }
         }
     }
 
@@ -149,10 +165,10 @@ impl Value {
                         matches!((other, map_value), (Key::Text(other), Self::Text(map_value)) if key == other && value == map_value)
                     })
             }
-            (Self::ObjectList(list_value), other) | (other, Self::ObjectList(list_value)) => {
+            (Self::ObjectList(list_value) | Self::StoredServices(list_value), other) | (other, Self::ObjectList(list_value) | Self::StoredServices(list_value)) => {
                 Self::List(Arc::new(objects(list_value).collect())).equals(other)
             }
-            (Self::Object(a), Self::Object(b)) => a.title() == b.title(),
+            (Self::Object(a) | Self::StoredService(a), Self::Object(b) | Self::StoredService(b)) => a.title() == b.title(),
             _ => self.order(other) == Some(Ordering::Equal),
         }
     }
@@ -297,7 +313,7 @@ pub(super) fn length(value: &Value) -> Option<usize> {
         Value::List(list) => Some(list.len()),
         Value::Map(map) => Some(map.len()),
         Value::Labels(labels) => Some(labels.len()),
-        Value::ObjectList(list_objects) => Some(list_objects.len()),
+        Value::ObjectList(list_objects) | Value::StoredServices(list_objects) => Some(list_objects.len()),
         _ => None,
     }
 }

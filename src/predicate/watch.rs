@@ -4,10 +4,11 @@
 
 use super::comparison::{Comparison, record_skipped};
 use super::evaluate::Evaluator;
-use super::groups::Index;
+use super::groups::{Index, contains};
+use super::syntax::{Function, Kind};
 use super::vacuity::Vacuity;
 use super::{Claim, Condition, ConditionError, Verdict, check, claims, value};
-use crate::observe::{Root, View};
+use crate::observe::{Root, View, WorldView};
 
 /// A condition with its cached verdict.
 #[derive(Clone, Debug)]
@@ -17,6 +18,10 @@ pub struct Watcher {
     /// See [`Self::traffic_stamp`]. `None` before the first evaluation.
     requests: Option<u64>,
     index: Index,
+    /// Whether it reads more of the containers than the `live` counts.
+    reads_containers: bool,
+    /// The revision of the `live` counts at the last change of the containers.
+    live_revision: Option<u64>,
     last: Option<Verdict>,
 }
 
@@ -25,7 +30,10 @@ impl Watcher {
     pub fn new(condition: Condition) -> Self {
         let stamps = condition.roots.iter().map(|&root| (root, 0)).collect();
         let index = Index::new(&condition.tree, &condition.aggregates);
-        Self { condition, stamps, requests: None, index, last: None }
+        let reads_containers = contains(&condition.tree, &|kind| {
+            matches!(kind, Kind::Root(Root::Containers) | Kind::Call(Function::Usage | Function::Kept, _))
+        });
+        Self { condition, stamps, requests: None, index, reads_containers, live_revision: None, last: None }
     }
 
     /// The condition.
@@ -89,11 +97,24 @@ impl Watcher {
     pub(crate) fn changed(&mut self, view: &dyn View) -> bool {
         let requests = self.traffic_stamp(view);
         let mut changed = self.requests.replace(requests) != Some(requests);
-        for (root, seen) in &mut self.stamps {
-            let stamp = view.stamp(*root);
-            changed |= std::mem::replace(seen, stamp) != stamp;
+        for index in 0..self.stamps.len() {
+            let (root, seen) = self.stamps[index];
+            let stamp = view.stamp(root);
+            if stamp != seen {
+                self.stamps[index].1 = stamp;
+                changed |= root != Root::Containers || self.reads_containers || self.live_changed(view);
+            }
         }
         changed
+    }
+
+    /// Whether a `live` count may have changed since the last call. Most events of containers change none.
+    fn live_changed(&mut self, view: &dyn View) -> bool {
+        let seen = self.live_revision.take();
+        let (Some(counts), Some(world)) = (&mut self.index.live, view.as_world()) else { return true };
+        counts.update(WorldView(world));
+        self.live_revision = Some(counts.revision());
+        self.live_revision != seen
     }
 }
 
@@ -113,7 +134,7 @@ impl Quantity {
 
     /// Whether it reads one field, without arithmetic.
     pub(crate) fn is_field(&self) -> bool {
-        matches!(self.0.condition.tree.kind, super::syntax::Kind::Field(..))
+        matches!(self.0.condition.tree.kind, Kind::Field(..))
     }
 
     /// What a bound from below, or else from above, claims about the health of the application.

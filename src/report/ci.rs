@@ -63,12 +63,16 @@ pub fn github_summary(summaries: &[Summary]) -> String {
     }
     out.extend(problems.into_iter().take(SUMMARY_FAILURES));
     for summary in summaries {
-        let items: String = summary.assumptions().iter().map(|text| format!("- {}\n", markdown(text))).collect();
-        if !items.is_empty() {
-            out += &format!("\n### {}: assumptions\n\n{items}", markdown(summary.name()));
-        }
+        out += &list_section(summary, "notes", &summary.notes());
+        out += &list_section(summary, "assumptions", &summary.assumptions());
     }
     out
+}
+
+/// A Markdown list with its heading; empty if there are no items.
+fn list_section(summary: &Summary, title: &str, items: &[impl AsRef<str>]) -> String {
+    let items: String = items.iter().map(|text| format!("- {}\n", markdown(text.as_ref()))).collect();
+    if items.is_empty() { items } else { format!("\n### {}: {title}\n\n{items}", markdown(summary.name())) }
 }
 
 /// Escapes text for one line of Markdown.

@@ -78,6 +78,7 @@ fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
         "missing_evidence": summary.missing_evidence(),
         "fixed_ties": summary.fixed_ties(),
         "problems": problems.collect::<Value>(),
+        "check_notes": summary.notes(),
         "assumptions": summary.assumptions(),
         "shrunk": summary.shrunk,
         "measures": measures,

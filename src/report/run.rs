@@ -43,6 +43,7 @@ impl<'a> RunReport<'a> {
         if !outcome.observations.moments.is_empty() {
             report["fault_moments"] = json!(outcome.observations.moments);
         }
+        report["notes"] = summary.notes_json();
         report["assumptions"] = summary.assumptions().into();
         report["strict"] = plan.strict.into();
         report["warnings"] = summary.warnings().to_json();

@@ -77,7 +77,7 @@ impl Summary {
                 out += &hanging_indent("  ", &format!("failed in {count} of the runs (first seed {first}): {name}"));
             }
         }
-        out + &self.warnings().to_text() + &assumptions(&self.assumptions())
+        out + &self.notes_text() + &self.warnings().to_text() + &assumptions(&self.assumptions())
     }
 
     /// Why each threshold or `sometimes` expectation did not pass, after a blank line; empty if all passed.

@@ -211,7 +211,7 @@ fn observations(summary: &Summary) -> String {
         out += "\nSweep checks:\n";
         out.extend(summary.sweep_checks().iter().map(CheckResult::to_text));
     }
-    out + &summary.warnings().to_text() + &assumptions(&summary.assumptions())
+    out + &summary.notes_text() + &summary.warnings().to_text() + &assumptions(&summary.assumptions())
 }
 
 /// The section that lists assumptions; empty if there are none.

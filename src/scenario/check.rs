@@ -3,6 +3,7 @@
 //! Validation collects every problem instead of stopping at the first. See docs/internals/architecture.md §7 and §8,
 //! rule 8.
 
+use crate::session::Wording;
 use crate::swarm::scheduler::Policy;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -132,6 +133,10 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     if strict {
         top.plan_only("strict");
     }
+    let wording = wording(file, top);
+    if wording == Wording::Current {
+        top.plan_only("wording");
+    }
     let accepted = warning::accepted(file, top);
     let (policy, setup) = policy::read(file, top);
     if !setup.is_empty() {
@@ -187,8 +192,23 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         thresholds,
         strict,
         accepted,
+        wording,
         step_options,
         ..scenario.into()
+    }
+}
+
+/// Reads the key `wording` of a scenario or a lesson.
+pub(crate) fn wording(file: &File, top: &Table) -> Wording {
+    let Some(value) = top.text("wording") else { return Wording::Any };
+    match value.text.as_str() {
+        "current" => Wording::Current,
+        "any" => Wording::Any,
+        other => {
+            let problem = Problem::new(value.span, format!("unknown wording {other:?}"));
+            file.problem(problem.label("not recognised").help("use \"current\" or \"any\""));
+            Wording::Any
+        }
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! `judge` evaluates the expectations. See docs/internals/architecture.md §7.
 
-use crate::session::Transcript;
+use crate::session::{Transcript, Wording};
 use regex::{Regex, RegexBuilder};
 
 use super::problem::Problem;
@@ -112,14 +112,15 @@ impl OutputRule {
 impl OutputCheck {
     /// Describes each way in which the output and exit status fail the check.
     pub fn faults(&self, output: &str, status: i32) -> Vec<String> {
-        self.mismatches(&output.to_owned().into(), status)
+        self.mismatches(&output.to_owned().into(), status, Wording::Current)
     }
 
-    /// Describes each mismatch of the transcript and exit status. A rule also passes if it matches the legacy wording.
-    pub(super) fn mismatches(&self, transcript: &Transcript, status: i32) -> Vec<String> {
+    /// Describes each mismatch of the transcript and exit status.
+    pub(super) fn mismatches(&self, transcript: &Transcript, status: i32, wording: Wording) -> Vec<String> {
         let output = &transcript.text;
         let mut mismatches: Vec<String> = Vec::new();
-        for rule in self.rules.iter().filter(|rule| !transcript.satisfies(|text| rule.fits(text))) {
+        for rule in self.rules.iter().filter(|rule| !transcript.satisfies(wording.fallbacks(), |text| rule.fits(text)))
+        {
             mismatches.push(format!("expected output that {}, got {output:?}", rule.expected()));
         }
         if let Some(expected) = self.status.filter(|expected| *expected != status) {

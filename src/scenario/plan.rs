@@ -13,6 +13,7 @@ use super::{
 use crate::engine::Duration;
 use crate::predicate::Condition;
 use crate::session::Session;
+use crate::session::Wording;
 use crate::swarm::daemon::image::{Catalogue, Contents};
 use crate::swarm::world::WorldConfig;
 use std::collections::BTreeMap;
@@ -44,6 +45,7 @@ pub struct Plan {
     pub strict: bool,
     /// The kinds of warning that are not reported.
     pub(super) accepted: Vec<WarningKind>,
+    pub(super) wording: Wording,
     /// The values of `[vars]`.
     pub(super) variables: Vec<String>,
     /// One for each step of the file.
@@ -308,6 +310,7 @@ impl From<Scenario> for Plan {
             lines: SourceLines::default(),
             strict: false,
             accepted: Vec::new(),
+            wording: Wording::default(),
             variables: Vec::new(),
             step_options: Vec::new(),
         }

@@ -10,6 +10,7 @@ pub(crate) mod evidence;
 mod execution;
 pub(crate) mod ledger;
 pub(crate) mod margins;
+pub(crate) mod notes;
 mod rehearsal;
 mod runner;
 
@@ -132,6 +133,8 @@ pub struct Observations {
     /// The assumptions and unmodelled behaviour that the run relied on.
     #[serde(default)]
     pub assumptions: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) notes: Vec<notes::Note>,
     /// Warnings about parts of the scenario that had no effect. `None` in stored results that predate warnings.
     #[serde(default)]
     pub(crate) warnings: Option<Vec<Warning>>,

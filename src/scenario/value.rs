@@ -5,6 +5,7 @@ use super::measure::period;
 use super::problem::Problem;
 use super::read::{File, Table};
 use super::run::margins::RequestCounter;
+use super::run::notes::UnknownTime;
 use crate::engine::{Duration, Time};
 use crate::observe::View;
 use crate::predicate::Quantity;
@@ -112,6 +113,17 @@ impl Sampler {
         self.range = (self.range.0.min(value), self.range.1.max(value));
         self.integral += value * end.since(since).as_nanos() as f64;
         self.known_for += end.since(since);
+    }
+
+    /// The time that the result skips, if the period has ended.
+    pub(super) fn unknown_time(&self, now: Time) -> Option<UnknownTime> {
+        let [from, until] = self.period;
+        if self.summary == Summary::End || now < until {
+            return None;
+        }
+        let known_for = self.known_for + self.current.map_or(Duration::ZERO, |(_, since)| until - since);
+        let period = until - from;
+        (known_for < period).then(|| UnknownTime { length: period - known_for, period, reason: None })
     }
 
     /// The result, or `None` if the value is unknown or the run stopped before the end of the period.

@@ -2,7 +2,7 @@
 //!
 //! It belongs to the session rather than the world, and is rolled back when an input is undone.
 
-use super::{Entry, Input, Session, TerminalId};
+use super::{Entry, Input, Session, TerminalId, Wording};
 use crate::docker;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text};
@@ -41,10 +41,13 @@ pub struct CompletedCommand {
 }
 
 impl CompletedCommand {
-    /// Whether the output contains `phrase`, in the current English wording or that of an earlier release.
-    pub(crate) fn printed(&self, phrase: &str) -> bool {
-        let earlier = |wording| self.messages.iter().map(|message| message.render(wording)).collect::<String>();
-        self.text.contains(phrase) || Locale::EARLIER.into_iter().any(|wording| earlier(wording).contains(phrase))
+    /// Whether the output contains `phrase`.
+    pub(crate) fn printed(&self, phrase: &str, wording: Wording) -> bool {
+        self.text.contains(phrase) || wording.fallbacks().iter().any(|locale| self.rendered(*locale).contains(phrase))
+    }
+
+    fn rendered(&self, locale: Locale) -> String {
+        self.messages.iter().map(|message| message.render(locale)).collect()
     }
 
     pub(crate) fn started(&self) -> Time {

@@ -7,7 +7,7 @@ use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::assessment::Assessment;
-use crate::observe::why::diagnosis::{self, Command, Edition, Question};
+use crate::observe::why::diagnosis::{self, Command, Question};
 use crate::observe::why::{Error, Explanation};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -54,36 +54,29 @@ impl Session {
     /// Nothing has the subject's name.
     pub fn diagnose(&self, arguments: &str) -> Result<Explanation, Error> {
         let here = self.terminals.first().map_or(HostId(0), |terminal| terminal.host);
-        match arguments.trim() {
-            "" => Ok(self.ask(here, Edition::Current, diagnosis::overview)),
-            _ => self.answer_why(here, Edition::Current, arguments, &self.explain(&parse_query(arguments).0)),
-        }
+        self.answer_why(here, arguments)
     }
 
-    /// `events` is the subject's chain of events.
-    fn answer_why(
-        &self,
-        here: HostId,
-        edition: Edition,
-        arguments: &str,
-        events: &Result<Explanation, Error>,
-    ) -> Result<Explanation, Error> {
+    fn answer_why(&self, here: HostId, arguments: &str) -> Result<Explanation, Error> {
+        if arguments.trim().is_empty() {
+            return Ok(self.ask(here, diagnosis::overview));
+        }
         let (subject, wants_events) = parse_query(arguments);
-        match events {
-            Ok(events) if wants_events => Ok(events.clone()),
+        match self.explain(&subject) {
+            Ok(events) if wants_events => Ok(events),
             Err(_) if wants_events && subject == "quorum" => self.explain("leader"),
-            _ => self.ask(here, edition, |question| diagnosis::diagnose(question, &subject, events)),
+            events => self.ask(here, |question| diagnosis::diagnose(question, &subject, &events)),
         }
     }
 
     /// The assessment of each swarm, oldest first. An incident must not show it.
     pub(crate) fn assess(&self) -> Vec<Assessment> {
-        self.ask(HostId(0), Edition::Current, Assessment::of_each)
+        self.ask(HostId(0), Assessment::of_each)
     }
 
-    fn ask<T>(&self, here: HostId, edition: Edition, answer: impl FnOnce(&Question<'_>) -> T) -> T {
+    fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
-        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw(), edition })
+        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw() })
     }
 
     fn summary<'a>(&self, command: &'a CompletedCommand) -> Option<Command<'a>> {
@@ -101,22 +94,11 @@ impl Session {
         })
     }
 
-    /// The answer for a terminal, as unrendered text. Checks that match on what earlier releases printed still see that.
+    /// The answer for a terminal, as unrendered text.
     pub(crate) fn why_text(&self, id: TerminalId, arguments: &str) -> Result<Text, Text> {
         let terminal = &self.terminals[id.0];
-        let events = self.explain(&parse_query(arguments).0);
-        let text = |result: Result<Explanation, Error>, width: Option<u16>| match result {
-            Ok(explanation) => Text::deferred(move |locale: Locale| explanation.render_for(locale, width)),
-            Err(error) => error.0,
-        };
-        let answer = self.answer_why(terminal.host, Edition::Current, arguments, &events);
-        let has_answer = answer.is_ok();
-        let current = text(answer, terminal.stdout_width());
-        let released = self.answer_why(terminal.host, Edition::Released, arguments, &events);
-        let earlier = text(released, terminal.stdout_width()).formerly(text(events, None));
-        let answer = Text::deferred(move |locale| {
-            if Locale::EARLIER.contains(&locale) { earlier.render(locale) } else { current.render(locale) }
-        });
-        if has_answer { Ok(answer) } else { Err(answer) }
+        let answer = self.answer_why(terminal.host, arguments).map_err(|error| error.0)?;
+        let width = terminal.stdout_width();
+        Ok(Text::deferred(move |locale: Locale| answer.render_for(locale, width)))
     }
 }

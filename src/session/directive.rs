@@ -26,6 +26,8 @@ pub(crate) enum Directive {
     },
     /// The attempt was begun with this version of the model, whose rules apply from here on.
     Rules(String),
+    /// The lesson has `wording = "current"`.
+    CurrentWording,
     Student(String),
     /// Enters the step with this id, or the summary with `end`.
     Next(String),
@@ -119,6 +121,7 @@ impl Directive {
             }
             ["legacy-recovery"] => Self::Rules(LEGACY_RECOVERY_MODEL.into()),
             ["rules", model] => Self::Rules(model.into()),
+            ["current-wording"] => Self::CurrentWording,
             ["restored"] => Self::Restored,
             ["retake"] => Self::Retake,
             ["refused"] => Self::Refused,
@@ -150,6 +153,7 @@ impl fmt::Display for Directive {
             Self::Submit => f.write_str(" submit"),
             Self::Rules(model) if model == LEGACY_RECOVERY_MODEL => f.write_str(" legacy-recovery"),
             Self::Rules(model) => write!(f, " rules {model}"),
+            Self::CurrentWording => f.write_str(" current-wording"),
             Self::Restored => f.write_str(" restored"),
             Self::Retake => f.write_str(" retake"),
             Self::Refused => f.write_str(" refused"),
@@ -239,6 +243,7 @@ mod tests {
             "restrict",
             "submit",
             "legacy-recovery",
+            "current-wording",
             "rules 1.5",
             "restored",
             "refused",

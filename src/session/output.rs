@@ -1,11 +1,11 @@
 //! Terminal output in its three renderings.
 //!
 //! Pipes, files and checks see English, so a run never depends on the locale. The locale applies only when output is taken
-//! for display. Checks also see the wording of release 0.1.0, so that older scenarios and lessons keep their verdicts.
+//! for display. The checks of older scenarios and lessons also see the same messages in earlier [wordings](Wording).
 
-use super::Marker;
 use super::terminal::{Process, notice};
-use super::{Chunk, Input, Session, TerminalId};
+use super::{Chunk, Input, Session, TerminalId, Wording};
+use super::{Directive, Marker};
 use crate::i18n::{Locale, Text, t};
 use std::sync::Arc;
 
@@ -28,21 +28,39 @@ impl Output {
 }
 
 impl Session {
-    /// Whether the running line may use the result of a filter that succeeds only on the wording of release 0.1.0.
+    pub(crate) fn wording(&self) -> Wording {
+        self.wording
+    }
+
+    pub(crate) fn set_wording(&mut self, wording: Wording) {
+        self.wording = wording;
+    }
+
+    /// Whether a filter in this terminal has matched only an earlier wording.
+    pub(crate) fn matched_earlier_wording(&self, id: TerminalId) -> bool {
+        self.reworded.contains(&id)
+    }
+
+    /// Whether the running line may use the result of a filter that succeeds only on an earlier wording.
     ///
-    /// Stored lines may, so that they take the same branch as in that release. An interactive line may not;
-    /// [`Marker::CurrentWording`] is appended to its recorded text so that a replay behaves the same.
-    pub(super) fn accept_legacy_match(&mut self, id: TerminalId) -> bool {
+    /// The lines of older files may, so that they take the same branch as in their release. Any other line gets
+    /// [`Marker::CurrentWording`] appended to its recorded text, so that a replay refuses too.
+    pub(super) fn accept_earlier_wording(&mut self, id: TerminalId) -> bool {
         let is_stored = !self.terminals[id.0].may_access_real_files();
         let Some((index, text)) = self.running_input(id) else { return false };
         if Marker::CurrentWording.is_in(text) {
             return false;
         }
-        if !is_stored {
+        if is_stored && self.wording == Wording::Any {
+            self.reworded.insert(id);
+            return true;
+        }
+        // A lesson's recording already says so, and the text of its faults must not change.
+        if !self.inputs.iter().any(|entry| Directive::of(&entry.input) == Some(Directive::CurrentWording)) {
             let text = Marker::CurrentWording.append_to(text);
             Arc::make_mut(&mut self.inputs)[index].input = Input::Typed { terminal: id, text };
         }
-        is_stored
+        false
     }
 
     /// The index and text of the recorded input that a terminal is running.

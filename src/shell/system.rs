@@ -143,8 +143,13 @@ pub(crate) trait System {
         self.addresses()
     }
 
-    /// Whether to use the result of a filter that succeeds only on the wording of release 0.1.0.
-    fn accept_legacy_match(&mut self) -> bool {
+    /// The other wordings of its input on which a filter is tried.
+    fn earlier_wordings(&self) -> &'static [crate::i18n::Locale] {
+        &[]
+    }
+
+    /// Whether to use the result of a filter that succeeds only on an earlier wording.
+    fn accept_earlier_wording(&mut self) -> bool {
         false
     }
 

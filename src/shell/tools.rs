@@ -15,6 +15,7 @@ mod options;
 mod owners;
 mod print;
 pub(super) mod regexp;
+mod rewording;
 mod sed;
 mod sort;
 mod words;
@@ -26,7 +27,7 @@ pub(super) use words::xargs;
 use super::limits::{PATH_BYTES, TOOL_BYTES, WORK};
 use super::text::{decode, encode};
 use super::{Environment, Flavor, Metadata, NOT_FOUND, System, Transcript, absolute};
-use crate::i18n::{Locale, Text};
+use crate::i18n::Text;
 use std::sync::Arc;
 
 pub(super) type Tool = fn(&mut Context<'_>, &[&str]) -> Outcome;
@@ -247,9 +248,6 @@ impl<'a> Context<'a> {
     }
 
     /// Runs a tool, and again on each earlier wording of its `input`. Returns the message to attach to its output.
-    ///
-    /// If only such a run succeeds, as in `.. | grep OLD-PHRASE`, [`System::accept_legacy_match`] decides whether
-    /// its result is used.
     pub(super) fn run(
         &mut self,
         tool: Tool,
@@ -257,32 +255,13 @@ impl<'a> Context<'a> {
         input: Option<&Transcript>,
     ) -> (Outcome, Option<Arc<Text>>) {
         let outcome = tool(self, args);
-        let Some(input) =
-            input.filter(|input| outcome.is_ok() && self.reads_stdin && input.messages().next().is_some())
-        else {
-            return (outcome, None);
-        };
-        let earlier = Locale::EARLIER.map(|wording| match input.worded(wording).filter(|text| *text != input.text) {
-            Some(text) => {
-                let mut earlier =
-                    Context { dry_run: true, ..Context::new(self.name, self.flavor, self.env, self.system, &text) };
-                (tool(&mut earlier, args).is_ok() && earlier.status == 0, earlier.out)
+        let message = match input {
+            Some(input) if outcome.is_ok() && self.reads_stdin && input.messages().next().is_some() => {
+                self.reword(tool, args, input)
             }
-            None => (self.status == 0, self.out.clone()),
-        });
-        if let Some((_, out)) = earlier.iter().find(|(succeeded, _)| *succeeded)
-            && self.status != 0
-            && self.system.accept_legacy_match()
-        {
-            (self.out, self.status) = (out.clone(), 0);
-            return (outcome, None);
-        }
-        let current = self.out.clone();
-        let worded = move |locale| {
-            let index = Locale::EARLIER.iter().position(|wording| *wording == locale);
-            index.map_or(&current, |index| &earlier[index].1).clone()
+            _ => None,
         };
-        (outcome, Some(Arc::new(Text::deferred(worded))))
+        (outcome, message)
     }
 
     fn options<'b>(&self, args: &[&'b str], spec: &str) -> Result<Options<'b>, Failure> {

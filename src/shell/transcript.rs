@@ -19,13 +19,14 @@ impl Transcript {
         self.messages.extend(message.map(|message| (start..self.text.len(), message)));
     }
 
-    /// The renderings in the wordings of earlier releases.
-    pub(crate) fn earlier(&self) -> impl Iterator<Item = String> {
-        Locale::EARLIER.into_iter().filter_map(|wording| self.worded(wording))
+    /// The renderings in these wordings that differ from the text.
+    pub(crate) fn reworded(&self, wordings: &'static [Locale]) -> impl Iterator<Item = (Locale, String)> {
+        let renderings = wordings.iter().filter_map(|wording| Some((*wording, self.worded(*wording)?)));
+        renderings.filter(|(_, text)| *text != self.text)
     }
 
     /// The rendering in an earlier wording, or `None` if the output contains no messages.
-    pub(crate) fn worded(&self, wording: Locale) -> Option<String> {
+    fn worded(&self, wording: Locale) -> Option<String> {
         self.messages.first()?;
         let (mut legacy, mut copied) = (String::new(), 0);
         for (range, message) in &self.messages {
@@ -37,8 +38,8 @@ impl Transcript {
     }
 
     /// Whether any rendering passes `test`. The earlier ones are built only if the current one fails.
-    pub(crate) fn satisfies(&self, test: impl Fn(&str) -> bool) -> bool {
-        test(&self.text) || self.earlier().any(|earlier| test(&earlier))
+    pub(crate) fn satisfies(&self, wordings: &'static [Locale], test: impl Fn(&str) -> bool) -> bool {
+        test(&self.text) || self.reworded(wordings).any(|(_, earlier)| test(&earlier))
     }
 
     /// The messages in the output, in order.

@@ -63,6 +63,10 @@ pub(crate) struct Rules {
     pub health_outlives_daemon: bool,
     /// A network that cannot be allocated is not found by `network inspect`, and neither are others by name.
     pub unallocated_networks_fail_inspect: bool,
+    /// A condition knows which services exist while there is no leader.
+    pub services_outlast_leader: bool,
+    /// A check on the output of `why` sees only the answer that was printed.
+    pub why_has_one_answer: bool,
 }
 
 impl Default for Rules {
@@ -100,7 +104,11 @@ impl Rules {
         attachments_are_tasks: true,
         health_outlives_daemon: true,
         unallocated_networks_fail_inspect: true,
+        services_outlast_leader: true,
+        why_has_one_answer: true,
     };
+
+    const MODEL_1_6: Self = Self { services_outlast_leader: false, why_has_one_answer: false, ..Self::CURRENT };
 
     const MODEL_1_5: Self = Self {
         project_commands_run: false,
@@ -121,7 +129,7 @@ impl Rules {
         attachments_are_tasks: false,
         health_outlives_daemon: false,
         unallocated_networks_fail_inspect: false,
-        ..Self::CURRENT
+        ..Self::MODEL_1_6
     };
 
     const MODEL_1_4: Self = Self {
@@ -142,6 +150,7 @@ impl Rules {
         match version {
             "0.1.0" | "1.0" | "1.1" | "1.2" | "1.3" | "1.4" => Self::MODEL_1_4,
             "1.5" => Self::MODEL_1_5,
+            "1.6" => Self::MODEL_1_6,
             _ => Self::CURRENT,
         }
     }

@@ -53,14 +53,6 @@ use assessment::Assessment;
 use context::Context;
 use finding::{Finding, Severity, argument, message_id};
 
-/// Which answer a question asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Edition {
-    Current,
-    /// That of release f45fd38. It is never displayed: scenarios and lessons that match on it keep their verdicts.
-    Released,
-}
-
 /// The situation in which a question is asked.
 pub(crate) struct Question<'a> {
     pub(crate) world: &'a World,
@@ -70,7 +62,6 @@ pub(crate) struct Question<'a> {
     pub(crate) commands: &'a [Command<'a>],
     /// The ports that `ufw` has closed, each with the rule that opens it.
     pub(crate) ufw: &'a [(HostId, u16, String)],
-    pub(crate) edition: Edition,
 }
 
 /// The swarm that a question is about: the one that has the service, the user's for a question without a subject, and

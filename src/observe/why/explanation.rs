@@ -47,8 +47,6 @@ pub(crate) enum Line {
     /// Lines that are indented one more level.
     Indented(Vec<Line>),
     Blank,
-    /// The whole answer as release dde44de arranged it. It replaces the other lines in that release's wording.
-    Former(Vec<Line>),
 }
 
 impl Line {
@@ -90,7 +88,7 @@ impl Line {
             Self::Quote(text) => vec![Fact { arguments: vec![("text", text.to_string())], ..fact("quote", &[]) }],
             Self::Command(line) => vec![Fact { arguments: vec![("command", line.clone())], ..fact("next", &[]) }],
             Self::Indented(lines) => lines.iter().flat_map(Self::facts).collect(),
-            Self::Blank | Self::Former(_) => Vec::new(),
+            Self::Blank => Vec::new(),
         }
     }
 }

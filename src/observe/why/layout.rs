@@ -15,9 +15,6 @@ pub(super) const MIN_WIDTH: usize = 48;
 const MIN_COLUMN: usize = 30;
 
 pub(super) fn render(lines: &[Line], locale: Locale, width: usize) -> String {
-    if let (Locale::DDE44DE, Some(Line::Former(lines))) = (locale, lines.last()) {
-        return render(lines, locale, width);
-    }
     let legacy = locale == Locale::LEGACY;
     let timed = |at: Option<Time>, text| {
         paragraph(&format!("  {:>12}  ", at.map(|at| at.to_string()).unwrap_or_default()), text, locale, width)
@@ -35,7 +32,6 @@ pub(super) fn render(lines: &[Line], locale: Locale, width: usize) -> String {
         Line::Table(rows) | Line::Path(rows) => table(rows, locale, width),
         Line::Indented(lines) => indented(&render(lines, locale, if legacy { width } else { width - 2 })),
         Line::Blank => "\n".to_owned(),
-        Line::Former(_) => String::new(),
     });
     rendered.collect()
 }

@@ -129,6 +129,7 @@ impl Summary {
             json["fault_moments"][kind] = json!({"fired": fired, "seeds": seeds});
         }
         json["sweep_checks"] = sweep_checks.collect();
+        json["notes"] = self.notes_json();
         json["assumptions"] = self.assumptions().into();
         json["set"] = self.subject.set.clone().into();
         json["outcome"] = verdict(self.status()).into();

@@ -2,6 +2,7 @@
 
 use super::doubts::{self, Doubt, Relapse, StaleCount};
 use super::ledger::{Disturbance, Ledger};
+use super::notes::UnknownTime;
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
 use crate::predicate::{Claim, Condition, Verdict, Watcher};
@@ -135,18 +136,24 @@ impl Evidence {
         found
     }
 
+    /// When the condition last became unknown, and for how long in all, if it was followed from `from` to `until`.
+    pub(super) fn unknown_time(&self, from: Time, until: Time) -> Option<(Time, UnknownTime)> {
+        let (at, reason) = self.unknown.as_ref().or(self.unknown_before.1.as_ref())?;
+        let length = self.unknown_before.0 + self.unknown.as_ref().map_or(Duration::ZERO, |(since, _)| until - *since);
+        let time = UnknownTime { length, period: until - from, reason: Some(reason.clone()) };
+        (length > Duration::ZERO).then_some((*at, time))
+    }
+
     /// Returns a time and reason if `condition` lacked data.
     fn gap(&self, condition: &Condition) -> Option<(Time, String)> {
         if self.vacuous.is_some() || !self.was_known {
             return self.vacuous.clone().or_else(|| self.unknown.clone());
         }
         let (from, until) = self.period.filter(|(from, until)| from < until)?;
-        let unknown_for =
-            self.unknown_before.0 + self.unknown.as_ref().map_or(Duration::ZERO, |(since, _)| until - *since);
-        if let Some((at, reason)) = self.unknown.as_ref().or(self.unknown_before.1.as_ref())
-            && unknown_for * 2 > until - from
+        if let Some((at, time)) = self.unknown_time(from, until)
+            && time.length * 2 > time.period
         {
-            return Some((*at, format!("unknown for {unknown_for} of {} ({reason})", until - from)));
+            return Some((at, time.to_string()));
         }
         let idle = condition.reads_requests() && self.requests.is_some_and(|(first, last)| first == last && last > 0);
         idle.then(|| (from, format!("no request completed between {from} and {until}")))

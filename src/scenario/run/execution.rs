@@ -97,6 +97,7 @@ impl<'a> Execution<'a> {
         let observations = Observations {
             margins: Some(runner.finish_margins(&held_at, first_fault)),
             control: None,
+            notes: runner.notes(plan, &session, &judgements),
             warnings: Some(warnings),
             assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions()].concat(),
             values: runner.values(&session),

@@ -2,6 +2,8 @@
 //!
 //! It decides when to evaluate conditions. The `judge` and `gauge` modules interpret the results.
 
+mod notes;
+
 use super::Printed;
 use super::arrivals::{Arrivals, DueCommand};
 use super::audit::{Audit, Finished, StepAudit};
@@ -82,6 +84,7 @@ struct TrackedMeasure {
     /// The index of the expectation that ends the measure.
     follows: Option<usize>,
     within: Option<Duration>,
+    matched_earlier_wording: bool,
 }
 
 /// A running step.
@@ -121,6 +124,7 @@ impl<'a> Runner<'a> {
                 _ => RequestCounter::default(),
             },
             within: measure.within,
+            matched_earlier_wording: false,
             gauge: Gauge::new(measure.clone()),
         };
         let gauges: Vec<TrackedMeasure> = plan.measures.iter().map(tracked).collect();
@@ -171,6 +175,7 @@ impl<'a> Runner<'a> {
     /// the file's steps keep their numbers.
     pub(super) fn set_up(&mut self, session: &mut Session, plan: &Plan) {
         session.keep_failures();
+        session.set_wording(plan.wording);
         for (path, content) in &plan.files {
             session.put_file(path, content.as_bytes());
         }
@@ -458,15 +463,7 @@ impl<'a> Runner<'a> {
                 self.senders.insert(terminal, (step, number));
             }
             let run = StepRun { step, begun: started, ended: now, output: &output.text, status };
-            for TrackedMeasure { gauge, .. } in &mut self.gauges {
-                gauge.ran(&run);
-                let mut wordings = output.earlier();
-                while gauge.awaits_step(step)
-                    && let Some(earlier) = wordings.next()
-                {
-                    gauge.ran(&StepRun { output: &earlier, ..run });
-                }
-            }
+            self.measure_step(session, &run, &output);
             if self.audit.is_arrival(step) && !session.terminal(terminal).exited {
                 self.arrivals.free_steps.insert(step);
             }
@@ -588,6 +585,6 @@ impl<'a> Runner<'a> {
             return vec!["the step never started".to_owned()];
         }
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);
-        check.mismatches(&self.checked_output[&step], status)
+        check.mismatches(&self.checked_output[&step], status, self.wording(session, step))
     }
 }

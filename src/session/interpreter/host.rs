@@ -286,8 +286,12 @@ impl System for HostSystem<'_> {
         self.host = HostId(machine);
     }
 
-    fn accept_legacy_match(&mut self) -> bool {
-        self.session.accept_legacy_match(self.terminal)
+    fn earlier_wordings(&self) -> &'static [crate::i18n::Locale] {
+        crate::session::Wording::Any.fallbacks()
+    }
+
+    fn accept_earlier_wording(&mut self) -> bool {
+        self.session.accept_earlier_wording(self.terminal)
     }
 
     fn command_finished(&mut self, argv: &[String], status: i32, output: &Transcript) {

@@ -4,7 +4,7 @@
 use super::{Host, World};
 use crate::net::HostId;
 use crate::swarm::object::Id;
-use crate::swarm::store::LineageId;
+use crate::swarm::store::{LineageId, State};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
@@ -57,6 +57,15 @@ impl World {
         let manager = host.agent.as_ref().and_then(|agent| agent.session()).map(|(manager, _)| self.host(manager));
         let log = host.disk.raft.as_ref().or_else(|| manager?.disk.raft.as_ref());
         Some(log.map_or(joined, |log| log.lineage))
+    }
+
+    /// The newest store that any manager of the shown swarm has applied, even if no manager is left.
+    pub(crate) fn last_committed(&self) -> Option<&State> {
+        let running = self.swarm_managers().map(|(_, manager)| manager.lineage);
+        let stopped = self.manager_hosts().filter_map(|host| Some(host.disk.raft.as_ref()?.lineage));
+        let joined = self.hosts().iter().filter_map(|host| Some(host.disk.node.as_ref()?.lineage));
+        let lineage = running.max().or_else(|| stopped.max()).or_else(|| joined.min())?;
+        self.env.lineages[lineage.0 as usize].latest()
     }
 
     /// This world as if only one swarm had managers, so that the leader, the Raft members and the quorum are that

@@ -360,7 +360,7 @@ fn the_scanner_skips_comments_strings_and_test_modules() {
 }
 
 /// Files that build or accept a released type at a public entry point.
-const COMPAT_ENTRY_POINTS: &[&str] = &["scenario.rs", "scenario/check.rs"];
+const COMPAT_ENTRY_POINTS: &[&str] = &["scenario.rs", "scenario/check.rs", "session.rs"];
 
 #[test]
 fn compat_is_used_only_by_re_exports_and_entry_points() {

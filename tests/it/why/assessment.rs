@@ -56,7 +56,7 @@ fn a_report_assesses_the_swarm_at_the_failure_and_at_the_end() {
 }
 
 #[test]
-fn a_scenario_can_match_what_dde44de_printed() {
+fn a_scenario_can_match_the_printed_facts_in_the_words_of_dde44de_and_f45fd38() {
     let scenario = parse_scenario(
         r#"
         format = 1
@@ -64,38 +64,12 @@ fn a_scenario_can_match_what_dde44de_printed() {
         duration = "3m"
         cluster = { managers = 3, workers = 1 }
         step = [
-            { name = "quiet", at = "0s", run = "(why) | head -1" },
-            { name = "drain", at = "5s", run = "docker node update --availability drain w1; why" },
             { name = "stop", at = "10s", run = "kill m3 daemon; wait 30s; why quorum" },
-            { name = "first", at = "1m", run = "(why) | head -1 | grep '^The Docker daemon' && echo found" },
+            { name = "cluster", at = "1m", run = "why" },
         ]
         output = [
-            { step = "quiet", contains = ["No rule of `why` finds a problem.\n"] },
-            { step = "drain", contains = ["tasks on it.\nNext:\n    docker node update --availability active w1\n"] },
-            { step = "stop", contains = ["The quorum holds with 2 of 3 managers (2 needed).", "    boot m3\n"] },
-            { step = "first", contains = ["found"] },
-        ]
-        "#,
-    );
-    assert_eq!(run_failures(&scenario, &run(&scenario, &Options::default())), [""; 0]);
-}
-
-#[test]
-fn a_scenario_can_match_what_f45fd38_printed() {
-    let scenario = parse_scenario(
-        r#"
-        format = 1
-        name = "released"
-        duration = "3m"
-        cluster = { managers = 3, workers = 0 }
-        step = [
-            { at = "0s", run = "docker service create -q --name web -p 80:80 nginx" },
-            { name = "image", at = "30s", run = "docker service update -q --image redis:7 web; curl m1; why" },
-            { name = "quorum", at = "2m", run = "kill m2; kill m3; wait 40s; (why) | head -1 | grep ^Down" },
-        ]
-        output = [
-            { step = "image", contains = ["Degraded. web forwards", "It survives 1 failure.", "target=6379 web"] },
-            { step = "quorum", contains = ["2 needed. m2 is powered off."], status = 0 },
+            { step = "stop", contains = ["The quorum holds with 2 of 3 managers (2 needed)."] },
+            { step = "cluster", contains = ["Quorum: 2 of 3 managers reachable, 2 needed."] },
         ]
         "#,
     );

@@ -64,7 +64,7 @@ fn scenario_can_match_the_released_wording_and_line_breaks() {
         name = "ask"
         at = "0s"
         on = "m1"
-        run = "{SCRIPT}; why web.2; why request"
+        run = "{SCRIPT}; why web.2 --events; why request --events"
 
         [[output]]
         step = "ask"
@@ -81,7 +81,7 @@ fn scenario_can_match_the_released_wording_and_line_breaks() {
 }
 
 #[test]
-fn scenario_can_match_the_chain_of_events_that_993ca13_printed() {
+fn the_chain_of_events_matches_only_if_it_was_printed() {
     let scenario = parse_scenario(
         r#"
         format = 1
@@ -90,16 +90,15 @@ fn scenario_can_match_the_chain_of_events_that_993ca13_printed() {
         cluster = { managers = 1, workers = 0 }
         step = [
             { name = "create", at = "0s", run = "docker service create -d --name db postgres:16" },
-            { name = "whole", at = "30s", run = "why db" },
-            { name = "first", at = "31s", run = "(why db) | head -1" },
-            { name = "branch", at = "32s", run = "(why db) | grep -q 'because task db.1 was created' && echo found" },
+            { name = "cause", at = "30s", run = "why db" },
+            { name = "chain", at = "30s", run = "why db --events" },
         ]
         output = [
-            { step = "whole", contains = ["because task db.1 was created", "POSTGRES_PASSWORD"] },
-            { step = "first", contains = ["Service db has 0/1 tasks running"] },
-            { step = "branch", contains = ["found"] },
+            { step = "cause", contains = "because task db.1 was created" },
+            { step = "chain", contains = "because task db.1 was created" },
         ]
         "#,
     );
-    assert_eq!(run_failures(&scenario, &run(&scenario, &Options::default())), [""; 0]);
+    let passed: Vec<bool> = run(&scenario, &Options::default()).outputs.iter().map(Vec::is_empty).collect();
+    assert_eq!(passed, [false, true]);
 }

@@ -1,15 +1,15 @@
 //! Arranges findings into an answer: the most serious in three parts, and the others as a list.
 
 use super::assessment::{Assessment, Entry, Level, Tone, Verdict};
+use super::caution;
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
-use super::{Edition, caution};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::why::Explanation;
 use crate::observe::why::explanation::Line;
 use crate::shell::quote;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of further findings that are listed for a subject, and for the cluster.
 const MAX_OTHERS: (usize, usize) = (3, 8);
@@ -28,26 +28,25 @@ impl Answer<'_> {
     pub(super) fn of(&self, mut findings: Vec<Finding>) -> Explanation {
         findings
             .sort_by_key(|finding| (finding.severity, finding.change.is_none(), finding.is_past, finding.is_setting));
-        let findings = distinct(findings, |finding| finding);
-        let mut findings = with_notes_merged(self.cx, findings, |finding| finding).into_iter();
+        let mut causes = BTreeSet::new();
+        findings.retain(|finding| causes.insert(finding.cause.to_string()));
+        let mut findings = with_notes_merged(findings, |finding| finding).into_iter();
         let lines = self.events.map_or(&[][..], |events| &events.lines);
         let full = self.events.map(|_| format!("why {} --events", quote(self.subject)));
         let Some(mut first) = findings.next() else {
-            return three_parts(self.cx, from_events(self.cx, lines).advise(t!(next_events)).run(full));
+            return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
         };
         if let Some(Line::Note(status)) = lines.first() {
             first.evidence.insert(0, Line::Detail(status.clone()));
         }
         if first.change.is_none() {
-            first = first.fact(root(self.cx, lines).map(|(event, time)| t!(evidence_root, event, time)));
+            first = first.fact(root(lines).map(|(event, time)| t!(evidence_root, event, time)));
         }
         first.command = first.command.or(full);
         let others = findings.filter(|finding| finding.severity != Severity::Status);
         let others: Vec<Text> = others.map(|finding| finding.summary()).collect();
-        let (mut out, mut earlier) = (three_parts(self.cx, first.clone()), former(first));
-        list(&mut out, others.clone(), MAX_OTHERS.0);
-        list(&mut earlier, others, MAX_OTHERS.0);
-        out.extend([Line::Former(earlier.lines)]);
+        let mut out = three_parts(self.cx, first);
+        list(&mut out, others, MAX_OTHERS.0);
         out
     }
 }
@@ -55,21 +54,18 @@ impl Answer<'_> {
 /// The answer for a request, with its path as the evidence.
 pub(super) fn with_path(cx: &Context<'_>, finding: Finding, path: &Explanation) -> Explanation {
     let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-    let finding = finding.lines([Line::Indented(path)]);
-    let mut out = three_parts(cx, finding.clone());
-    out.extend([Line::Former(former(finding).lines)]);
-    out
+    three_parts(cx, finding.lines([Line::Indented(path)]))
 }
 
 /// The answer without a subject: the assessment of one swarm, and a line for each of the others.
 pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Assessment]) -> Explanation {
-    let entries = with_notes_merged(cx, assessment.ranked().into_iter().cloned().collect(), |entry| &mut entry.finding);
+    let entries = with_notes_merged(assessment.ranked().into_iter().cloned().collect(), |entry| &mut entry.finding);
     let (first, has_swarm) = (entries.first(), assessment.quorum.total > 0 || !assessment.swarm.hosts.is_empty());
     let nothing = Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject));
     let finding = first.map_or(&nothing, |entry| &entry.finding);
     let mut out = three_parts(cx, finding.clone());
     let is_healthy = assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
-    if has_swarm && (is_healthy || cx.edition == Edition::Released) {
+    if has_swarm && is_healthy {
         let opening = assessment.opening(first);
         match first {
             Some(_) => out = prefixed(&opening, out),
@@ -77,32 +73,17 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
         }
     }
     let further = entries.iter().skip(1);
-    let further = further.filter(|entry| cx.edition == Edition::Released || !is_repetition(entry, finding));
+    let further = further.filter(|entry| !is_repetition(entry, finding));
     list(&mut out, further.map(reference).collect(), MAX_OTHERS.1);
-    if cx.edition == Edition::Current {
-        if has_swarm {
-            let verdicts = assessment.verdicts().map(Verdict::text);
-            out.lines.insert(0, Line::Verdicts { verdicts, level: assessment.level.label() });
-        }
-        for other in others {
-            let [services, control_plane] = other.verdicts().map(Verdict::text);
-            let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
-            out.note(Text::join([verdicts].into_iter().chain(other.own_cause()), " "));
-        }
-        return out;
+    if has_swarm {
+        let verdicts = assessment.verdicts().map(Verdict::text);
+        out.lines.insert(0, Line::Verdicts { verdicts, level: assessment.level.label() });
     }
-
-    // The first finding says so if the quorum is lost.
-    out.lines.splice(1..1, assessment.margin().map(|_| Line::Note(assessment.quorum_text())));
     for other in others {
-        out.note(t!(assessment_other, swarm = other.name, headline = other.headline, sentence = other.sentence()));
+        let [services, control_plane] = other.verdicts().map(Verdict::text);
+        let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
+        out.note(Text::join([verdicts].into_iter().chain(other.own_cause()), " "));
     }
-    let mut entries: Vec<&Entry> = assessment.entries.iter().collect();
-    entries.sort_by_key(|entry| entry.finding.severity);
-    let entries = distinct(entries, |entry| &entry.finding);
-    let mut earlier = former(entries.first().map_or(nothing, |entry| entry.finding.clone()));
-    list(&mut earlier, entries.into_iter().skip(1).map(reference).collect(), MAX_OTHERS.1);
-    out.extend([Line::Former(earlier.lines)]);
     out
 }
 
@@ -121,30 +102,14 @@ fn reference(entry: &Entry) -> Text {
 
 /// Starts an answer with a sentence.
 pub(super) fn prefixed(sentence: &Text, mut out: Explanation) -> Explanation {
-    let prefix = |lines: &mut [Line]| {
-        if let Some(Line::Note(cause)) = lines.iter_mut().find(|line| !matches!(line, Line::Verdicts { .. })) {
-            *cause = Text::join([sentence, &*cause], " ");
-        }
-    };
-    prefix(&mut out.lines);
-    if let Some(Line::Former(lines)) = out.lines.last_mut() {
-        prefix(lines);
+    if let Some(Line::Note(cause)) = out.lines.iter_mut().find(|line| !matches!(line, Line::Verdicts { .. })) {
+        *cause = Text::join([sentence, &*cause], " ");
     }
     out
 }
 
-/// Drops the items that repeat a cause.
-fn distinct<T>(mut items: Vec<T>, finding: impl Fn(&T) -> &Finding) -> Vec<T> {
-    let mut seen = std::collections::BTreeSet::new();
-    items.retain(|item| seen.insert(finding(item).cause.to_string()));
-    items
-}
-
 /// Keeps the first note of each kind, and adds the other services that have it.
-fn with_notes_merged<T>(cx: &Context<'_>, items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding) -> Vec<T> {
-    if cx.edition == Edition::Released {
-        return items;
-    }
+fn with_notes_merged<T>(items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding) -> Vec<T> {
     let mut kept = Vec::new();
     let mut first_of_kind = BTreeMap::new();
     let mut others: BTreeMap<usize, Vec<Text>> = BTreeMap::new();
@@ -183,14 +148,6 @@ fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
     out
 }
 
-/// The three parts with the advice that release dde44de gave.
-fn former(mut finding: Finding) -> Explanation {
-    if let Some(step) = finding.former.take() {
-        (finding.advice, finding.command) = step;
-    }
-    arranged(finding, Vec::new())
-}
-
 fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
     let mut out = Explanation::default();
     out.extend(finding.change.clone().map(Line::Note));
@@ -224,11 +181,11 @@ fn first_chain(lines: &[Line]) -> impl Iterator<Item = &Line> + Clone {
 }
 
 /// The command or fault at which the first chain ends. A repair does no harm, so the fault that it ended stands for it.
-fn root(cx: &Context<'_>, lines: &[Line]) -> Option<(Text, Time)> {
+fn root(lines: &[Line]) -> Option<(Text, Time)> {
     let root = first_chain(lines).filter(|line| matches!(line, Line::Link { .. })).last();
     let Some(Line::Link { at, text }) = root else { return None };
     let event = argument(text, "event").filter(|_| message_id(text) == "why_because").unwrap_or(text);
-    if cx.edition == Edition::Current && mentions(event, "why_repair") {
+    if mentions(event, "why_repair") {
         let cleared = first_chain(lines).filter_map(|line| match line {
             Line::Aside { at, text } if message_id(text) == "why_cleared_fault" => argument(text, "command").zip(*at),
             _ => None,
@@ -263,10 +220,9 @@ fn is_wait(line: &Line) -> bool {
 }
 
 /// The answer if no rule applies: the subject's state, the ends of its chain of events, and the scheduler's table.
-fn from_events(cx: &Context<'_>, lines: &[Line]) -> Finding {
+fn from_events(lines: &[Line]) -> Finding {
     let Some((Line::Note(status), rest)) = lines.split_first() else { return Finding::note(t!(cause_nothing_found)) };
-    let cause =
-        root(cx, lines).map_or_else(|| t!(cause_nothing_found), |(event, time)| t!(cause_last_change, event, time));
+    let cause = root(lines).map_or_else(|| t!(cause_nothing_found), |(event, time)| t!(cause_last_change, event, time));
     let notes = rest.iter().map_while(|line| match line {
         Line::Note(text) | Line::Detail(text) => Some(Line::Detail(text.clone())),
         _ => None,
@@ -279,7 +235,7 @@ fn from_events(cx: &Context<'_>, lines: &[Line]) -> Finding {
     let ends = chain.filter(|line| {
         let is_link = matches!(line, Line::Link { .. });
         number += usize::from(is_link);
-        if is_wait(line) && end_of_wait.is_none() && cx.edition == Edition::Current {
+        if is_wait(line) && end_of_wait.is_none() {
             end_of_wait = Some(number + 1);
             return true;
         }

@@ -7,7 +7,7 @@ use super::replicas::Replicas;
 use super::serving::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
 use super::{
-    Edition, Question, command, failure, link, membership, network, node, placement, quorum, replicas, request, service,
+    Question, command, failure, link, membership, network, node, placement, quorum, replicas, request, service,
 };
 use crate::i18n::{Text, t};
 use crate::swarm::object::Service;
@@ -148,7 +148,7 @@ impl Assessment {
         let mut entries = entries(cx);
         let statuses = serving::statuses(cx);
         let is_unexplained = entries.iter().all(|entry| entry.level == Level::Healthy || entry.is_quorum_loss());
-        if cx.edition == Edition::Current && is_unexplained {
+        if is_unexplained {
             entries.extend(statuses.iter().filter_map(|status| unnoticed_failure(cx, status)));
         }
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
@@ -258,7 +258,7 @@ fn unnoticed_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> 
         return None;
     }
     let world = Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?;
-    let question = Question { world: &world, here: cx.here, commands: cx.commands, ufw: cx.ufw, edition: cx.edition };
+    let question = Question { world: &world, here: cx.here, commands: cx.commands, ufw: cx.ufw };
     let probed = Context::new(&question, &world, cx.swarm);
     let trace = request::newest_failure(&probed, &|trace| !trace.for_another)?;
     let finding = request::diagnose(&probed, &trace);
@@ -300,7 +300,7 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
     }
     add("", Topic::Node, replicas::removed_service(cx).into_iter().collect());
     if let Some((host, finding)) = placement::empty_node(cx, None)
-        && (cx.edition == Edition::Released || !explains_spread)
+        && !explains_spread
     {
         add(&host.name, Topic::Node, vec![finding]);
     }

@@ -4,7 +4,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, shortened};
-use super::{Edition, update};
+use super::update;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::why::cause::service_record_for_task;
@@ -70,9 +70,6 @@ impl<'a> Update<'a> {
 
     /// The last change before the record at `end`.
     fn before(cx: &'a Context<'a>, service: &'a Service, end: usize) -> Option<Self> {
-        if cx.edition == Edition::Released {
-            return None;
-        }
         let history = &cx.history;
         let mut index = history.last_spec_change(end, service.name())?;
         loop {

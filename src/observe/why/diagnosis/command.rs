@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, between, shortened};
-use super::{Edition, exit, membership, ping, refusal, request, service, stack};
+use super::{exit, membership, ping, refusal, request, service, stack};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::world::Host;
@@ -165,7 +165,7 @@ fn significant<'a>(command: &Command<'a>) -> Vec<&'a str> {
 fn unrecognised(cx: &Context<'_>, command: &Command<'_>) -> Finding {
     let program = format!("{} {}", command.program(), command.docker).trim_end().to_owned();
     let has_leader_again = cx.leader.is_some() && cx.quorum.is_available();
-    if has_leader_again && command.output.contains("does not have a leader") && cx.edition == Edition::Current {
+    if has_leader_again && command.output.contains("does not have a leader") {
         let listing = cx.docker_on(cx.world.host(command.host), "docker node ls");
         return Finding::error(t!(cause_had_no_leader, program)).instead(t!(next_check_and_repeat), listing);
     }

@@ -1,7 +1,7 @@
 //! What rules can examine, and how they address a command to the right host.
 
+use super::Question;
 use super::finding::Finding;
-use super::{Edition, Question};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::why::History;
@@ -105,7 +105,6 @@ pub(super) struct Context<'a> {
     pub(super) commands: &'a [Command<'a>],
     pub(super) ufw: &'a [(HostId, u16, String)],
     pub(super) here: HostId,
-    pub(super) edition: Edition,
     pub(super) contact: Cache<HostId, Option<Finding>>,
     pub(super) network_findings: Cache<NetworkKey, Vec<Finding>>,
     running: BTreeMap<ServiceKey, Vec<(&'a Host, &'a Container)>>,
@@ -116,7 +115,7 @@ pub(super) struct Context<'a> {
 
 impl<'a> Context<'a> {
     pub(super) fn new(question: &Question<'a>, world: &'a World, swarm: &'a Swarm) -> Self {
-        let Question { here, commands, ufw, edition, .. } = *question;
+        let Question { here, commands, ufw, .. } = *question;
         let (leader, raft_members) = (world.swarm_leader(), world.raft_members());
         let state = leader.map(|(_, manager)| &*manager.state);
         let backoffs = world.blocking_backoffs();
@@ -143,7 +142,6 @@ impl<'a> Context<'a> {
             commands,
             ufw,
             here,
-            edition,
             contact: Cache::new(),
             network_findings: Cache::new(),
             running: BTreeMap::new(),

@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::failure::{self, Failure};
 use super::finding::{Finding, Severity, some_of};
-use super::{Edition, names, ports, request};
+use super::{names, ports, request};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::api::DnsConfig;
@@ -45,7 +45,7 @@ pub(super) fn gave_up(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding
 
 /// The last request of a container's script, if it failed shortly before `at`, and the one before it failed too.
 fn retried_request(cx: &Context<'_>, container: &Container, at: Time) -> Option<Arc<RequestTrace>> {
-    if cx.edition == Edition::Released || container.program.own {
+    if container.program.own {
         return None;
     }
     let is_own = |trace: &RequestTrace| request::client(cx, trace).is_some_and(|(_, other)| other.id == container.id);
@@ -91,7 +91,7 @@ pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     let spec = &service.spec.task.api.container_spec;
     let has_other_names =
         !spec.hosts.is_empty() || spec.dns_config.as_ref().is_some_and(|dns| *dns != DnsConfig::default());
-    if cx.edition == Edition::Released || !container.program.own || container.keeps_data() || has_other_names {
+    if !container.program.own || container.keeps_data() || has_other_names {
         return None;
     }
     let is_unknown = |name: &str| {

@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::Finding;
-use super::{Edition, change, node};
+use super::{change, node};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::shell::quote;
@@ -54,9 +54,6 @@ fn eviction_at<'a>(cx: &Context<'a>, stop: usize) -> Option<Eviction<'a>> {
 
 /// Adds the drain or the change of labels that evicted `old`, if that is still in effect, and offers to reverse it.
 pub(super) fn blame(cx: &Context<'_>, old: &Task, finding: Finding) -> Finding {
-    if cx.edition == Edition::Released {
-        return finding;
-    }
     let is_own = |index: &usize| matches!(cx.history.event_at(*index), TraceEvent::Task { id, .. } if *id == old.id);
     let eviction = (0..cx.history.records.len()).rev().filter(is_own).find_map(|stop| eviction_at(cx, stop));
     let Some((eviction, node)) = eviction.zip(old.node.and_then(|key| cx.state?.nodes.get(key))) else {
@@ -92,9 +89,6 @@ fn restored_labels(task: &Task, node: &Node) -> Option<String> {
 
 /// The latest eviction of a service's tasks, if it is recent. Services that lost tasks together get the same cause.
 pub(super) fn recent(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    if cx.edition == Edition::Released {
-        return None;
-    }
     let history = &cx.history;
     let first = history.records.partition_point(|record| cx.world.now() - record.at > REMEMBERED);
     let is_own = |index: &usize| matches!(history.event_at(*index), TraceEvent::Task { service: owner, .. } if owner == service.name());

@@ -125,7 +125,7 @@ fn unhealthy(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let (check, ready_after) = (health.check(), container.behaviour.healthy_after);
     let update = |flags: String| failure.service.and_then(|service| cx.update(service, &flags));
     let probed_port = between(output, " port ", " ").and_then(|port| port.parse::<u16>().ok());
-    let served = if ports::is_guess(cx, container) { Vec::new() } else { ports::declared(container) };
+    let served = if container.has_unknown_ports() { Vec::new() } else { ports::declared(container) };
     let never_passed = failure.task.is_some_and(|task| !super::running::has_passed(cx, task, container));
     let missing = between(output, "exec: \"", "\"")
         .or_else(|| output.lines().next()?.strip_suffix(": not found")?.rsplit(' ').next());

@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, between, shortened, some_of};
-use super::{Edition, exit, image, network, node, storage};
+use super::{exit, image, network, node, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::observe::words::docker_name_of;
@@ -118,7 +118,7 @@ pub(super) fn killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
             && command.words.iter().any(|word| word == "--force-new-cluster")
             && (command.started..command.started + RESTART_TAKES).contains(&task.status.applied_at)
     };
-    let finding = if cx.edition == Edition::Current && cx.commands.iter().any(is_recovery) {
+    let finding = if cx.commands.iter().any(is_recovery) {
         Finding::note(t!(cause_replaced_by_recovery, task = name, node = host.name))
     } else {
         Finding::note(t!(cause_killed, task = name, node = host.name))

@@ -45,8 +45,8 @@ pub(super) struct Finding {
     pub(super) is_past: bool,
     /// When the failed command that it explains was typed.
     pub(super) typed_at: Option<Time>,
-    /// The advice and the command that [`Self::instead`] replaced. Release dde44de printed them.
-    pub(super) former: Option<(Option<Text>, Option<String>)>,
+    /// The advice and the command that undo a setting.
+    pub(super) reversal: Option<(Option<Text>, Option<String>)>,
 }
 
 /// A second way forward, under a heading that says when to take it.
@@ -72,7 +72,7 @@ impl Finding {
             is_setting: false,
             is_past: false,
             typed_at: None,
-            former: None,
+            reversal: None,
         }
     }
 
@@ -95,7 +95,7 @@ impl Finding {
     /// Changes the severity. A setting that has become the cause of a problem gets back the command that undoes it.
     pub(super) fn rated(mut self, severity: Severity) -> Self {
         if self.is_setting && severity < Severity::Note {
-            (self.advice, self.command) = self.former.take().unwrap_or_default();
+            (self.advice, self.command) = self.reversal.take().unwrap_or_default();
             self.is_setting = false;
         }
         Self { severity, level: None, ..self }
@@ -111,8 +111,7 @@ impl Finding {
     }
 
     /// Replaces the advice and the command with better ones.
-    pub(super) fn instead(mut self, advice: impl Into<Option<Text>>, command: impl Into<Option<String>>) -> Self {
-        self.former.get_or_insert((self.advice.take(), self.command.take()));
+    pub(super) fn instead(self, advice: impl Into<Option<Text>>, command: impl Into<Option<String>>) -> Self {
         Self { advice: advice.into(), command: command.into(), ..self }
     }
 
@@ -129,7 +128,8 @@ impl Finding {
     }
 
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.
-    pub(super) fn setting(self, inspect: Option<String>) -> Self {
+    pub(super) fn setting(mut self, inspect: Option<String>) -> Self {
+        self.reversal.get_or_insert((self.advice.take(), self.command.take()));
         Self { is_setting: true, ..self.instead(t!(next_setting), inspect) }
     }
 

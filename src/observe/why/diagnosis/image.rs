@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::failure::Failure;
 use super::finding::{Finding, some_of};
-use super::{Edition, network, ports};
+use super::{network, ports};
 use crate::i18n::t;
 use crate::shell::quote;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag, without_digest};
@@ -72,7 +72,7 @@ fn credentials_not_forwarded(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Findin
 /// Why a host does not learn of the tasks of a registry that is published in the routing mesh.
 fn mesh_obstacle(cx: &Context<'_>, host: &Host, registry: &str) -> Option<Finding> {
     let (service, _) = ports::publisher(cx, registry.rsplit(':').next()?.parse().ok()?)?;
-    if cx.edition == Edition::Released || !service.needs_ingress() {
+    if !service.needs_ingress() {
         return None;
     }
     cx.running(service).iter().find_map(|(server, _)| network::gossip_between(cx, host, server))
@@ -120,7 +120,7 @@ fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let finding = Finding::error(t!(cause_image_only_local, image, nodes, node = pull.failure.host.name));
     let requester = env.registry.client(first.id, &first.name, pull.reference);
     let is_outside = image.contains('/') && !env.registry.is_hosted(pull.reference, &env.catalogue);
-    if is_outside && cx.edition == Edition::Current {
+    if is_outside {
         return Some(if requester.logged_in {
             finding.advise(t!(next_push)).run(cx.docker_on(first, &format!("docker push {}", quote(image))))
         } else {
@@ -138,7 +138,7 @@ fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
 
 fn tag_never_built(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let env = &cx.world.env;
-    if cx.edition == Edition::Released || !env.registry.was_never_built(pull.reference, &env.catalogue) {
+    if !env.registry.was_never_built(pull.reference, &env.catalogue) {
         return None;
     }
     let image = pull.image;

@@ -3,7 +3,7 @@
 use super::assessment::Level;
 use super::context::{Command, Context};
 use super::finding::Finding;
-use super::{Edition, network, node};
+use super::{network, node};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::object::{Node, NodeState, Role};
@@ -109,9 +109,6 @@ pub(super) fn stale_entry(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 
 /// A manager prints a join command with an address that it does not have.
 fn misadvertised(cx: &Context<'_>, manager: &Host) -> Option<Finding> {
-    if cx.edition == Edition::Released {
-        return None;
-    }
     cx.world.env.net.interface(manager.id).unreachable_address()?;
     node::wrong_address(cx, manager)
 }

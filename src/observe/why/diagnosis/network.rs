@@ -91,7 +91,7 @@ pub(super) fn firewall(cx: &Context<'_>, known: &[&Host], port: u16) -> Finding 
         let rule = cx.ufw.iter().find(|(id, closed, _)| (*id, *closed) == (host.id, port));
         rule.and_then(|(.., rule)| cx.on(host, &format!("sudo ufw {rule}"))).unwrap_or_else(|| unblock(host))
     };
-    let line = |command: &dyn Fn(&Host) -> String| hosts.clone().map(command).collect::<Vec<_>>().join("; ");
+    let commands: Vec<String> = hosts.map(open).collect();
     let cause = match port {
         SWARM_PORT => t!(cause_blocked_management, node),
         GOSSIP_PORT => t!(cause_blocked_gossip, node),
@@ -99,7 +99,7 @@ pub(super) fn firewall(cx: &Context<'_>, known: &[&Host], port: u16) -> Finding 
         ESP_PROTOCOL => t!(cause_blocked_esp, node),
         _ => t!(cause_blocked_port, node, port),
     };
-    Finding::error(cause).advise(t!(next_open_port)).run(line(&unblock)).instead(t!(next_open_port), line(&open))
+    Finding::error(cause).advise(t!(next_open_port)).run(commands.join("; "))
 }
 
 /// What blocks traffic between two hosts, in either direction.

@@ -55,7 +55,7 @@ pub(super) fn faults(cx: &Context<'_>, host: &Host) -> Vec<Finding> {
         // A worker is drained in order to be stopped.
         let is_drained = cx.node_of(host).is_some_and(|node| node.spec.availability == Availability::Drain);
         let is_removed = membership::removed(cx, host).is_some();
-        if is_removed && cx.edition == super::Edition::Current {
+        if is_removed {
             let advice = t!(next_leave_removed, node = host.name);
             return vec![finding.instead(advice, cx.manager("docker node ls")).harmless()];
         }
@@ -90,8 +90,7 @@ pub(super) fn stopped(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let node = &host.name;
     powered_off(cx, host).or_else(|| match host.daemon {
         DaemonState::Killed | DaemonState::Stopped => {
-            let finding = Finding::error(t!(cause_daemon_stopped, node)).run(format!("boot {node}"));
-            Some(finding.instead(None, cx.on(host, "sudo systemctl start docker")))
+            Some(Finding::error(t!(cause_daemon_stopped, node)).run(cx.on(host, "sudo systemctl start docker")))
         }
         DaemonState::Starting => Some(Finding::error(t!(cause_daemon_starting, node)).run("wait 10s".to_owned())),
         _ => host.is_paused().then(|| Finding::error(t!(cause_daemon_frozen, node)).run(format!("resume {node}"))),
@@ -110,7 +109,7 @@ pub(super) fn wrong_address(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let finding = Finding::error(t!(cause_wrong_address, node = host.name, address));
     // The only manager has no swarm to join again.
     let is_only_manager = host.manages() && cx.raft_members.len() == 1;
-    let advice = if is_only_manager && cx.services().next().is_none() && cx.edition != super::Edition::Released {
+    let advice = if is_only_manager && cx.services().next().is_none() {
         t!(next_init_with_address, node = host.name, address = host.interface)
     } else {
         t!(next_rejoin_with_address)
@@ -186,8 +185,7 @@ fn not_started(cx: &Context<'_>, host: &Host) -> Option<Finding> {
         false => t!(cause_swarm_not_started, node = host.name),
     };
     let finding = Finding::error(cause).quote(t!(evidence_status), [error]);
-    let finding = finding.advise(t!(next_restart_daemon)).run(format!("stop {0} daemon; boot {0}", host.name));
-    Some(finding.instead(t!(next_restart_daemon), cx.on(host, "sudo systemctl restart docker")))
+    Some(finding.advise(t!(next_restart_daemon)).run(cx.on(host, "sudo systemctl restart docker")))
 }
 
 /// The leader cannot connect to a node that is to become a manager.

@@ -3,7 +3,7 @@
 use super::change::Update;
 use super::context::Context;
 use super::finding::{Finding, Severity, some_of};
-use super::{Edition, dependency, eviction, service};
+use super::{dependency, eviction, service};
 use crate::i18n::t;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
@@ -23,11 +23,6 @@ pub(super) fn declared(container: &Container) -> Vec<u16> {
         None if container.contents.stated_ports.is_some() => container.server_ports().to_vec(),
         None => container.exposed(),
     }
-}
-
-/// Whether a container's ports are assumed, so that they cannot prove a setting wrong.
-pub(super) fn is_guess(cx: &Context<'_>, container: &Container) -> bool {
-    cx.edition == Edition::Current && container.has_unknown_ports()
 }
 
 /// The ports on which a container listens now.
@@ -62,9 +57,6 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
     if let Some(finding) = dependency::awaited(cx, container) {
         return Some(finding);
     }
-    if cx.edition == Edition::Released {
-        return Some(finding);
-    }
     let owner = cx.owner(container);
     let name = owner.map_or(&container.name, Service::name);
     let image = familiar(without_digest(&container.image));
@@ -97,11 +89,7 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
 /// Like [`closed`], for a request that a reverse proxy has forwarded.
 pub(super) fn closed_to_proxy(cx: &Context<'_>, proxy: &Container, backend: &Container, port: u16) -> Option<Finding> {
     let finding = closed(cx, backend, port)?;
-    if cx.edition == Edition::Released
-        || !finding.is("cause_wrong_port")
-        || finding.change.is_some()
-        || finding.lead.is_some()
-    {
+    if !finding.is("cause_wrong_port") || finding.change.is_some() || finding.lead.is_some() {
         return Some(finding);
     }
     let owner = cx.owner(proxy);
@@ -194,7 +182,7 @@ pub(super) fn unserved(cx: &Context<'_>, host: &Host, port: u16) -> Option<Findi
         return None;
     }
     let finding = Finding::error(cause);
-    if service.spec.mode == Mode::Global && cx.edition == Edition::Current {
+    if service.spec.mode == Mode::Global {
         return Some(without_global_task(cx, service, host, finding));
     }
     Some(finding.advise(t!(next_ingress_or_global)).run(command))
@@ -244,9 +232,6 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
     let service = cx.services().find(listens)?;
     let command = cx.update(service, &format!("--publish-add {port}:{port}")).filter(|_| !service.is_dnsrr());
     let finding = Finding::error(t!(cause_not_published, service = service.name(), port));
-    if cx.edition == Edition::Released {
-        return Some(finding.advise(t!(next_publish)).run(command));
-    }
     let is_guess = cx.running(service).iter().any(|(_, container)| container.has_unknown_ports());
     let finding = match is_guess {
         true => Finding::error(t!(cause_guess_not_published, service = service.name(), port)),
@@ -273,7 +258,7 @@ pub(super) fn host_mode(cx: &Context<'_>, service: &Service) -> Option<Finding> 
     let cause = t!(cause_host_mode_port, service = service.name(), port = config.published, nodes = some_of(&nodes));
     let is_partial = !nodes.is_empty() && nodes.len() < cx.nodes().count();
     let finding = Finding::note(cause).run(cx.list_tasks(service));
-    if service.spec.mode == Mode::Global && cx.edition == Edition::Current {
+    if service.spec.mode == Mode::Global {
         return is_partial.then_some(finding);
     }
     is_partial.then(|| finding.advise(t!(next_ingress_or_global)))

@@ -90,7 +90,7 @@ fn port_label(cx: &Context<'_>, _: &Service, backend: &Service) -> Option<Findin
         let command = set(&format!("traefik.http.services.{service}.loadbalancer.server.port"));
         return Some(Finding::warning(t!(cause_traefik_no_port, service)).advise(t!(next_port_label)).run(command));
     };
-    let is_known = !open.is_empty() && !ports::is_guess(cx, cx.running(backend).first()?.1);
+    let is_known = !open.is_empty() && !cx.running(backend).first()?.1.has_unknown_ports();
     let is_wrong = is_known && port.parse().is_ok_and(|port: u16| !open.contains(&port));
     let finding = Finding::warning(t!(cause_traefik_wrong_port, service, port, ports = some_of(&open)));
     is_wrong.then(|| finding.advise(t!(next_port_label)).run(set(key)))

@@ -3,7 +3,7 @@
 use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, message_id, some_of};
-use super::{Edition, membership, network, node};
+use super::{membership, network, node};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::why::explanation::Line;
@@ -62,7 +62,7 @@ fn powered_off_together(cx: &Context<'_>) -> Option<Finding> {
     let names: Vec<_> = off.map(|member| &member.host.name).collect();
     let boots: Vec<String> = names.iter().map(|name| format!("boot {name}")).collect();
     let finding = Finding::error(t!(cause_managers_off, nodes = some_of(&names))).run(boots.join("; "));
-    (names.len() > 1 && cx.edition == Edition::Current).then_some(finding)
+    (names.len() > 1).then_some(finding)
 }
 
 pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
@@ -87,11 +87,11 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
         }
         None => (t!(next_restore_managers), None),
     };
-    if let Some(Finding { advice, command, former, .. }) = repair {
-        (finding.advice, finding.command, finding.former) = (advice, command, former);
+    if let Some(Finding { advice, command, .. }) = repair {
+        finding.advice = advice;
+        finding.command = command;
         // Above the command, the warning about a forced cluster would seem to be about that command.
         if let Some(host) = survivor
-            && cx.edition == Edition::Current
             && finding.advice.is_none()
             && !host.autolock_prevents_recovery(&cx.world.env)
         {
@@ -106,7 +106,7 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     let unlocking = cx.hosts().find(|host| host.is_unlocking());
     let finding = finding.fact(unlocking.map(|host| t!(evidence_unlock_waits, node = host.name)));
     let mut containers = cx.members().flat_map(|host| host.engine.containers.values());
-    let effect = match cx.edition == Edition::Released || containers.any(|each| each.runs() && each.task().is_some()) {
+    let effect = match containers.any(|each| each.runs() && each.task().is_some()) {
         true => t!(evidence_without_quorum),
         false => t!(evidence_nothing_changes),
     };
@@ -134,14 +134,14 @@ fn electing(cx: &Context<'_>) -> Option<Finding> {
     let waits = reconnecting(cx, None).filter(|_| cx.world.election_waits_for_tcp());
     let finding = waits.map(|waits| waits.after(t!(cause_election_waits)));
     let cause = match cx.world.swarm_leader() {
-        Some((leader, _)) if cx.edition == Edition::Current => t!(cause_leader_cut_off, node = cx.name(leader)),
+        Some((leader, _)) => t!(cause_leader_cut_off, node = cx.name(leader)),
         _ => t!(cause_electing),
     };
     let reason = || absences(cx).into_iter().next().filter(|_| applies).map(|reason| reason.after(cause.clone()));
-    let wait = |finding| Finding { advice: None, former: None, ..finding }.run("wait 20s".to_owned());
+    let wait = |finding| Finding { advice: None, ..finding }.run("wait 20s".to_owned());
     let finding = finding.unwrap_or_else(|| match reason() {
         // The election ends by itself, but the fault behind it does not.
-        Some(fault) if fault.command.is_some() && cx.edition == Edition::Current => fault,
+        Some(fault) if fault.command.is_some() => fault,
         reason => wait(reason.unwrap_or_else(|| Finding::error(cause.clone()))),
     });
     applies.then(|| finding.rated(Severity::Outage).harms(Level::Degraded))

@@ -3,7 +3,7 @@
 use super::context::{Command, Context};
 use super::finding::{Finding, between, some_of};
 use super::stack::{self, Deploy};
-use super::{Edition, membership, network, node, ports, quorum};
+use super::{membership, network, node, ports, quorum};
 use crate::i18n::{Text, t};
 use crate::shell::quote;
 use crate::swarm::object::{Node, Service};
@@ -126,7 +126,6 @@ fn already_joined(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let stale = membership::removed(cx, host).or_else(|| membership::separate_swarm(cx, host));
     // Leaving would erase a Raft log that recovery needs, and a role cannot change without a quorum.
     if stale.is_none()
-        && cx.edition == Edition::Current
         && let Some(lost) = quorum::lost(cx)
     {
         return Some(lost.after(t!(cause_joined_without_quorum, node = host.name)));

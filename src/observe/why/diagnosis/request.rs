@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, argument, message_id};
-use super::{Edition, names, network, node, overload, ports, proxy, replicas, service, storage};
+use super::{names, network, node, overload, ports, proxy, replicas, service, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::reach::{outcome_text, place_text};
@@ -128,7 +128,7 @@ pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option
     let trace = newest_failure(cx, &|trace| selects(trace) && !is_port_check(trace))?;
     // A host that is off now was on when it sent the request, so that is not why the request failed.
     let is_sender_off = client(cx, &trace).is_some_and(|(host, _)| node::powered_off(cx, host).is_some());
-    if is_sender_off && cx.edition != Edition::Released {
+    if is_sender_off {
         return None;
     }
     let finding = Some(diagnose(cx, &trace)).filter(|finding| finding.severity <= Severity::Error)?;
@@ -411,7 +411,7 @@ fn stop_first(cx: &Context<'_>, service: &Service, at: Time) -> Option<Finding> 
 
 /// A name was looked up on a host, or in a container that is gone.
 fn outside_name(cx: &Context<'_>, trace: &RequestTrace, name: &str) -> Option<Finding> {
-    if cx.edition == Edition::Current && is_public_name(name) {
+    if is_public_name(name) {
         let finding = Finding::note(t!(cause_no_internet, name));
         return Some(finding.advise(t!(next_put_download)).run("help put".to_owned()));
     }

@@ -56,3 +56,20 @@ fn an_attempt_keeps_the_results_of_its_scripts_stack_files_and_builds() {
     sandbox.edit("lesson-5-scripts.rec", "model = \"1.5\"", &format!("model = \"{MODEL}.1\""));
     assert!(!grade(&sandbox, "lesson-5-scripts").starts_with("passed"));
 }
+
+#[test]
+fn attempts_of_f999f1b_keep_their_grades_only_with_the_rules_of_their_model() {
+    let sandbox = attempts("f999f1b", "checks");
+    for line in sandbox.read("grades.csv").lines() {
+        let (name, expected) = line.split_once(',').unwrap();
+        assert_eq!(grade(&sandbox, name), expected, "{name}");
+        sandbox.edit(&format!("{name}.rec"), "model = \"1.6\"", &format!("model = \"{MODEL}.1\""));
+        assert!(grade(&sandbox, name).starts_with("open"), "{name}");
+    }
+}
+
+#[test]
+fn an_attempt_that_ends_in_an_unmatched_answer_of_why_gets_a_remark() {
+    let grade = attempts("f999f1b", "remark").grades("old-answer-unfinished.rec").remove(0);
+    assert!(grade["remarks"].to_string().contains("`why`"), "{grade}");
+}

@@ -1,0 +1,86 @@
+//! Matches output in the permitted wordings, and collects the notes of a finished run.
+
+use super::Runner;
+use crate::scenario::run::notes::Note;
+use crate::scenario::{ExpectationOutcome, Judge, Plan, StepRun, When};
+use crate::session::{Marker, Session, Transcript, Wording};
+
+impl Runner<'_> {
+    /// The wordings in which a step's output may be matched.
+    pub(super) fn wording(&self, session: &Session, step: usize) -> Wording {
+        if Marker::CurrentWording.is_in(&self.steps[step].run) { Wording::Current } else { session.wording() }
+    }
+
+    /// Shows a finished run of a step to the measures that wait for one.
+    pub(super) fn measure_step(&mut self, session: &Session, run: &StepRun<'_>, output: &Transcript) {
+        for index in 0..self.gauges.len() {
+            let mut renderings = output.reworded(self.wording(session, run.step).fallbacks());
+            let tracked = &mut self.gauges[index];
+            tracked.gauge.ran(run);
+            while tracked.gauge.awaits_step(run.step)
+                && let Some((_, earlier)) = renderings.next()
+            {
+                tracked.gauge.ran(&StepRun { output: &earlier, ..*run });
+                tracked.matched_earlier_wording = !tracked.gauge.awaits_step(run.step);
+            }
+        }
+    }
+
+    /// Must be called before [`Self::values`].
+    pub(in crate::scenario::run) fn notes(
+        &self,
+        plan: &Plan,
+        session: &Session,
+        outcomes: &[ExpectationOutcome],
+    ) -> Vec<Note> {
+        let mut notes = self.unknown_times(plan, session, outcomes);
+        notes.extend(self.earlier_wordings(plan, session));
+        notes
+    }
+
+    fn unknown_times(&self, plan: &Plan, session: &Session, outcomes: &[ExpectationOutcome]) -> Vec<Note> {
+        let mut notes = Vec::new();
+        for (index, expectation) in plan.expectations.iter().enumerate() {
+            // The other verdicts rest on one instant at which the condition was known.
+            let rests_on_period = matches!(
+                (expectation.when, &outcomes[index]),
+                (When::Always(..), ExpectationOutcome::Held)
+                    | (When::Eventually(..), ExpectationOutcome::Failed { .. })
+            );
+            let (from, until) = Judge::new(expectation.when).span();
+            if rests_on_period && let Some((_, time)) = self.evidence[index].unknown_time(from, until) {
+                notes.push(Note::partly_unknown(&expectation.name, plan.lines.expectations.get(index).copied(), &time));
+            }
+        }
+        for (measure, sampler) in plan.values.iter().zip(&self.samplers) {
+            if let Some(time) = sampler.unknown_time(session.world().now()) {
+                notes.push(Note::partly_unknown(&measure.name, plan.lines.measures.get(&measure.name).copied(), &time));
+            }
+        }
+        notes
+    }
+
+    fn earlier_wordings(&self, plan: &Plan, session: &Session) -> Vec<Note> {
+        let mut notes = Vec::new();
+        for (index, check) in plan.outputs.iter().enumerate() {
+            let printed = &self.checked_output[&check.step.index].text;
+            if !check.rules.iter().all(|rule| rule.fits(printed)) && self.check_output(session, check).is_empty() {
+                let subject = format!("the output check of step {}", check.step.shown);
+                notes.push(Note::earlier_wording(subject, plan.lines.outputs.get(index).copied()));
+            }
+        }
+        for (measure, tracked) in plan.measures.iter().zip(&self.gauges) {
+            if tracked.matched_earlier_wording {
+                notes
+                    .push(Note::earlier_wording(measure.name.clone(), plan.lines.measures.get(&measure.name).copied()));
+            }
+        }
+        for (step, terminal) in self.terminals.iter().enumerate().take(plan.steps.len()) {
+            if terminal.is_some_and(|terminal| session.matched_earlier_wording(terminal)) {
+                let subject = format!("a filter in step {}", step + 1);
+                notes.push(Note::earlier_wording(subject, plan.lines.steps.get(step).copied()));
+            }
+        }
+        notes
+    }
+}
