@@ -8,8 +8,13 @@ use serde_json::{Value, json};
 
 /// Renders a self-contained page. `body` is a template that reads `context`.
 pub(crate) fn page(title: &str, locale: Locale, body: &str, context: &Value) -> String {
-    let templates =
-        [("page", include_str!("markup/page.html")), ("table", include_str!("markup/table.html")), ("body", body)];
+    page_of(title, locale, &[("body", body)], context)
+}
+
+/// Like [`page`], for several named templates. One is `body`, and may include the others.
+pub(crate) fn page_of(title: &str, locale: Locale, own: &[(&str, &str)], context: &Value) -> String {
+    let shared = [("page", include_str!("markup/page.html")), ("table", include_str!("markup/table.html"))];
+    let templates = [&shared[..], own].concat();
     render(&templates, context! { title, lang => locale.code(), ..minijinja::Value::from_serialize(context) })
 }
 

@@ -13,6 +13,7 @@ mod run;
 mod story;
 mod summary;
 pub mod sweep;
+mod synopsis;
 pub(crate) mod tables;
 mod text;
 mod trace;
@@ -207,12 +208,12 @@ impl Report {
 
     /// The text report. Its last line is the fingerprint.
     pub fn to_text(&self) -> String {
-        text::text(self, None, None)
+        text::text(self, None, None, "")
     }
 
     /// Like [`Self::to_text`], with ANSI colours. `run` is the run that this report was made from.
     pub fn to_coloured_text(&self, run: &Run) -> String {
-        text::text(self, Some(&story::tones(run)), None)
+        text::text(self, Some(&story::tones(run)), None, "")
     }
 
     /// The JSON report: one object with keys in a fixed order.

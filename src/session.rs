@@ -8,6 +8,7 @@ mod admin;
 mod autoscale;
 mod background;
 mod calls;
+pub(crate) mod changes;
 mod command_log;
 mod complete;
 mod decision;
@@ -55,7 +56,7 @@ pub use command_log::CompletedCommand;
 pub use complete::Completions;
 pub(crate) use diagnosis::AssessmentCache;
 pub(crate) use directive::{Directive, Marker};
-pub(crate) use failures::FailedCommand;
+pub(crate) use failures::{FailedCommand, Unavailable};
 use interpreter::editor::EDITORS;
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
@@ -486,6 +487,11 @@ impl Session {
                 return Stop::Reached;
             }
         }
+    }
+
+    /// The time of the next event, if there is one.
+    pub(crate) fn next_event_time(&mut self) -> Option<Time> {
+        self.world.next_time()
     }
 
     /// Runs until a terminal is back at its prompt or the front end must act, but no later than `until`.

@@ -6,7 +6,7 @@ use super::workers::Progress;
 use super::{artifacts, scenarios, write};
 use crate::args::{RunArgs, TestArgs};
 use crate::report::{RunReport, trace_lines};
-use crate::scenario::run::Options;
+use crate::scenario::run::{Execution, Options};
 use std::io::IsTerminal;
 
 /// Events between updates of the progress bar.
@@ -31,7 +31,11 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         let trace = !args.test.quiet || destinations.json.is_some() || args.trace.is_some();
         let options = Options { seed: args.seed, trace, ..Options::default() };
         let mut recorder = tables.recorder(plan);
-        let mut outcome = plan.run_observed(&options, &mut |session| {
+        let mut execution = Execution::new(plan, &options);
+        if !args.test.quiet {
+            execution = execution.with_verdicts();
+        }
+        let mut outcome = execution.finish(&mut |session| {
             recorder.iter_mut().for_each(|recorder| recorder.observe(session.world()));
             if session.position().is_multiple_of(PROGRESS_INTERVAL) {
                 progress.reach(seconds(session.world().now().nanos()));

@@ -7,6 +7,7 @@ mod timeline;
 
 use super::summary::{CheckResult, Summary, label};
 use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, MOMENT_COLUMNS, number};
+use super::synopsis::Synopsis;
 use super::text::{hanging_indent, rounded};
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
@@ -32,7 +33,12 @@ pub fn html(summaries: &[Summary], plans: &[Plan]) -> String {
         "overview": table(&["result", "scenario", "runs"], overview.collect()),
         "scenarios": sections.collect::<Value>(),
     });
-    markup::page("swarmlab test report", Locale::ENGLISH, include_str!("html/report.html"), &context)
+    let templates = [
+        ("body", include_str!("html/report.html")),
+        ("chart", include_str!("html/chart.html")),
+        ("prose", include_str!("html/prose.html")),
+    ];
+    markup::page_of("swarmlab test report", Locale::ENGLISH, &templates, &context)
 }
 
 fn verdict(status: Status) -> Value {
@@ -84,6 +90,7 @@ fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
         "measures": measures,
         "histograms": histograms(summary),
         "faults": table(&FAULT_COLUMNS, summary.fault_rows().into_iter().map(Value::from).collect()),
+        "unfired": summary.unfired_kinds(),
         "moments": table(&MOMENT_COLUMNS, summary.moment_rows().into_iter().map(Value::from).collect()),
         "unavailable": plan.is_none(),
         "run": plan.zip(example).map(|(plan, trial)| replay(summary, plan, trial)),
@@ -114,7 +121,8 @@ fn replay(summary: &Summary, plan: &Plan, trial: &Trial) -> Value {
         "seed": trial.seed,
         "failure": failure.map(|at| at.to_string()),
         "concerns_raft": concerns_raft,
-        "timeline": [timeline],
+        "synopsis": Synopsis::of(&outcome, failure).map(|synopsis| synopsis.to_html()),
+        "timeline": timeline,
         "assessments": assessments,
         "sequence": sequence::diagram(plan, &outcome, failure),
         "log": event_log(summary, &outcome, failure),

@@ -1,6 +1,7 @@
 //! The report that `swarmlab run` prints: a [`Report`] with source lines, commands and numeric measures.
 
 use super::summary::Summary;
+use super::synopsis::Synopsis;
 use super::{Report, json, story, text};
 use crate::scenario::sweep::Trial;
 use crate::scenario::{Outcome, Override, Plan};
@@ -26,7 +27,9 @@ impl<'a> RunReport<'a> {
         let tones = colour.then(|| story::tones(self.outcome));
         let mut report = Report::of(self.plan, self.outcome);
         self.summary.adapt_log(report.seed, &mut report.story);
-        text::text(&report, tones.as_deref(), Some(&self.summary))
+        let failure = self.summary.failing().find_map(|trial| trial.main_failure()?.inspect_at);
+        let synopsis = Synopsis::of(self.outcome, failure).map(|synopsis| synopsis.to_text());
+        text::text(&report, tones.as_deref(), Some(&self.summary), &synopsis.unwrap_or_default())
     }
 
     /// The JSON report.

@@ -143,7 +143,7 @@ impl Summary {
         self.trials.iter().all(|trial| trial.observations.warnings.is_some() || trial.ending == Ending::Panicked)
     }
 
-    /// Adds what `why` says to the first failure of each expectation. This runs those seeds of `plan` again.
+    /// Adds the faults and the diagnosis to the first failure of each check. This runs those seeds of `plan` again.
     pub fn explain(&mut self, plan: &Plan) {
         let mut explained = BTreeSet::new();
         for trial in &mut self.trials {
@@ -280,8 +280,12 @@ impl Summary {
     /// The causes of a finding, where its check is written, and how to reproduce it.
     pub(super) fn directions(&self, seed: u64, finding: &Finding) -> String {
         let (source, replay) = (self.location(self.line_of(finding)), self.replay_command(seed));
-        let why = self.adapt_hints(seed, finding.detail.at.unwrap_or(Time::ZERO), &finding.why);
-        format!("{why}source:  {source}\nreplay:  {replay}\nopen UI: {}", self.ui_command(seed, finding))
+        let why = self.adapt_hints(seed, finding.inspect_at.unwrap_or(Time::ZERO), &finding.why);
+        format!(
+            "{}{why}source:  {source}\nreplay:  {replay}\nopen UI: {}",
+            finding.faults,
+            self.ui_command(seed, finding)
+        )
     }
 
     /// The values seen, followed by the directions.

@@ -61,23 +61,26 @@ impl Summary {
     pub fn to_text(&self) -> String {
         let mut out = format!("{}, {}\n  {}\n", escaped(self.name()), self.scope(), self.totals());
         out.extend(self.fixed_ties().map(|note| hanging_indent("  ", note)));
-        out += &self.checks_text();
-        out += &table(&MEASURE_COLUMNS, self.measure_rows());
-        out += &table(&FAULT_COLUMNS, self.fault_rows());
-        out += &table(&MOMENT_COLUMNS, self.moment_rows());
-        out += &self.unmet_rules_text();
-        let failing: Vec<&Trial> = self.failing().collect();
-        out += &match failing.is_empty() {
-            true => self.seeds_text("inconclusive", &self.ending_in(Ending::Unknown).collect::<Vec<_>>()),
-            false => self.seeds_text("failing", &failing),
-        };
+        out += &self.seeds_text("failing", &self.failing().collect::<Vec<_>>());
         let counts = self.failure_counts();
         if counts.values().map(|(count, _)| count).sum::<u64>() > 1 {
             for (name, (count, first)) in counts {
                 out += &hanging_indent("  ", &format!("failed in {count} of the runs (first seed {first}): {name}"));
             }
         }
-        out + &self.notes_text() + &self.warnings().to_text() + &assumptions(&self.assumptions())
+        out += &self.seeds_text("inconclusive", &self.ending_in(Ending::Unknown).collect::<Vec<_>>());
+        // In strict mode the warnings are failures, and so come before the tables.
+        let mut warnings = self.warnings().to_text();
+        if self.subject.strict {
+            out += &std::mem::take(&mut warnings);
+        }
+        out += &self.checks_text();
+        out += &table(&MEASURE_COLUMNS, self.measure_rows());
+        out += &table(&FAULT_COLUMNS, self.fault_rows());
+        out.extend(self.unfired_kinds().map(|note| hanging_indent("  ", &note)));
+        out += &table(&MOMENT_COLUMNS, self.moment_rows());
+        out += &self.unmet_rules_text();
+        out + &self.notes_text() + &warnings + &assumptions(&self.assumptions())
     }
 
     /// Why each threshold or `sometimes` expectation did not pass, after a blank line; empty if all passed.
@@ -142,12 +145,19 @@ impl Summary {
         Self::count_rows(self.injected())
     }
 
+    /// Names the configured kinds of fault that have no row, because they tested nothing.
+    pub(super) fn unfired_kinds(&self) -> Option<String> {
+        let unfired = self.injected().into_iter().filter(|(_, (fired, _))| *fired == 0);
+        let kinds: Vec<&str> = unfired.map(|(kind, _)| kind).collect();
+        (!kinds.is_empty()).then(|| format!("Never fired: {}.", kinds.join(", ")))
+    }
+
     pub(super) fn moment_rows(&self) -> Vec<Vec<String>> {
         Self::count_rows(self.moments())
     }
 
     fn count_rows(totals: BTreeMap<&str, (u64, u64)>) -> Vec<Vec<String>> {
-        let rows = totals.into_iter();
+        let rows = totals.into_iter().filter(|(_, (fired, _))| *fired > 0);
         rows.map(|(kind, (fired, seeds))| vec![kind.to_owned(), fired.to_string(), seeds.to_string()]).collect()
     }
 

@@ -125,7 +125,7 @@ fn verdict(report: &Report, plan_summary: Option<&Summary>, painter: Painter) ->
 
 /// Renders the report, in colour if `tones` gives the category of each line of the event log.
 /// `summary` adds what only a plan has: source lines, numeric measures and sweep checks.
-pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Summary>) -> String {
+pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Summary>, synopsis: &str) -> String {
     let directions = |check: usize| {
         let summary = summary?;
         let finding = summary.trials.first()?.decisive().find(|finding| finding.check == check)?;
@@ -141,6 +141,7 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
         out.push('\n');
         out += &event_log(&report.story, tones.unwrap_or_default(), painter);
     }
+    out += synopsis;
     if !report.expectations.is_empty() {
         out += "\nExpectations:\n";
     }

@@ -80,6 +80,9 @@ impl<'a> WarningReport<'a> {
                 }
                 None => first.error.to_string(),
             };
+            let depends_on_seed = *runs < self.runs || !first.faults.is_empty();
+            let replay = self.overrides.filter(|_| depends_on_seed).map(|set| command("run", self.file, *seed, set));
+            let replay = replay.map(|replay| format!("replay:  {replay}\n")).unwrap_or_default();
             CheckResult {
                 name: first.kind.title().to_owned()
                     + &first.line.map(|line| format!(" (line {line})")).unwrap_or_default(),
@@ -87,7 +90,12 @@ impl<'a> WarningReport<'a> {
                 status: if self.strict { Status::Failure } else { Status::Skipped },
                 is_warning: true,
                 message,
-                details: format!("{error}\nsource:  {}{line}\nhelp:    {}", self.file, first.kind.help()),
+                details: format!(
+                    "{error}\n{}source:  {}{line}\n{replay}help:    {}",
+                    first.faults,
+                    self.file,
+                    first.help()
+                ),
             }
         };
         self.groups.iter().map(check).collect()

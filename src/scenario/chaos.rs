@@ -7,6 +7,7 @@ mod aim;
 mod kinds;
 mod moment;
 mod plan;
+pub(super) mod settle;
 
 use super::limits::MAX_FAULTS;
 use super::problem::Problem;
@@ -20,8 +21,8 @@ use std::collections::BTreeMap;
 #[doc(hidden)]
 pub use self::TimedCommand as Typed;
 pub(super) use aim::{Planner, Survey};
-pub(super) use kinds::all_kinds;
 pub use kinds::{KINDS, Kind};
+pub(super) use kinds::{all_kinds, can_interrupt};
 pub(super) use moment::MomentKind;
 pub use plan::{Injection, TimedCommand, plan};
 pub(super) use plan::{commands, draw};
@@ -59,6 +60,8 @@ pub(super) enum Timing {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Options {
     pub(super) timing: Timing,
+    /// A host counts towards `at_most` until the swarm has settled, and interrupted steps are retried.
+    pub(super) settle: bool,
     /// Each seed uses a random subset of the kinds.
     subset: bool,
     /// The targets that have `label`, grouped by its value.
@@ -136,8 +139,10 @@ pub(super) fn read(
         table.missing("label", "label = \"zone\", the node label by which \"kill label\" groups hosts");
     }
     let timing = timing(file, &table);
+    table.plan_only("settle");
+    let settle = table.bool("settle").unwrap_or(false);
     table.done();
-    Some((Chaos { from, until, every, lasts, faults, targets, at_most }, Options { timing, subset, groups }))
+    Some((Chaos { from, until, every, lasts, faults, targets, at_most }, Options { timing, settle, subset, groups }))
 }
 
 fn timing(file: &File, table: &Table) -> Timing {

@@ -3,7 +3,7 @@
 use super::chaos::{self, Injection};
 use super::presentation::StepOptions;
 use super::read::{File, Table};
-use super::run::{self, Options, Outcome};
+use super::run::{self, Options, Outcome, PlannedFaults};
 use super::warning::WarningKind;
 use super::workload::hosts::HostFile;
 use super::workload::{self, Workload};
@@ -141,8 +141,8 @@ impl Plan {
         &self.document
     }
 
-    /// The faults that `[chaos]` generates for this seed, in chronological order. With `timing = "events"`, this
-    /// simulates the scenario.
+    /// The faults that `[chaos]` generates for this seed, in chronological order. With `timing = "events"` or
+    /// `settle = true`, this simulates the scenario.
     pub fn faults(&self, seed: u64) -> Vec<Injection> {
         self.faults_in(&self.world_config(seed))
     }
@@ -155,11 +155,11 @@ impl Plan {
     }
 
     /// The time and text of each step of [`Self::schedule`]. Unlike it, this does not parse the workload's commands,
-    /// and it omits aimed faults, which would take a simulation.
+    /// and it omits aimed and settled faults, which would take a simulation.
     pub(super) fn schedule_text(&self, seed: u64) -> String {
         let line = |at: Duration, _: &str, text: &str| format!("{at} {text}\n");
         let config = self.world_config(seed);
-        let faults = if self.has_aimed_chaos() { Vec::new() } else { self.faults_in(&config) };
+        let faults = if self.has_rehearsed_chaos() { Vec::new() } else { self.faults_in(&config) };
         self.steps_with(&config, &faults, line, |step| line(step.at, &step.on, &step.run)).concat()
     }
 
@@ -266,13 +266,27 @@ impl Plan {
         self.chaos.is_some() && self.chaos_options.timing == chaos::Timing::Events
     }
 
+    pub(super) fn has_settled_chaos(&self) -> bool {
+        self.chaos.is_some() && self.chaos_options.settle
+    }
+
+    /// Whether the random faults depend on what happens in the run.
+    pub(super) fn has_rehearsed_chaos(&self) -> bool {
+        self.has_aimed_chaos() || self.has_settled_chaos()
+    }
+
     pub(super) fn faults_in(&self, config: &WorldConfig) -> Vec<Injection> {
-        let Some(chaos) = &self.chaos else { return Vec::new() };
-        if self.has_aimed_chaos() {
-            return run::aimed_faults(self, chaos, config);
+        self.plan_faults(config).faults
+    }
+
+    pub(super) fn plan_faults(&self, config: &WorldConfig) -> PlannedFaults {
+        let Some(chaos) = &self.chaos else { return PlannedFaults::default() };
+        if self.has_rehearsed_chaos() {
+            return run::rehearse_faults(self, chaos, config);
         }
         let hosts: Vec<&str> = self.cluster.hosts.iter().map(|host| host.name.as_str()).collect();
-        chaos::draw(chaos, &self.chaos_options, config.seed, &hosts, config.link)
+        let faults = chaos::draw(chaos, &self.chaos_options, config.seed, &hosts, config.link);
+        PlannedFaults { faults, stall: None }
     }
 
     /// All steps but those of the workload.

@@ -8,14 +8,17 @@ pub(crate) mod control;
 pub(crate) mod doubts;
 pub(crate) mod evidence;
 mod execution;
+pub(crate) mod faults;
 pub(crate) mod ledger;
 pub(crate) mod margins;
 pub(crate) mod notes;
 mod rehearsal;
+mod retry;
 mod runner;
+pub(crate) mod verdicts;
 
 pub(crate) use execution::Execution;
-pub(super) use rehearsal::aimed_faults;
+pub(super) use rehearsal::{PlannedFaults, rehearse_faults};
 
 use super::{ExpectationOutcome, HostRole, Measured, Plan, Scenario, Step, Ties, Warning, chaos};
 use crate::engine::{QueueKind, Time};
@@ -101,6 +104,10 @@ pub struct Outcome {
     services_stayed_defined: bool,
     /// When each expectation with `eventually` first held.
     held_at: Vec<Option<Time>>,
+    /// The steps that ran again because a random fault had interrupted them.
+    pub(crate) retries: Vec<retry::Retry>,
+    /// `None` unless the run [recorded them](Execution::with_verdicts).
+    pub(crate) verdicts: Option<verdicts::VerdictLog>,
 }
 
 impl std::ops::Deref for Outcome {

@@ -82,7 +82,7 @@ pub fn shrink(plan: &Plan, options: &Options, cancelled: &dyn Fn() -> bool) -> R
         return Err("no check fails, only a warning in strict mode".into());
     }
     let check = outcome.session.world().violation().map_or(&*finding.detail.name, |violation| violation.invariant);
-    let original = Original::new(plan, trial.seed, finding.check);
+    let original = Original::new(plan, &outcome, finding.check);
     let mut oracle = Oracle::new(&original, options);
     let best = original.full_draft();
     let symptom =
@@ -122,7 +122,7 @@ impl Search<'_> {
             let previous = self.best.clone();
             self.shorten();
             self.remove_actions(Role::Fault, None);
-            if self.original.plan.has_aimed_chaos() {
+            if self.original.plan.has_rehearsed_chaos() {
                 self.retarget_last_faults();
             }
             self.shorten();

@@ -27,12 +27,22 @@ pub(crate) enum WarningKind {
     HiddenFailures,
     UndetectedOutage,
     TotalsRow,
+    InterruptedStep,
+    Unsettled,
 }
 
 impl WarningKind {
     /// The name in JSON reports and in the key `accept`.
     pub(crate) fn name(self) -> String {
         serde_json::to_value(self).ok().and_then(|name| name.as_str().map(str::to_owned)).unwrap_or_default()
+    }
+
+    /// Whether a random fault can be the cause.
+    pub(super) fn can_follow_a_fault(self) -> bool {
+        matches!(
+            self,
+            Self::FailedStep | Self::UnfinishedStep | Self::RefusedArrival | Self::InterruptedStep | Self::Unsettled
+        )
     }
 
     pub(crate) fn title(self) -> &'static str {
@@ -53,6 +63,8 @@ impl WarningKind {
             Self::HiddenFailures => "a check left out failed requests",
             Self::UndetectedOutage => "the checks cannot detect an outage",
             Self::TotalsRow => "a table has a row of totals",
+            Self::InterruptedStep => "a random fault broke a step",
+            Self::Unsettled => "the swarm did not settle",
         }
     }
 
@@ -63,6 +75,12 @@ impl WarningKind {
             Self::RefusedArrival => "the results describe a smaller workload than the scenario asks for",
             Self::FailedScore => {
                 "such a node or task ranks last; test for a label with has(node.labels.KEY) or has(task.labels.KEY)"
+            }
+            Self::InterruptedStep => {
+                "give each change a step of its own with --detach, and check its result with an [[expect]]"
+            }
+            Self::Unsettled => {
+                "fix what keeps the swarm from recovering; if it only needs more time, increase `until` and `duration`"
             }
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
@@ -101,6 +119,18 @@ pub(crate) struct Warning {
     pub(crate) at: i64,
     /// The first error.
     pub(crate) error: String,
+    /// The faults before the first occurrence, if a random one can be its cause.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(crate) faults: String,
+}
+
+impl Warning {
+    pub(crate) fn help(&self) -> &'static str {
+        if self.kind == WarningKind::FailedStep && !self.faults.is_empty() {
+            return "if the command may fail, handle that in the step with `||` or `until`";
+        }
+        self.kind.help()
+    }
 }
 
 /// The warnings of one run, in the order of their first occurrence.
@@ -111,7 +141,7 @@ impl Warnings {
     pub(super) fn add(&mut self, kind: WarningKind, line: Option<usize>, at: Time, count: u64, error: String) {
         match self.0.iter_mut().find(|warning| (warning.kind, warning.line) == (kind, line)) {
             Some(warning) => warning.count += count,
-            None => self.0.push(Warning { kind, line, count, at: at.nanos(), error }),
+            None => self.0.push(Warning { kind, line, count, at: at.nanos(), error, faults: String::new() }),
         }
     }
 }

@@ -4,6 +4,7 @@ use super::command_log::LoadForm;
 use super::terminal::Process;
 use super::{CompletedCommand, Session, TerminalId};
 use crate::shell;
+use std::sync::Arc;
 
 /// Maximum number of failures that are buffered.
 const MAX_PENDING: usize = 1_000;
@@ -11,7 +12,7 @@ const MAX_PENDING: usize = 1_000;
 const SEARCH_DEPTH: usize = 64;
 
 /// A command whose failure its script did not handle.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub(crate) struct FailedCommand {
     pub(crate) terminal: TerminalId,
     pub(crate) command: String,
@@ -20,6 +21,63 @@ pub(crate) struct FailedCommand {
     pub(crate) status: i32,
     /// The command's output, if known.
     pub(crate) output: String,
+    /// The last command that needed a host: the failed one, or the one whose output it was processing.
+    pub(crate) source: Option<Arc<CompletedCommand>>,
+}
+
+/// Repetitions of a failure are equal, although each has a source of its own.
+impl PartialEq for FailedCommand {
+    fn eq(&self, other: &Self) -> bool {
+        (self.terminal, self.offset, self.status) == (other.terminal, other.offset, other.status)
+            && self.command == other.command
+            && self.output == other.output
+    }
+}
+
+/// What a command could not reach.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Unavailable {
+    /// Its own host, daemon or manager.
+    Host,
+    Leader,
+}
+
+const CONNECT_ERRORS: [&str; 2] = ["Cannot connect to the Docker daemon", "failed to connect to the docker API"];
+const HOST_ERRORS: [&str; 3] = ["error during connect", "is not a swarm manager", "no space left on device"];
+/// A manager that lags behind the leader serves an old version, so that an update is out of sequence.
+const REFUSALS: [&str; 3] = ["does not have a leader", "no elected cluster leader", "update out of sequence"];
+
+/// Whether the error of a manager leaves open if the leader has acted on the request.
+pub(super) fn is_lost_answer(error: &str) -> bool {
+    let texts = ["context deadline exceeded", "context canceled", "lost leader status", "code = Unavailable"];
+    texts.iter().any(|text| error.contains(text))
+}
+
+impl CompletedCommand {
+    /// `None` if the command succeeded, or failed for a reason of its own.
+    pub(crate) fn unavailable(&self) -> Option<Unavailable> {
+        if self.never_connected() {
+            return Some(Unavailable::Host);
+        }
+        if self.status == 0 || self.program() != "docker" {
+            return None;
+        }
+        if HOST_ERRORS.iter().chain(&CONNECT_ERRORS).any(|error| self.text.contains(error)) {
+            return Some(Unavailable::Host);
+        }
+        let is_refused = REFUSALS.iter().any(|error| self.text.contains(error));
+        (is_refused || is_lost_answer(&self.text)).then_some(Unavailable::Leader)
+    }
+
+    /// Whether the command could not begin, because its host was off or its daemon was not running.
+    pub(crate) fn never_connected(&self) -> bool {
+        let is_off = self.text.starts_with(&format!("swarmlab: {} is powered off", self.host));
+        self.status != 0 && (is_off || CONNECT_ERRORS.iter().any(|error| self.text.starts_with(error)))
+    }
+
+    pub(crate) fn program(&self) -> &str {
+        self.words.first().map_or("", String::as_str)
+    }
 }
 
 impl Session {
@@ -52,6 +110,7 @@ impl Session {
             offset: failure.offset,
             status: failure.status,
             output: output.unwrap_or_default().to_owned(),
+            source: self.recent_commands(terminal).find(|entry| !shell::provides(entry.program())).cloned(),
         };
         if let Some(failures) = self.failures.as_mut().filter(|failures| !failures.contains(&failure)) {
             failures.push(failure);
@@ -59,14 +118,14 @@ impl Session {
     }
 
     /// The latest commands of a terminal, newest first.
-    fn recent_commands(&self, terminal: TerminalId) -> impl Iterator<Item = &CompletedCommand> {
+    fn recent_commands(&self, terminal: TerminalId) -> impl Iterator<Item = &Arc<CompletedCommand>> {
         let recent = self.done_since(self.done().saturating_sub(SEARCH_DEPTH));
-        recent.iter().rev().map(|entry| &**entry).filter(move |entry| entry.terminal == terminal)
+        recent.iter().rev().filter(move |entry| entry.terminal == terminal)
     }
 
     /// Whether a terminal's last command was a `load` that sent its requests.
     pub(crate) fn ended_with_load(&self, terminal: TerminalId) -> bool {
-        self.recent_commands(terminal).next().is_some_and(is_completed_load)
+        self.recent_commands(terminal).next().is_some_and(|command| is_completed_load(command))
     }
 
     /// Whether a terminal's last command started a load in the background.

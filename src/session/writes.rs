@@ -3,6 +3,7 @@
 //! A write is noted where it happens: on a disk, in a fault, or in a request that a daemon has accepted. A request with
 //! an unknown outcome counts as a write, so that `undo` never reverts more than one change.
 
+use super::changes::Changes;
 use super::{Session, TerminalId};
 use crate::net::HostId;
 use crate::swarm::api::call::{ApiCall, Reply};
@@ -25,6 +26,8 @@ pub(super) struct Writes {
     /// The input of each mutating request without an answer, by client and request number.
     unanswered: BTreeMap<(ClientId, u64), usize>,
     execs: BTreeMap<ClientId, Arc<Exec>>,
+    /// Every write, if a scenario has asked for them.
+    pub(super) changes: Option<Changes>,
 }
 
 /// A running `docker exec`, with the state that it started from.
@@ -58,10 +61,13 @@ impl Writes {
 
     /// Settles a request.
     pub(super) fn answered(&mut self, client: ClientId, number: u64, answer: &Answer, reply: Option<&Reply>) {
-        if let Some(input) = self.unanswered.remove(&(client, number))
-            && may_have_written(answer, reply)
-        {
-            self.note(input);
+        if let Some(input) = self.unanswered.remove(&(client, number)) {
+            if let Some(changes) = &mut self.changes {
+                changes.answered((client, number), answer);
+            }
+            if may_have_written(answer, reply) {
+                self.note(input);
+            }
         }
         if matches!(answer, Ok(Response::Executed(result)) if result.signal.is_some())
             && let Some(exec) = self.execs.get(&client)
@@ -83,7 +89,7 @@ impl Writes {
 impl Session {
     /// The index of the last typed line that has written something.
     pub(super) fn last_write(&self) -> Option<usize> {
-        let Writes { last, unanswered, execs } = &self.writes;
+        let Writes { last, unanswered, execs, .. } = &self.writes;
         let execs = execs.values().filter(|exec| exec.has_written(&self.world)).map(|exec| exec.input);
         execs.chain(unanswered.values().copied()).chain(*last).max()
     }
@@ -92,6 +98,9 @@ impl Session {
     pub(super) fn note_write(&mut self, id: TerminalId) {
         if let Some(input) = self.terminals[id.0].inputs.front() {
             self.writes.note(input.index);
+            if let Some(changes) = &mut self.writes.changes {
+                changes.add_local(input.index);
+            }
         }
     }
 
@@ -100,6 +109,9 @@ impl Session {
         let input = self.terminals[id.0].inputs.front().map_or(0, |input| input.index);
         if is_mutating(&call) {
             self.writes.unanswered.insert((client, number), input);
+            if let Some(changes) = &mut self.writes.changes {
+                changes.add_request(input, (client, number), &call, &self.world);
+            }
         } else if let ApiCall::Engine(Request::ContainerExec(request)) = &call {
             let engine = &self.world.host(host).engine;
             let by_name = engine.containers.values().find(|container| *container.name == *request.id);

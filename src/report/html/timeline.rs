@@ -224,7 +224,8 @@ pub(super) fn record(plan: &Plan, seed: u64, failure: Option<Time>) -> (Outcome,
     let mut recorder = Recorder::default();
     let options = Options { seed: Some(seed), ..Options::default() };
     let mut at_failure = None;
-    let outcome = Execution::new(plan, &options).finish_sampled(plan.duration / TASK_SAMPLES, &mut |session| {
+    let execution = Execution::new(plan, &options).with_verdicts();
+    let outcome = execution.finish_sampled(plan.duration / TASK_SAMPLES, &mut |session| {
         recorder.observe(session.world(), plan.duration);
         if at_failure.is_none() && failure.is_some_and(|at| at <= session.world().now()) {
             at_failure = Some((session.world().now(), assessment::of(session, "At the failure")));

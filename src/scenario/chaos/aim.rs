@@ -1,10 +1,11 @@
-//! Aimed chaos, `timing = "events"`: chooses each fault from the events of a run in progress.
+//! Chooses each fault from a run in progress, for aimed chaos (`timing = "events"`) and settled chaos (`settle = true`).
 //!
 //! This module only reads the world. `run::rehearsal` runs the simulation and injects what is chosen here.
 
 use super::kinds::{Context, GeneratedFault, aimed_weight, all_kinds, needs_task};
 use super::moment::{Moment, MomentKind};
-use super::{Chaos, Injection, Options, TimedCommand};
+use super::plan::random_duration;
+use super::{Chaos, Injection, Options, TimedCommand, Timing, settle};
 use crate::engine::{Duration, Seed, Stream, Time};
 use crate::net::LinkSpec;
 use crate::observe::{View, WorldView};
@@ -49,6 +50,12 @@ struct Trigger {
     deadline: Duration,
 }
 
+impl Trigger {
+    fn at(deadline: Duration) -> Self {
+        Self { from: deadline, kinds: Vec::new(), deadline }
+    }
+}
+
 /// Chooses the faults of one seed.
 pub(in crate::scenario) struct Planner<'a> {
     chaos: &'a Chaos,
@@ -64,8 +71,8 @@ pub(in crate::scenario) struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    /// Most seeds save their first fault for an event of the survey, which an earlier fault could prevent or leave no room
-    /// for. The others start early, so that those events also meet a cluster that has had faults.
+    /// Most aimed seeds save their first fault for an event of the survey, which an earlier fault could prevent or leave no
+    /// room for. The others start early, so that those events also meet a cluster that has had faults.
     pub(in crate::scenario) fn new(
         chaos: &'a Chaos,
         options: &'a Options,
@@ -73,6 +80,12 @@ impl<'a> Planner<'a> {
         link: LinkSpec,
         survey: impl FnOnce() -> Survey,
     ) -> Self {
+        if options.timing == Timing::Uniform {
+            let mut rng = seed.stream("settled chaos", &());
+            let trigger = Trigger::at(chaos.from + random_duration(chaos.every, &mut rng));
+            let kinds = options.kinds(chaos, seed).into_iter().map(|kind| (1, kind)).collect();
+            return Self { chaos, options, link, kinds, rng, trigger, affected: BTreeMap::new() };
+        }
         let mut rng = seed.stream("aimed chaos", &());
         let surveyed = if rng.chance(3, 4) { survey().choose(&mut rng) } else { None };
         let trigger = surveyed.unwrap_or_else(|| {
@@ -99,8 +112,10 @@ impl<'a> Planner<'a> {
         world: &'w World,
     ) -> Option<Injection> {
         let now = world.now() - Time::ZERO;
-        // A daemon can take seconds to stop and to start, so it may still be down after its recovery command.
-        self.affected.retain(|host, recovery| *recovery >= now || !daemon_runs(world, host));
+        if !self.options.settle {
+            // A daemon can take seconds to stop and to start, so it may still be down after its recovery command.
+            self.affected.retain(|host, recovery| *recovery >= now || !daemon_runs(world, host));
+        }
         if now < self.trigger.from {
             return None;
         }
@@ -116,14 +131,22 @@ impl<'a> Planner<'a> {
         fault
     }
 
+    /// Notes that the swarm has settled, so that no host counts towards `at_most` any more.
+    pub(in crate::scenario) fn release_hosts(&mut self) {
+        self.affected.clear();
+    }
+
     /// How many more hosts may be affected.
-    fn spare_hosts(&self) -> usize {
+    pub(in crate::scenario) fn spare_hosts(&self) -> usize {
         self.chaos.at_most.saturating_sub(self.affected.len())
     }
 
-    /// Half of the triggers follow without a pause, to catch the consequences of the previous fault. Each awaits only some
-    /// kinds of event, since the first consequence would otherwise always win.
+    /// Half of the aimed triggers follow without a pause, to catch the consequences of the previous fault. Each awaits only
+    /// some kinds of event, since the first consequence would otherwise always win.
     fn next_trigger(&mut self, previous: Duration) -> Trigger {
+        if self.options.timing == Timing::Uniform {
+            return Trigger::at(previous + random_duration(self.chaos.every, &mut self.rng));
+        }
         let mut from = previous;
         if self.rng.chance(1, 2) {
             from += self.long_tailed(self.chaos.every);
@@ -144,28 +167,45 @@ impl<'a> Planner<'a> {
         if earliest >= self.chaos.until || self.spare_hosts() == 0 {
             return None;
         }
-        let latest = self.chaos.until.min(earliest + choose(&MAX_DELAYS, &mut self.rng)?);
-        let at = whole_millis(self.rng.between(earliest, latest));
-        let ends = self.chaos.until.min(at + self.long_tailed(self.chaos.lasts));
+        let (at, length) = self.draw_times(earliest)?;
+        let ends = self.chaos.until.min(at + length);
         let kind = *choose_weighted(&self.kinds, &mut self.rng)?;
         let GeneratedFault { line, recovery, affected } = self.generate(kind, moment, world)?;
-        self.affected.extend(affected.into_iter().map(|host| (host, ends)));
+        self.affected.extend(affected.iter().map(|host| (host.clone(), ends)));
         let recovery = recovery.map(|line| TimedCommand { at: ends, line });
-        Some(Injection { kind, at, line, recovery, moment: Some(moment.kind) })
+        let moment = (self.options.timing == Timing::Events).then_some(moment.kind);
+        Some(Injection { kind, at, line, recovery, moment, hosts: affected, settled_at: None })
+    }
+
+    /// The start and the length of a fault.
+    fn draw_times(&mut self, earliest: Duration) -> Option<(Duration, Duration)> {
+        if self.options.timing == Timing::Uniform {
+            return Some((earliest, random_duration(self.chaos.lasts, &mut self.rng)));
+        }
+        let latest = self.chaos.until.min(earliest + choose(&MAX_DELAYS, &mut self.rng)?);
+        let at = whole_millis(self.rng.between(earliest, latest));
+        Some((at, self.long_tailed(self.chaos.lasts)))
     }
 
     fn generate(&mut self, kind: &str, moment: Moment<'_>, world: &World) -> Option<GeneratedFault> {
         let containers = WorldView(world).containers();
         let tasks = containers.iter().filter(|container| container.running && !container.service.is_empty());
         let replicas = tasks.clone().filter(|task| moment.service.is_none_or(|service| service == &*task.service));
-        let favoured = Favoured {
-            involved: moment.host,
-            replicas: replicas.map(|task| &*task.node).collect(),
-            leader: WorldView(world).leader().map(|(host, _)| &**world.env.name(host)),
+        let favoured = match self.options.timing {
+            Timing::Uniform => Favoured::default(),
+            Timing::Events => Favoured {
+                involved: moment.host,
+                replicas: replicas.map(|task| &*task.node).collect(),
+                leader: WorldView(world).leader().map(|(host, _)| &**world.env.name(host)),
+            },
         };
         let mut available: Vec<&str> = self.chaos.targets.iter().map(String::as_str).collect();
         available.retain(|host| !self.affected.contains_key(*host));
         let mut candidates = available.clone();
+        if self.options.settle {
+            // The recovery would bring back a host that a step has stopped.
+            candidates.retain(|name| world.host_named(name).is_some_and(|host| settle::is_up(world.host(host))));
+        }
         if needs_task(kind) {
             let busy: BTreeSet<&str> = tasks.map(|task| &*task.node).collect();
             candidates.retain(|host| busy.contains(host));
@@ -201,6 +241,7 @@ impl<'a> Planner<'a> {
 }
 
 /// The hosts that matter most at a moment.
+#[derive(Default)]
 struct Favoured<'a> {
     /// The host on which the event happened.
     involved: Option<&'a str>,

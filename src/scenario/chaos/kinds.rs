@@ -169,6 +169,11 @@ pub(super) fn needs_task(kind: &str) -> bool {
     matches!(kind, "crash" | "unhealthy")
 }
 
+/// Whether a kind can keep a daemon or the managers from answering a command.
+pub(in crate::scenario) fn can_interrupt(kind: &str) -> bool {
+    !needs_task(kind) && kind != "registry"
+}
+
 /// Tasks are not known before the run, so the line selects one of the host's four newest, and fails if there is none.
 fn task(context: &Context, rng: &mut Stream, filter: &str, command: &str) -> Option<GeneratedFault> {
     let select = format!("docker ps -q -f is-task=true{filter} | head -n {} | tail -n 1", 1 + rng.below(4));

@@ -2,7 +2,7 @@
 
 use super::kinds::{Context, GeneratedFault, all_kinds};
 use super::{Chaos, MomentKind, Options};
-use crate::engine::{Duration, Seed, Stream};
+use crate::engine::{Duration, Seed, Stream, Time};
 use crate::net::LinkSpec;
 
 /// A command line and its scheduled time.
@@ -28,6 +28,17 @@ pub struct Injection {
     pub recovery: Option<TimedCommand>,
     /// The kind of moment that it follows, if it was aimed.
     pub(in crate::scenario) moment: Option<MomentKind>,
+    /// The hosts that count towards `at_most`.
+    pub(in crate::scenario) hosts: Vec<String>,
+    /// With settled chaos, when the swarm had recovered from it.
+    pub(in crate::scenario) settled_at: Option<Time>,
+}
+
+impl Injection {
+    /// When its last command runs.
+    pub(in crate::scenario) fn undone_at(&self) -> Time {
+        Time::ZERO + self.recovery.as_ref().map_or(self.at, |recovery| recovery.at)
+    }
 }
 
 /// Every command of a run's chaos, in order. `hosts` are those of the cluster, and `link` describes a healthy link.
@@ -99,6 +110,8 @@ pub(in crate::scenario) fn draw(
             line,
             recovery: recovery.map(|line| TimedCommand { at: ends, line }),
             moment: None,
+            hosts: fault_hosts.clone(),
+            settled_at: None,
         });
         affected.extend(fault_hosts.into_iter().map(|host| (ends, host)));
     }
@@ -106,7 +119,7 @@ pub(in crate::scenario) fn draw(
 }
 
 /// Draws a duration uniformly between 0.5 and 1.5 times `mean`, in whole milliseconds unless that would be zero.
-fn random_duration(mean: Duration, rng: &mut Stream) -> Duration {
+pub(super) fn random_duration(mean: Duration, rng: &mut Stream) -> Duration {
     let length = rng.between(mean / 2, mean + mean / 2);
     let millis = Duration::from_millis(length.as_millis());
     if millis > Duration::ZERO { millis } else { length.max(Duration::from_nanos(1)) }

@@ -6,11 +6,12 @@ use super::evidence::Review;
 use crate::engine::Time;
 use crate::observe::WorldView;
 use crate::predicate::Claim;
+use crate::scenario::chaos::settle::Stall;
 use crate::scenario::plan::Origin;
 use crate::scenario::warning::{Warning, WarningKind, Warnings};
 use crate::scenario::{EndCondition, ExpectationOutcome, Measured, OutputRule, Plan, Step};
 use crate::session::{FailedCommand, Session, TerminalId};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of distinct failures that are kept for one run of a step.
 const MAX_FAILURES: usize = 64;
@@ -24,14 +25,29 @@ pub(super) struct StepAudit {
     pub(super) step: usize,
     pub(super) terminal: TerminalId,
     /// The failures that no output rule accounts for.
-    failures: Vec<(Time, FailedCommand)>,
+    failures: Vec<Failure>,
+    /// Why the step does not run again, if a random fault has interrupted it.
+    pub(super) not_retried: &'static str,
     /// Whether any command has failed.
     has_failed: bool,
 }
 
+#[derive(Clone)]
+struct Failure {
+    at: Time,
+    command: FailedCommand,
+    /// The command and the time of the random fault that caused it.
+    fault: Option<String>,
+}
+
 impl StepAudit {
+    /// The first random fault that made a command fail.
+    pub(super) fn fault(&self) -> Option<&str> {
+        self.failures.iter().find_map(|failure| failure.fault.as_deref())
+    }
+
     pub(super) fn new(step: usize, terminal: TerminalId) -> Self {
-        Self { step, terminal, failures: Vec::new(), has_failed: false }
+        Self { step, terminal, failures: Vec::new(), not_retried: "it was still running at the end", has_failed: false }
     }
 }
 
@@ -43,6 +59,7 @@ pub(super) struct Finished<'a> {
     pub(super) outcomes: &'a [ExpectationOutcome],
     pub(super) measured: &'a [Measured],
     pub(super) faults_fired: u64,
+    pub(super) stall: Option<Stall>,
     /// False if an invariant violation or a limit stopped the run early.
     pub(super) complete: bool,
 }
@@ -56,6 +73,8 @@ pub(super) struct Audit<'a> {
     warnings: Warnings,
     /// For each measure, the failures of the step that it polls. They are reported only if the measure never completes.
     polls: BTreeMap<usize, Warnings>,
+    /// How the interrupted steps that get no warning were treated.
+    pub(super) assumptions: BTreeSet<String>,
 }
 
 impl<'a> Audit<'a> {
@@ -66,6 +85,7 @@ impl<'a> Audit<'a> {
             origins,
             warnings: Warnings::default(),
             polls: BTreeMap::new(),
+            assumptions: BTreeSet::new(),
         }
     }
 
@@ -100,7 +120,38 @@ impl<'a> Audit<'a> {
             .position(|measure| matches!(&measure.until, EndCondition::Ran(rule) if rule.step.index == step))
     }
 
-    pub(super) fn command_failed(&self, run: &mut StepAudit, now: Time, failure: FailedCommand) {
+    /// Whether a check or a measure reads the output or the status of a step.
+    pub(super) fn reads_output(&self, step: usize) -> bool {
+        self.expectations(step).next().is_some()
+    }
+
+    /// The line of a step or of its workload.
+    pub(super) fn line_of(&self, step: usize) -> Option<usize> {
+        match self.origins[step] {
+            Origin::File => self.plan.lines.steps.get(step).copied(),
+            Origin::Workload { line } => Some(line),
+            Origin::Chaos | Origin::Setup => None,
+        }
+    }
+
+    /// Whether a run has failed only because of settled chaos.
+    pub(super) fn is_interrupted(&self, run: &StepAudit) -> bool {
+        self.plan.has_settled_chaos()
+            && matches!(self.origins[run.step], Origin::File | Origin::Workload { .. })
+            && self.polling_measure(run.step).is_none()
+            && !run.failures.is_empty()
+            && run.failures.iter().all(|failure| failure.fault.is_some())
+    }
+
+    /// Drops the failures of an interrupted run, and notes its `treatment` instead.
+    pub(super) fn excuse(&mut self, run: &mut StepAudit, treatment: &str) {
+        run.failures.clear();
+        let line = self.line_of(run.step).map(|line| format!(" (line {line})")).unwrap_or_default();
+        self.assumptions.insert(format!("A step that a random fault interrupted {treatment}{line}."));
+    }
+
+    /// `fault` describes the random fault that caused the failure.
+    pub(super) fn command_failed(&self, run: &mut StepAudit, now: Time, failure: FailedCommand, fault: Option<String>) {
         run.has_failed = true;
         // Error messages often repeat the arguments, so a rule that also matches the command line does not count as
         // expecting the error.
@@ -109,19 +160,27 @@ impl<'a> Audit<'a> {
             _ => rule.fits(&failure.output) && !rule.fits(&failure.command),
         };
         let expected = self.expectations(run.step).any(|(rules, _)| rules.iter().any(expects));
-        if !expected && run.failures.len() < MAX_FAILURES && run.failures.iter().all(|(_, other)| *other != failure) {
-            run.failures.push((now, failure));
+        // Failures that a fault has caused must not displace the others.
+        let mut alike = run.failures.iter().filter(|other| other.fault.is_some() == fault.is_some());
+        if !expected && alike.clone().count() < MAX_FAILURES && alike.all(|other| other.command != failure) {
+            run.failures.push(Failure { at: now, command: failure, fault });
         }
     }
 
-    /// Records the end of a step's run. `output` is everything that the run printed.
-    pub(super) fn step_ended(&mut self, mut run: StepAudit, step: &Step, session: &Session, output: &str) {
-        self.finished[run.step] = true;
+    /// Accounts for the exit status of a step's run. `output` is everything that the run printed.
+    pub(super) fn review_status(&mut self, run: &mut StepAudit, step: &Step, session: &Session, output: &str) {
         let (terminal, status) = (run.terminal, session.terminal(run.terminal).status);
         // `exit` and the shell's limits end a step without any command failing.
         if status != 0 && !run.has_failed && !session.ended_with_load(terminal) {
-            let failure = FailedCommand { terminal, command: String::new(), offset: 0, status, output: output.into() };
-            self.command_failed(&mut run, session.world().now(), failure);
+            let failure = FailedCommand {
+                terminal,
+                command: String::new(),
+                offset: 0,
+                status,
+                output: output.into(),
+                source: None,
+            };
+            self.command_failed(run, session.world().now(), failure, None);
         }
         if self.expectations(run.step).any(|(_, expected)| expected == Some(0))
             && session.ended_with_background_load(terminal)
@@ -132,12 +191,17 @@ impl<'a> Audit<'a> {
         }
         // An expected exit status excuses the last command, and the commands that only propagated its failure.
         if self.expectations(run.step).any(|(_, expected)| expected == Some(status))
-            && let Some((at, last)) = run.failures.last().filter(|(_, last)| last.status == status).cloned()
+            && let Some(last) = run.failures.last().filter(|last| last.command.status == status).cloned()
         {
             run.failures
-                .retain(|(when, failure)| (*when, failure.status, &failure.output) != (at, status, &last.output));
+                .retain(|it| (it.at, it.command.status, &it.command.output) != (last.at, status, &last.command.output));
         }
-        self.report_failures(&run, step);
+    }
+
+    /// Records the end of a step's run.
+    pub(super) fn step_ended(&mut self, run: &StepAudit, step: &Step) {
+        self.finished[run.step] = true;
+        self.report_failures(run, step);
     }
 
     /// Records a step that was still running when the scenario ended.
@@ -189,8 +253,9 @@ impl<'a> Audit<'a> {
     }
 
     fn report_failures(&mut self, run: &StepAudit, step: &Step) {
-        let Some((at, failure)) = run.failures.first() else { return };
-        let (kind, line) = match self.origins[run.step] {
+        let own = run.failures.iter().find(|failure| self.plan.has_settled_chaos() && failure.fault.is_none());
+        let Some(Failure { at, command: failure, fault }) = own.or(run.failures.first()) else { return };
+        let (mut kind, line) = match self.origins[run.step] {
             Origin::File => (
                 WarningKind::FailedStep,
                 self.plan.lines.of_command(run.step, &step.run, offset_in(&step.run, failure)),
@@ -206,6 +271,15 @@ impl<'a> Audit<'a> {
         let lines: Vec<&str> = failure.output.lines().filter(|line| !line.trim().is_empty()).collect();
         for line in &lines[lines.len().saturating_sub(QUOTED_LINES)..] {
             error += &format!("\n{}", clipped(line));
+        }
+        if let Some(fault) = fault {
+            error += &format!("\ninterrupted by the random fault {fault}");
+            if self.is_interrupted(run) {
+                kind = WarningKind::InterruptedStep;
+                error += &format!("\nnot retried: {}", run.not_retried);
+            } else if !self.plan.has_settled_chaos() {
+                error += "\nwith `settle = true` in [chaos], such a step is retried if that is safe";
+            }
         }
         let warnings = match self.polling_measure(run.step) {
             Some(measure) => self.polls.entry(measure).or_default(),
@@ -314,8 +388,14 @@ impl<'a> Audit<'a> {
                 self.warnings.0.extend(failures.0);
             }
         }
+        if let Some(stall) = run.stall.as_ref().filter(|_| run.complete) {
+            self.warnings.add(WarningKind::Unsettled, self.plan.lines.chaos, stall.at, 1, stall.reason.clone());
+        }
         if self.plan.chaos.is_some() && run.faults_fired == 0 && run.complete {
-            let error = "no fault was drawn, or none found a target".to_owned();
+            let mut error = "no fault was drawn, or none found a target".to_owned();
+            if self.plan.has_settled_chaos() {
+                error += ", or the swarm did not settle before `until`";
+            }
             self.warnings.add(WarningKind::NoFaults, self.plan.lines.chaos, session.world().now(), 1, error);
         }
         if let Some(errors) = &session.world().env.scheduling.score_errors {
@@ -328,6 +408,9 @@ impl<'a> Audit<'a> {
             self.warnings.add(WarningKind::FailedScore, line, errors.at, errors.count, errors.first.clone());
         }
         self.warnings.0.retain(|warning| !self.plan.accepted.contains(&warning.kind));
+        for warning in self.warnings.0.iter_mut().filter(|it| run.faults_fired > 0 && it.kind.can_follow_a_fault()) {
+            warning.faults = super::faults::listing(session, Time::from_nanos(warning.at));
+        }
         std::mem::take(&mut self.warnings.0)
     }
 }

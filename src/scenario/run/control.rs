@@ -71,8 +71,14 @@ impl Plan {
             let names: Vec<String> = checks.iter().map(|check| format!("\n{}", check.name)).collect();
             let error =
                 format!("with every container stopped for good at {from}, all checks still pass:{}", names.concat());
-            let warning =
-                Warning { kind: WarningKind::UndetectedOutage, line: first.line, count: 1, at: from.nanos(), error };
+            let warning = Warning {
+                kind: WarningKind::UndetectedOutage,
+                line: first.line,
+                count: 1,
+                at: from.nanos(),
+                error,
+                faults: String::new(),
+            };
             outcome.observations.warnings.get_or_insert_default().push(warning);
         }
         Ok(self.detections(&control))

@@ -3,7 +3,8 @@
 use super::audit::Finished;
 use super::ledger::first_fault;
 use super::runner::Runner;
-use super::{Observations, Options, Outcome, Run};
+use super::verdicts::VerdictLog;
+use super::{Observations, Options, Outcome, PlannedFaults, Run};
 use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Plan, chaos};
 use crate::session::Session;
@@ -13,7 +14,8 @@ use std::collections::BTreeMap;
 pub(crate) struct Execution<'a> {
     plan: &'a Plan,
     session: Session,
-    faults: Vec<chaos::Injection>,
+    planned: PlannedFaults,
+    verdicts: Option<VerdictLog>,
     runner: Runner<'a>,
     /// The invariant violation or limit that stopped the run early.
     stop_reason: Option<String>,
@@ -22,21 +24,35 @@ pub(crate) struct Execution<'a> {
 impl<'a> Execution<'a> {
     pub(crate) fn new(plan: &'a Plan, options: &Options) -> Self {
         let config = plan.config_with(options);
-        let faults = plan.faults_in(&config);
-        let mut runner = Runner::new(plan, plan.schedule_in(&config, &faults), config.seed);
+        let planned = plan.plan_faults(&config);
+        let mut runner = Runner::new(plan, &config, &planned.faults);
         // `why` and `journalctl` read the trace, and a step must give the same result in a sweep as in a single run.
         let scripts = plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|content| &**content));
         let mut words = scripts.flat_map(|script| script.split(|c: char| !c.is_alphanumeric()));
         let mut session =
             Session::with_trace(&config, options.trace || words.any(|word| matches!(word, "why" | "journalctl")));
         runner.set_up(&mut session, plan);
-        Self { plan, session, faults, runner, stop_reason: None }
+        Self { plan, session, planned, verdicts: None, runner, stop_reason: None }
+    }
+
+    /// Also records each change of the two verdicts, for the summary of a report. That does not change the run.
+    pub(crate) fn with_verdicts(self) -> Self {
+        let mut verdicts = VerdictLog::new(self.plan.duration);
+        verdicts.sample(&self.session);
+        Self { verdicts: Some(verdicts), ..self }
     }
 
     /// Runs until all events at `time` are handled. `observer` is called after every event and input.
     pub(crate) fn run_until(&mut self, time: Time, observer: &mut dyn FnMut(&Session)) -> &Session {
         if self.stop_reason.is_none() {
-            self.stop_reason = self.runner.run_until(&mut self.session, time, observer).err();
+            let result = self.runner.run_while(&mut self.session, time, |session| {
+                if let Some(verdicts) = &mut self.verdicts {
+                    verdicts.observe(session);
+                }
+                observer(session);
+                true
+            });
+            self.stop_reason = result.err();
         }
         &self.session
     }
@@ -64,7 +80,11 @@ impl<'a> Execution<'a> {
     /// Runs to the end.
     pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
         self.run_until(Time::ZERO + self.plan.duration, observer);
-        let Self { plan, session, faults, mut runner, stop_reason: broken } = self;
+        let Self { plan, session, planned, mut verdicts, mut runner, stop_reason: broken } = self;
+        let PlannedFaults { faults, stall } = planned;
+        if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {
+            verdicts.sample(&session);
+        }
         let measured = runner.finish_measures();
         let held_at = runner.held_at();
         let mut judgements = runner.finish_expectations(&session);
@@ -91,15 +111,18 @@ impl<'a> Execution<'a> {
             outcomes: &judgements,
             measured: &measured,
             faults_fired: fired.values().sum(),
+            stall,
             complete: broken.is_none(),
         });
         let first_fault = first_fault(&review.disturbances).map(|fault| fault.at);
+        let interruptions = runner.audit.assumptions.iter().cloned().collect();
         let observations = Observations {
             margins: Some(runner.finish_margins(&held_at, first_fault)),
             control: None,
             notes: runner.notes(plan, &session, &judgements),
             warnings: Some(warnings),
-            assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions()].concat(),
+            assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions(), interruptions]
+                .concat(),
             values: runner.values(&session),
             reached: judgements
                 .drain(plan.expectations.len()..)
@@ -110,7 +133,7 @@ impl<'a> Execution<'a> {
         };
         let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
         let services_stayed_defined = first_fault.is_some_and(|at| review.ledger.services_stayed_defined(at, &session));
-        let (seed, Runner { printed, quiet, .. }) = (session.world().env.seed.0, runner);
+        let (seed, Runner { printed, quiet, retries, .. }) = (session.world().env.seed.0, runner);
         Outcome {
             run: Run { seed, session, printed, quiet, judgements, measured, outputs, broken },
             faults,
@@ -118,6 +141,8 @@ impl<'a> Execution<'a> {
             first_fault,
             services_stayed_defined,
             held_at,
+            retries: retries.log,
+            verdicts,
         }
     }
 }

@@ -1,31 +1,56 @@
-//! Plans aimed chaos by simulating the scenario without its checks, and injecting each fault as it is chosen.
+//! Plans aimed and settled chaos by simulating the scenario without its checks, and injecting each fault as it is chosen.
 //!
 //! The real run gets the same commands at the same times and in the same order, so it repeats the rehearsal exactly.
 
 use super::runner::Runner;
 use crate::engine::Time;
+use crate::scenario::chaos::settle::{Stall, Wait};
 use crate::scenario::chaos::{self, Chaos, Injection, Planner, Survey};
-use crate::scenario::{MAX_FAULTS, Plan, Step};
+use crate::scenario::{EndCondition, MAX_FAULTS, Plan, Step};
 use crate::session::Session;
 use crate::swarm::world::WorldConfig;
 
-/// The faults of `timing = "events"`, in chronological order.
+/// The random faults of one seed.
+#[derive(Default)]
+pub(in crate::scenario) struct PlannedFaults {
+    /// In chronological order.
+    pub(in crate::scenario) faults: Vec<Injection>,
+    pub(in crate::scenario) stall: Option<Stall>,
+}
+
+/// The faults of `timing = "events"` or `settle = true`.
 ///
 /// Planning ends early if an invariant breaks or a limit is reached. The real run then stops at the same point, and reports it.
-pub(in crate::scenario) fn aimed_faults(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Vec<Injection> {
+pub(in crate::scenario) fn rehearse_faults(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> PlannedFaults {
     let plan = without_checks(plan);
     inject_faults(&mut Rehearsal::new(&plan, config), &plan, chaos, config)
 }
 
-fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Vec<Injection> {
+fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> PlannedFaults {
     let host = plan.cluster.hosts.first().map_or("", |host| &host.name);
     let mut planner =
         Planner::new(chaos, &plan.chaos_options, config.seed, config.link, || survey(plan, chaos, config));
-    let mut faults = Vec::new();
-    while rehearsal.session.world().now() < Time::ZERO + chaos.until && faults.len() < MAX_FAULTS as usize {
+    let end = Time::ZERO + plan.duration;
+    let mut wait = plan.has_settled_chaos().then(|| Wait::before(chaos));
+    let mut stall = None;
+    loop {
+        let now = rehearsal.session.world().now();
+        let count = rehearsal.runner.retries.faults.len();
+        let is_held_back = wait.is_some() && (count == 0 || planner.spare_hosts() == 0);
+        let may_inject = !is_held_back && now < Time::ZERO + chaos.until && count < MAX_FAULTS as usize;
+        let deadline = may_inject.then(|| planner.deadline().max(now));
+        let poll = wait.as_ref().filter(|_| now < end).map(|wait| wait.next_poll.min(end));
+        let Some(stop) = deadline.into_iter().chain(poll).min() else { break };
         let mark = rehearsal.session.world().env.trace.mark();
-        if rehearsal.advance(planner.deadline()).is_err() {
+        if rehearsal.advance(stop).is_err() {
             break;
+        }
+        if let Some(ended) = wait.take_if(|wait| rehearsal.has_settled(wait)) {
+            stall = stall.or(ended.stall(chaos, rehearsal.session.world().now(), true));
+            planner.release_hosts();
+        }
+        if !may_inject {
+            continue;
         }
         let world = rehearsal.session.world();
         let events = world.env.trace.since(mark).map(|record| &record.what);
@@ -33,9 +58,13 @@ fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, conf
         for (command, _) in chaos::commands(std::slice::from_ref(&fault)) {
             rehearsal.runner.add_chaos_step(Step::unparsed(command.at, host, &command.line));
         }
-        faults.push(fault);
+        rehearsal.runner.retries.faults.push(fault);
+        if plan.has_settled_chaos() {
+            wait = rehearsal.runner.retries.faults.iter().map(Injection::undone_at).max().map(Wait::starting_at);
+        }
     }
-    faults
+    let stall = stall.or_else(|| wait?.stall(chaos, rehearsal.session.world().now(), false));
+    PlannedFaults { faults: rehearsal.runner.retries.faults.clone(), stall }
 }
 
 fn survey(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Survey {
@@ -60,7 +89,8 @@ fn without_checks(plan: &Plan) -> Plan {
     let mut plan = plan.clone();
     plan.expectations.clear();
     plan.sometimes.clear();
-    plan.measures.clear();
+    // A failure that a measure expects of a step is not retried.
+    plan.measures.retain(|measure| matches!(measure.until, EndCondition::Ran(_)));
     plan.values.clear();
     plan.thresholds.clear();
     plan
@@ -75,9 +105,21 @@ struct Rehearsal<'a> {
 impl<'a> Rehearsal<'a> {
     fn new(plan: &'a Plan, config: &WorldConfig) -> Self {
         let mut session = Session::new(config);
-        let mut runner = Runner::new(plan, plan.schedule_in(config, &[]), config.seed);
+        let mut runner = Runner::new(plan, config, &[]);
         runner.set_up(&mut session, plan);
         Self { session, runner }
+    }
+
+    /// Polls the swarm if that is due. If it has settled, the faults so far are marked with this time.
+    fn has_settled(&mut self, wait: &mut Wait) -> bool {
+        let (world, retries) = (self.session.world(), &mut self.runner.retries);
+        if world.now() < wait.next_poll || !wait.poll(world, &retries.hit_hosts(world.now()), retries.is_busy()) {
+            return false;
+        }
+        for fault in &mut retries.faults {
+            fault.settled_at.get_or_insert(world.now());
+        }
+        true
     }
 
     /// Runs until the trace has new records, but no later than `end`.
@@ -111,15 +153,21 @@ step = [
 
     #[test]
     fn the_real_run_repeats_the_rehearsal() {
-        let plan = Plan::parse("busy.toml", SCENARIO).unwrap_or_else(|errors| panic!("{}", errors.render()));
+        assert_repeats(SCENARIO);
+        let settled = SCENARIO.replace("at_most = 2", "settle = true").replace("\"40s\"", "\"3m\"");
+        assert_repeats(&settled.replace("\"50s\"", "\"4m\"").replace("every = \"10s\"", "every = \"30s\""));
+    }
+
+    fn assert_repeats(text: &str) {
+        let plan = Plan::parse("busy.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()));
         let unchecked = without_checks(&plan);
         for seed in 0..6 {
             let options = Options::of_sweep(seed);
             let config = plan.config_with(&options);
             let mut rehearsal = Rehearsal::new(&unchecked, &config);
-            let faults = inject_faults(&mut rehearsal, &unchecked, plan.chaos.as_ref().unwrap(), &config);
+            let faults = inject_faults(&mut rehearsal, &unchecked, plan.chaos.as_ref().unwrap(), &config).faults;
             assert!(!faults.is_empty(), "seed {seed}");
-            rehearsal.runner.run_until(&mut rehearsal.session, Time::ZERO + plan.duration, &mut |_| {}).unwrap();
+            rehearsal.runner.run_while(&mut rehearsal.session, Time::ZERO + plan.duration, |_| true).unwrap();
             assert_eq!(rehearsal.session.fingerprint(), plan.run(&options).session.fingerprint(), "seed {seed}");
         }
     }

@@ -3,33 +3,41 @@
 //! It decides when to evaluate conditions. The `judge` and `gauge` modules interpret the results.
 
 mod notes;
+mod steps;
 
 use super::Printed;
-use super::arrivals::{Arrivals, DueCommand};
-use super::audit::{Audit, Finished, StepAudit};
+use super::arrivals::Arrivals;
+use super::audit::{Audit, Finished};
 use super::doubts::{self, Doubt, Relapse};
 use super::evidence::{Evidence, Review};
 use super::ledger::Ledger;
 use super::margins::{MarginTracker, Margins, RequestCounter};
+use super::retry::Retries;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::predicate::Watcher;
+use crate::scenario::chaos::Injection;
 use crate::scenario::plan::Origin;
 use crate::scenario::value::Sampler;
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{
-    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, StepRun, Warning, When,
+    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, Warning, When,
 };
-use crate::session::{PreparedLine, Session, Stop, TerminalId, Transcript};
+use crate::session::{Session, Stop, TerminalId, Transcript};
+use crate::swarm::world::WorldConfig;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use steps::ActiveStep;
 
 /// The interval at which conditions that read `time` are evaluated when nothing else changes.
 const TIME_RESOLUTION: Duration = Duration::from_millis(100);
 
 /// The state of a running scenario.
 pub(super) struct Runner<'a> {
-    audit: Audit<'a>,
+    pub(super) audit: Audit<'a>,
+    pub(super) retries: Retries<ActiveStep>,
+    /// Whether the plan has settled chaos.
+    settles: bool,
     /// The steps that are known in advance, followed by those that run the workload's commands in turn.
     steps: Vec<Step>,
     arrivals: Arrivals<'a>,
@@ -87,21 +95,10 @@ struct TrackedMeasure {
     matched_earlier_wording: bool,
 }
 
-/// A running step.
-struct ActiveStep {
-    audit: StepAudit,
-    /// The step's position in [`Plan::schedule`].
-    number: usize,
-    started: Time,
-    /// The length of `printed` when this run started.
-    first_output: usize,
-    output: Transcript,
-}
-
 impl<'a> Runner<'a> {
-    /// Creates a runner for these steps, and for the plan's workload.
-    pub(super) fn new(plan: &'a Plan, steps: Vec<(Origin, Step)>, seed: crate::engine::Seed) -> Self {
-        let (origins, steps): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
+    /// Creates a runner for the plan's steps and workload, and for these random faults.
+    pub(super) fn new(plan: &'a Plan, config: &WorldConfig, faults: &[Injection]) -> Self {
+        let (origins, steps): (Vec<_>, Vec<_>) = plan.schedule_in(config, faults).into_iter().unzip();
         let expectations = plan.expectations.iter().chain(&plan.sometimes);
         let samplers: Vec<Sampler> = plan.values.iter().map(|measure| Sampler::new(measure, plan.duration)).collect();
         let judges: Vec<Judge> = expectations.clone().map(|e| Judge::new(e.when)).collect();
@@ -137,7 +134,9 @@ impl<'a> Runner<'a> {
         let timed = steps.iter().enumerate().filter(|(number, _)| !followers.contains(number));
         Self {
             audit: Audit::new(plan, origins),
-            arrivals: Arrivals::new(plan, seed, steps.len()),
+            arrivals: Arrivals::new(plan, config.seed, steps.len()),
+            retries: Retries::new(faults.to_vec()),
+            settles: plan.has_settled_chaos(),
             evidence: judges.iter().zip(expectations.clone()).map(evidence).collect(),
             margins: expectations.clone().map(MarginTracker::new).collect(),
             marked_commands: 0,
@@ -176,6 +175,9 @@ impl<'a> Runner<'a> {
     pub(super) fn set_up(&mut self, session: &mut Session, plan: &Plan) {
         session.keep_failures();
         session.set_wording(plan.wording);
+        if self.settles {
+            session.keep_changes();
+        }
         for (path, content) in &plan.files {
             session.put_file(path, content.as_bytes());
         }
@@ -199,31 +201,20 @@ impl<'a> Runner<'a> {
         self.previous_results.push(None);
     }
 
-    /// Runs until `end`, and can be called again to continue. Fails on an invariant violation or an exceeded limit.
-    pub(super) fn run_until(
-        &mut self,
-        session: &mut Session,
-        end: Time,
-        observer: &mut dyn FnMut(&Session),
-    ) -> Result<(), String> {
-        self.run_while(session, end, |session| {
-            observer(session);
-            true
-        })
-    }
-
-    /// Like [`Self::run_until`], but also returns as soon as `proceed` is false after an event or an input.
+    /// Runs until `end`, or until `proceed` is false after an event or an input, and can be called again to continue.
+    /// Fails on an invariant violation or an exceeded limit.
     pub(super) fn run_while(
         &mut self,
         session: &mut Session,
         end: Time,
-        mut proceed: impl FnMut(&Session) -> bool,
+        mut proceed: impl FnMut(&mut Session) -> bool,
     ) -> Result<(), String> {
         let mut proceeds = true;
         loop {
             let due = self.schedule.first().map_or(end, |(at, _)| *at).min(self.arrivals.next_time().unwrap_or(end));
             let next_stop = due.min(self.check_times.first().copied().unwrap_or(end)).min(end);
             let next_stop = self.next_poll(session.world().now()).map_or(next_stop, |poll| poll.min(next_stop));
+            let next_stop = self.retries.next_poll.map_or(next_stop, |poll| poll.min(next_stop));
             self.schedule_changed = false;
             let stop = session.run(next_stop, |session| {
                 // The steps that are due at `next_stop` come first, so that a window that opens then sees their faults.
@@ -264,6 +255,7 @@ impl<'a> Runner<'a> {
                 self.start_step(session, step, step, None);
             }
             self.start_arrivals(session, next_stop);
+            self.resume_step(session);
             self.update_checks(session, next_stop);
             self.save_final_explanations(session);
             self.collect(session);
@@ -286,19 +278,6 @@ impl<'a> Runner<'a> {
         polls.then(|| Time::ZERO + TIME_RESOLUTION * (now.nanos() / TIME_RESOLUTION.as_nanos() + 1))
     }
 
-    fn start_arrivals(&mut self, session: &mut Session, now: Time) {
-        while let Some(DueCommand { number, origin, definition, prepared }) = self.arrivals.take_due(now) {
-            let step = self.arrivals.free_steps.pop_first().unwrap_or(self.steps.len());
-            if step == self.steps.len() {
-                self.push_step(definition);
-            } else {
-                self.steps[step] = definition;
-            }
-            self.audit.set_origin(step, origin);
-            self.start_step(session, step, number, prepared);
-        }
-    }
-
     /// Notes the request counts at an instant at which a command can start: with its step, or when another one ends.
     fn mark_requests(&mut self, session: &Session) {
         let view = WorldView(session.world());
@@ -306,37 +285,6 @@ impl<'a> Runner<'a> {
         self.margins.iter_mut().for_each(|margin| margin.mark(&view));
         self.gauges.iter_mut().for_each(|tracked| tracked.requests.mark(&view));
         self.samplers.iter_mut().for_each(|sampler| sampler.requests.mark(&view));
-    }
-
-    fn start_step(&mut self, session: &mut Session, step: usize, number: usize, prepared: Option<PreparedLine>) {
-        self.mark_requests(session);
-        let definition = &self.steps[step];
-        let terminal = match self.terminals[step] {
-            Some(terminal) => terminal,
-            None => {
-                // Validation guarantees that the host exists.
-                let Some(host) = session.world().host_named(&definition.on) else { return };
-                session.open(host, None)
-            }
-        };
-        self.terminals[step] = Some(terminal);
-        if let Some(name) = &definition.name {
-            session.track_loads(terminal, name);
-        }
-        session.distrust_next_line(terminal);
-        match prepared {
-            Some(prepared) => session.submit_prepared(terminal, &definition.run, prepared),
-            None => session.submit(terminal, &definition.run),
-        }
-        self.senders.remove(&terminal);
-        let (started, first) = (session.world().now(), self.printed.len());
-        self.active.push(ActiveStep {
-            audit: StepAudit::new(step, terminal),
-            number,
-            started,
-            first_output: first,
-            output: Transcript::default(),
-        });
     }
 
     /// Evaluates every expectation that may have changed. The last verdict of an instant counts.
@@ -428,79 +376,6 @@ impl<'a> Runner<'a> {
             .collect()
     }
 
-    /// Collects output, and handles the steps that have finished.
-    fn collect(&mut self, session: &mut Session) {
-        // A scenario can import real files only through its `[files]` table.
-        if session.needs_front_end() {
-            session.refuse_file_requests("a scenario puts files on the hosts' disks with [files]");
-        }
-        let now = session.world().now();
-        for failure in session.take_failures() {
-            if let Some(active) = self.active.iter_mut().find(|active| active.audit.terminal == failure.terminal) {
-                self.audit.command_failed(&mut active.audit, now, failure);
-            }
-        }
-        self.collect_summaries(session);
-        let ended = self.active.extract_if(.., |active| {
-            let StepAudit { step, terminal, .. } = active.audit;
-            for output in session.take_messages(terminal) {
-                let chunk = output.chunk;
-                if let Some(transcript) = self.checked_output.get_mut(&step) {
-                    transcript.push(&chunk.text, output.message.clone());
-                }
-                active.output.push(&chunk.text, output.message);
-                if !chunk.text.is_empty() {
-                    self.printed.push(Printed { at: now, step: active.number, chunk, again: false });
-                }
-            }
-            session.is_idle(terminal)
-        });
-        for ActiveStep { audit, number, started, first_output: first, output } in ended.collect::<Vec<_>>() {
-            let StepAudit { step, terminal, .. } = audit;
-            let status = session.terminal(terminal).status;
-            self.audit.step_ended(audit, &self.steps[step], session, &output.text);
-            if session.background_loads(terminal).next().is_some() {
-                self.senders.insert(terminal, (step, number));
-            }
-            let run = StepRun { step, begun: started, ended: now, output: &output.text, status };
-            self.measure_step(session, &run, &output);
-            if self.audit.is_arrival(step) && !session.terminal(terminal).exited {
-                self.arrivals.free_steps.insert(step);
-            }
-            if self.followers.remove(&(step + 1)) {
-                self.schedule.insert((now, step + 1));
-                self.schedule_changed = true;
-            }
-            let Some(repeat) = self.steps[step].repeat else { continue };
-            let next = (started + repeat.every).max(now);
-            if next <= Time::ZERO + repeat.until && !session.terminal(terminal).exited {
-                self.schedule.insert((next, step));
-                self.schedule_changed = true;
-            }
-            let result = (output.text, status);
-            if self.previous_results[step].as_ref() == Some(&result) {
-                self.quiet.push((started, self.steps[step].run.clone()));
-                let step_output = self.printed[first..].iter_mut().filter(|printed| printed.step == step);
-                step_output.for_each(|printed| printed.again = true);
-            }
-            self.previous_results[step] = Some(result);
-        }
-    }
-
-    /// Adds the summaries of background loads to the output of the steps that started them.
-    fn collect_summaries(&mut self, session: &mut Session) {
-        let at = session.world().now();
-        for (terminal, (step, number)) in &self.senders {
-            for output in session.take_messages(*terminal) {
-                if let Some(transcript) = self.checked_output.get_mut(step) {
-                    transcript.push(&output.chunk.text, output.message);
-                }
-                self.printed.push(Printed { at, step: *number, chunk: output.chunk, again: false });
-            }
-        }
-        self.senders.retain(|terminal, _| session.background_loads(*terminal).next().is_some());
-    }
-
     /// When each expectation with `eventually` first held.
     pub(super) fn held_at(&self) -> Vec<Option<Time>> {
         self.judges.iter().map(Judge::held_at).collect()
@@ -522,6 +397,10 @@ impl<'a> Runner<'a> {
             self.audit.step_cut_off(&active.audit, &self.steps[active.audit.step], run.session);
         }
         if run.complete {
+            for mut held in self.retries.abandon() {
+                held.audit.not_retried = "the run ended before the swarm had recovered";
+                self.audit.step_ended(&held.audit, &self.steps[held.audit.step]);
+            }
             self.audit.check_followers(&self.terminals, run.session);
         }
         for (terminal, (step, _)) in self.senders.iter().filter(|_| run.complete) {

@@ -2,9 +2,9 @@
 
 use super::Size;
 use super::actions::{Action, Role, actions};
-use crate::engine::Duration;
+use crate::engine::{Duration, Time};
 use crate::observe::Root;
-use crate::scenario::{Expectation, HostRole, Plan, Step, When};
+use crate::scenario::{Expectation, HostRole, Outcome, Plan, Step, When};
 use crate::session::shell::LabCommand;
 use crate::session::shell::Verb;
 use std::collections::{BTreeMap, BTreeSet};
@@ -112,8 +112,9 @@ pub(super) fn mentions(text: &str, name: &str) -> bool {
 
 impl<'a> Original<'a> {
     /// `check` is an index into the expectations, followed by the output checks and the invariants.
-    pub(super) fn new(plan: &'a Plan, seed: u64, check: usize) -> Self {
-        let target = match check.checked_sub(plan.expectations.len()) {
+    pub(super) fn new(plan: &'a Plan, outcome: &Outcome, check: usize) -> Self {
+        let seed = outcome.seed;
+        let mut target = match check.checked_sub(plan.expectations.len()) {
             None => Target::Expectation(&plan.expectations[check]),
             Some(index) => plan
                 .outputs
@@ -123,6 +124,18 @@ impl<'a> Original<'a> {
         // The set-up commands come from [policy], which is copied.
         let mut steps = plan.timed_schedule(seed);
         steps.truncate(steps.len() - plan.setup.len());
+        // Without [chaos] nothing is retried, so each retry becomes a step. An output check follows the last attempt.
+        let checked = if let Target::Output { step, .. } = target { Some(step) } else { None };
+        for (position, retry) in outcome.retries.iter().enumerate() {
+            let is_last = outcome.retries[position + 1..].iter().all(|later| later.number != retry.number);
+            let name = steps[retry.number].name.take_if(|_| is_last);
+            if let Target::Output { step, .. } = &mut target
+                && checked == Some(retry.number)
+            {
+                *step = steps.len();
+            }
+            steps.push(Step { name, at: retry.at - Time::ZERO, repeat: None, ..steps[retry.number].clone() });
+        }
         Self { plan, seed, target, actions: actions(plan, seed, &steps), steps }
     }
 

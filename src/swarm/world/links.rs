@@ -23,6 +23,11 @@ const MAX_SYN_RETRANSMITS: u32 = 2;
 const CONNECTING: HostId = HostId(u16::MAX);
 
 impl Env {
+    /// Whether a request from one host to another waits for a retransmission.
+    pub(crate) fn has_stalled_request(&self, from: HostId, to: HostId) -> bool {
+        self.stalled.contains_key(&(from, to, true))
+    }
+
     /// Sends a packet. If it is lost, the sender of a Raft message is notified after [`SEND_TIMEOUT`]; other packets
     /// are retransmitted until they get through or the kernel gives up.
     #[inline]

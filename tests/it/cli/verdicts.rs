@@ -121,7 +121,7 @@ fn a_failed_check_explains_itself_also_after_a_merge() {
     let sandbox = cases("explains");
     let sweep = "sweep rollback.toml --seeds 1..2 --shrink --out out";
     let unsharded = sandbox.run(&format!("{sweep} --report whole.html"), "");
-    let why = sandbox.ok("why rollback.toml web --events --seed 1", "");
+    let why = sandbox.ok("why rollback.toml web --seed 1", "");
     let html = sandbox.read("whole.html");
     for text in [&unsharded.stdout, &sandbox.run("run rollback.toml --seed 1", "").stdout] {
         assert!(why.lines().take(3).all(|line| text.contains(line)), "{why}\n{text}");

@@ -1,0 +1,46 @@
+//! The faults and recoveries that really happened in a run, as reports list them.
+
+use crate::engine::Time;
+use crate::observe::events::role_of;
+use crate::session::{CompletedCommand, Session};
+use crate::swarm::world::FaultRole;
+
+/// The most commands in a [`listing`].
+const MAX_LISTED: usize = 20;
+
+/// The time and the command of each fault and recovery, random or not, in order.
+pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
+    let world = session.world();
+    let injections = world.env.injections().filter(|(_, _, fault)| role_of(world, fault) != FaultRole::Setting);
+    let mut faults: Vec<_> = injections.map(|(at, command, _)| (at, command.to_owned())).collect();
+    let stops = session.done_since(0).iter().filter(|command| stops_container(command));
+    faults.extend(stops.map(|command| (command.started(), format!("{} on {}", command.words.join(" "), command.host))));
+    faults.sort_by_key(|(at, _)| *at);
+    // One command can inject several faults.
+    faults.dedup();
+    faults
+}
+
+fn stops_container(command: &CompletedCommand) -> bool {
+    let patterns = ["docker kill", "docker stop", "docker pause", "docker rm -f", "docker rm --force"];
+    command.status == 0 && patterns.iter().any(|pattern| command.is(pattern))
+}
+
+/// The latest faults up to a time, one to a line under a heading. Empty if there were none.
+pub(crate) fn listing(session: &Session, until: Time) -> String {
+    let mut faults = of(session);
+    faults.retain(|(at, _)| *at <= until);
+    if faults.is_empty() {
+        return String::new();
+    }
+    let mut out = "faults:\n".to_owned();
+    let omitted = faults.len().saturating_sub(MAX_LISTED);
+    if omitted > 0 {
+        out += &format!("  ... {omitted} earlier\n");
+    }
+    let width = until.to_string().len();
+    for (at, command) in &faults[omitted..] {
+        out += &format!("  {:>width$}  {command}\n", at.to_string());
+    }
+    out
+}
