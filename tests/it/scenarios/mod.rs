@@ -11,8 +11,10 @@ mod incremental;
 #[cfg(feature = "mutants")]
 mod mutants;
 mod run_output;
+mod settled_chaos;
 mod shrinking;
 mod skipping;
 mod sweep;
 mod warnings;
+mod what_happened;
 mod wording;
