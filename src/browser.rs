@@ -5,6 +5,7 @@
 mod content;
 mod courses;
 mod drill;
+mod dropped;
 mod open;
 mod protocol;
 mod replies;
@@ -16,6 +17,9 @@ mod tests;
 use crate::embedded::Embedded;
 use crate::i18n::Locale;
 use crate::lesson::Claim;
+use crate::session::Recording;
+use crate::session::folder::confidential::NAMED_FILES;
+use crate::session::folder::name_list;
 use crate::store::{Autosave, LocalStorage, Store};
 use content::list_scenarios;
 use courses::Courses;
@@ -98,6 +102,11 @@ impl Browser {
             }
             Request::HandInSaved { items, id } => {
                 Reply::HandInSaved(Submission::of_saved(&id, &self.store_of(items), self.locale)?)
+            }
+            Request::Examine(files) => Reply::Examine(dropped::examine(files, self.locale)),
+            Request::Confidential(text) => {
+                let files = Recording::parse(&text).map(|recording| recording.confidential_files()).unwrap_or_default();
+                Reply::Confidential(name_list(&files, NAMED_FILES).map(|list| list.render(self.locale)))
             }
             Request::Menu(subject) => Reply::Menu(self.running()?.lab.menu_of(&subject)),
             Request::Drill(request) => Reply::Drill(drill::run(request, self.progress)?.into()),

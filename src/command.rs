@@ -39,6 +39,7 @@ mod check;
 mod compare;
 mod docs;
 mod drill;
+mod folder;
 mod github;
 mod grade;
 mod input;

@@ -186,4 +186,11 @@ impl Drill {
         files.extend(self.experiments.iter().map(|it| (format!("{}.toml", it.name), it.scenario.clone())));
         files
     }
+
+    /// The original names of the confidential-looking configs among [`Self::files`], by their paths there.
+    pub(crate) fn confidential_files(&self) -> BTreeMap<String, String> {
+        let mut files = self.stack.confidential.clone();
+        files.extend(self.previous.iter().flat_map(|old| old.confidential.clone()));
+        files
+    }
 }

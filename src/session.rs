@@ -17,12 +17,14 @@ pub(crate) mod directive;
 mod failures;
 mod files;
 mod firewall;
+pub(crate) mod folder;
 mod hint;
 pub mod history;
 mod hostname;
 mod interpreter;
 mod ip;
 mod journal;
+mod left_out;
 mod machine;
 mod output;
 mod pace;
@@ -135,6 +137,7 @@ pub struct Session {
     jobs: Vec<background::Job>,
     writes: writes::Writes,
     shared: share::SharedFolders,
+    left_out: left_out::LeftOut,
 }
 
 /// Why a run of a session stopped.
@@ -198,6 +201,7 @@ impl Session {
             jobs: Vec::new(),
             writes: writes::Writes::default(),
             shared: share::SharedFolders::default(),
+            left_out: left_out::LeftOut::default(),
         }
     }
 

@@ -5,6 +5,7 @@ use super::protocol::{Problem, SourceError};
 use crate::drill::{Drill, Experiment, Measurement, Options, Outline, Report, locate_error};
 use crate::lesson::Sources;
 use crate::report::shell_word;
+use crate::session::folder::kinds::is_stand_in;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -49,7 +50,11 @@ pub fn run(request: DrillRequest, progress: Progress) -> Result<DrillResult, Pro
     let read = |path: &str| {
         let content = request.files.get(path.trim_start_matches('/'));
         let content = content.ok_or("is missing; drop it on the page together with the stack file")?;
-        BASE64_STANDARD.decode(content).map_err(|error| error.to_string())
+        let content = BASE64_STANDARD.decode(content).map_err(|error| error.to_string())?;
+        if is_stand_in(&content) {
+            return Err("was replaced by a stand-in; drop it on the page together with the stack file".to_owned());
+        }
+        Ok(content)
     };
     let failed = |error: String| {
         let (error, path) = (Outline::reword(&error), &options.files[0]);

@@ -1,6 +1,7 @@
 //! The requests of the page, and the form of errors.
 
 use super::drill::DrillRequest;
+use super::dropped::Dropped;
 use crate::lesson::Sources;
 use crate::tui::{DiagramInput, DiagramSubject, PaneInput};
 use serde::{Deserialize, Serialize};
@@ -36,6 +37,10 @@ pub enum Request {
         items: BTreeMap<String, String>,
         id: String,
     },
+    /// Selects what a lab or a drill gets of dropped files.
+    Examine(Dropped),
+    /// Names the confidential-looking files in a recording.
+    Confidential(String),
     Menu(DiagramSubject),
     Drill(DrillRequest),
     /// Runs a built-in scenario to its end.
@@ -112,7 +117,7 @@ pub enum Input {
     Resize(u16, u16),
     /// Real milliseconds since the last tick.
     Tick(u64),
-    /// Contents in Base64, by path.
+    /// Contents in Base64, by path. The path of an empty folder ends in `/`.
     Upload(Sources),
     Pause,
     Slower,

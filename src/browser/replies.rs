@@ -1,6 +1,7 @@
 //! The replies to the page. Those of the diagram, the panes and the drill are defined with their subjects.
 
 use super::drill::DrillResult;
+use super::dropped::DropReply;
 use super::protocol::Problem;
 use super::saved_work::{SavedWork, Submission};
 use crate::store::Write;
@@ -25,6 +26,8 @@ pub enum Reply {
     /// `None` if the lab is not an attempt.
     HandIn(Option<Submission>),
     HandInSaved(Submission),
+    Examine(DropReply),
+    Confidential(Option<String>),
     Menu(Option<Menu>),
     Drill(Box<DrillResult>),
     Fingerprint(Option<String>),
@@ -154,8 +157,8 @@ pub struct Snapshot {
     /// The displayed moment, if it is in the past.
     pub at: Option<String>,
     pub view: usize,
-    /// The paths of imported files.
-    pub files: Vec<String>,
+    /// Names the imported files.
+    pub files: Option<String>,
     /// Whether the recording holds a file read by `put`, or a line that a command asked for.
     pub has_input: bool,
 }

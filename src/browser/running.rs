@@ -9,6 +9,8 @@ use crate::engine::Time;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{LessonPresenter, Phase};
 use crate::session::Session;
+use crate::session::folder::confidential::NAMED_FILES;
+use crate::session::folder::name_list;
 use crate::store::{Autosave, LocalStorage, Notice, Store};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::{self, Action};
@@ -126,7 +128,11 @@ impl Running {
                 for (path, content) in files {
                     let content =
                         BASE64_STANDARD.decode(content).map_err(|error| Problem::new("bad_request", error))?;
-                    lab.timeline_mut().put_file(&path, &content);
+                    if path.ends_with('/') {
+                        lab.timeline_mut().put_file(&path, &session::FileRequest::pack_folder(&[]));
+                    } else {
+                        lab.timeline_mut().put_file(&path, &content);
+                    }
                     self.uploads.insert(path, content);
                 }
             }
@@ -179,8 +185,11 @@ impl Running {
     fn serve_uploads(&mut self) {
         let timeline = self.lab.timeline_mut();
         for want in timeline.present().file_requests().into_iter().filter(|want| want.local != TERMINAL) {
-            let content = match lookup(&self.uploads, &want.local).as_slice() {
-                [] => Err("cannot be read: drop the file on the page first".to_owned()),
+            let is_empty_folder =
+                self.uploads.contains_key(&format!("{}/", want.local.trim_start_matches("./").trim_end_matches('/')));
+            let found = if is_empty_folder { Vec::new() } else { lookup(&self.uploads, &want.local) };
+            let content = match found.as_slice() {
+                [] => Err("cannot be read: drop the file on the page first, and give `put` its name".to_owned()),
                 [(name, content)] if name.is_empty() => Ok(content.clone()),
                 folder => Ok(session::FileRequest::pack_folder(folder)),
             };
@@ -215,20 +224,15 @@ impl Running {
     }
 
     pub fn snapshot(&self) -> Snapshot {
-        let (timeline, flow) = (self.lab.timeline(), self.lab.lesson().map(|teller| &teller.guide.flow));
+        let timeline = self.lab.timeline();
         let recording = timeline.recording();
-        // A lesson's own files precede its first terminal, and are public anyway.
-        let is_setup = |entry: &&session::Entry| flow.is_some() && matches!(entry.input, session::Input::Put { .. });
-        let files = recording.inputs.iter().skip_while(is_setup).filter_map(|entry| match &entry.input {
-            session::Input::Put { path, .. } => Some(path.clone()),
-            _ => None,
-        });
+        let files = name_list(&recording.imported_files(), NAMED_FILES);
         let handed_in = |entry: &session::Entry| matches!(entry.input, session::Input::HandIn { content: Ok(_), .. });
         Snapshot {
             recording: recording.to_text(),
             at: viewed_time(&self.lab),
             view: self.lab.view(),
-            files: files.collect(),
+            files: files.map(|list| list.render(timeline.locale())),
             has_input: recording.inputs.iter().any(handed_in),
         }
     }

@@ -6,6 +6,7 @@ use crate::report::{RunReport, Summary, shell_word, trace_lines};
 use crate::scenario::run::Options;
 use crate::scenario::shrink::shrink;
 use crate::scenario::{Override, Plan};
+use crate::session::folder::confidential::looks_confidential;
 use crate::session::path::retry_rename;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -107,10 +108,15 @@ pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled
         }
     };
     let path = folder.join(format!("{}.min.toml", plan.name));
+    let mut confidential = Vec::new();
     for (name, content) in &shrunk.files {
-        write_keeping_old(&folder.join(name), content)?;
+        let is_confidential =
+            plan.files.iter().any(|(path, text)| text == content && looks_confidential(path, text.as_bytes()));
+        write_keeping_old(&folder.join(name), content, is_confidential)?;
+        confidential.extend(is_confidential.then(|| name.clone()));
     }
-    write_keeping_old(&path, &shrunk.text)?;
+    output::warn_of_confidential(folder, &confidential);
+    write_keeping_old(&path, &shrunk.text, false)?;
     let early = if shrunk.complete { "" } else { ", stopped early" };
     errln!("  check:   {}\n  result:  {shrunk} ({} runs{early})", shrunk.check, shrunk.runs);
     errln!("  replay:  swarmlab run {} --seed {seed}", shell_word(&path.to_string_lossy()));
@@ -119,11 +125,11 @@ pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled
 }
 
 /// An earlier shrunk scenario may have been edited, so it is backed up.
-fn write_keeping_old(path: &Path, text: &str) -> Option<()> {
+fn write_keeping_old(path: &Path, text: &str, is_confidential: bool) -> Option<()> {
     let written = output::create_parent(path).and_then(|()| {
         let differs = path.is_file() && !std::fs::read(path).is_ok_and(|old| old == text.as_bytes());
         let backup = differs.then(|| output::back_up(path)).transpose()?;
-        output::replace(path, text).map(|()| backup)
+        output::replace_guarded(path, text, is_confidential).map(|()| backup)
     });
     output::announce(path, written).then_some(())
 }

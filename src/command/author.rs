@@ -20,9 +20,12 @@ pub fn author(command: &LessonCommand) -> u8 {
         LessonCommand::Record { recording, id, lang } => {
             let read = read_text(recording, MAX_RECORDING_BYTES as u64)
                 .and_then(|text| Recording::parse(&text).map_err(|error| error.to_string()))
-                .and_then(|recording| draft::Draft::of_recording(&recording, id));
+                .and_then(|recording| {
+                    Ok((draft::Draft::of_recording(&recording, id)?, recording.confidential_files()))
+                });
             match read {
-                Ok(draft) => {
+                Ok((draft, confidential)) => {
+                    super::output::warn_of_confidential(recording, &confidential);
                     draft.omitted.iter().for_each(|note| errln!("{}: {note}", recording.display()));
                     create_and_report(id, &draft.text, *lang)
                 }

@@ -202,7 +202,9 @@ fn unknown_experiment(drill: &Drill, name: &str) -> String {
 /// Writes the scenarios. A file with other content is kept as a backup, because the user may have edited it.
 fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String> {
     let inputs: Vec<PathBuf> = inputs.iter().filter_map(|path| path.canonicalize().ok()).collect();
+    let confidential = drill.confidential_files();
     for (name, text) in drill.files() {
+        let is_confidential = confidential.contains_key(&name);
         let path = folder.join(name);
         let failed = |problem: String| format!("{}: {problem}", path.display());
         if path.canonicalize().is_ok_and(|path| inputs.contains(&path)) {
@@ -211,8 +213,12 @@ fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String
         if path.is_file() && !std::fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
             output::announce(&path, Ok(Some(output::back_up(&path).map_err(failed)?)));
         }
-        output::create_parent(&path).and_then(|()| output::replace(&path, &text)).map_err(failed)?;
+        output::create_parent(&path)
+            .and_then(|()| output::replace_guarded(&path, &text, is_confidential))
+            .map_err(failed)?;
     }
+    let names: Vec<String> = confidential.iter().map(|(copy, original)| format!("{copy} ({original})")).collect();
+    output::warn_of_confidential(folder, &names);
     Ok(())
 }
 

@@ -5,6 +5,7 @@
 
 use super::saving;
 use crate::scenario;
+use crate::session::folder::confidential;
 use crate::session::path::{Access, is_stream, write_atomically};
 use crate::session::{RECORDING_HEAD, Recording};
 use crate::store::{self, RealDisk};
@@ -23,7 +24,20 @@ pub fn write_error(error: std::io::Error) -> String {
 
 /// Replaces a file atomically, whatever it holds.
 pub fn replace(path: &Path, text: &str) -> Result<(), String> {
-    write_atomically(path, text.as_bytes(), Access::Default).map_err(write_error)
+    replace_guarded(path, text, false)
+}
+
+/// Like [`replace`], but only its owner may read a file that `is_confidential`.
+pub fn replace_guarded(path: &Path, text: &str, is_confidential: bool) -> Result<(), String> {
+    let access = if is_confidential { Access::Private } else { Access::Default };
+    write_atomically(path, text.as_bytes(), access).map_err(write_error)
+}
+
+/// Names the confidential-looking files that have been written to `path`, if there are any.
+pub fn warn_of_confidential(path: &Path, files: &[String]) {
+    if let Some(warning) = confidential::warning(&path.display().to_string(), files) {
+        errln!("swarmlab: {}", warning.render(super::locale(None)));
+    }
 }
 
 pub fn create_parent(path: &Path) -> Result<(), String> {

@@ -82,6 +82,8 @@ pub struct Written {
     pub backup: Option<PathBuf>,
     /// For an attempt, which version was written and its score.
     pub result: Option<Text>,
+    /// Names the confidential-looking files in it.
+    pub warning: Option<Text>,
 }
 
 /// The autosave of a session, with what remains to be written when it ends.
@@ -126,6 +128,7 @@ impl Saver {
 
     /// Serves the `save` command. The recording of an attempt is one to hand in, so it is that of the best version.
     pub fn save(&self, path: &Path, session: &Session, presenter: Option<&LessonPresenter>) -> Result<Written, String> {
+        let name = path.display().to_string();
         if !output::is_toml(path)
             && let Some(presenter) = presenter
             && let Some(best) = self.autosave.hand_in(session, presenter)
@@ -134,9 +137,10 @@ impl Saver {
             let recording = Recording::parse(&best.text).unwrap_or_else(|_| session.recording());
             let saved = files(self.autosave.details.course.as_deref()).save(path, &recording, &best.text);
             let backup = saved.map_err(|problem| problem.render(presenter.locale()))?;
-            return Ok(Written { backup, result: Some(best.saved_as(&path.display().to_string())) });
+            return Ok(Written { backup, result: Some(best.saved_as(&name)), warning: recording.warning(&name) });
         }
-        Ok(Written { backup: output::save(path, &session.recording())?, result: None })
+        let recording = session.recording();
+        Ok(Written { backup: output::save(path, &recording)?, result: None, warning: recording.warning(&name) })
     }
 
     /// Like [`Self::save`], and prints the outcome. Returns whether the file was written.
@@ -146,6 +150,12 @@ impl Saver {
             && let Some(presenter) = presenter
         {
             errln!("{}", result.render(presenter.locale()));
+        }
+        if let Ok(Written { warning: Some(warning), .. }) = &written {
+            errln!(
+                "swarmlab: {}",
+                warning.render(presenter.map_or_else(|| super::locale(None), LessonPresenter::locale))
+            );
         }
         output::announce(path, written.map(|written| written.backup))
     }
@@ -157,7 +167,8 @@ impl Saver {
         }
         self.autosave.checkpoint(session, presenter);
         let notices = self.autosave.take_notices().into_iter().map(|notice| notice.text());
-        notices.chain(self.autosave.closing_remarks()).for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
+        let remarks = notices.chain(self.autosave.entry_warning(session)).chain(self.autosave.closing_remarks());
+        remarks.for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
         match &self.on_exit {
             OnExit::Write(path) => self.save_and_report(path, session, presenter),
             OnExit::Nothing | OnExit::Create => !self.autosave.has_file_failed(),

@@ -1,6 +1,6 @@
 //! Finds and loads scenarios: files, or the ones built into the program.
 
-use super::input::{escapes, read_folder, read_text};
+use super::input::{escapes, read_text};
 use super::results::Destinations;
 use crate::args::TestArgs;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
@@ -74,7 +74,7 @@ impl Source {
         let Some(folder) = inside.map(|folder| folder.join(name)).filter(|path| path.is_dir()) else {
             return Ok(vec![(String::new(), self.file(name, SCENARIO_FILE_BYTES)?)]);
         };
-        let files = read_folder(&folder)?.into_iter().filter(|(path, _)| !path.ends_with('/'));
+        let files = super::folder::read_all(&folder)?.into_iter();
         files
             .map(|(path, content)| match String::from_utf8(content) {
                 Ok(text) => Ok((format!("/{path}"), text)),

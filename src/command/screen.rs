@@ -119,8 +119,8 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
     }
     for file in lab.timeline_mut().take_saves() {
         let written = saver.save(Path::new(&file), lab.timeline().present(), lab.lesson());
-        if let Ok(Written { result: Some(result), .. }) = &written {
-            lab.print_notice(result);
+        if let Ok(Written { result, warning, .. }) = &written {
+            result.iter().chain(warning).for_each(|text| lab.print_notice(text));
         }
         match written.map(|written| written.backup) {
             Ok(Some(backup)) => lab.say(format!("Saved {file} (previous content: {})", backup.display())),
@@ -129,10 +129,12 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
     }
     let timeline = lab.timeline_mut();
     timeline.suggest_put(|path| Path::new(path).exists());
+    let mut notes = Vec::new();
     for want in timeline.present().file_requests() {
         if want.local != TERMINAL {
-            let content = read_wanted(timeline.present(), &want);
+            let content = read_wanted(timeline.present(), &want, |note| notes.push(note.clone()));
             timeline.supply_input(want.terminal, content.map(Into::into));
         }
     }
+    notes.iter().for_each(|note| lab.print_notice(note));
 }

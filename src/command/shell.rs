@@ -516,7 +516,9 @@ impl<'a> ShellFrontend<'a> {
                         }
                     }
                 }
-                _ => read_wanted(self.timeline.present(), &want),
+                _ => read_wanted(self.timeline.present(), &want, |note| {
+                    self.notice_stderr(&format!("swarmlab: {}\n", note.render(self.timeline.locale())))
+                }),
             };
             self.timeline.supply_input(want.terminal, content.map(Into::into));
             self.autosave();

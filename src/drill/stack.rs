@@ -11,6 +11,8 @@ use super::{Options, ReadFile, cluster};
 use crate::docker::compose::{self, Project, convert};
 use crate::report::shell_word;
 use crate::scenario::built_in_images;
+use crate::session::folder::confidential::looks_confidential;
+use crate::session::folder::{self, kinds};
 use crate::swarm::api::{Mount, Reference};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Catalogue;
@@ -27,6 +29,8 @@ pub(super) struct Stack {
     pub services: Vec<Service>,
     /// The rewritten stack file, its configs and its stand-in secrets.
     pub files: BTreeMap<String, String>,
+    /// The original names of the configs that look confidential, by their keys in `files`.
+    pub confidential: BTreeMap<String, String>,
     /// Commands that create the external objects.
     pub prerequisites: BTreeSet<String>,
     /// Bind mount sources to create on every host.
@@ -43,6 +47,11 @@ pub(super) struct Loader<'a> {
     pub catalogue: Catalogue,
     /// The stand-ins that earlier deployments have shown to be needed, by the label of their version.
     pub stand_ins: BTreeMap<&'static str, Vec<StandIn>>,
+}
+
+/// A report is often public, so even the mention of a key is enough to replace a config.
+fn may_hold_key(path: &str, content: &[u8]) -> bool {
+    kinds::holds_private_key(path, content) || kinds::decode(content).contains("PRIVATE KEY")
 }
 
 /// What the services of a stack refer to.
@@ -269,9 +278,13 @@ impl<'a> Loader<'a> {
                     continue;
                 }
                 let path = text(object, "file");
+                let file = format!("{label}-{kind}-{number}");
                 let content = match (kind, (self.read)(path)) {
                     ("config", Err(problem)) => return Err(format!("config {key}: {path} {problem}")),
-                    ("config", Ok(bytes)) if !bytes.windows(11).any(|word| word == b"PRIVATE KEY") => {
+                    ("config", Ok(bytes)) if !may_hold_key(path, &bytes) => {
+                        if looks_confidential(path, &bytes) {
+                            stack.confidential.insert(format!("files/{file}"), folder::split(path).1.to_owned());
+                        }
                         bytes.utf8_chunks().map(|chunk| chunk.valid()).collect()
                     }
                     // Docker rejects an empty secret.
@@ -282,7 +295,6 @@ impl<'a> Loader<'a> {
                         self.redactor.placeholder(key, "")
                     }
                 };
-                let file = format!("{label}-{kind}-{number}");
                 stack.files.insert(format!("files/{file}"), content);
                 object.retain(|key, _| !key.starts_with("driver"));
                 object.insert("file".into(), file.into());

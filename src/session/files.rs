@@ -27,7 +27,7 @@ impl FileRequest {
 }
 
 /// The entries of a packed folder; `None` for an ordinary file.
-fn unpack_folder(packed: &[u8]) -> Option<Vec<(&str, &[u8])>> {
+pub(super) fn unpack_folder(packed: &[u8]) -> Option<Vec<(&str, &[u8])>> {
     let (mut rest, mut entries) = (packed.strip_prefix(FOLDER_HEADER)?, Vec::new());
     while !rest.is_empty() {
         let end = rest.iter().position(|byte| *byte == b'\n')?;
@@ -109,14 +109,16 @@ impl Session {
         Ok(())
     }
 
-    /// The relative path that an error line reports as missing, if the user typed the command.
+    /// The relative path that an error line reports as missing, if the user typed the command and no import left it out.
     pub(super) fn missing_path<'a>(&self, id: TerminalId, line: &'a str) -> Option<&'a str> {
         let end = line.to_ascii_lowercase().find(": no such file or directory")?;
         let subject = line[..end].rsplit(": ").next()?;
         let path = subject.split('\'').nth(1).or(subject.strip_prefix("open ")).unwrap_or(subject);
         let terminal = &self.terminals[id.0];
         let path = path.strip_prefix(&format!("{}/", terminal.dir)).unwrap_or(path);
-        let is_missing = !self.world.host(terminal.host).engine.paths.has(&self.path_at(id, path));
+        let absolute = self.path_at(id, path);
+        let is_missing =
+            !self.world.host(terminal.host).engine.paths.has(&absolute) && self.left_out_hint(id, &absolute).is_none();
         (is_missing && !path.starts_with('/') && terminal.may_access_real_files()).then_some(path)
     }
 
@@ -128,6 +130,9 @@ impl Session {
             }
             None => vec![("", content.clone())],
         };
+        for (name, content) in &entries {
+            self.left_out.note_file(hosts, &tree::normalize_path(&format!("{path}/{name}")), content);
+        }
         for &host in hosts {
             let at = self.world.host(host).wall(self.world.now());
             let paths = self.world.paths_of(host);

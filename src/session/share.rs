@@ -36,11 +36,13 @@ fn contains(folder: &str, path: &str) -> bool {
 }
 
 impl Session {
-    /// Shares [packed](super::FileRequest::pack_folder) files at an absolute path, through inputs that a recording keeps.
+    /// Shares [packed](super::FileRequest::pack_folder) files of the real folder `local` at an absolute path, through
+    /// inputs that a recording keeps.
     #[cfg(feature = "native")]
-    pub(crate) fn import_shared_folder(&mut self, path: &str, packed: &[u8]) -> Result<(), Text> {
+    pub(crate) fn import_shared_folder(&mut self, local: &str, path: &str, packed: &[u8]) -> Result<(), Text> {
         self.check_shareable(path)?;
         self.put_file(path, packed);
+        self.left_out.set_origin(path, local);
         if path == VAGRANT_FOLDER {
             // Provisioning scripts expect the directories that Vagrant creates.
             for folder in [VAGRANT_HOME, "/home/vagrant/.ssh", "/vagrant/.vagrant"] {

@@ -392,6 +392,7 @@ impl Session {
                 let host = terminal.host;
                 let path = self.path_at(id, &path);
                 self.keep_file(&[host], &path, content);
+                self.left_out.set_origin(&path, &local);
                 self.note_write(id);
             }
             Err(error) => {

@@ -268,9 +268,13 @@ impl Autosave {
         let Some(file) = &mut self.file else { return };
         let held = file.holds;
         let old = file.shown();
+        let warned = file.warning.clone();
         self.file_error = file.save(version, change, self.store.as_ref()).err();
         if file.shown() != old {
             self.notices.push(Notice::Message(t!(store_other_file, old, new = file.shown())));
+        }
+        if file.warning != warned {
+            self.notices.extend(file.warning.clone().map(Notice::Message));
         }
         if file.holds == Holds::Better
             && held != Holds::Better

@@ -127,7 +127,8 @@ impl Files {
             (_, Some(Score { points, most, .. })) => return Err(t!(store_holds_better, points, most)),
             (_, None) => return Err(t!(store_holds_other_attempt, lesson = lesson.unwrap_or_default())),
         };
-        self.disk.write(path, text.as_bytes(), false).map_err(write_failed)?;
+        let is_private = !recording.confidential_files().is_empty();
+        self.disk.write(path, text.as_bytes(), is_private).map_err(write_failed)?;
         Ok(backup)
     }
 }

@@ -36,6 +36,8 @@ pub(super) struct RecordFile {
     /// What this window last wrote, or for an attempt last found, in the file.
     last: Option<Version>,
     pub backups: Vec<PathBuf>,
+    /// Names the confidential-looking files in what this window last wrote.
+    pub warning: Option<Text>,
 }
 
 /// A file as it was read.
@@ -47,7 +49,16 @@ struct Found {
 
 impl RecordFile {
     pub fn new(files: Files, path: PathBuf, when_idle: Change) -> Self {
-        Self { files, path, when_idle, own_path: None, holds: Holds::Nothing, last: None, backups: Vec::new() }
+        Self {
+            files,
+            path,
+            when_idle,
+            own_path: None,
+            holds: Holds::Nothing,
+            last: None,
+            backups: Vec::new(),
+            warning: None,
+        }
     }
 
     pub fn shown(&self) -> String {
@@ -118,7 +129,9 @@ impl RecordFile {
     }
 
     fn write(&mut self, version: Version) -> Result<(), Text> {
-        self.files.disk.write(&self.path, version.text.as_bytes(), false).map_err(write_failed)?;
+        let warning = version.recording.warning(&self.shown());
+        self.files.disk.write(&self.path, version.text.as_bytes(), warning.is_some()).map_err(write_failed)?;
+        self.warning = warning;
         self.own_path = Some(self.path.clone());
         self.last = Some(version);
         Ok(())

@@ -1,10 +1,12 @@
 //! What the user is told about saved work. "Saved" is said only of what the last save has written.
 
+use super::autosave::Stage;
 use super::record_file::Holds;
 use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summary, file_name};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
 use crate::lesson::{LessonPresenter, Phase};
+use crate::session::Session;
 use std::cmp::Ordering;
 
 const MINUTE_MILLISECONDS: u64 = 60_000;
@@ -137,6 +139,12 @@ impl Autosave {
         });
         remarks.extend(self.progress_error.iter().cloned().chain(store_error));
         remarks
+    }
+
+    /// Names the confidential-looking files in the saved entry, unless that has been done for the file of `--record`.
+    pub(crate) fn entry_warning(&self, session: &Session) -> Option<Text> {
+        let slot = self.slot.as_ref().filter(|_| self.file.is_none() && self.stage == Stage::Saved)?;
+        session.recording().warning(&slot.backend.location(&slot.name))
     }
 
     /// The last line after an attempt: whether it is saved, and what to hand in. `resume` says how to continue it,

@@ -3,7 +3,7 @@
 import { signal } from "@preact/signals";
 import { FIRST_COMPARISON } from "./compare/Comparison";
 import { DrillJob } from "./drill/job";
-import { classify, isYaml, type Picked } from "./files";
+import { classify, type Folder } from "./files";
 import type { Catalogue, DrillResult, FindingView, SavedWork, Target } from "./generated";
 import { Lab, type Origin, type TabState } from "./lab/lab";
 import { decompress, formatLink, type Link, parseLink, randomSeed } from "./link";
@@ -76,7 +76,7 @@ export class App {
   }
 
   async share() {
-    if (this.lab) this.shared.value = await shareLink(this.lab);
+    if (this.lab) this.shared.value = await shareLink(this.lab, this.simulator);
   }
 
   /** Without a working simulator, each version gets a row, so that all work can still be downloaded or deleted. */
@@ -97,11 +97,11 @@ export class App {
 
   /** For an attempt, this downloads the file to hand in. If that cannot be chosen, it downloads the given version. */
   async downloadSaved({ id, recording, lesson, student }: storage.SavedLab) {
-    if (!lesson) return downloadRecording(recording);
+    if (!lesson) return downloadRecording(this.simulator, recording);
     try {
-      downloadSubmission(await this.simulator.call("handInSaved", { items: storage.storeItems(), id }));
+      downloadSubmission(this.simulator, await this.simulator.call("handInSaved", { items: storage.storeItems(), id }));
     } catch (error) {
-      downloadRecording(recording, lesson, student);
+      downloadRecording(this.simulator, recording, lesson, student);
       throw error;
     }
   }
@@ -130,17 +130,19 @@ export class App {
     requestAnimationFrame(() => document.getElementById("course")?.scrollIntoView());
   }
 
-  async import(picked: Picked) {
-    const content = await classify(picked);
+  async import(picked: Folder) {
+    const content = await classify(picked, this.simulator);
     if (!("upload" in content) && this.lab && !this.lab.confirmLeaving()) return;
     if ("course" in content) return this.setCourse(content.course);
     if ("source" in content) return this.openUnlinked({ source: content.source }, content.title);
     const { upload } = content;
     if (this.page.value === "drill") return this.drill.load(upload);
     const lab = this.lab ?? (await this.open({ source: "sandbox" }, { title: t("title_sandbox") }, { sandbox: "" }));
-    await lab.apply(content);
-    const stacks = Object.keys(upload).filter(isYaml);
-    if (!stacks.length) return notify(new Problem("uploaded", Object.keys(upload).join("\n")), "status");
+    await lab.apply({ upload: { ...upload.files, ...upload.extras } });
+    if (upload.notes.length) notify(new Problem("upload_notes", upload.notes.join("\n\n")), "status");
+    else dismiss("upload_notes");
+    const stacks = upload.stacks.map(([path]) => path);
+    if (!stacks.length) return notify(new Problem("uploaded", Object.keys(upload.files).join("\n")), "status");
     const commands = stacks.map((path) => `docker stack deploy -c ${shellWord(path)} app`);
     const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
     const drill = () =>

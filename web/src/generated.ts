@@ -115,6 +115,21 @@ scenarios: { [key in string]: string },
  */
 starts: { [key in string]: string }, };
 
+export type DropReply = { "wanted": Array<[string, number]> } | { "selected": Upload };
+
+/**
+ * What the page has read so far. `None` stands for something that it cannot read.
+ */
+export type Dropped = {
+/**
+ * The names and sizes in each folder. The path and the name of a folder end in `/`, and the drop's own path is empty.
+ */
+folders: { [key in string]: Array<[string, number]> | null },
+/**
+ * The start of each file, in Base64.
+ */
+files: { [key in string]: string | null }, };
+
 export type EditorView = { id: number, path: string, text: string, line: number, yaml: boolean, modified: boolean, message: string | null, check: Check, };
 
 export type End = "served" | "lost" | "failed";
@@ -446,9 +461,9 @@ export type RejectedFix = { fix: string, reason: string, };
 /**
  * The reply to each request, under the request's name. Only the content is sent.
  */
-export type Reply = { "locale": null } | { "course": string } | { "catalogue": Catalogue } | { "open": OpenedLab } | { "input": Update } | { "checkpoint": Saved } | { "snapshot": Snapshot } | { "savedWork": SavedWork } | { "handIn": Submission | null } | { "handInSaved": Submission } | { "menu": Menu | null } | { "drill": DrillResult } | { "fingerprint": string | null };
+export type Reply = { "locale": null } | { "course": string } | { "catalogue": Catalogue } | { "open": OpenedLab } | { "input": Update } | { "checkpoint": Saved } | { "snapshot": Snapshot } | { "savedWork": SavedWork } | { "handIn": Submission | null } | { "handInSaved": Submission } | { "examine": DropReply } | { "confidential": string | null } | { "menu": Menu | null } | { "drill": DrillResult } | { "fingerprint": string | null };
 
-export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, history: Array<string>, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "savedWork": { [key in string]: string } } | { "handIn": { items: { [key in string]: string }, name: string | null, } } | { "handInSaved": { items: { [key in string]: string }, id: string, } } | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
+export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, history: Array<string>, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "savedWork": { [key in string]: string } } | { "handIn": { items: { [key in string]: string }, name: string | null, } } | { "handInSaved": { items: { [key in string]: string }, id: string, } } | { "examine": Dropped } | { "confidential": string } | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
 
 export type RequestSpan = { served: number, failed: number, from: number, to: number, label: boolean, };
 
@@ -607,9 +622,9 @@ export type Snapshot = { recording: string,
  */
 at: string | null, view: number,
 /**
- * The paths of imported files.
+ * Names the imported files.
  */
-files: Array<string>,
+files: string | null,
 /**
  * Whether the recording holds a file read by `put`, or a line that a command asked for.
  */
@@ -765,6 +780,23 @@ submissions: Array<string>, quit: boolean, next: boolean, };
 /**
  * The colour of a verdict, best first.
  */
+/**
+ * What a lab or a drill gets of a drop.
+ */
+export type Upload = {
+/**
+ * Contents in Base64, by path.
+ */
+files: { [key in string]: string },
+/**
+ * What only a lab needs, in the same form: the manifests and the empty folders.
+ */
+extras: { [key in string]: string },
+/**
+ * The path and the text of each stack file, the likeliest first.
+ */
+stacks: Array<[string, string]>, notes: Array<string>, };
+
 export type VerdictTone = "neutral" | "good" | "busy" | "warning" | "bad";
 
 export type VerdictView = { tone: VerdictTone, text: string, };

@@ -3,13 +3,14 @@
 import type { Lab } from "./lab/lab";
 import { compress, formatLink } from "./link";
 import { t } from "./messages";
+import type { Simulator } from "./simulator";
 
 export interface SharedLink {
   url: string;
   warnings: string[];
 }
 
-export async function shareLink(lab: Lab): Promise<SharedLink> {
+export async function shareLink(lab: Lab, simulator: Simulator): Promise<SharedLink> {
   const { recording, at, view, files, hasInput } = await lab.snapshot();
   // Anyone can rerun a built-in scenario, so its link needs no recording.
   const short = at ? lab.origin.link : undefined;
@@ -17,7 +18,9 @@ export async function shareLink(lab: Lab): Promise<SharedLink> {
   const fragment = formatLink({ ...source, at: at ?? undefined, view: view ? String(view + 1) : undefined });
 
   const warnings = [];
-  if (!short && files.length) warnings.push(t("share_files", { files: [...new Set(files)].join(", ") }));
+  const confidential = short ? null : await simulator.call("confidential", recording);
+  if (confidential) warnings.push(t("share_confidential", { files: confidential }));
+  if (!short && files && files !== confidential) warnings.push(t("share_files", { files }));
   if (!short && hasInput) warnings.push(t("share_input"));
   if (lab.lesson?.student) warnings.push(t("share_student"));
   return { url: location.origin + location.pathname + fragment, warnings };

@@ -3,11 +3,16 @@
 import type { Submission } from "./generated";
 import { type Notice, notify } from "./notices";
 import { Problem } from "./protocol";
+import type { Simulator } from "./simulator";
 import { unreadableLabs } from "./storage";
-import { download } from "./transfer";
+import { downloadChecked } from "./transfer";
 
-export function downloadSubmission({ name, recording, result, damaged }: Submission, actions: Notice["actions"] = []) {
-  download(name, recording);
+export function downloadSubmission(
+  simulator: Simulator,
+  { name, recording, result, damaged }: Submission,
+  actions: Notice["actions"] = [],
+) {
+  downloadChecked(simulator, name, recording);
   notify(new Problem("submission", result), "status", actions);
   warnOfDamage(damaged);
 }

@@ -91,6 +91,9 @@ impl Selection {
         let backup = saving::files(entry.summary.course.as_deref()).save(path, &recording, &entry.text);
         output::announce(path, Ok(backup.map_err(|problem| failed(problem.render(self.locale)))?));
         errln!("{}", self.store.exported(entry, &path.display().to_string()).render(self.locale));
+        if let Some(warning) = recording.warning(&path.display().to_string()) {
+            errln!("swarmlab: {}", warning.render(self.locale));
+        }
         Ok(())
     }
 }

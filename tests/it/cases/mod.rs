@@ -5,6 +5,7 @@ mod assumptions;
 mod attachments;
 mod example_project;
 mod files;
+mod folders;
 mod host_ports;
 mod hosts;
 mod image_facts;

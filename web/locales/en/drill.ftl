@@ -38,7 +38,7 @@ drill_assumptions = Assumptions
 drill_cancelled = The drill was cancelled, so there is no report.
 bad_stack = The stack cannot be tested.
 bad_variable = Write each environment variable as NAME=VALUE. Check this line of the variables:
-several_stacks = Drop one stack file at a time. These were found:
+several_stacks = A drill tests one stack file. To test one of these instead, paste it into the editor:
 drill_managers = Managers
 drill_workers = Workers
 drill_automatic = Automatic

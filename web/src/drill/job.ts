@@ -2,8 +2,9 @@
 // A stack file may hold secrets, so it is never stored.
 
 import { signal } from "@preact/signals";
-import { fromBase64, isYaml, toBase64 } from "../files";
-import type { DrillResult } from "../generated";
+import { toBase64 } from "../files";
+import type { DrillResult, Upload } from "../generated";
+import { notify } from "../notices";
 import { type Files, Problem } from "../protocol";
 import { Simulator } from "../simulator";
 
@@ -53,18 +54,15 @@ export class DrillJob {
     return this.run();
   }
 
-  /** Puts the stack among dropped files into the editor, and keeps the others. */
-  load(dropped: Files) {
-    const texts = Object.entries(dropped)
-      .filter(([path]) => isYaml(path))
-      .map(([path, content]) => ({ path, text: new TextDecoder().decode(fromBase64(content)) }));
-    const stacks = texts.filter(({ text }) => texts.length === 1 || /^services:/m.test(text));
-    if (stacks.length > 1) throw new Problem("several_stacks", stacks.map(({ path }) => path).join("\n"));
-    const [stack] = stacks;
+  /** Puts the likeliest stack among dropped files into the editor, and keeps the other files. */
+  load({ files, stacks }: Upload) {
+    const [stack, ...otherStacks] = stacks.map(([path, text]) => ({ path, text }));
+    if (otherStacks.length)
+      notify(new Problem("several_stacks", otherStacks.map(({ path }) => path).join("\n")), "status");
     if (stack?.text.includes("\ufffd")) throw new Problem("not_utf8", stack.path);
     // A YAML file without services that arrives later is a configuration file of the stack.
     const isNew = stack && (!this.text.value || /^services:/m.test(stack.text));
-    const others = Object.entries(dropped).filter(([path]) => !isNew || path !== stack.path);
+    const others = Object.entries(files).filter(([path]) => !isNew || path !== stack.path);
     this.files.value = { ...(isNew ? {} : this.files.value), ...Object.fromEntries(others) };
     if (isNew) this.setStack(stack.path, stack.text);
   }

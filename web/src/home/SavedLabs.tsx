@@ -6,7 +6,7 @@ import { formatLink } from "../link";
 import { language, t } from "../messages";
 import { mayBeEvicted } from "../persistence";
 import { deleteLab, isStored, labText, type SavedLab, savedLab, unreadableLabs } from "../storage";
-import { download } from "../transfer";
+import { downloadChecked } from "../transfer";
 import { Button } from "../ui/Button";
 import { Caption } from "./Caption";
 
@@ -72,7 +72,7 @@ function Damaged({ app, id }: { app: App; id: string }) {
       <Button
         class="quiet"
         label={t("download")}
-        onClick={() => download(`damaged-${id}.txt`, lab?.recording ?? labText(id) ?? "")}
+        onClick={() => downloadChecked(app.simulator, `damaged-${id}.txt`, lab?.recording ?? labText(id) ?? "")}
       />
       <Delete app={app} ids={[id]} question={t("delete_confirm", { title })} />
     </li>

@@ -22,7 +22,7 @@ import type { Mode } from "../settings";
 import type { Simulator } from "../simulator";
 import { addToHistory, applyWrites, isStored, type Position, storeItems } from "../storage";
 import { downloadSubmission } from "../submission";
-import { copy, download, downloadRecording } from "../transfer";
+import { copy, downloadChecked, downloadRecording } from "../transfer";
 
 const FRAME_MS = 50;
 /** A longer gap, as in a background tab, is not made up for. */
@@ -115,7 +115,7 @@ export class Lab {
     this.origin.title = update.title ?? this.origin.title;
     this.hasUnsavedText = update.unsavedText;
     if (update.history.length) addToHistory(update.history);
-    for (const [name, text] of update.downloads) download(name, text);
+    for (const [name, text] of update.downloads) downloadChecked(this.simulator, name, text);
     const stored = this.store(update.saved);
     if (!this.active) return stored;
     for (const name of update.submissions) this.download(name).catch(report);
@@ -148,9 +148,10 @@ export class Lab {
       this.snapshot(),
       this.simulator.call("handIn", { items: storeItems(), name }),
     ]);
-    const run = () => downloadRecording(recording, this.lesson?.id, this.lesson?.student);
+    const run = () => downloadRecording(this.simulator, recording, this.lesson?.id, this.lesson?.student);
     if (!submission) return run();
     downloadSubmission(
+      this.simulator,
       submission,
       submission.isOtherVersion ? [{ message: "download_version", run, isOptional: true }] : [],
     );

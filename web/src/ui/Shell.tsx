@@ -7,7 +7,7 @@ import { chosen, dropped } from "../files";
 import { Home } from "../home/Home";
 import { LabPage } from "../lab/LabPage";
 import { t } from "../messages";
-import { dismiss, notices, report } from "../notices";
+import { dismiss, notices } from "../notices";
 import { Button } from "./Button";
 import { ShareDialog, StudentDialog } from "./Dialogs";
 import { Toolbar } from "./Toolbar";
@@ -18,7 +18,8 @@ export function Shell({ app }: { app: App }) {
   const [page, lab] = [app.page.value, app.lab];
   const [onStudent, shared] = [app.onStudent.value, app.shared.value];
   const pick = ({ currentTarget: picker }: { currentTarget: HTMLInputElement }) => {
-    const files = picker.files ? chosen(picker.files) : [];
+    if (!picker.files) return;
+    const files = chosen(picker.files);
     // The same file can be chosen again after it has been edited.
     picker.value = "";
     app.run(() => app.import(files));
@@ -82,7 +83,9 @@ function DropZone({ app }: { app: App }) {
       // The editor would paste the file's text.
       event.stopPropagation();
       setVisible(event.type !== "drop");
-      if (event.type === "drop") dropped(event.dataTransfer).then((files) => app.run(() => app.import(files)), report);
+      if (event.type !== "drop") return;
+      const files = dropped(event.dataTransfer);
+      app.run(() => app.import(files));
     };
     for (const type of ["dragenter", "dragover", "drop"] as const) addEventListener(type, handle, true);
   }, [app]);

@@ -117,12 +117,15 @@ pub(super) fn add(file: &Path, course: Option<&Path>) -> Result<u8, String> {
     let mut sources = incident_sources(course);
     sources.extend(added.clone());
     Catalogue::read(&sources).map_err(|errors| errors[0].render())?;
+    let confidential = Vec::from_iter(drill.confidential_files().into_values());
     for (path, text) in &added {
         let path = folder.join(path);
-        let written = output::create_parent(&path).and_then(|()| output::replace(&path, text));
+        let written =
+            output::create_parent(&path).and_then(|()| output::replace_guarded(&path, text, !confidential.is_empty()));
         written.map_err(|problem| format!("{}: {problem}", path.display()))?;
         outln!("Wrote {}", path.display());
     }
+    output::warn_of_confidential(&folder.join("incidents"), &confidential);
     let course = super::options([("course", course.map(|path| path.display().to_string()))]);
     outln!("The incidents of this course now use `{name}`. Read its description and its symptoms, then test it:");
     outln!("  swarmlab incident --verify 1..20{course}");

@@ -1,0 +1,13 @@
+folder_left_out = left out of { $folder }: { $files }
+folder_stand_ins = large, binary or confidential files in { $folder } are replaced by one-line stand-ins: { $files }
+folder_needed = the project reads these ignored or private files in { $folder }, so the lab and its recordings contain them: { $files }
+folder_more = { $files } and { $count } more
+folder_hint = { $path } was left out of the lab ({ $reason }); to include it in the lab and its recordings, type `{ $command }`
+folder_reason_withheld = replaced by a stand-in, because it may be confidential
+folder_reason_key = private keys are not copied
+folder_reason_ignored = ignored by Git
+folder_reason_dependencies = folders of dependencies and tools are not copied
+folder_reason_recording = recordings are not copied
+folder_reason_unreadable = a link, or unreadable
+folder_reason_limit = over a size limit; `put` accepts files of up to 1 MiB
+folder_confidential = { $file } contains files that may be confidential: { $files }

@@ -1,0 +1,13 @@
+folder_left_out = пропущены при копировании { $folder }: { $files }
+folder_stand_ins = большие, двоичные или конфиденциальные файлы в { $folder } заменены однострочными заглушками: { $files }
+folder_needed = проект читает эти игнорируемые или закрытые файлы в { $folder }, поэтому они попадут в лабораторию и её записи: { $files }
+folder_more = { $files } и ещё { $count }
+folder_hint = { $path } не скопирован в лабораторию ({ $reason }); чтобы добавить его в лабораторию и её записи, введите `{ $command }`
+folder_reason_withheld = заменён заглушкой, так как может быть конфиденциальным
+folder_reason_key = закрытые ключи не копируются
+folder_reason_ignored = игнорируется Git
+folder_reason_dependencies = папки зависимостей и инструментов не копируются
+folder_reason_recording = записи не копируются
+folder_reason_unreadable = это ссылка или нечитаемый файл
+folder_reason_limit = превышен предел размера; `put` принимает файлы до 1 МиБ
+folder_confidential = { $file } содержит файлы, которые могут быть конфиденциальными: { $files }

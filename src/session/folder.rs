@@ -1,0 +1,130 @@
+//! The rule for copying a user's folder into a lab, which `--share`, `put` and the web lab all follow.
+//!
+//! Whatever is copied ends up in recordings and links. A front end only supplies a [`Source`], so nothing here does I/O.
+//! See docs/reference/lab-hosts.md.
+
+pub(crate) mod confidential;
+mod ignore;
+pub(crate) mod kinds;
+pub(super) mod manifest;
+pub(super) mod references;
+mod resolve;
+mod select;
+
+pub(crate) use ignore::{IGNORE_FILE, IgnoreRules, REPOSITORY_IGNORE_FILE};
+pub(crate) use manifest::Manifest;
+pub(crate) use select::select;
+
+use super::FileRequest;
+use crate::i18n::{Text, t};
+use manifest::Outcome;
+use std::collections::BTreeMap;
+
+/// Maximum size of the ordinary files of an import. Stack files, scripts and Dockerfiles may have as much again.
+pub(crate) const FOLDER_BYTES: u64 = 8 << 20;
+
+/// The number of paths that a note names.
+const NAMED_PATHS: usize = 5;
+
+/// A folder outside the lab. Paths are relative to it. That of a subfolder ends in `/`, and its own is empty.
+pub(crate) trait Source {
+    /// `None` if the folder cannot be read.
+    fn list(&mut self, folder: &str) -> Option<Listing>;
+    /// The first `limit` bytes of a regular file. `None` if there is no such file, or it cannot be read.
+    fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>>;
+}
+
+/// The content of a folder, by name.
+pub(crate) type Listing = BTreeMap<String, Item>;
+
+#[derive(Clone)]
+pub(crate) enum Item {
+    File {
+        size: u64,
+        /// For a symbolic link, the path of its target in the same [`Source`].
+        target: Option<String>,
+    },
+    Folder,
+    /// Something that cannot be imported, with the reason.
+    Unsupported(&'static str),
+}
+
+/// What the user has named.
+pub(crate) enum Root<'a> {
+    /// The source itself. `mount` is its path on the hosts, and `inherited` holds the rules of the folders above it.
+    Folder { mount: Option<&'a str>, inherited: IgnoreRules },
+    /// Each item at the top of the source, as in a drop on the page.
+    Items,
+}
+
+/// The bytes that may still be copied.
+pub(crate) struct Budget {
+    essential: u64,
+    ordinary: u64,
+}
+
+impl Default for Budget {
+    fn default() -> Self {
+        Self { essential: FOLDER_BYTES, ordinary: FOLDER_BYTES }
+    }
+}
+
+/// What the lab gets of a folder.
+#[derive(Default)]
+pub(crate) struct Selection {
+    /// The files, stand-ins and subfolders, by path.
+    pub entries: BTreeMap<String, Vec<u8>>,
+    pub manifest: Manifest,
+}
+
+impl Selection {
+    /// The content of a recorded input.
+    pub(crate) fn pack(mut self) -> Vec<u8> {
+        self.entries.extend(self.manifest.to_file(""));
+        FileRequest::pack_folder(&Vec::from_iter(self.entries))
+    }
+
+    /// Tells the user how the copy of `folder` differs from what they may expect.
+    pub(crate) fn notes(&self, folder: &str) -> Vec<Text> {
+        let folder = printable(folder);
+        let mut notes = Vec::new();
+        if let Some(files) = name_list(&self.manifest.paths(Outcome::is_left_out), NAMED_PATHS) {
+            notes.push(t!(folder_left_out, folder, files));
+        }
+        if let Some(files) = name_list(&self.manifest.paths(Outcome::is_stand_in), NAMED_PATHS) {
+            notes.push(t!(folder_stand_ins, folder, files));
+        }
+        if let Some(files) = name_list(&self.manifest.paths(|it| it == Outcome::Needed), confidential::NAMED_FILES) {
+            notes.push(t!(folder_needed, folder, files));
+        }
+        notes
+    }
+}
+
+/// Names up to `limit` paths in one line, and counts the others. `None` if there are none.
+pub(crate) fn name_list(paths: &[String], limit: usize) -> Option<Text> {
+    let (named, others) = paths.split_at(limit.min(paths.len()));
+    let files = printable(&named.join(", "));
+    match (named, others) {
+        ([], _) => None,
+        (_, []) => Some(files.into()),
+        _ => Some(t!(folder_more, files, count = others.len())),
+    }
+}
+
+/// A file name without the characters that control a terminal or the direction of text.
+pub(super) fn printable(name: &str) -> String {
+    name.replace(|c: char| c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}'), "\u{fffd}")
+}
+
+/// Splits a path into its folder and its last name. The name of a folder loses its `/`.
+pub(crate) fn split(path: &str) -> (&str, &str) {
+    let path = path.trim_end_matches('/');
+    path.split_at(path.rfind('/').map_or(0, |slash| slash + 1))
+}
+
+/// The folders on the way to a path, outermost first and without the root, and then the path itself.
+fn descent(path: &str) -> impl DoubleEndedIterator<Item = &str> {
+    let folders = path.trim_end_matches('/').match_indices('/').map(|(slash, _)| &path[..=slash]);
+    folders.chain([path]).filter(|step| !step.is_empty())
+}
