@@ -114,7 +114,7 @@ fn nothing_that_is_written_holds_an_unneeded_dummy() {
         assert_guarded(&sandbox, &result.stderr, file, names);
         assert_dummies(&sandbox, file, "config dotenv env_file secret");
     }
-    assert!(sandbox.ok("play", "").contains("last.rec"));
+    assert!(sandbox.ok("play --list", "").contains("last.rec"));
     std::fs::remove_dir_all(sandbox.0.join("app")).unwrap();
     assert_dummies(&sandbox, ".", "config dotenv env_file secret");
 }
