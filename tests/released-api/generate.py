@@ -30,18 +30,7 @@ KEYWORDS = set("as box final fn for gen if in loop match mod move override ref t
 # The `mutants` feature, which CI enables, adds a field to these structs.
 FEATURE_DEPENDENT = {"swarmlab::scenario::run::Options", "swarmlab::swarm::world::Settings"}
 # The intended public paths that no release has yet. A type's members count as intended too.
-ADDITIONS = {
-    # A hidden method with a default, through which lesson checks read reservations. A trait has no private methods.
-    "swarmlab::observe::View::reported_world",
-    # Hidden hooks with which the tests follow a real recording. Releases have them only with the `mutants` feature.
-    "swarmlab::raft::Raft::redraw",
-    "swarmlab::session::Session::redraw",
-    "swarmlab::swarm::agent::Agent::reseed",
-    "swarmlab::swarm::dispatcher::Dispatcher::reseed",
-    "swarmlab::swarm::orchestrator::Orchestrators::reshuffle_slots",
-    "swarmlab::swarm::scheduler::Scheduler::set_ties",
-    "swarmlab::swarm::world::World::redraw",
-}
+ADDITIONS: set[str] = set()
 
 Json = dict[str, Any]
 # The arguments of each macro call, by Rust path and macro name.
