@@ -5,12 +5,11 @@ use crate::engine::{Duration, Time};
 use crate::observe::assessment::Tone;
 use crate::scenario::Outcome;
 use crate::scenario::run::faults;
-use crate::scenario::run::verdicts::VerdictChange;
-use crate::swarm::object::{Mode, UpdateState};
+use crate::scenario::run::verdicts::{VerdictChange, VerdictLog};
+use crate::swarm::object::UpdateState;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
 
 /// The lines below the heading of the text report.
 const MAX_LINES: usize = 8;
@@ -46,7 +45,7 @@ impl Synopsis {
         let mut rows = vec![
             Row::new("Faults", faults::of(&outcome.session)),
             Row::new("Retried steps", retries),
-            Row::new("Updates", updates(world)),
+            Row::new("Updates", updates(world, verdicts)),
             Row::of_verdicts("Services", after_start_up(&verdicts.services)),
             Row::of_verdicts("Control plane", &verdicts.control_plane),
             clients(world),
@@ -170,20 +169,13 @@ fn clipped(text: &str) -> String {
 }
 
 /// The stages of each rolling update, and each change of a replica count or of a node's availability.
-fn updates(world: &World) -> Vec<(Time, String)> {
-    let mut events = Vec::new();
-    let mut sizes = BTreeMap::new();
+fn updates(world: &World, log: &VerdictLog) -> Vec<(Time, String)> {
+    let mut events: Vec<_> =
+        log.scales.iter().map(|(at, name, count)| (*at, format!("{name} scaled to {count}"))).collect();
     for record in world.env.trace.iter().filter(|record| record.at >= Time::ZERO) {
         match &record.what {
-            TraceEvent::Service { service, name, mode, image, update, spec_changed, .. } => {
-                if let Mode::Replicated { replicas } = mode
-                    && sizes.insert(*service, *replicas).is_some_and(|before| before != *replicas)
-                    && *spec_changed
-                {
-                    events.push((record.at, format!("{name} scaled to {replicas}")));
-                }
-                events
-                    .extend(update.as_ref().map(|(state, _)| (record.at, format!("{name} {}", stage(*state, image)))));
+            TraceEvent::Service { name, image, update: Some((state, _)), .. } => {
+                events.push((record.at, format!("{name} {}", stage(*state, image))));
             }
             TraceEvent::Node { name, availability: Some(availability), joined: false, .. } => {
                 events.push((record.at, format!("{name} set to {availability}")));
@@ -191,6 +183,7 @@ fn updates(world: &World) -> Vec<(Time, String)> {
             _ => {}
         }
     }
+    events.sort_by_key(|(at, _)| *at);
     events
 }
 

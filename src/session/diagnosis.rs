@@ -6,9 +6,10 @@ use crate::engine::{Seed, Time};
 use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::observe::WorldView;
-use crate::observe::assessment::Assessment;
+use crate::observe::assessment::{Assessment, Verdict};
 use crate::observe::why::diagnosis::{self, Command, Question};
 use crate::observe::why::{Error, Explanation};
+use crate::swarm::world::swarms::Swarm;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The option that asks for the chain of events.
@@ -72,6 +73,11 @@ impl Session {
     /// The assessment of each swarm, oldest first. An incident must not show it.
     pub(crate) fn assess(&self) -> Vec<Assessment> {
         self.ask(HostId(0), Assessment::of_each)
+    }
+
+    /// The two verdicts of a swarm's assessment.
+    pub(crate) fn verdicts(&self, swarm: &Swarm) -> [Verdict; 2] {
+        self.ask(HostId(0), |question| Assessment::verdicts_of(question, swarm))
     }
 
     fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {

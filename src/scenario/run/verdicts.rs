@@ -1,8 +1,10 @@
-//! Records how the two verdicts of `why`, on the services and on the control plane, change during a run.
+//! Records how the two verdicts of `why`, on the services and on the control plane, and the replica counts change during a run.
 
 use crate::engine::{Duration, Time};
 use crate::observe::assessment::{Tone, Verdict};
 use crate::session::Session;
+use crate::swarm::object::Mode;
+use crate::swarm::store::State;
 use crate::swarm::world::{ChangeCounters, World};
 
 /// The work, in units of [`cost`], for which every change is assessed. As much again is spread over the rest of the run.
@@ -25,6 +27,10 @@ pub(crate) struct VerdictChange {
 pub(crate) struct VerdictLog {
     pub(crate) services: Vec<VerdictChange>,
     pub(crate) control_plane: Vec<VerdictChange>,
+    /// Each change of a replica count, with the service's name. The trace lacks those that commit during an election.
+    pub(crate) scales: Vec<(Time, String, u32)>,
+    /// The store in which the counts were last read.
+    store: State,
     /// The time from which the run was too large to assess every change.
     pub(crate) sampled_from: Option<Time>,
     pub(crate) has_several_swarms: bool,
@@ -51,6 +57,7 @@ impl VerdictLog {
         if is_current {
             return;
         }
+        self.follow_scales(session.world());
         self.changed_at.get_or_insert(now);
         let next = session.next_event_time().unwrap_or(Time::MAX).min(Time::ZERO + self.duration);
         if next.nanos() / RESOLUTION.as_nanos() <= now.nanos() / RESOLUTION.as_nanos() {
@@ -68,16 +75,31 @@ impl VerdictLog {
         }
     }
 
+    fn follow_scales(&mut self, world: &World) {
+        let Some(store) = world.last_committed().filter(|store| store.index != self.store.index) else { return };
+        store.services.diff(&self.store.services, &mut |key| {
+            if let (Some(old), Some(new)) = (self.store.services.get(key), store.services.get(key))
+                && let Mode::Replicated { replicas } = new.spec.mode
+                && old.id == new.id
+                && old.spec.mode != new.spec.mode
+            {
+                self.scales.push((world.now(), new.name().to_string(), replicas));
+            }
+        });
+        self.store = store.clone();
+    }
+
     pub(super) fn sample(&mut self, session: &Session) {
         let now = session.world().now();
         self.last = Some((now, stamp(session), strain(session.world())));
         let since = self.changed_at.take().filter(|at| now - *at < RESOLUTION).unwrap_or(now);
-        let swarms = session.assess();
+        let swarms = session.world().swarms();
         self.has_several_swarms |= swarms.len() > 1;
-        let Some(largest) = swarms.iter().rev().max_by_key(|assessment| assessment.swarm.hosts.len()) else { return };
+        let Some(largest) = swarms.iter().rev().max_by_key(|swarm| swarm.hosts.len()) else { return };
+        let [services, control_plane] = session.verdicts(largest);
         // The shortest detail names the services, and the second shortest counts the managers in words.
-        record(&mut self.services, since, &largest.services, 1);
-        record(&mut self.control_plane, since, &largest.control_plane, 2);
+        record(&mut self.services, since, &services, 1);
+        record(&mut self.control_plane, since, &control_plane, 2);
     }
 }
 

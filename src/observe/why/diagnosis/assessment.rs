@@ -144,6 +144,13 @@ impl Assessment {
         Self::new(&Context::new(question, &world, swarm))
     }
 
+    /// Only the verdicts on the services and on the control plane, which cost less than the findings.
+    pub(crate) fn verdicts_of(question: &Question<'_>, swarm: &Swarm) -> [Verdict; 2] {
+        let world = question.world.only(swarm);
+        let cx = &Context::new(question, &world, swarm);
+        [Verdict::of_services(cx, &serving::statuses(cx)), Verdict::of_control_plane(cx)]
+    }
+
     pub(super) fn new(cx: &Context<'_>) -> Self {
         let mut entries = entries(cx);
         let statuses = serving::statuses(cx);

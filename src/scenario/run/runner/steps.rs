@@ -13,7 +13,7 @@ use crate::session::{FailedCommand, PreparedLine, Session, Transcript};
 pub(in crate::scenario::run) struct ActiveStep {
     attempt: Attempt,
     pub(super) audit: StepAudit,
-    /// The step's position in [`Plan::schedule`].
+    /// The step's position in [`crate::scenario::Plan::schedule`].
     number: usize,
     started: Time,
     /// The length of `printed` when this run started.
