@@ -778,9 +778,6 @@ downloads: Array<[string, string]>,
 submissions: Array<string>, quit: boolean, next: boolean, };
 
 /**
- * The colour of a verdict, best first.
- */
-/**
  * What a lab or a drill gets of a drop.
  */
 export type Upload = {
@@ -797,6 +794,9 @@ extras: { [key in string]: string },
  */
 stacks: Array<[string, string]>, notes: Array<string>, };
 
+/**
+ * The colour of a verdict, best first.
+ */
 export type VerdictTone = "neutral" | "good" | "busy" | "warning" | "bad";
 
 export type VerdictView = { tone: VerdictTone, text: string, };

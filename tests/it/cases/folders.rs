@@ -305,3 +305,18 @@ fn an_unfiltered_recording_opens_whole_and_is_guarded_when_it_is_saved_again() {
     assert!(!result.stderr.contains('\x1b'));
     assert_dummies(&sandbox, "old.rec", "diary env key");
 }
+
+#[test]
+fn a_shrunk_scenario_names_and_guards_the_confidential_file_that_it_needs() {
+    let sandbox = Sandbox::empty("folders-shrink");
+    sandbox.write("db.env", "PASSWORD=DUMMY_needed\n");
+    let scenario = "format = 1\nname = 's'\nduration = '10s'\ncluster = { managers = 1, workers = 1 }\n\
+        files = { 'db.env' = 'db.env' }\nstep = [{ at = '1s', run = 'grep -q PASS db.env && kill w1' }]\n\
+        expect = [{ always = 'truth.hosts.all(h, h.up)' }]\n";
+    sandbox.write("s.toml", scenario);
+    let result = sandbox.run("sweep s.toml --seeds 1..1 --shrink --out out", "");
+    let (_, named) = result.stderr.split_once(&format!("{WARNING}: ")).expect(&result.stderr);
+    let file = format!("out/{}", named.lines().next().unwrap());
+    assert_dummies(&sandbox, &file, "needed");
+    assert_private(&sandbox, &file);
+}

@@ -34,3 +34,14 @@ fn the_man_page_covers_subcommands_and_flags() {
     let page = Sandbox::empty("man").ok("man", "");
     assert!([".TH swarmlab 1", "swarmlab lesson new", r"\-\-seeds"].iter().all(|part| page.contains(part)), "{page}");
 }
+
+#[test]
+fn a_new_lesson_is_checked_and_an_incident_opens() {
+    let sandbox = Sandbox::empty("install-teaching");
+    let screen = sandbox.ok("incident --plain --seed 1", "docker version\n");
+    assert!(screen.contains("29.7.2"), "{screen}");
+    sandbox.ok("lesson new own", "");
+    sandbox.ok("lesson check lessons", "");
+    sandbox.edit("lessons/01-own/lesson.toml", "do = [\"docker node ls\"]", "do = [\"hosts\"]");
+    assert_ne!(sandbox.run("lesson check lessons", "").status, Some(0));
+}
