@@ -97,8 +97,12 @@ def find_recordings(paths: list[Path]) -> list[Recording]:
 def run(options: argparse.Namespace) -> int:
     recordings = find_recordings(options.recordings)
     expected = read_text(options.expect) if options.expect else None
+    if expected is not None and options.skip_expected:
+        names = {line.split(":")[0] for line in expected.splitlines()}
+        recordings = [recording for recording in recordings if recording.name not in names]
+        expected = None
     seeds = SEEDS if options.seed is None else [options.seed]
-    best_only = options.best_only or expected is not None
+    best_only = options.best_only or options.expect is not None
     verdicts, report = [], ""
     with ThreadPoolExecutor(options.jobs) as pool:
         for verdict in pool.map(
@@ -123,6 +127,7 @@ def main() -> int:
     parser.add_argument("binary", type=Path, help="the swarmlab executable")
     parser.add_argument("recordings", type=Path, nargs="+", help="recordings, or folders of them")
     parser.add_argument("--expect", type=Path, help="an earlier report of --best-only; fail only if it has changed")
+    parser.add_argument("--skip-expected", action="store_true", help="replay only what --expect does not list")
     parser.add_argument("--best-only", action="store_true", help="save time: report seed 1 instead of the mean")
     parser.add_argument("--seed", type=int, help="try only this seed, not 1 to 20")
     parser.add_argument("--ties", choices=TIES, default="natural", help="how swarmlab orders equal nodes and slots")

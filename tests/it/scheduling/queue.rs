@@ -68,14 +68,15 @@ fn one_slot_serves_each_job_when_the_textbook_queue_does() {
 }
 
 /// The Pollaczek-Khinchine formula, and Cobham's for non-pre-emptive priorities. Sampling error falls well below 5 %
-/// only with tens of thousands of jobs.
+/// only with the 36,000 jobs of a full run. An ordinary run has a 25th of them, and so five times the error.
 #[test]
 #[ignore = "slow"]
-fn mean_waits_are_within_five_percent_of_the_formulas() {
-    let sandbox = one_slot("queue-formulas", 100);
+fn mean_waits_agree_with_the_formulas() {
+    let (seeds, hours, tolerance) = if crate::support::full_run() { (6, 100, 0.05) } else { (1, 24, 0.25) };
+    let sandbox = one_slot("queue-formulas", hours);
     for order in ["first-come", "priority"] {
         let jobs: Vec<_> =
-            (1..=6).flat_map(|seed| run(&sandbox, &format!("--seed {seed} --set policy.queue={order}"))).collect();
+            (1..=seeds).flat_map(|seed| run(&sandbox, &format!("--seed {seed} --set policy.queue={order}"))).collect();
         // A job holds the slot while it is scheduled and started, too.
         let latency = jobs.iter().map(|job| job.assigned - job.arrival).fold(f64::INFINITY, f64::min);
         let service_times = || jobs.iter().map(|job| job.end - job.assigned + latency);
@@ -90,7 +91,7 @@ fn mean_waits_are_within_five_percent_of_the_formulas() {
             let of_class = jobs.iter().filter(|job| job.service.starts_with(class));
             let measured = mean(of_class.map(|job| job.assigned - job.arrival - latency));
             println!("{order}, {class}: measured {measured:.2} s, formula {expected:.2} s");
-            assert!((measured / expected - 1.0).abs() < 0.05, "{order}, {class}");
+            assert!((measured / expected - 1.0).abs() < tolerance, "{order}, {class}");
         }
     }
 }
