@@ -11,3 +11,5 @@ assume_docker_ignores = `{ $setting }` has no effect here, because Docker ignore
 assume_stack_ignores = `{ $key }` has no effect, because `docker stack deploy` ignores it
 put_hint = { $path } is on your computer, but not at that path on the simulated host; check the folder with `pwd`, or copy it with `put { $path } as { $path }`
 assume_impossible = `{ $setting }` is not modelled, so the results may differ from Docker
+assume_same_for_images = { $message }; the same applies to { $images }
+assume_mesh_ipv4 = IPv6 is not modelled: on a real host, `localhost` may mean ::1, where a request to the routing mesh hangs; 127.0.0.1 is safer

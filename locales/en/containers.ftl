@@ -26,3 +26,5 @@ why_health_check_own_name = and because the health check `{ $test }` looks up it
 container_file_assumed_missing = the files of { $image } are not modelled: { $path } is assumed not to exist
 container_script_replaced = the start-up script in { $image } depends on something that is not modelled, so a stand-in runs as its server; the rest of the script was not checked
 container_script_assumed = a script in { $image } failed on { $path }, which the real image may have: it is assumed to start the image's server
+container_script_crlf = { $path } has CRLF line endings, so the last word of each line ends in a CR; programs that are not modelled are assumed to accept that
+container_check_ipv6 = IPv6 is not modelled: the health check of { $image } is assumed to reach `localhost`, but BusyBox's wget tries only ::1 and fails if the server listens only on IPv4; 127.0.0.1 is safer

@@ -51,3 +51,4 @@ proxy_provider_failed = Traefik's last poll of the swarm failed: { $error }
 proxy_network_guessed = Traefik picks one of the networks of { $service } at random ({ $networks }); name the one that it shares in the label traefik.swarm.network (traefik.docker.network before 3.2.2)
 why_hop_loopback_only = connection refused: the server listens on 127.0.0.1:{ $port } only, which is reachable only from inside its container; bind it to 0.0.0.0
 request_client_error = returned status { $status }
+proxy_test_partial = `nginx -t` checks only the syntax, common directives and upstream names here; a real nginx may still refuse this configuration

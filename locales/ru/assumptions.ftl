@@ -11,3 +11,5 @@ assume_docker_ignores = `{ $setting }` здесь ни на что не влия
 assume_stack_ignores = ключ `{ $key }` ни на что не влияет: `docker stack deploy` его игнорирует
 put_hint = { $path } есть на вашем компьютере, но не по этому пути на моделируемом хосте; проверьте каталог командой `pwd` или скопируйте его командой `put { $path } as { $path }`
 assume_impossible = `{ $setting }` не моделируется, поэтому результаты могут отличаться от Docker
+assume_same_for_images = { $message }; то же относится к { $images }
+assume_mesh_ipv4 = IPv6 не моделируется: на настоящем хосте `localhost` может означать ::1, где запрос к routing mesh зависает; надёжнее 127.0.0.1

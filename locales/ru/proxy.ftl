@@ -51,3 +51,4 @@ proxy_provider_failed = последний опрос кластера из Trae
 proxy_network_guessed = Traefik выбирает одну из сетей { $service } случайно ({ $networks }); укажите общую сеть в метке traefik.swarm.network (до версии 3.2.2 — traefik.docker.network)
 why_hop_loopback_only = соединение отклонено: сервер слушает только 127.0.0.1:{ $port }, а этот адрес доступен лишь изнутри контейнера; привяжите его к 0.0.0.0
 request_client_error = вернул статус { $status }
+proxy_test_partial = здесь `nginx -t` проверяет только синтаксис, распространённые директивы и имена upstream; настоящий nginx всё же может отклонить эту конфигурацию

@@ -76,6 +76,12 @@ impl Source for RealFolder {
     fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>> {
         read_start(&self.0.join(path), limit)
     }
+
+    #[cfg(unix)]
+    fn is_not_executable(&self, path: &str) -> bool {
+        use std::os::unix::fs::PermissionsExt as _;
+        self.0.join(path).metadata().is_ok_and(|file| file.permissions().mode() & 0o111 == 0)
+    }
 }
 
 fn read_start(path: &Path, limit: u64) -> Option<Vec<u8>> {

@@ -11,12 +11,13 @@ use super::measure::ServiceResult;
 use super::stack::{Service, Stack};
 use super::stand_in::{self, Part, StandIn};
 use crate::engine::Duration;
+use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::{View, WorldView};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::Gap;
-use crate::swarm::daemon::image::{familiar, without_registry};
+use crate::swarm::daemon::image::{familiar, tag, without_registry};
 use crate::swarm::object::Protocol;
 use std::collections::BTreeMap;
 
@@ -111,6 +112,7 @@ impl Baseline {
                 continue;
             };
             findings.extend(closed_port(stack, service, &container));
+            findings.extend(old_api_client(&session, service, &container));
             let (route, port) = route(&mut session, service, &host, &container).unzip();
             if route.is_none() && service.has_clients() {
                 assumptions.push(format!("service {name} gets no traffic, because no port is known to answer"));
@@ -207,6 +209,18 @@ fn answers(session: &mut Session, target: &str) -> bool {
         session.run_terminal(terminal, session.world().now() + Duration::from_secs(10));
     }
     served(session) > before
+}
+
+/// A Traefik that finds its routes here only because the daemons are assumed to accept its API version.
+fn old_api_client(session: &Session, service: &Service, container: &Container) -> Option<Finding> {
+    container.proxy()?.swarm_endpoint()?;
+    let assumption = t!(proxy_api_version_assumed, tag = tag(&container.image));
+    if !session.world().env.assumptions.contains(&assumption) {
+        return None;
+    }
+    let message = "answers 404 for every Swarm route: its Traefik uses API 1.24, which Docker 29 rejects by default";
+    let fix = "use Traefik 2.11.31, 3.6.1 or later, or set \"min-api-version\" in the managers' daemon.json";
+    Some(Finding::new("engine-incompatible", service, message.into()).with_hint("image", fix.into()))
 }
 
 /// A port that clients are sent to, although it is certain that nothing listens there.

@@ -7,6 +7,8 @@ use crate::swarm::daemon::exec::is_standard_utility;
 use crate::swarm::requests::NOTICE;
 use crate::swarm::world::World;
 
+/// How the log of PostgreSQL 18 names a mount at the data folder of earlier versions.
+pub(super) const UNUSED_MOUNT: &str = "(unused mount/volume)";
 const MAX_QUOTED_CHARS: usize = 240;
 /// A shorter word is masked only if an argument has it as a whole word.
 const MIN_FRAGMENT_CHARS: usize = 6;
@@ -15,6 +17,12 @@ const MIN_FRAGMENT_CHARS: usize = 6;
 pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<String> {
     let all = world.hosts().iter().flat_map(|host| host.engine.containers.values());
     let mut containers = all.filter(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name));
+    if let Some(refused) = containers.clone().find(|container| container.runtime.refusal.is_some()) {
+        // The line is the catalogue's own, so it has no password to mask.
+        if let Some(error) = last_error(refused) {
+            return Some(format!("its log says: {}", error.trim()));
+        }
+    }
     let (source, output) = containers.find_map(|container| {
         let probe = probe_output(container).map(|output| ("its health check prints", output));
         probe.or_else(|| Some(("its log says", last_error(container)?)))

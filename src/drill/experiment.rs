@@ -435,7 +435,9 @@ pub(super) fn all(stack: &Stack, cluster: &Cluster, baseline: &Baseline) -> Resu
     }
     let lost = &managers[managers.len() / 2..];
     add(Kind::QuorumLoss, lost, format!("{}; wait {QUORUM_OUTAGE}; {}", each("kill", lost), each("boot", lost)));
-    let broken = format!("--image {BROKEN_IMAGE} --entrypoint \"{BROKEN_ENTRYPOINT}\"");
+    // A few seeds would usually miss the race in which a broken update stops one more task.
+    let (label, worst) = crate::swarm::orchestrator::WORST_CASE_LABEL;
+    let broken = format!("--image {BROKEN_IMAGE} --entrypoint \"{BROKEN_ENTRYPOINT}\" --label-add {label}={worst}");
     for (kind, flags) in [(Kind::Update, "--force"), (Kind::BrokenUpdate, broken.as_str())] {
         let names = baseline.profiles.iter().map(|profile| shell_word(&profile.service.spec.name));
         let updates: Vec<_> =

@@ -16,6 +16,9 @@ use crate::engine::Duration;
 /// The most unset variables that the advice for a failed deployment lists.
 const MAX_VARIABLES_NAMED: usize = 4;
 
+/// Qualifies the result of a broken update, which is rehearsed with the worse outcome of the updater's race.
+const RACE: &str = " if Swarm stops one more task before it sees the failure, as in about 1 of 7 such updates";
+
 /// The thresholds that the user sets.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Limits {
@@ -74,6 +77,7 @@ impl Finding {
         match self.id {
             "rollback-downtime" | "failed-requests" => Some("update-downtime"),
             "volume-left-behind" => Some("data-split"),
+            "update-stuck" => Some("concurrent-writers"),
             "volume-ownership" => Some("not-converged"),
             _ => None,
         }
@@ -236,12 +240,13 @@ fn update(service: &Service, result: &ServiceResult) -> Option<Finding> {
 
 fn broken_update(service: &Service, result: &ServiceResult) -> Option<Finding> {
     let (before, after) = (result.hosts_before.len(), result.hosts.len());
-    let left = format!("{after} of {before} tasks keep working");
+    let risk = if service.races_in_update() && before > 1 { RACE } else { "" };
+    let left = format!("{after} of {before} tasks keep working{risk}");
     match result.update_state.as_str() {
         // The broken image never started. The ordinary update reports why.
         "updating" if result.pending => None,
         "rollback_completed" if result.recovery.is_some() => {
-            let message = format!("is down for {} until a broken image is rolled back", seconds(result.outage));
+            let message = format!("is down for {} until a broken image is rolled back{risk}", seconds(result.outage));
             (result.interrupted && should_stay_up(service)).then(|| Finding::new("rollback-downtime", service, message))
         }
         state if state.starts_with("rollback") => {

@@ -4,6 +4,7 @@ use super::cluster::Cluster;
 use super::stack::Service;
 use super::stand_in::Part;
 use crate::engine::Duration;
+use crate::swarm::daemon::image::facts::tags::intended_repository;
 use crate::swarm::daemon::image::schema::Definition;
 use crate::swarm::daemon::image::{familiar, repository, tag};
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +21,8 @@ fn image(service: &Service) -> &str {
 fn is_unknown(cluster: &Cluster, service: &Service) -> bool {
     let (behaviour, contents) =
         (cluster.catalogue.behaviour(image(service)), cluster.catalogue.contents(image(service)));
-    contents.servers.is_empty() && behaviour.guesses_ports && !behaviour.missing
+    let is_misspelt = !service.is_built && intended_repository(image(service), &cluster.catalogue).is_some();
+    contents.servers.is_empty() && behaviour.guesses_ports && !behaviour.missing && !is_misspelt
 }
 
 /// Whether a probe would run before [`TIME_TO_LISTEN`] is over. Our guess must not make a health check fail.
@@ -65,7 +67,7 @@ pub(super) fn tables(cluster: &Cluster, services: &[Service]) -> Table {
         if services.iter().any(|it| starts_late(cluster, it)) && !services.iter().any(|it| is_probed_early(it)) {
             table.entry("listens_after").or_insert_with(|| TIME_TO_LISTEN.to_string().into());
         }
-        if !table.is_empty() {
+        if !table.is_empty() || intended_repository(&name, &cluster.catalogue).is_some() {
             images.insert(name, table.into());
         }
     }

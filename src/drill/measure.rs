@@ -245,7 +245,7 @@ impl<'a> Meter<'a> {
         let mut owners = self.holders(world);
         owners.retain(|holder| {
             let (service, mount) = (&deployed[holder.service], &holder.mount);
-            let runs = || containers(world).any(|(_, it)| it.id == holder.container && it.runs() && it.program.own);
+            let runs = || containers(world).any(|(_, it)| it.id == holder.container && it.runs() && opens_data(it));
             mount.writable && service.owns(mount) && runs()
         });
         for (index, first) in owners.iter().enumerate() {
@@ -387,4 +387,9 @@ impl<'a> Meter<'a> {
             survivors: tracker.before.iter().filter(|task| ready.contains(task)).count(),
         }
     }
+}
+
+/// Whether a container runs its server, or has just found that another server has locked the data.
+fn opens_data(container: &Container) -> bool {
+    container.program.own || container.runtime.refusal == Some(crate::swarm::daemon::engine::Refusal::Locked)
 }

@@ -54,7 +54,8 @@ impl Redactor {
         let is_harmless = SWITCHES.contains(&value.to_lowercase().as_str())
             || is_number(value.strip_suffix(['s', 'm', 'h', 'd']).unwrap_or(value))
             || (is_number(port) && (LOCAL_HOSTS.contains(&host) || self.service_names.contains(host)))
-            || value.starts_with("/run/secrets/");
+            || value.starts_with("/run/secrets/")
+            || (name.ends_with("_FILE") && value.starts_with('/'));
         let is_sensitive =
             !name.ends_with("_FILE") && SENSITIVE_NAMES.iter().any(|word| name.to_uppercase().contains(word));
         if value.is_empty() || (is_harmless && !is_sensitive) {

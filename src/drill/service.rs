@@ -37,6 +37,8 @@ pub(super) struct Service {
     /// Paths in its containers whose real content the drill does not have.
     pub unknown_paths: Vec<String>,
     pub has_configs: bool,
+    /// The stack file has a `build` section for it.
+    pub is_built: bool,
     /// Its command calls `chown` or `chmod`.
     pub changes_owners: bool,
     /// The host names in its constraints, as they were written.
@@ -92,6 +94,13 @@ impl Service {
         !self.can_replicate() && self.replicas() == Some(1)
     }
 
+    /// Whether it is an ACME client. Each copy would order certificates of its own, and fail the others' challenges.
+    pub fn orders_certificates(&self) -> bool {
+        let spec = &self.spec.task_template.container_spec;
+        let mut settings = spec.command.iter().chain(&spec.args).chain(&spec.env).map(|text| text.to_lowercase());
+        settings.any(|text| ["--acme", ".acme.", "_acme_"].iter().any(|it| text.contains(it)))
+    }
+
     pub fn has_local_data(&self) -> bool {
         self.data.iter().any(DataMount::is_local_writer)
     }
@@ -118,6 +127,14 @@ impl Service {
 
     pub fn starts_first(&self) -> bool {
         self.update_config().is_some_and(|config| config.order == "start-first")
+    }
+
+    /// Whether a new task that fails before it is healthy can make the update stop a further old one.
+    pub fn races_in_update(&self) -> bool {
+        let has_race = self
+            .update_config()
+            .is_none_or(|it| it.delay == 0 && it.parallelism == 1 && it.failure_action != "continue");
+        has_race && self.has_health_check() && !self.starts_first()
     }
 
     pub fn health_check(&self) -> Option<HealthCheck> {

@@ -190,6 +190,7 @@ impl<'a> Loader<'a> {
             stateful: data.iter().any(|mount| mount.writable),
             replicable: contents.server.replicable,
             unknown_paths: filled.chain(external_configs.map(flatten)).map(|path| normalize_path(&path)).collect(),
+            is_built: original.contains_key("build"),
             has_configs: list("configs").next().is_some(),
             changes_owners: ["command", "entrypoint"]
                 .iter()

@@ -185,6 +185,9 @@ impl Case<'_> {
         if let Some((_, error)) = container.said.iter().find(|(_, line)| line.starts_with("nginx: [emerg]")) {
             return self.rejected_configuration(error);
         }
+        if container.runtime.refusal.is_some() && container.said.iter().any(|(_, line)| is_placeholder(line)) {
+            return Some("it reads a file whose name the drill has replaced with a placeholder".into());
+        }
         if container.program.own || container.oom_killed || !container.script || ends_in_failure(&command) {
             return None;
         }

@@ -1,5 +1,6 @@
 //! A terminal's access to the files on the hosts' simulated disks.
 
+use super::folder::manifest::{MANIFEST_FILE, Manifest, Outcome};
 use super::{FileRequest, Session, TerminalId};
 use crate::net::HostId;
 use crate::swarm::daemon::tree::{self, Change};
@@ -39,7 +40,7 @@ pub(super) fn unpack_folder(packed: &[u8]) -> Option<Vec<(&str, &[u8])>> {
     Some(entries)
 }
 
-/// A file of the lab's user. Imported files lose their modes, so scripts and binaries are taken to be executable.
+/// A file of the lab's user. Scripts and binaries are taken to be executable, unless a folder's manifest says otherwise.
 fn users_file(content: Arc<[u8]>, at: crate::engine::Time) -> tree::File {
     let mode = if content.starts_with(b"#!") || content.starts_with(b"\x7fELF") { 0o755 } else { 0o644 };
     tree::File { content, mode, owner: (USER_ID, USER_ID), at }
@@ -133,13 +134,19 @@ impl Session {
         for (name, content) in &entries {
             self.left_out.note_file(hosts, &tree::normalize_path(&format!("{path}/{name}")), content);
         }
+        let manifest = entries.iter().find(|(name, _)| *name == MANIFEST_FILE);
+        let manifest = manifest.and_then(|(name, content)| Manifest::parse(name, content)).unwrap_or_default();
         for &host in hosts {
             let at = self.world.host(host).wall(self.world.now());
             let paths = self.world.paths_of(host);
             for (name, content) in &entries {
                 let target = tree::normalize_path(&format!("{path}/{name}"));
                 if !name.ends_with('/') {
-                    paths.put(target, users_file(content.clone(), at));
+                    let mut file = users_file(content.clone(), at);
+                    if manifest.0.get(*name) == Some(&Outcome::NotExecutable) {
+                        file.mode &= !0o111;
+                    }
+                    paths.put(target, file);
                 } else if !paths.has_folder(&target) {
                     paths.put_folder(&target, at);
                 }

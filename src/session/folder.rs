@@ -32,6 +32,11 @@ pub(crate) trait Source {
     fn list(&mut self, folder: &str) -> Option<Listing>;
     /// The first `limit` bytes of a regular file. `None` if there is no such file, or it cannot be read.
     fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>>;
+
+    /// Whether a file is known to lack the execute permission. Neither Windows nor a browser can tell.
+    fn is_not_executable(&self, _path: &str) -> bool {
+        false
+    }
 }
 
 /// The content of a folder, by name.

@@ -50,11 +50,12 @@ const INSPECTABLE: &[Objects] = &[
 
 /// Programs that a real host may have, for which "command not found" would be misleading.
 const NOT_SIMULATED: &str = "\
-    ansible apk arp bc brctl bzip2 chgrp chown cmp column comm conntrack containerd crontab ctr dd df \
+    addgroup adduser ansible apk arp bc brctl bzip2 chgrp chown cmp column comm conntrack containerd crontab ctr dd df \
     diff dig dmesg dockerd du emacs envsubst ethtool expand file find free gcc git go gpg groups gunzip \
-    gzip helm hexdump host hostnamectl htop ifconfig ipcalc iperf3 ipvsadm join \
+    gzip helm hexdump host hostnamectl htop htpasswd ifconfig ipcalc iperf3 ipvsadm join \
     killall kubectl locate logger lsblk lscpu lsof make man md5sum mkfifo mount ncat netcat netstat nl node \
-    nproc nsenter od passwd paste perl pgrep pidof pip pkill podman ps pstree python python3 readlink realpath \
+    nproc nsenter od passwd paste perl pgrep pidof pip pkill podman ps pstree python python3 rc-service rc-update \
+    readlink realpath \
     rename route rpm rsync ruby runc scp screen sha1sum sha512sum shuf snap socat split ss ssh-copy-id ssh-keygen \
     stat strace stress stty su sync sysctl tc tcpdump telnet terraform tmux tput traceroute tree truncate tty \
     umount unzip uptime useradd uuidgen vagrant vmstat w whereis who xxd xz yq zcat zip";

@@ -1,5 +1,6 @@
-//! `ip` on a host: shows and changes the addresses and the link state of `eth0`.
+//! `ip` on a host: shows and changes the addresses and the link state of `eth0`, and shows its routes.
 
+use super::files::USER_ID;
 use super::terminal::notice;
 use super::{Session, TerminalId};
 use crate::i18n::{Text, t};
@@ -43,9 +44,16 @@ impl Session {
         }
         let one_line = args.iter().any(|arg| arg == "-o");
         let abbreviates = |name: &&str| words.first().is_some_and(|word| !word.is_empty() && name.starts_with(*word));
-        let object = ["address", "link"].into_iter().find(abbreviates).unwrap_or_default();
+        let object = ["address", "link", "route"].into_iter().find(abbreviates).unwrap_or_default();
         let mut interface = self.world.env.net.interface(host).clone();
         match (object, words.get(1..).unwrap_or_default()) {
+            ("route", words) if self.world.env.rules.address_commands_run => {
+                // The default route of a Vagrant machine uses its NAT interface, which is not modelled.
+                let has_gateway = !self.world.host(host).is_vagrant_machine(&self.world.env);
+                let text = routes(&interface, has_gateway, words).ok_or_else(|| (1, notice(t!(ip_unsupported))))?;
+                let text = if one_line { text.replace("\n ", "\\ ") } else { text };
+                return Ok(text.replace("eth0", name));
+            }
             ("link", _) if one_line => return Err((1, notice(t!(ip_unsupported)))),
             ("address" | "link", [] | ["show" | "list" | "s"] | ["show" | "list" | "s", "eth0"]) => {
                 if words.last() != Some(&"eth0") {
@@ -114,6 +122,30 @@ fn parse(prefix: &str) -> Result<(Ipv4Addr, u8), Failure> {
 
 fn subnet(address: Ipv4Addr, length: u8) -> Subnet {
     Subnet { base: Ipv4Addr::from(u32::from(address) & (u32::MAX << (32 - length))), length }
+}
+
+/// The output of `ip route`, whose gateway is the first address of the subnet. `None` for a use that is not modelled.
+fn routes(interface: &Interface, has_gateway: bool, words: &[&str]) -> Option<String> {
+    let &(source, length) = interface.addresses.first().filter(|_| !interface.unplugged)?;
+    let local = subnet(source, length);
+    let gateway = has_gateway.then(|| Ipv4Addr::from(u32::from(local.base) | 1));
+    let default =
+        gateway.map(|gateway| format!("default via {gateway} dev eth0 proto dhcp src {source} metric 100 \n"));
+    let target = match words {
+        [] | ["show" | "list"] => {
+            let base = local.base;
+            return Some(format!("{}{base}/{length} dev eth0 proto kernel scope link src {source} \n", default?));
+        }
+        ["show" | "list", "default"] => return default,
+        ["get", target] | ["get", "to", target] => target,
+        _ => return None,
+    };
+    let target: Ipv4Addr = target.parse().or_else(|_| format!("{target}.0.0.0").parse()).ok()?;
+    if target.is_loopback() || interface.has(target) {
+        return Some(format!("local {target} dev lo src {target} uid {USER_ID} \n    cache <local> \n"));
+    }
+    let via = if local.contains(target) { String::new() } else { format!(" via {}", gateway?) };
+    Some(format!("{target}{via} dev eth0 src {source} uid {USER_ID} \n    cache \n"))
 }
 
 fn show_one_line(interface: &Interface) -> String {

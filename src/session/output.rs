@@ -109,8 +109,8 @@ impl Session {
         }
         let assumptions = &self.world.env.assumptions;
         let announced = std::mem::replace(&mut self.announced[id.0], assumptions.len());
-        let notices = assumptions.iter().skip(announced).map(|message| {
-            let message = notice(t!(assume_notice, message = *message));
+        let notices = self.world.env.notes_from(announced).into_iter().map(|message| {
+            let message = notice(t!(assume_notice, message));
             Output { chunk: Chunk { stderr: true, text: message.to_string() }, message: Some(message.into()) }
         });
         // An unfinished line, such as a prompt, stays last.

@@ -248,6 +248,14 @@ impl Session {
             return self.end_process(id, client, 127);
         };
         journal.extend(new_entries.iter().cloned());
+        if let Some(Pending { operation: PendingOperation::Page { to: (_, port), .. }, .. }) = &pending
+            && words.iter().any(|word| word.contains("localhost"))
+            && !words.iter().any(|word| word == "-4" || word == "--ipv4")
+            && let Some(mesh) = self.world.host(host).network.ingress()
+            && mesh.published(*port, crate::swarm::object::Protocol::Tcp).is_some()
+        {
+            self.world.env.assume(t!(assume_mesh_ipv4));
+        }
         self.world.names_failed(RequestSource::Host(host), &new_entries);
         for entry in &new_entries {
             if let JournalEntry::Name(name, Answer::NoSuchName) = entry

@@ -31,6 +31,8 @@ pub(crate) struct Grammar {
     pub defers_unsupported: bool,
     /// Refuses arrays, `/dev/tcp` and the commands that came with them, as the shell of model 1.5 did.
     pub is_basic: bool,
+    /// Takes a carriage return for an ordinary character, as real shells do. Otherwise CRLF is read as LF.
+    pub keeps_cr: bool,
 }
 
 impl PartialEq for Grammar {
@@ -38,6 +40,7 @@ impl PartialEq for Grammar {
         (self.raw_line.is_some(), self.no_background) == (other.raw_line.is_some(), other.no_background)
             && self.defers_unsupported == other.defers_unsupported
             && self.is_basic == other.is_basic
+            && self.keeps_cr == other.keeps_cr
     }
 }
 
@@ -118,7 +121,7 @@ impl<'a> Parser<'a> {
     /// The plain word at the cursor, not consumed.
     fn bare_word(&self) -> &'a str {
         let rest = self.rest();
-        &rest[..rest.bytes().position(|byte| b" \t\r\n;&|<>()`".contains(&byte)).unwrap_or(rest.len())]
+        &rest[..rest.bytes().position(|byte| byte == b'`' || self.ends_word(byte)).unwrap_or(rest.len())]
     }
 
     /// Enters a nested construct. The caller decrements `depth` when it leaves.
@@ -134,7 +137,9 @@ impl<'a> Parser<'a> {
         let error = |message: &str| ShellError::new(self.here(), message);
         match self.peek() {
             None => error(&format!("expected {what}")).incomplete(),
-            Some(b'\r') => error("carriage return (CR) without a line feed").help("use LF or CRLF line endings"),
+            Some(b'\r') if !self.grammar.keeps_cr => {
+                error("carriage return (CR) without a line feed").help("use LF or CRLF line endings")
+            }
             Some(b')') => error("unmatched `)`").help("quote a literal `)`"),
             Some(b'(') => {
                 error("unexpected `(`").help("quote a literal `(`, or use $(...) to capture a command's output")

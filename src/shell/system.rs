@@ -127,6 +127,14 @@ pub(crate) trait System {
         false
     }
 
+    /// Whether its `grep` has the option `-P`.
+    fn has_perl_patterns(&self) -> bool {
+        false
+    }
+
+    /// Reports a script whose carriage returns the shell keeps. See [`Grammar::keeps_cr`](super::Grammar::keeps_cr).
+    fn script_has_crlf(&mut self, _path: &str) {}
+
     /// Whether the owner runs this use of a built-in itself.
     fn overrides_builtin(&self, _argv: &[String]) -> bool {
         false

@@ -13,6 +13,7 @@ mod lines;
 mod openssl;
 mod options;
 mod owners;
+mod perl;
 mod print;
 pub(super) mod regexp;
 mod rewording;

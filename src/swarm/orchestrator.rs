@@ -42,6 +42,7 @@ pub use loops::Orchestrators;
 pub use restart::DelayedStartStatus;
 pub use taskreaper::Reaper;
 pub use update::UpdatePause;
+pub(crate) use updaters::{RaceSeeds, WORST_CASE_LABEL};
 
 /// Maximum number of changes per transaction. SwarmKit splits larger batches, and other writers can run in between.
 pub(crate) const MAX_CHANGES: usize = 200;

@@ -30,8 +30,8 @@ pub(crate) trait Files {
     fn under(&self, dir: &str) -> Vec<String>;
     /// Whether a mount or a removal hides the image's own file at this path.
     fn hides(&self, path: &str) -> bool;
-    /// Whether the image was built with a `RUN` instruction, which may have changed any file.
-    fn may_differ(&self) -> bool;
+    /// Whether a build step that the lab has skipped may have created, changed or removed this file.
+    fn may_differ(&self, path: &str) -> bool;
 }
 
 /// What a proxy can see, and what it reports, during one step.

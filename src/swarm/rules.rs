@@ -67,6 +67,23 @@ pub(crate) struct Rules {
     pub services_outlast_leader: bool,
     /// A check on the output of `why` sees only the answer that was printed.
     pub why_has_one_answer: bool,
+    /// An update's worker may take the next slot before the failure of its task is evaluated.
+    pub worker_races_failure: bool,
+    /// A task waits while its node removes and rebuilds an overlay network.
+    pub overlays_take_time: bool,
+    /// A request to a host that has disappeared times out until the client's neighbour entry fails.
+    pub neighbours_expire: bool,
+    /// A server exits for the reasons in `daemon/image/startup.toml`.
+    pub servers_refuse_to_start: bool,
+    /// A build applies simple `RUN` instructions and knows which files are certain. It follows BuildKit in its choice of
+    /// stages, folders and ignore file.
+    pub builds_track_files: bool,
+    /// A container's shell takes a carriage return for an ordinary character.
+    pub containers_keep_cr: bool,
+    /// nginx refuses a repeated directive, one in the wrong block, and an unknown parameter of an upstream server.
+    pub nginx_checks_placement: bool,
+    /// `grep -P` and `ip route` run on hosts.
+    pub address_commands_run: bool,
 }
 
 impl Default for Rules {
@@ -106,9 +123,29 @@ impl Rules {
         unallocated_networks_fail_inspect: true,
         services_outlast_leader: true,
         why_has_one_answer: true,
+        worker_races_failure: true,
+        overlays_take_time: true,
+        neighbours_expire: true,
+        servers_refuse_to_start: true,
+        builds_track_files: true,
+        containers_keep_cr: true,
+        nginx_checks_placement: true,
+        address_commands_run: true,
     };
 
-    const MODEL_1_6: Self = Self { services_outlast_leader: false, why_has_one_answer: false, ..Self::CURRENT };
+    const MODEL_1_6: Self = Self {
+        services_outlast_leader: false,
+        why_has_one_answer: false,
+        worker_races_failure: false,
+        overlays_take_time: false,
+        neighbours_expire: false,
+        servers_refuse_to_start: false,
+        builds_track_files: false,
+        containers_keep_cr: false,
+        nginx_checks_placement: false,
+        address_commands_run: false,
+        ..Self::CURRENT
+    };
 
     const MODEL_1_5: Self = Self {
         project_commands_run: false,

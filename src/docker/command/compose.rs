@@ -169,7 +169,7 @@ fn targets(context: &mut Context, source: &Source, services: &[String]) -> Resul
         let complete = |name: String| variables.get(&name).map_or(name.clone(), |value| format!("{name}={value}"));
         let arguments = list(&section["args"]).into_iter().map(complete).collect();
         let (inline, target) = (text(&section["dockerfile_inline"]), text(&section["target"]));
-        let build = Build { context: folder, dockerfile: inline, tags, arguments, target };
+        let build = Build { context: folder, dockerfile: inline, tags, arguments, target, ..Build::default() };
         targets.push(Target { build, dockerfile, has_image: image.is_some() });
     }
     Ok(targets)

@@ -66,6 +66,7 @@ pub fn build_image(context: &mut Context, mut build: Build, path: &str) -> Resul
         {
             content = context.file(&format!("{folder}dockerfile"))?.or(content);
         }
+        build.dockerfile_path = absolute(&context.environment.directory, path);
         build.dockerfile = String::from_utf8_lossy(&content.map_err(failed)?).into_owned();
     }
     let output = run_operation(context, Operation::Build(build))?;

@@ -2,14 +2,15 @@
 
 use super::{Finding, event};
 use crate::drill::Drill;
+use crate::drill::cause::UNUSED_MOUNT;
 use crate::drill::data::{DataMount, is_anonymous, is_config};
 use crate::drill::experiment::{Experiment, Kind};
 use crate::drill::measure::{Holder, Measurement};
 use crate::drill::stack::Service;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Contents;
-use crate::swarm::daemon::image::facts::Source;
 use crate::swarm::daemon::image::facts::data::{DataFolder, SqliteFile, Store};
+use crate::swarm::daemon::image::facts::{Source, has_word};
 use crate::swarm::daemon::tree::normalize_path;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +24,10 @@ const KEEPS_ELSEWHERE: &str = "if it keeps its data elsewhere, declare `x-swarml
 /// What the definition of a service shows.
 pub(super) fn of_service(drill: &Drill, service: &Service) -> impl Iterator<Item = Finding> {
     let contents = drill.cluster.catalogue.contents(&service.image);
-    let runs_server = service.runs_server || drill.failed.contains_key(&service.name);
+    let failure = drill.failed.get(&service.name);
+    // A server that refuses a misplaced volume loses no data.
+    let refuses_mount = failure.into_iter().flatten().any(|cause| cause.contains(UNUSED_MOUNT));
+    let runs_server = service.runs_server || (failure.is_some() && !refuses_mount);
     let store = service.store.as_ref().filter(|_| runs_server);
     let mut lost = Vec::new();
     if let Some(paths) = &service.facts.data {
@@ -130,9 +134,6 @@ fn unmounted_folder(service: &Service, contents: &Contents, folder: &DataFolder)
         (Some(DataMount { label, target, .. }), Some(volume)) if is_within(path, target) => {
             format!("{label} is mounted at {target}, but the image keeps {volume} in an anonymous volume")
         }
-        (Some(DataMount { label, target, .. }), Some(volume)) if volume == place => {
-            format!("{label} is mounted at {target}, but this version of the image keeps its data in {path}")
-        }
         _ => match anonymous_volume(service, Some(folder)) {
             Some(target) => format!("the volume at {target} is anonymous, so each task gets a new one"),
             None => format!("no volume is mounted at {place}"),
@@ -238,6 +239,23 @@ impl Run<'_> {
         self.drill.cluster.real_name(&holder.host)
     }
 
+    fn holds_certificates(&self, holder: &Holder) -> bool {
+        let service = self.service(holder);
+        let spec = &service.spec.task_template.container_spec;
+        let storage = format!("storage={}", holder.mount.target);
+        let is_storage = has_word(&holder.mount.target, "acme certificates certs letsencrypt")
+            || spec.command.iter().chain(&spec.args).any(|word| word.contains(&storage));
+        service.orders_certificates() && is_storage
+    }
+
+    /// Whether a mount was meant for a server's data, which is kept elsewhere.
+    fn is_misplaced(&self, holder: &Holder) -> bool {
+        let service = self.service(holder);
+        let Some(store) = service.store.as_ref().filter(|_| service.facts.data.is_none()) else { return false };
+        let contents = self.drill.cluster.catalogue.contents(&service.image);
+        !service.has_configs && service.owns(&holder.mount) && not_persisted(service, &contents, store).is_some()
+    }
+
     fn overlap(&self, [first, second]: &[Holder; 2]) -> Option<Finding> {
         let (service, other, label) = (self.service(first), self.service(second), &first.mount.label);
         let is_lasting =
@@ -275,7 +293,8 @@ impl Run<'_> {
         // A global service is meant to keep something on each node, and so are the members of a cluster.
         let is_per_node = |holder: &&Holder| {
             let service = self.service(holder);
-            service.facts.clustered || (service.is_global() && !service.role.exclusive)
+            service.facts.clustered
+                || (service.is_global() && !service.role.exclusive && !self.holds_certificates(holder))
         };
         if holders.iter().any(|holder| holder.mount.writable && is_per_node(holder)) {
             return None;
@@ -294,6 +313,9 @@ impl Run<'_> {
                 let nodes: BTreeSet<&str> = holders.iter().map(|holder| holder.host.as_str()).collect();
                 let fix = match service.role.exclusive {
                     true => "run one replica on a fixed node, or configure the servers as a cluster",
+                    false if self.holds_certificates(writer) => {
+                        "run one replica on a fixed node, or order the certificates elsewhere and supply them as secrets"
+                    }
                     false => "use shared storage, or pin the replicas to one node",
                 };
                 (format!("has a separate copy of {label} on each of {} nodes{unless}", nodes.len()), fix)
@@ -314,6 +336,9 @@ impl Run<'_> {
         // A member of a cluster gets its data from the others.
         let is_per_node = service.facts.clustered || (service.is_global() && !service.role.exclusive);
         if is_per_node || self.before.iter().any(|old| holder.sees_files_of(old)) {
+            return None;
+        }
+        if self.experiment.kind != Kind::Change && self.is_misplaced(holder) {
             return None;
         }
         let writers = || self.before.iter().filter(|old| old.mount.writable);

@@ -68,6 +68,8 @@ pub(in crate::drill) const RULES: &[Rule] = &[
         "Write each literal $ as $$."),
     warning("closed-port", Outage, "Nothing listens on a port that clients are sent to.",
         "Use the port on which the server listens inside its container."),
+    warning("engine-incompatible", Outage, "An image cannot use the API of Docker 29.",
+        "Use a newer version of the image."),
     warning("volume-ownership", Outage, "A user other than root may be unable to write to a new volume.",
         "Create the folder in the image with that owner, or change the volume's owner on each node."),
     warning("not-restarted", Outage, "A lost task is not replaced.",
@@ -89,5 +91,5 @@ pub(in crate::drill) const RULES: &[Rule] = &[
     warning("failed-requests", Hardening, "Requests fail during an update, although a task is always running.",
         "Add a health check that passes only when the server listens."),
     warning("rollback-downtime", Hardening, "A broken image causes an outage before it is rolled back.",
-        "Add a health check, so that a broken task never replaces a working one."),
+        "Add a health check and update with `order: start-first`, so that a broken task never replaces a working one."),
 ];

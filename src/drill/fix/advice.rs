@@ -5,6 +5,7 @@
 
 use super::{Change, Edit, Fix, pin};
 use crate::drill::Drill;
+use crate::drill::cause::UNUSED_MOUNT;
 use crate::drill::experiment::Kind;
 use crate::drill::findings::Finding;
 use crate::drill::measure::ServiceResult;
@@ -101,12 +102,17 @@ impl Advisor<'_> {
             "max-failed-requests" => self.limit("--max-failed-requests", kinds, true),
             "update-downtime" => self.choose(ORDER, self.seamless_updates(), self.downtime()),
             "rollback-downtime" if !self.service.has_health_check() => {
-                Advice { fixes: self.health_checks(), ..Advice::without_fix("healthcheck", HEALTH_CHECK) }
+                let mut fixes = self.health_checks(&self.overlap());
+                if !self.overlap().is_empty() {
+                    fixes.extend(self.health_checks(&self.pause_between_tasks()));
+                }
+                Advice { fixes, ..Advice::without_fix("healthcheck", HEALTH_CHECK) }
             }
             "rollback-downtime" => {
                 let mut candidates = self.seamless_updates();
                 let both = self.overlap().into_iter().chain([(ROLLBACK_ORDER, json!("start-first"))]);
                 candidates.extend(self.may_overlap().then(|| both.collect()));
+                candidates.push(self.pause_between_tasks());
                 self.choose(ORDER, candidates, self.downtime())
             }
             "rollback-stuck" if result.pending => {
@@ -121,7 +127,10 @@ impl Advisor<'_> {
             }
             "no-rollback" => {
                 let longer = [self.rollback(), vec![("deploy.update_config.monitor", json!("30s"))]].concat();
-                let candidates = vec![self.rollback(), longer, [self.rollback(), self.restarts()].concat()];
+                let mut candidates = vec![self.rollback(), longer, [self.rollback(), self.restarts()].concat()];
+                if result.interrupted && result.hosts_before.len() > 1 && service.races_in_update() {
+                    candidates.insert(0, [self.rollback(), self.overlap()].concat());
+                }
                 let fallback = "watch each update, and run `docker service rollback` if it fails";
                 self.choose(FAILURE_ACTION, candidates, fallback)
             }
@@ -136,6 +145,7 @@ impl Advisor<'_> {
                 let settings = [vec![(REPLICAS, json!(1))], self.stop_first(ORDER), self.stop_first(ROLLBACK_ORDER)];
                 hint(self.fix(&settings.concat()).map(|fix| Fix { manual, ..fix }).into_iter().collect())
             }
+            "data-split" if service.is_global() && service.orders_certificates() => hint(Vec::new()),
             "volume-left-behind" | "data-split" => {
                 let mut fixes = pin::fixes(self.drill, service, &result.hosts_before);
                 if service.data.iter().any(|mount| mount.shared && mount.writable) {
@@ -149,7 +159,7 @@ impl Advisor<'_> {
                 let settings = [self.stop_first(ORDER), self.stop_first(ROLLBACK_ORDER)].concat();
                 hint(self.fix(&settings).into_iter().collect())
             }
-            "failed-requests" if !self.service.has_health_check() => hint(self.health_checks()),
+            "failed-requests" if !self.service.has_health_check() => hint(self.health_checks(&Settings::new())),
             "failed-requests" if key != "healthcheck" => self.choose(key, self.seamless_updates(), self.downtime()),
             _ => return None,
         })
@@ -235,12 +245,8 @@ impl Advisor<'_> {
     fn looks_like_singleton(&self) -> bool {
         let spec = &self.service.spec.task_template.container_spec;
         let uses_docker = spec.mounts.iter().any(|mount| mount.source.ends_with("docker.sock"));
-        // Each copy would order certificates of its own, and fail the other's challenges.
-        let mut settings = spec.command.iter().chain(&spec.args).chain(&spec.env).map(|text| text.to_lowercase());
-        let orders_certificates =
-            settings.any(|text| ["--acme", ".acme.", "_acme_"].iter().any(|it| text.contains(it)));
         self.service.role.auxiliary
-            || orders_certificates
+            || self.service.orders_certificates()
             || self.has_word(SINGLETON_WORDS)
             || (uses_docker && !self.has_word(PROXY_WORDS))
     }
@@ -308,16 +314,29 @@ impl Advisor<'_> {
         condition.into_iter().chain(attempts).collect()
     }
 
-    fn health_checks(&self) -> Vec<Fix> {
+    /// An update delay, during which Swarm sees a failure before it stops the next task.
+    fn pause_between_tasks(&self) -> Settings {
+        let lacks_delay = self.service.update_config().is_none_or(|config| config.delay == 0);
+        let helps = lacks_delay && self.result.hosts_before.len() > 1;
+        Vec::from_iter(helps.then(|| ("deploy.update_config.delay", json!("5s"))))
+    }
+
+    /// Fixes that add a health check together with `others`.
+    fn health_checks(&self, others: &Settings) -> Vec<Fix> {
         let Some(port) = self.service.port.filter(|_| self.service.speaks_http) else { return Vec::new() };
         let source = &self.drill.stack.source;
         let is_disabled = !source.settings(&self.service.name, "healthcheck.disable").is_empty();
         let fix = |program: &str| {
-            let test = ("healthcheck.test", json!(format!("{program} http://localhost:{port}/")));
+            let test = ("healthcheck.test", json!(format!("{program} http://127.0.0.1:{port}/")));
             let mut settings = vec![test, ("healthcheck.interval", json!("10s")), ("healthcheck.retries", json!(6))];
             settings.extend(is_disabled.then(|| ("healthcheck.disable", json!(false))));
             let manual = Some("the image may need another command or URL".into());
-            Fix { manual, ..Fix::new(source, HEALTH_CHECK.into(), self.edits(&settings)) }
+            settings.extend(others.iter().cloned());
+            let (summary, condition) = match self.fix(others) {
+                Some(other) => (format!("{HEALTH_CHECK}, and {}", other.summary), other.condition),
+                None => (HEALTH_CHECK.into(), None),
+            };
+            Fix { manual, condition, ..Fix::new(source, summary, self.edits(&settings)) }
         };
         vec![fix("curl -f"), fix("wget -q -O /dev/null")]
     }
@@ -405,6 +424,17 @@ impl Advisor<'_> {
         let cause = self.drill.failed.get(&self.service.name).cloned().flatten().unwrap_or_default().to_lowercase();
         match self.result.problem.as_str() {
             _ if self.result.pending => self.placement(),
+            _ if cause.contains(UNUSED_MOUNT) => Advice::without_fix(
+                "volumes",
+                "if the volume has data, use the tag of the version that wrote it; for a new database, mount it at \
+                 /var/lib/postgresql",
+            ),
+            _ if cause.contains("/run/secrets/") && cause.contains("no such file") => {
+                Advice::without_fix("secrets", "list that secret under the service's `secrets`, or correct the path")
+            }
+            _ if cause.contains("resource temporarily unavailable") => {
+                Advice::without_fix("volumes", "run one replica, or give each server its own volume")
+            }
             _ if cause.contains("read-only file system") => {
                 let mount = "under `volumes`, give it a volume or a mount of `type: tmpfs` where it writes";
                 match self.drill.stack.source.settings(&self.service.name, "tmpfs").is_empty() {

@@ -43,7 +43,8 @@ impl Report<'_> {
         if cluster.hosts.len() == 1 {
             return None;
         }
-        let images = self.drill.stack.services.iter().map(|service| &service.image);
+        let images =
+            self.drill.stack.services.iter().filter(|it| !self.drill.failed.contains_key(&it.name)).map(|it| &it.image);
         let local: BTreeSet<&String> = images.filter(|image| has_no_registry(image, &cluster.catalogue)).collect();
         let advice = " Nodes cannot pull your own image by such a name: push it to a registry, or build it on each.";
         listing("Taken to be present on every node:", local, advice)

@@ -44,8 +44,12 @@ fn uri(path: &str) -> String {
     scheme.to_owned() + &path.bytes().map(encode).collect::<String>()
 }
 
+/// Rules that were added after SARIF output was released. They come last, so that each `ruleIndex` keeps its meaning.
+const LATER_RULES: [&str; 1] = ["engine-incompatible"];
+
 fn rules() -> impl Iterator<Item = &'static Rule> {
-    RULES.iter().chain([&INVALID_INPUT])
+    let (later, first): (Vec<_>, Vec<_>) = RULES.iter().partition(|rule| LATER_RULES.contains(&rule.id));
+    first.into_iter().chain([&INVALID_INPUT]).chain(later)
 }
 
 fn level(rule: &Rule) -> &'static str {
@@ -92,8 +96,9 @@ pub(super) fn log(results: Vec<Value>) -> Value {
             "properties": { "impact": rule.impact.name(), "tags": [rule.impact.name()] },
         })
     };
-    let is_invalid = results.iter().any(|result| result["ruleId"] == INVALID_INPUT.id);
-    let rules: Value = rules().take(RULES.len() + usize::from(is_invalid)).map(rule).collect();
+    let indices = results.iter().filter_map(|result| rules().position(|rule| result["ruleId"] == rule.id));
+    let count = indices.map(|index| index + 1).fold(RULES.len() - LATER_RULES.len(), usize::max);
+    let rules: Value = rules().take(count).map(rule).collect();
     let driver = json!({ "name": "swarmlab", "version": env!("CARGO_PKG_VERSION"), "rules": rules });
     json!({ "$schema": SARIF_SCHEMA, "version": "2.1.0", "runs": [{ "tool": { "driver": driver }, "results": results }] })
 }

@@ -10,6 +10,8 @@ use std::collections::BTreeMap;
 const MAX_LINES: usize = 60;
 /// A list of services ends after about this many characters.
 pub(super) const MAX_LIST_CHARS: usize = 60;
+/// The most messages of one rule in the brief report.
+const MAX_HEADLINES: usize = 2;
 const MAX_SETTINGS: usize = 6;
 /// Rows of changes that come before the second fix of a finding.
 const FIRST_CHANGES: usize = 12;
@@ -143,19 +145,30 @@ fn partition<'a>(group: &[&'a Entry], is_alike: fn(&Entry, &Entry) -> bool) -> V
     parts
 }
 
-fn group_headline(group: &[&Entry]) -> String {
-    match &services(group)[1..] {
-        [] => group[0].headline(),
-        others => format!("{} (also {})", group[0].headline(), some_of(others, MAX_LIST_CHARS)),
+/// A line for each distinct message of one rule, with the services that share it. The last line names any further ones.
+fn group_headlines(group: &[&Entry]) -> Vec<String> {
+    let mut parts = partition(group, |first, entry| first.finding.message == entry.finding.message);
+    let further = parts.split_off(parts.len().min(MAX_HEADLINES)).concat();
+    let mut lines = Vec::new();
+    for part in parts {
+        let line = if lines.is_empty() { part[0].headline() } else { format!("  and {}", part[0].message()) };
+        lines.push(match &services(&part)[1..] {
+            [] => line,
+            others => format!("{line} (also {})", some_of(others, MAX_LIST_CHARS)),
+        });
     }
+    if let Some(last) = lines.last_mut().filter(|_| !further.is_empty()) {
+        *last += &format!("; see --verbose for {}", some_of(&services(&further), MAX_LIST_CHARS));
+    }
+    lines
 }
 
 /// `others` are all the reported findings.
 fn group_blocks(group: &[&Entry], others: &[&Entry], layout: Layout) -> Vec<Block> {
     let same_cause: Vec<&Entry> =
         others.iter().copied().filter(|other| group.iter().any(|entry| entry.accounts_for(other))).collect();
-    let mut headlines = vec![group_headline(group)];
-    headlines.extend((!same_cause.is_empty()).then(|| format!("  same cause: {}", group_headline(&same_cause))));
+    let mut headlines = group_headlines(group);
+    headlines.extend(group_headlines(&same_cause).iter().map(|line| format!("  same cause: {line}")));
     let (parts, mut blocks) = (by_advice(group), vec![(Priority::Always, headlines)]);
     blocks.insert(0, (Priority::FirstFix, vec![String::new()]));
     for (index, part) in parts.iter().enumerate() {

@@ -17,6 +17,8 @@ const MAX_LINES: usize = 500;
 pub(crate) enum Outcome {
     /// It was copied only because the project reads it.
     Needed,
+    /// It was copied, and starts with `#!` but lacks the execute permission.
+    NotExecutable,
     /// It may be confidential, and the project needs only its presence.
     Withheld,
     Key,
@@ -30,7 +32,8 @@ pub(crate) enum Outcome {
 }
 
 /// Recordings store these words, so they must not change.
-const WORDS: [(Outcome, &str); 10] = [
+const WORDS: [(Outcome, &str); 11] = [
+    (Outcome::NotExecutable, "not-executable"),
     (Outcome::Needed, "needed"),
     (Outcome::Withheld, "withheld"),
     (Outcome::Key, "key"),
@@ -49,13 +52,13 @@ impl Outcome {
     }
 
     pub(crate) fn is_left_out(self) -> bool {
-        self != Self::Needed && !self.is_stand_in()
+        !matches!(self, Self::Needed | Self::NotExecutable) && !self.is_stand_in()
     }
 
     /// Why the lab lacks the content. `None` if it has it, or could do nothing with it.
     pub(crate) fn reason(self) -> Option<Text> {
         Some(match self {
-            Self::Needed | Self::Binary => return None,
+            Self::Needed | Self::NotExecutable | Self::Binary => return None,
             Self::Withheld => t!(folder_reason_withheld),
             Self::Key => t!(folder_reason_key),
             Self::Ignored => t!(folder_reason_ignored),

@@ -253,6 +253,8 @@ impl Selector<'_> {
         }
         if is_excluded || (has_key && !self.is_named(path)) {
             self.note(path, Outcome::Needed);
+        } else if content.starts_with(b"#!") && self.resolver.source.is_not_executable(path) {
+            self.note(path, Outcome::NotExecutable);
         }
         Ok(content)
     }

@@ -286,6 +286,10 @@ impl System for HostSystem<'_> {
         self.host = HostId(machine);
     }
 
+    fn has_perl_patterns(&self) -> bool {
+        self.session.world.env.rules.address_commands_run
+    }
+
     fn earlier_wordings(&self) -> &'static [crate::i18n::Locale] {
         crate::session::Wording::Any.fallbacks()
     }

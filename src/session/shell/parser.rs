@@ -12,6 +12,7 @@ pub(crate) const LAB: Grammar = Grammar {
     ),
     defers_unsupported: false,
     is_basic: false,
+    keeps_cr: false,
 };
 
 /// Parses one or more lines.

@@ -333,9 +333,14 @@ impl Machine<'_> {
 
     pub(super) fn read_script(&mut self, path: &str) -> Result<String, String> {
         let source = read_file(self.system, &self.shell.env().dir, path)?;
-        if source.contains("\r\n") {
-            self.effects.push_back(Effect::Notice(t!(shell_crlf, path)));
+        if !source.contains("\r\n") {
+            return Ok(source);
         }
+        if self.grammar.keeps_cr {
+            self.system.script_has_crlf(path);
+            return Ok(source);
+        }
+        self.effects.push_back(Effect::Notice(t!(shell_crlf, path)));
         Ok(source.replace("\r\n", "\n"))
     }
 

@@ -46,6 +46,16 @@ impl Machine<'_> {
                 self.env().variables().iter().map(|(name, value)| format!("{name}={}\n", quote(value))).collect();
             self.print(Stream::Out, &listing);
         }
+        if args.first().is_some_and(|first| first.starts_with('-') && *first != "--")
+            && let Some(option) = args.last().filter(|last| last.ends_with('\r'))
+        {
+            self.fail(2, &format!("set: illegal option {}", option.escape_debug()));
+            // An error in a special built-in ends a POSIX shell, but not bash.
+            if self.env().is_sh {
+                self.exit(2);
+            }
+            return Ok(());
+        }
         let (flags, operands) = set_options("set", &mut self.env().options, args, "")?;
         if !flags.is_empty() || !operands.is_empty() {
             self.env().arguments = operands.iter().map(|word| (*word).to_owned()).collect();

@@ -5,11 +5,6 @@ use crate::shell::syntax::{Piece, PieceKind, Word};
 use crate::shell::text::until_unescaped;
 use crate::shell::{ShellError, Span};
 
-/// Whether a byte ends an unquoted word.
-fn ends_word(byte: u8) -> bool {
-    matches!(byte, b' ' | b'\t' | b'\r' | b'\n' | b';' | b'&' | b'|' | b'<' | b'>' | b'(' | b')')
-}
-
 /// The pieces of a word while it is being read.
 #[derive(Default)]
 pub(super) struct Pieces {
@@ -34,6 +29,20 @@ impl Pieces {
 }
 
 impl<'a> Parser<'a> {
+    /// Whether a byte ends an unquoted word.
+    pub(super) fn ends_word(&self, byte: u8) -> bool {
+        matches!(byte, b' ' | b'\t' | b';' | b'&' | b'|' | b'<' | b'>' | b'(' | b')') || self.ends_line(byte)
+    }
+
+    fn ends_line(&self, byte: u8) -> bool {
+        byte == b'\n' || (byte == b'\r' && !self.grammar.keeps_cr)
+    }
+
+    /// Whether the cursor is at a backslash that continues a line with a CRLF ending.
+    fn continues_crlf(&self) -> bool {
+        !self.grammar.keeps_cr && self.starts_with("\\\r\n")
+    }
+
     /// The byte `ahead` of the cursor.
     pub(super) fn peek_at(&self, ahead: usize) -> Option<u8> {
         self.source.as_bytes().get(self.pos + ahead).copied()
@@ -66,11 +75,11 @@ impl<'a> Parser<'a> {
         loop {
             match self.peek() {
                 Some(b' ' | b'\t') => self.pos += 1,
-                Some(b'\r') if matches!(self.peek_at(1), None | Some(b'\n')) => self.pos += 1,
-                Some(b'\\') if self.starts_with("\\\r\n") => self.pos += 3,
+                Some(b'\r') if !self.grammar.keeps_cr && matches!(self.peek_at(1), None | Some(b'\n')) => self.pos += 1,
+                Some(b'\\') if self.continues_crlf() => self.pos += 3,
                 Some(b'\\') if self.peek_at(1) == Some(b'\n') => self.pos += 2,
                 Some(b'#') => {
-                    while !matches!(self.peek(), None | Some(b'\n' | b'\r')) {
+                    while self.peek().is_some_and(|byte| !self.ends_line(byte)) {
                         self.pos += 1;
                     }
                 }
@@ -106,7 +115,7 @@ impl<'a> Parser<'a> {
 
     /// Whether a word begins at the cursor.
     pub(super) fn at_word(&self, end: End) -> bool {
-        !self.at_end(end) && self.peek().is_some_and(|byte| !ends_word(byte) || self.at_process_substitution())
+        !self.at_end(end) && self.peek().is_some_and(|byte| !self.ends_word(byte) || self.at_process_substitution())
     }
 
     /// One word; the cursor must be at its first character.
@@ -117,7 +126,7 @@ impl<'a> Parser<'a> {
             match byte {
                 b'<' | b'>' if self.at_process_substitution() => self.process_substitution()?,
                 b'(' if self.at_extended_glob() => self.extended_glob()?,
-                _ if ends_word(byte) || self.at_end(end) => break,
+                _ if self.ends_word(byte) || self.at_end(end) => break,
                 b'\'' => self.single_quoted(&mut pieces)?,
                 b'"' => self.double_quoted(&mut pieces)?,
                 b'\\' => self.backslash(&mut pieces)?,
@@ -126,7 +135,7 @@ impl<'a> Parser<'a> {
                 _ => {
                     let from = self.pos;
                     while let Some(byte) = self.peek() {
-                        if ends_word(byte) || matches!(byte, b'\'' | b'"' | b'\\' | b'$' | b'`') {
+                        if self.ends_word(byte) || matches!(byte, b'\'' | b'"' | b'\\' | b'$' | b'`') {
                             break;
                         }
                         self.pos += 1;
@@ -152,7 +161,7 @@ impl<'a> Parser<'a> {
 
     pub(super) fn backslash(&mut self, pieces: &mut Pieces) -> Result<(), ShellError> {
         let start = self.pos;
-        self.pos += if self.starts_with("\\\r\n") { 2 } else { 1 };
+        self.pos += if self.continues_crlf() { 2 } else { 1 };
         match self.peek() {
             None => Err(ShellError::new(Span::new(start, self.pos), "trailing backslash")
                 .help("a backslash escapes the next character or continues the line")
@@ -328,7 +337,7 @@ impl<'a> Parser<'a> {
                     .incomplete());
             }
             let text = rest.split('\n').next().unwrap_or("");
-            let bare = text.strip_suffix('\r').unwrap_or(text);
+            let bare = text.strip_suffix('\r').filter(|_| !self.grammar.keeps_cr).unwrap_or(text);
             let bare = if strip { bare.trim_start_matches('\t') } else { bare };
             let next = (line + text.len() + 1).min(self.source.len());
             if bare == delimiter {

@@ -2,11 +2,12 @@
 
 use super::files::walk;
 use super::regexp::{Regexp, Syntax, translate};
-use super::{Context, Failure, LINES, Options, Outcome, Take, fail, whole_lines};
+use super::{Context, Failure, LINES, Options, Outcome, Take, fail, not_modelled, perl, whole_lines};
 
 const OPTIONS: &str = "i=ignore-case v=invert-match c=count n=line-number E=extended-regexp F=fixed-strings G a=text \
     w=word-regexp x=line-regexp o=only-matching q=quiet q=silent h=no-filename H=with-filename l=files-with-matches \
-    s=no-messages e:regexp A:after-context B:before-context C:context m:max-count r=recursive R=dereference-recursive";
+    s=no-messages e:regexp A:after-context B:before-context C:context m:max-count r=recursive R=dereference-recursive \
+    P=perl-regexp";
 
 pub(super) fn grep(context: &mut Context<'_>, args: &[&str]) -> Outcome {
     let without_effect = ["--color", "--color=auto", "--color=never", "--line-buffered"];
@@ -59,6 +60,12 @@ pub(super) fn grep(context: &mut Context<'_>, args: &[&str]) -> Outcome {
                     context.line(&(prefix + line))?;
                     continue;
                 }
+                if options.has('P') {
+                    for part in perl::matches(regexp.regex(), line) {
+                        context.line(&format!("{prefix}{part}"))?;
+                    }
+                    continue;
+                }
                 for found in regexp.regex().find_iter(line).filter(|found| !found.is_empty()) {
                     regexp.check_longest(line, found)?;
                     context.line(&format!("{prefix}{}", found.as_str()))?;
@@ -103,7 +110,13 @@ fn compile(context: &mut Context<'_>, options: &mut Options<'_>) -> Result<Regex
         _ => options.operands.remove(0).to_owned(),
     };
     let syntax = match context.name {
-        _ if options.has('E') && options.has('F') => return fail(2, "conflicting matchers specified"),
+        _ if options.has('P') && (!context.system.has_perl_patterns() || options.any("wx")) => {
+            return not_modelled("grep -P");
+        }
+        _ if "EFP".chars().filter(|matcher| options.has(*matcher)).count() > 1 => {
+            return fail(2, "conflicting matchers specified");
+        }
+        _ if options.has('P') => Syntax::Perl,
         name if name == "fgrep" || options.has('F') => Syntax::Fixed,
         name if name == "egrep" || options.has('E') => Syntax::Extended,
         _ => Syntax::Basic,

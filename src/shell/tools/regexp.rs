@@ -14,6 +14,7 @@ pub(in crate::shell) enum Syntax {
     Fixed,
     Basic,
     Extended,
+    Perl,
 }
 
 pub(in crate::shell) struct Regexp {
@@ -85,6 +86,9 @@ impl Regexp {
 pub(super) fn translate(pattern: &str, syntax: Syntax) -> Result<String, Failure> {
     if syntax == Syntax::Fixed {
         return Ok(regex::escape(pattern));
+    }
+    if syntax == Syntax::Perl {
+        return super::perl::translate(pattern);
     }
     let basic = syntax == Syntax::Basic;
     // The operator that came last; `(` also stands for the start, and a space for an ordinary character.

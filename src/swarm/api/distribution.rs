@@ -56,6 +56,9 @@ pub(crate) struct Build {
     /// The absolute path of the build context on the daemon's host, or empty for none.
     pub context: String,
     pub dockerfile: String,
+    /// The absolute path from which `dockerfile` was read, if any.
+    #[serde(default)]
+    pub dockerfile_path: String,
     pub tags: Vec<String>,
     /// `NAME=VALUE` pairs.
     pub arguments: Vec<String>,

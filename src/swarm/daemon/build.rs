@@ -1,9 +1,13 @@
 //! Makes images: `docker build` applies a Dockerfile's metadata and copies its files, and `docker commit` saves a
-//! container's. `RUN` is not executed.
+//! container's. Only a `RUN` of simple file commands is executed.
 
 pub(crate) mod context;
 mod dockerfile;
 mod owners;
+mod reach;
+mod run;
+mod stages;
+mod system;
 
 use super::Container;
 use super::image::local::Image;
@@ -17,6 +21,7 @@ use crate::swarm::api::distribution::Build;
 use crate::swarm::api::{HealthConfig, Reference};
 use crate::swarm::rules::Rules;
 use dockerfile::{Instruction, expand, first_word, lookup, parse, words};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Maximum number of files that one build copies.
@@ -62,23 +67,36 @@ impl Builder<'_> {
             globals.extend(["PLATFORM=linux/amd64", "OS=linux", "ARCH=amd64"].map(|pair| format!("{side}{pair}")));
         }
         let (mut stages, mut copied) = (Vec::<Stage>::new(), 0);
-        for (line, instruction) in parse(&self.request.dockerfile)? {
+        let instructions = parse(&self.request.dockerfile)?;
+        let mut unused = BTreeSet::new();
+        for (line, instruction) in &instructions {
             let keyword = instruction.keyword.as_str();
             if keyword == "FROM" && stages.last().is_some_and(is_target) {
                 break;
+            }
+            if keyword == "FROM" && stages.is_empty() && self.rules.builds_track_files {
+                unused = stages::unused(&instructions, &globals, &target);
+            }
+            if keyword == "FROM" && unused.contains(&stages.len()) {
+                // An empty stage keeps the numbers of the later ones.
+                stages.push(Stage::new(&ImageBehaviour::default(), &Contents::default()));
+                continue;
+            }
+            if keyword != "FROM" && stages.len().checked_sub(1).is_some_and(|current| unused.contains(&current)) {
+                continue;
             }
             if matches!(keyword, "FROM" | "RUN" | "COPY" | "ADD" | "WORKDIR") {
                 self.steps.push(format!("{keyword} {}", instruction.arguments));
             }
             let result = match (keyword, stages.split_last_mut()) {
-                ("FROM", _) => self.begin_stage(&instruction, &globals, &stages).map(|stage| stages.push(stage)),
-                ("ARG", None) => self.declare(&instruction, &globals, &[]).map(|pairs| globals.extend(pairs)),
+                ("FROM", _) => self.begin_stage(instruction, &globals, &stages).map(|stage| stages.push(stage)),
+                ("ARG", None) => self.declare(instruction, &globals, &[]).map(|pairs| globals.extend(pairs)),
                 (_, None) => Err("no build stage in current context".into()),
                 ("ARG", Some((stage, _))) => {
-                    self.declare(&instruction, &stage.variables(), &globals).map(|pairs| stage.arguments.extend(pairs))
+                    self.declare(instruction, &stage.variables(), &globals).map(|pairs| stage.arguments.extend(pairs))
                 }
-                ("COPY" | "ADD", Some((stage, earlier))) => self.copy(&instruction, stage, earlier, &mut copied),
-                (_, Some((stage, _))) => stage.apply(&instruction, self.now, &mut self.assumptions),
+                ("COPY" | "ADD", Some((stage, earlier))) => self.copy(instruction, stage, earlier, &mut copied),
+                (_, Some((stage, _))) => stage.apply(instruction, self.now, &mut self.assumptions),
             };
             result.map_err(|problem| format!("Dockerfile:{line}: {problem}"))?;
         }
@@ -104,6 +122,12 @@ impl Builder<'_> {
         };
         let mut stage = Stage { name, has_cmd: false, ..self.source(&words[0], earlier)? };
         stage.contents.id = hash(&format!("FROM {}", stage.contents.id));
+        if self.rules.builds_track_files && stage.contents.certainty.is_none() {
+            stage.contents.certainty = Some(Default::default());
+            if stage.contents.skipped_run {
+                stage.doubt("/");
+            }
+        }
         Ok(stage)
     }
 
@@ -197,7 +221,11 @@ impl Builder<'_> {
             if *copied > MAX_FILES {
                 return Err(format!("swarmlab: a build can copy at most {MAX_FILES} files"));
             }
+            let is_unknown = source_stage.as_ref().is_some_and(|from| entries.is_empty() || !from.knows_all(source));
             entries.into_iter().for_each(|entry| stage.put_copy(entry, &target, &overrides));
+            if opaque || is_unknown {
+                stage.doubt(&target);
+            }
         }
         Ok(())
     }
@@ -224,12 +252,32 @@ impl Stage {
     fn put(&mut self, path: String, entry: Entry) {
         if let Entry::File(file) = &entry {
             self.record(&format!("{path} {} {}", file.mode, file.content.escape_ascii()));
+            self.confirm(&path);
         }
         match entry {
             Entry::Gone => self.contents.files.take(&path),
             _ if path == "/" => {}
             entry => self.contents.files.put(path, entry),
         }
+    }
+
+    fn doubt(&mut self, path: &str) {
+        if let Some(certainty) = &mut self.contents.certainty {
+            certainty.doubt(path);
+        }
+    }
+
+    fn confirm(&mut self, path: &str) {
+        if let Some(certainty) = &mut self.contents.certainty {
+            certainty.confirm(path);
+        }
+    }
+
+    /// Whether the lab has every file that a source of `COPY --from` selects in this stage.
+    fn knows_all(&self, source: &str) -> bool {
+        let path = normalize_path(source);
+        let root = context::fixed_part(&path);
+        self.contents.knows_path(root) && self.contents.certainty.as_ref().is_some_and(|it| !it.has_doubt_within(root))
     }
 
     fn variables(&self) -> Vec<String> {
@@ -243,6 +291,12 @@ impl Stage {
     /// Whether a path is known to be a folder, in this stage or in its base image.
     fn has_folder(&self, path: &str) -> bool {
         let image = &self.contents;
+        if image.has_removed(path) {
+            return image.files.has_folder(path);
+        }
+        if image.certainty.is_some() && image.has_base_folder(path) {
+            return true;
+        }
         let mut standard_folders =
             lookup(&image.env, "PATH").unwrap_or_default().split(':').chain(["/etc", "/opt", "/srv", "/tmp"]);
         image.files.has_folder(path)
@@ -281,12 +335,7 @@ impl Stage {
         let text = &instruction.arguments;
         let command = json_array(text).unwrap_or_else(|| self.shell.iter().chain([text]).cloned().collect());
         match instruction.keyword.as_str() {
-            "RUN" => {
-                self.contents.skipped_run = true;
-                self.assume_run_changes(&format!("{text} {}", instruction.heredocs.concat()));
-                self.behaviour.lacks.clear();
-                assumptions.push(t!(images_run_skipped));
-            }
+            "RUN" => self.run(instruction, now, assumptions)?,
             "CMD" => {
                 self.has_cmd = true;
                 self.set_command(None, command);
@@ -301,7 +350,8 @@ impl Stage {
                 self.contents.labels.extend(pairs.map(|(key, value)| (key.into(), value.into())));
             }
             "EXPOSE" => {
-                for word in self.list(instruction)?.join(" ").split_whitespace().filter(|word| !word.ends_with("/udp"))
+                let ports = self.list(instruction)?.join(" ").to_lowercase();
+                for word in ports.split_whitespace().filter(|word| !word.ends_with("/udp") && !word.ends_with("/sctp"))
                 {
                     let range = word.trim_end_matches("/tcp").rsplit(':').next().unwrap_or_default();
                     let (first, last) = range.split_once('-').unwrap_or((range, range));
@@ -311,7 +361,11 @@ impl Stage {
                     self.exposed.dedup();
                 }
             }
-            "WORKDIR" => self.create_workdir(self.path(&self.list(instruction)?.join(" ")), now),
+            "WORKDIR" => {
+                let dir = self.path(&self.list(instruction)?.join(" "));
+                self.create_directory(&dir, now);
+                self.contents.workdir = dir;
+            }
             "VOLUME" => {
                 for volume in self.list(instruction)?.iter().map(|path| normalize_path(path)) {
                     self.contents.volumes.retain(|existing| *existing != volume);
@@ -341,6 +395,13 @@ impl Stage {
     }
 
     fn finish(mut self, now: Time) -> Image {
+        for page in self.contents.pages.clone() {
+            // The default page stands in for one that a skipped step may have put in its place.
+            let path = format!("{}/{page}", self.contents.site);
+            if self.contents.has_removed(&path) && self.contents.may_differ(&path) && !self.contents.has_file(&path) {
+                self.contents.add_default_page(path);
+            }
+        }
         self.contents.exposed.extend(&self.exposed);
         // EXPOSE only documents a port: it does not move a known server such as nginx.
         if !self.exposed.is_empty() && self.behaviour.guesses_ports {
@@ -393,7 +454,10 @@ pub(crate) fn commit(
         stage.contents.files.set_permissions(path, Some(permissions));
     }
     // Installed packages bring their own programs and users.
-    stage.contents.skipped_run |= container.runtime.installed;
+    if container.runtime.installed {
+        stage.contents.skipped_run = true;
+        stage.doubt("/");
+    }
     spec.env.iter().for_each(|variable| stage.contents.set_variable(variable.clone()));
     if !spec.command.is_empty() || !spec.args.is_empty() {
         stage.set_command(Some(spec.command.clone()).filter(|words| !words.is_empty()), spec.args.clone());

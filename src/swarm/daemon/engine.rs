@@ -28,6 +28,7 @@ mod pull;
 mod settings;
 mod shutdown;
 mod standalone;
+mod startup;
 pub mod volume_mounts;
 
 #[doc(hidden)]
@@ -59,6 +60,7 @@ use follow::LogFollowers;
 use process::exit_outcome;
 use pull::Pull;
 pub use standalone::AttachedClient;
+pub(crate) use startup::Refusal;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 #[doc(hidden)]
@@ -408,12 +410,21 @@ impl Engine {
             }
             ContainerState::Created => {
                 self.provision.take_down(task);
+                self.rebuild_overlays(task, cx);
                 out.outcomes.push((task.key, operation, Outcome::Stopped { code: 0 }));
             }
             ContainerState::Running { .. } | ContainerState::Starting => {
                 self.stopping.insert(id, PendingOperation { task: task.key, operation });
                 self.shut_down(id, task, cx, out);
             }
+        }
+    }
+
+    /// Delays the next start on the overlay networks that a task was the last to use.
+    fn rebuild_overlays(&mut self, task: &Task, cx: &EngineContext<'_>) {
+        if self.rules.overlays_take_time {
+            let runs = |user: &TaskKey| self.by_task.get(user).is_some_and(|id| self.containers[id].runs());
+            self.provision.begin_rebuild(task, runs, cx.now, cx.seed);
         }
     }
 

@@ -1,6 +1,7 @@
 //! The image catalogue, which describes how the containers of each image behave. Scenarios can add to it.
 
 pub(crate) mod built_in;
+pub(crate) mod certainty;
 mod contents;
 pub(crate) mod facts;
 pub(crate) mod local;

@@ -26,7 +26,10 @@ const ATTACHMENT_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The least time from a container's exit until its sandbox is deleted, which frees the subnets of its networks. The
 /// most is twice this.
 const SANDBOX_TEARDOWN: Duration = Duration::from_millis(250);
-/// The task's error after that timeout.
+/// The range of times for which the removal and the rebuilding of an overlay network delay a start on the same node.
+/// Fitted to recorded events, see networking.md §1.5.
+const OVERLAY_REBUILD: [Duration; 2] = [Duration::from_millis(800), Duration::from_millis(1000)];
+/// The error of a task whose node's attachments have not arrived in time.
 pub(super) const NO_ATTACHMENT: &str = "node is missing network attachments, ip addresses may be exhausted";
 
 /// A swarm network instantiated on a host.
@@ -63,6 +66,8 @@ pub struct Provision {
     instances: BTreeMap<NetworkKey, NetworkInstance>,
     /// Networks whose last container has just stopped, and the time until which they keep their subnets.
     draining: Vec<(Arc<Network>, Time)>,
+    /// Overlay networks that have lost their last running container, and when the next one can start on them.
+    rebuilt_at: BTreeMap<NetworkKey, Time>,
     /// The subnets of the host's bridges, which share one address space with its overlay networks.
     pub(super) bridge_subnets: Vec<Subnet>,
     /// Networks created (`true`) or removed whose events have not been emitted yet.
@@ -290,6 +295,29 @@ impl Provision {
         let networks = task.networks.iter().map(|attachment| &attachment.network);
         let dropped = networks.filter(|network| !network.is_node_local() && !self.instances.contains_key(&network.key));
         self.draining.extend(dropped.map(|network| (network.clone(), until)));
+    }
+
+    /// Records that the agent has shut a task down, which removes each overlay network on which nothing `runs`. A task
+    /// that is only prepared has no endpoint yet, so it does not keep a network.
+    pub(super) fn begin_rebuild(&mut self, task: &Task, runs: impl Fn(&TaskKey) -> bool, now: Time, seed: Seed) {
+        self.rebuilt_at.retain(|_, at| now < *at);
+        for Attachment { network, .. } in task.networks.iter() {
+            let is_kept = network.is_node_local()
+                || network.spec.ingress
+                || self.container_attachments.iter().any(|entry| entry.place.network.key == network.key)
+                || self.instances.get(&network.key).is_some_and(|instance| instance.users.iter().any(&runs));
+            if !is_kept {
+                let [shortest, longest] = OVERLAY_REBUILD;
+                let delay = seed.stream("overlay.rebuild", &task.id.0).between(shortest, longest);
+                self.rebuilt_at.insert(network.key, now + delay);
+            }
+        }
+    }
+
+    /// The first time from `now` on at which all of a task's networks can take a container.
+    pub(super) fn networks_ready_at(&self, task: &Task, now: Time) -> Time {
+        let times = task.networks.iter().filter_map(|attachment| self.rebuilt_at.get(&attachment.network.key));
+        times.copied().fold(now, Time::max)
     }
 
     /// Applies a complete or incremental update of the secrets and configs.

@@ -513,7 +513,10 @@ impl Manager {
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = &mut self.leader else { return };
         if let Some(loops) = &mut leader.loops {
-            loops.orchestrators.set_race_seed(cx.rules.rollback_races_restart.then_some(cx.seed));
+            loops.orchestrators.set_race_seeds(crate::swarm::orchestrator::RaceSeeds {
+                rollback: cx.rules.rollback_races_restart.then_some(cx.seed),
+                worker: cx.rules.worker_races_failure.then_some(cx.seed),
+            });
         }
         let mut roles_due = false;
         for event in events.iter().chain([&StoreEvent::Commit]) {

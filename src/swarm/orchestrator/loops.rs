@@ -54,11 +54,9 @@ impl Orchestrators {
         self.global.replacement.updaters.reshuffle(seed);
     }
 
-    /// Sets the seed that decides whether a rollback is written before the restart of the failed task. Without one, the
-    /// restart is always first.
-    pub(crate) fn set_race_seed(&mut self, seed: Option<Seed>) {
-        self.replicated.replacement.updaters.race_seed = seed;
-        self.global.replacement.updaters.race_seed = seed;
+    pub(crate) fn set_race_seeds(&mut self, seeds: super::RaceSeeds) {
+        self.replicated.replacement.updaters.races = seeds;
+        self.global.replacement.updaters.races = seeds;
     }
 
     /// Injects a bug for mutation testing.

@@ -303,8 +303,9 @@ impl Updater {
         true
     }
 
-    /// Handles an update to one of the service's tasks.
-    pub(super) fn task_updated(&mut self, task: &Task, cx: &mut Context<'_>) {
+    /// Handles an update to one of the service's tasks. A failure reaches both the main loop and the task's worker; with
+    /// `worker_is_first`, the worker becomes free and takes the next slot before the main loop sees it.
+    pub(super) fn task_updated(&mut self, task: &Task, worker_is_first: bool, cx: &mut Context<'_>) {
         let mut has_failure = false;
         if task.status.state.is_terminal()
             && self.config.failure_action != FailureAction::Continue
@@ -313,7 +314,9 @@ impl Updater {
             self.terminated.push_back((task.key, task.id));
             has_failure = true;
             if self.phase == Phase::Dispatching {
-                // The main loop sees the failure before the worker does.
+                if worker_is_first && self.worker_on_task_update(task, cx) {
+                    self.dispatch_slots(cx.out);
+                }
                 self.advance(cx);
             }
         }

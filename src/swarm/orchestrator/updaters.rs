@@ -15,6 +15,19 @@ use std::sync::Arc;
 
 /// How often a rollback was written before the restart, and in how many trials. See control-plane.md §6.3.
 const ROLLBACK_FIRST: (u64, u64) = (5, 30);
+/// How often a worker took the next slot before the failure of its task was evaluated, and in how many trials.
+const WORKER_FIRST: (u64, u64) = (22, 150);
+/// A service label and its value, with which the worker always wins that race. It means nothing to Docker.
+pub(crate) const WORST_CASE_LABEL: (&str, &str) = ("swarmlab.update-race", "worst");
+
+/// The seeds that decide the races of an update. Without its seed, a race always has its usual outcome.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct RaceSeeds {
+    /// Whether a rollback overtakes the restart of the task whose failure caused it.
+    pub rollback: Option<Seed>,
+    /// Whether a worker overtakes the evaluation of its task's failure.
+    pub worker: Option<Seed>,
+}
 
 /// The updates in progress.
 #[derive(Clone, Debug, Default)]
@@ -24,8 +37,7 @@ pub(super) struct Updaters {
     next_run: u32,
     /// Write turns requested while handling store events, deferred until the commit event, so that restarts come first.
     deferred_turns: Vec<Writer>,
-    /// Decides whether a rollback overtakes the restart of the task whose failure caused it.
-    pub(super) race_seed: Option<Seed>,
+    pub(super) races: RaceSeeds,
     /// If set, dirty slots are shuffled with this seed instead of being updated in order.
     shuffle: Option<Seed>,
     #[cfg(any(test, feature = "mutants"))]
@@ -105,11 +117,23 @@ impl Updaters {
     pub(super) fn task_written(&mut self, task: &Task, now: Time, out: &mut Outbox) {
         if self.contains(task.service) {
             let mut deferred = Outbox::default();
-            self.drive(task.service, now, &mut deferred, |updater, cx| updater.task_updated(task, cx));
+            let worker_is_first = task.status.state.is_terminal() && self.worker_overtakes(task);
+            self.drive(task.service, now, &mut deferred, |updater, cx| updater.task_updated(task, worker_is_first, cx));
             let turns = if self.rollback_overtakes(task) { &mut out.turns } else { &mut self.deferred_turns };
             turns.append(&mut deferred.turns);
             out.alarms.append(&mut deferred.alarms);
         }
+    }
+
+    /// Whether the worker that waits for `task` sees its failure before the main loop does.
+    fn worker_overtakes(&self, task: &Task) -> bool {
+        let Some(seed) = self.races.worker else { return false };
+        let (label, worst) = WORST_CASE_LABEL;
+        if self.running[&task.service].service.spec.api.labels.get(label).is_some_and(|value| value == worst) {
+            return true;
+        }
+        let (wins, trials) = WORKER_FIRST;
+        seed.key("update.worker", &task.id.0).below(0, trials) < wins
     }
 
     /// Whether the failure of `task` has caused a rollback that wins the race against its restart. The replacement then
@@ -118,7 +142,7 @@ impl Updaters {
         let next_write = self.running.get(&task.service).and_then(|updater| updater.pending_writes.front());
         let (wins, trials) = ROLLBACK_FIRST;
         next_write == Some(&Write::Rollback(task.id))
-            && self.race_seed.is_some_and(|seed| seed.key("update.rollback", &task.id.0).below(0, trials) < wins)
+            && self.races.rollback.is_some_and(|seed| seed.key("update.rollback", &task.id.0).below(0, trials) < wins)
     }
 
     /// Releases the deferred write requests, after the restarts have requested theirs.

@@ -16,6 +16,7 @@ use crate::swarm::api::time::date;
 use crate::swarm::network::connection::{Outcome, reason_phrase};
 use crate::swarm::network::names::Answer;
 use crate::swarm::requests::client::Network;
+use crate::swarm::rules::Rules;
 pub(super) use config::Config;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -38,13 +39,20 @@ pub(crate) fn main_file(argv: &[String]) -> String {
 }
 
 /// Reads a configuration. Returns `None` if it is the image's own.
-pub(crate) fn load(path: &str, files: &dyn Files, report: &mut Report) -> Result<Option<Loaded>, LoadError> {
+pub(crate) fn load(
+    path: &str,
+    files: &dyn Files,
+    rules: Rules,
+    report: &mut Report,
+) -> Result<Option<Loaded>, LoadError> {
     let read = |report: &mut Report| {
         let directives = syntax::read(path, files, report)?;
-        directives.map(|directives| Config::new(path, directives, files, report)).transpose()
+        directives.map(|directives| Config::new(path, directives, files, rules, report)).transpose()
     };
     let config = match read(report) {
-        Err(LoadError::Fatal(error)) if files.may_differ() => Err(LoadError::NotUnderstood(error.into())),
+        Err(LoadError::Fatal(error)) if may_be_repaired(&error, path, files) => {
+            Err(LoadError::NotUnderstood(error.into()))
+        }
         result => result,
     };
     Ok(config?.map(|config| Loaded {
@@ -55,6 +63,21 @@ pub(crate) fn load(path: &str, files: &dyn Files, report: &mut Report) -> Result
             next_step: None,
         }),
     }))
+}
+
+/// Whether a skipped build step may have changed a file on which an error depends.
+fn may_be_repaired(error: &str, main_file: &str, files: &dyn Files) -> bool {
+    let position = error.rsplit_once(" in ").and_then(|(_, position)| position.rsplit_once(':'));
+    match position {
+        Some((file, _)) if !error.contains("not allowed here") && !error.contains("duplicate") => {
+            files.may_differ(file)
+        }
+        _ => {
+            let others = files.under("/etc/nginx");
+            let named = [main_file].into_iter().chain(position.map(|(file, _)| file));
+            named.chain(others.iter().map(String::as_str)).any(|file| files.may_differ(file))
+        }
+    }
 }
 
 impl Proxy {

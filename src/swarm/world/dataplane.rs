@@ -399,6 +399,15 @@ impl<'a> PacketWalk<'a> {
         PacketOutcome::Taken { by: at, port, seen: source }
     }
 
+    /// A packet to a host that has disappeared is lost silently until the sender's neighbour entry fails.
+    fn to_vanished_host(&self, from: Option<HostId>, host: HostId, port: u16) -> PacketOutcome {
+        let path = self.env.net.path(from.unwrap_or(host), host, port);
+        if self.env.rules.neighbours_expire && !path.is_unroutable(self.env.kernel.now()) {
+            return PacketOutcome::Silence;
+        }
+        PacketOutcome::NoRoute
+    }
+
     /// Routes a packet to a host's port, from a host or from outside the cluster.
     fn arrive_at_host(&mut self, from: Option<HostId>, to: Ipv4Addr, port: u16) -> PacketOutcome {
         let net = &self.env.net;
@@ -418,14 +427,14 @@ impl<'a> PacketWalk<'a> {
         if net.host(host) == HostState::Off {
             self.record_hop(|_| (target.name.to_text(), t!(why_hop_host_off)));
             self.set_drop_cause(Some(DropCause::Off(host)));
-            return PacketOutcome::NoRoute;
+            return self.to_vanished_host(from, host, port);
         }
         if let Some(offline) = from.into_iter().chain([host]).find(|end| net.interface(*end).is_offline())
             && from != Some(host)
         {
             let node = &self.host(offline).name;
             self.record_hop(|_| (node.to_text(), t!(why_interface_offline, node)));
-            return if offline == host { PacketOutcome::NoRoute } else { PacketOutcome::Unreachable };
+            return if offline == host { self.to_vanished_host(from, host, port) } else { PacketOutcome::Unreachable };
         }
         self.legs[0] = Some((from.unwrap_or(host), host));
         let is_open = match from {

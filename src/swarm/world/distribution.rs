@@ -213,6 +213,11 @@ impl World {
             {
                 self.env.assume(t!(images_tag_not_built, image = name));
             }
+            if !self.env.catalogue.is_closed()
+                && let Some(intended) = self.env.registry.misspelt(image, &self.env.catalogue)
+            {
+                self.env.assume(t!(images_misspelt, name, intended));
+            }
             return;
         }
         let mut containers = self.hosts.iter().flat_map(|host| host.engine.containers.values());
@@ -245,7 +250,10 @@ impl World {
         let files = &self.host(client_host).engine.paths;
         let context = match request.context.as_str() {
             "" => Default::default(),
-            folder if files.has_folder(folder) => context::load(files.written(), folder)?,
+            folder if files.has_folder(folder) => {
+                let dockerfile = Some(request.dockerfile_path.as_str()).filter(|_| self.env.rules.builds_track_files);
+                context::load(files.written(), folder, dockerfile)?
+            }
             folder => return Err(format!("unable to prepare context: path {folder:?} not found")),
         };
         let (host, env) = self.host_mut(id);

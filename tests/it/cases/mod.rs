@@ -3,6 +3,7 @@
 mod addresses;
 mod assumptions;
 mod attachments;
+mod builds;
 mod example_project;
 mod files;
 mod folders;
@@ -13,6 +14,7 @@ mod mesh;
 mod project;
 mod releases;
 mod secrets;
+mod startup;
 mod traffic;
 
 use crate::support::{ProcessOutput, root, run_program};

@@ -26,20 +26,66 @@ fn the_seed_decides_whether_the_managers_see_a_crashing_task_running() {
 }
 
 #[test]
-fn a_task_that_never_becomes_running_costs_no_further_task() {
-    for change in [
-        "--args false --health-cmd true",
-        "--health-cmd false --health-interval 1s",
-        "--mount-add type=bind,src=/missing,dst=/m",
-    ] {
-        for (order, live) in [("stop-first", 2), ("start-first", 3)] {
+fn a_task_that_never_becomes_running_can_cost_a_further_task_only_with_stop_first_and_no_delay() {
+    for change in ["--args false --health-cmd true", "--health-cmd false --health-interval 1s", "--entrypoint /missing"]
+    {
+        for (setting, live) in [("order stop-first", 1), ("delay 1s", 2), ("order start-first", 3)] {
             let script = format!(
-                "docker service create -q --name app --replicas 3 --restart-delay 5m --update-order {order} --init busybox sleep 1d
-                docker service update -d {change} app; wait 1m"
+                "docker service create -q --name app --replicas 3 --restart-delay 5m --update-{setting} busybox sleep 1d
+                docker service update -d --label-add swarmlab.update-race=worst {change} app; wait 1m"
             );
-            lab_after(&script, 1, 0).check(&format!(r#"services["app"].live == {live}"#)).unwrap();
+            lab_after(&script, 1, 0).check(&format!(r#"services["app"].live == {live}"#)).expect(&script);
         }
     }
+}
+
+#[test]
+fn a_task_that_is_rejected_while_the_old_one_stops_costs_no_further_task() {
+    for (order, live) in [("stop-first", 2), ("start-first", 3)] {
+        let script = format!(
+            "docker service create -q --name app --replicas 3 --restart-delay 5m --update-order {order} --init busybox sleep 1d
+            docker service update -d --mount-add type=bind,src=/missing,dst=/m app; wait 1m"
+        );
+        lab_after(&script, 1, 0).check(&format!(r#"services["app"].live == {live}"#)).unwrap();
+    }
+}
+
+/// Docker stopped both tasks in 22 of 150 trials, and none in 30 trials with start-first.
+#[test]
+#[ignore = "slow"]
+fn the_seed_decides_whether_an_unhealthy_release_stops_a_second_task() {
+    let script = case_text("releases/unhealthy-release.lab");
+    let both = (1..=200).filter(|seed| lab_after(&script, 2, *seed).check(r#"services["web"].running == 0"#).is_ok());
+    let both = both.count();
+    assert!((16..=44).contains(&both), "{both}");
+    let script = script.replace("update -d", "update -d --update-order start-first");
+    for seed in crate::support::sample(1..=200, 8) {
+        lab_after(&script, 2, seed).check(r#"services["web"].running == 2"#).unwrap();
+    }
+}
+
+/// Docker lost 28 to 34 requests in ten trials on a quiet machine.
+#[test]
+fn an_update_of_the_last_task_on_a_node_waits_for_its_overlay_network() {
+    let create = "docker service create -q --init --network net";
+    for (client, failed) in [("m1", "requests.failed >= 28 && requests.failed <= 34"), ("w1", "requests.failed < 28")] {
+        let script = format!(
+            "docker network create -d overlay --attachable net
+            {create} --name web --constraint node.hostname==w1 busybox httpd -f -h /etc
+            ssh {client} docker run -d --name cli --network net busybox sleep 1d; wait 5s
+            load http://tasks.web/hostname rate=10/s for=9s from=cli &
+            wait 1s; docker service update -d --env-add V=1 web; wait 10s"
+        );
+        (0..3).for_each(|seed| lab_after(&script, 1, seed).check(failed).unwrap());
+    }
+}
+
+#[test]
+fn a_client_of_a_dead_host_times_out_before_it_has_no_route() {
+    let mut lab = lab_after("docker service create -q -p 80:80 nginx; curl w1; kill w1", 1, 0);
+    assert_eq!(lab.run("curl -s -m 5 w1; echo $?").unwrap(), "28\n");
+    lab.run("wait 1m").unwrap();
+    assert_eq!(lab.run("curl -s -m 5 w1; echo $?").unwrap(), "7\n");
 }
 
 #[test]

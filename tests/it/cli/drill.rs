@@ -15,6 +15,7 @@ services:
         parallelism: 1
         order: stop-first
         failure_action: rollback
+        delay: 100ms
       placement: {}
       resources: {}
       restart_policy: {}
@@ -88,17 +89,17 @@ fn each_weakness_is_found_and_its_suggested_fix_removes_it() {
         "rollback-downtime",
         "broken",
         &["healthcheck: { disable: true }"],
-        14,
+        15,
         "add a health",
         "healthcheck: { test: exit 0 }",
     );
     let reserve = |size| format!("resources: {{ reservations: {{ memory: {size} }} }}");
-    check("no-capacity", "node-loss", &[&reserve("5G")], 12, "lower", &reserve("3G"));
+    check("no-capacity", "node-loss", &[&reserve("5G")], 13, "lower", &reserve("3G"));
     let pinned = "placement: { constraints: [node.hostname == w1] }";
     check("volume-left-behind", "drain", &["replicas: 1", "volumes: ['data:/data']"], 4, "node.hostname", pinned);
     check("single-point-of-failure", "node-loss", &["replicas: 1"], 6, "replicas to 2", "replicas: 2");
     let restart = |condition| format!("restart_policy: {{ condition: {condition} }}");
-    check("not-restarted", "drain", &[&restart("none")], 13, "to any", &restart("any"));
+    check("not-restarted", "drain", &[&restart("none")], 14, "to any", &restart("any"));
 }
 
 #[test]

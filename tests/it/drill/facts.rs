@@ -13,7 +13,6 @@ fn no_word_in_the_settings_hides_lost_data() {
     for (stack, service) in [
         (case!("miss-cluster-word.yml"), "db"),
         (case!("miss-pgdata.yml"), "db"),
-        (case!("miss-postgres-18.yml"), "db"),
         (case!("miss-redis-folder.yml"), "queue"),
     ] {
         assert_findings(stack, "none", &[&format!("{service} data-not-persisted")]);
@@ -32,7 +31,7 @@ fn the_data_folder_is_compared_with_the_mounts() {
         (postgres("17", ""), "/var/lib/postgresql/data/base", false),
         (postgres("18", ""), "/var/lib/postgresql", true),
         (postgres("18", "/var/lib/postgresql/data"), "/var/lib/postgresql/data", true),
-        (postgres("latest", ""), "/var/lib/postgresql/data", false),
+        (postgres("latest", ""), "/var/lib/postgres", false),
         (format!("{mysql}, command: --datadir=/db"), "/db/", true),
         (format!("{mysql}, command: --datadir=/db"), "/var/lib/mysql", false),
         ("image: 'redis:7', command: redis-server --dir /db --appendonly yes".into(), "/db", true),

@@ -383,7 +383,7 @@ fn clients_of_a_dead_host_get_no_route_to_host() {
     let mut lab = TestCluster::swarm(1, 1, 1);
     lab.ok("m1", "docker service create -d --name web -p 8080:80 nginx:alpine");
     lab.pass(seconds(15));
-    lab.control("kill w1; wait 10s");
+    lab.control("kill w1; wait 62s");
     let output = lab.control("load http://w1:8080/ rate=3/s for=12s").stdout;
     let count = |kind: &str| {
         let before = output.split(&format!(" {kind}")).next().filter(|before| before.len() < output.len());

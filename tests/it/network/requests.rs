@@ -126,7 +126,7 @@ fn why_reports_where_a_packet_was_dropped() {
     let expected = ["m1 has not learned about web.1 on w1 through gossip", "w1 blocks port 7946"];
     assert_prints(&mut lab, "open http://m1:8080; why request", &expected);
     // A failed ARP lookup ends the attempt without a retransmission.
-    lab.control("kill w3");
+    lab.control("kill w3; wait 62s");
     assert_prints(&mut lab, "open http://w3:8080", &["no route to host   (after 3.07s"]);
     assert_prints(&mut lab, "why request", &["powered off", "three unanswered ARP requests"]);
     assert_omits(&mut lab, "why request", "Retransmission");

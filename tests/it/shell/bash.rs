@@ -81,7 +81,7 @@ fn snippets_match_bash_under_exec_and_as_a_container_command() {
 fn unsupported_features_are_reported_despite_redirection() {
     for script in [
         "tail -f f",
-        "grep -P a",
+        "grep -P 'a(?!b)'",
         "grep -z a",
         r"grep '\(a\)\1'",
         "echo ab | grep -oE 'a|ab'",

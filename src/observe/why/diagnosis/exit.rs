@@ -5,10 +5,10 @@ use super::failure::{self, Failure, Rule};
 use super::finding::{Finding, between, shortened, some_of};
 use super::{dependency, names, ports, stack};
 use crate::engine::Duration;
-use crate::i18n::t;
+use crate::i18n::{Text, t};
 use crate::observe::reach::readable;
 use crate::observe::words::docker_name_of;
-use crate::swarm::daemon::engine::{Container, ContainerState};
+use crate::swarm::daemon::engine::{Container, ContainerState, Gap, Refusal};
 use crate::swarm::object::{RestartCondition, Service};
 
 /// Number of log lines that are quoted.
@@ -20,6 +20,8 @@ const RULES: &[Rule] = &[
     out_of_memory,
     unhealthy,
     required_variable,
+    refused_start,
+    line_endings,
     unresolved_name,
     shell_without_input,
     finished,
@@ -181,6 +183,29 @@ fn required_variable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding>
         Some(finding) => finding.after(lead).rated(super::finding::Severity::Error),
         None => Finding::error(t!(cause_variable_empty, name, variable)).advise(t!(next_set_variable)),
     })
+}
+
+fn refused_start(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
+    let name = failure.name;
+    Some(match failure.container?.runtime.refusal? {
+        Refusal::MissingFile(variable) => missing_secret(cx, failure)
+            .unwrap_or_else(|| Finding::error(t!(cause_file_variable, name, variable)).advise(t!(next_grant_secret))),
+        Refusal::BothForms(variable) => Finding::error(t!(cause_both_forms, name, variable))
+            .run(failure.service.and_then(|service| cx.update(service, &format!("--env-rm {variable}")))),
+        Refusal::OldFolder { old, new } => {
+            Finding::error(t!(cause_old_data_folder, name, old, new)).advise(t!(next_pin_or_move_data, new))
+        }
+        Refusal::Locked => Finding::error(t!(cause_data_locked, name)).advise(t!(next_one_server)),
+    })
+}
+
+fn line_endings(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
+    let gaps = &failure.container.filter(|_| code(failure) != Some(0))?.runtime.gaps;
+    let path = gaps.iter().find_map(|(_, gap)| match gap {
+        Gap::Assumed(Text::Message("container_script_crlf", arguments)) => Some(arguments.first()?.1.clone()),
+        _ => None,
+    })?;
+    Some(Finding::error(t!(cause_script_crlf, name = failure.name, path)).advise(t!(next_convert_crlf)))
 }
 
 fn unresolved_name(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

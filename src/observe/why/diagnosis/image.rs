@@ -154,14 +154,16 @@ fn missing_from_own_registry(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Findin
     is_hosted.then(|| Finding::error(cause).advise(t!(next_registry_volume)))
 }
 
-fn no_such_image(_: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
+fn no_such_image(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let (image, name) = (pull.image, pull.service.name());
     let cause = match pull.error {
         PullError::Denied => t!(cause_no_such_repository, name, image),
         _ if official::exists(image) => t!(cause_no_such_tag, name, repository = repository(image), tag = tag(image)),
         _ => t!(cause_no_such_image, name, image),
     };
-    Some(Finding::error(cause).advise(t!(next_correct_image)))
+    let intended = cx.world.env.registry.misspelt(image, &cx.world.env.catalogue);
+    let hint = intended.map(|intended| t!(evidence_similar_image, intended));
+    Some(Finding::error(cause).fact(hint).advise(t!(next_correct_image)))
 }
 
 /// The tag now names another image than the one that tasks run.

@@ -7,7 +7,8 @@ use crate::shell::syntax::{Command, Kind, List, Mode, PieceKind, Word};
 use crate::shell::{self, Grammar};
 use std::collections::BTreeMap;
 
-const GRAMMAR: Grammar = Grammar { raw_line: None, no_background: None, defers_unsupported: true, is_basic: false };
+const GRAMMAR: Grammar =
+    Grammar { raw_line: None, no_background: None, defers_unsupported: true, is_basic: false, keeps_cr: false };
 
 /// Programs that read all of their operands.
 const READERS: &str = "base64 cat cmp cut diff head md5sum sha256sum sort tail uniq wc";

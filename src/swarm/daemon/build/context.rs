@@ -1,6 +1,6 @@
 //! Selects files from a build context: `.dockerignore` and the sources of `COPY`.
 
-use crate::swarm::daemon::tree::{Entry, Permissions, Tree, dir_prefix, normalize_path};
+use crate::swarm::daemon::tree::{Entry, Permissions, Tree, dir_prefix, normalize_path, parent_dir};
 use regex::Regex;
 
 /// A path in the image, its entry, and the permissions of a directory at its source.
@@ -16,10 +16,13 @@ pub(crate) fn pattern(glob: &str) -> Result<Regex, String> {
     Regex::new(&format!("^({body})(/.*)?$")).map_err(|_| format!("syntax error in pattern {glob:?}"))
 }
 
-/// The files of a host's folder that `.dockerignore` does not exclude, with the folder as their root.
-pub(crate) fn load(disk: &Tree, folder: &str) -> Result<Tree, String> {
+/// The files of a host's folder that `.dockerignore` does not exclude, with the folder as their root. An ignore
+/// file that is named after the `dockerfile` takes precedence.
+pub(crate) fn load(disk: &Tree, folder: &str, dockerfile: Option<&str>) -> Result<Tree, String> {
     let prefix = dir_prefix(folder);
-    let ignore = disk.file(&format!("{prefix}.dockerignore")).map(|file| String::from_utf8_lossy(&file.content));
+    let own = dockerfile.and_then(|path| disk.file(&format!("{path}.dockerignore")));
+    let ignore =
+        own.or(disk.file(&format!("{prefix}.dockerignore"))).map(|file| String::from_utf8_lossy(&file.content));
     let mut rules = Vec::new();
     for line in ignore.unwrap_or_default().trim_start_matches('\u{feff}').lines().map(str::trim) {
         if !line.is_empty() && !line.starts_with('#') && line != "." {
@@ -54,4 +57,9 @@ pub(super) fn select(from: &Tree, source: &str, target: &str, into_folder: bool)
         selected.push((normalize_path(&format!("{target}/{rest}")), entry.clone(), from.permissions(path)));
     }
     Ok(selected)
+}
+
+/// A path itself, or for a pattern the folder that holds all its matches.
+pub(super) fn fixed_part(path: &str) -> &str {
+    path.find(['*', '?', '[', '{']).map_or(path, |wildcard| parent_dir(&path[..=wildcard]))
 }

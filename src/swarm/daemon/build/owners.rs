@@ -9,6 +9,7 @@ use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::shell::{Account, changed_mode};
 use crate::swarm::daemon::accounts::ASSUMED_ID;
+use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::ownership::Directory;
 use crate::swarm::daemon::tree::{Entry, Permissions, parent_dir};
 
@@ -100,29 +101,34 @@ impl Stage {
         }
     }
 
-    /// BuildKit creates a missing working directory as the current `USER`.
-    pub(super) fn create_workdir(&mut self, dir: String, now: Time) {
-        let accounts = self.contents.accounts();
-        let owner = accounts.resolve(&self.contents.user, &[]).map_or((0, 0), |user| user.ids);
-        self.create_directories(&dir, Some(Permissions { owner, ..Permissions::ROOT }));
-        self.put(dir.clone(), Entry::Folder(now));
-        self.contents.workdir = dir;
+    pub(super) fn user_ids(&self) -> (u32, u32) {
+        self.contents.accounts().resolve(&self.contents.user, &[]).map_or((0, 0), |user| user.ids)
+    }
+
+    /// Creates a missing directory as the current `USER`, as `WORKDIR` and `mkdir` do.
+    pub(super) fn create_directory(&mut self, dir: &str, now: Time) {
+        self.create_directories(dir, Some(Permissions { owner: self.user_ids(), ..Permissions::ROOT }));
+        self.put(dir.to_owned(), Entry::Folder(now));
     }
 
     /// Assumes the most permissive effect of a `RUN` command that mentions owners, modes or line endings, so that a
-    /// correct image does not fail.
-    pub(super) fn assume_run_changes(&mut self, command: &str) {
+    /// correct image does not fail. It changes only the files within `reach`.
+    pub(super) fn assume_run_changes(&mut self, command: &str, reach: &[String]) {
         if OWNER_CHANGES.iter().any(|word| command.contains(word)) {
             self.contents.owners_unknown = true;
             self.contents.files.forget_permissions("/");
         }
         let makes_executable = ["chmod", "install -", ".sh"].iter().any(|word| command.contains(word));
-        let fixes_line_endings = command.contains("dos2unix") || command.contains("\\r");
+        let fixes_line_endings =
+            ["dos2unix", "fromdos", "\\r", "\\015", "\\x0"].iter().any(|word| command.contains(word));
         let files = self.contents.files.clone();
         for (path, entry) in files.within("/").take_while(|_| makes_executable || fixes_line_endings) {
             let Entry::File(mut file) = entry.clone() else { continue };
+            if !reach.iter().any(|changed| is_within(path, changed)) {
+                continue;
+            }
             file.mode |= if makes_executable { 0o111 } else { 0 };
-            if fixes_line_endings && file.content.starts_with(b"#!") {
+            if fixes_line_endings && (file.content.starts_with(b"#!") || path.ends_with(".sh")) {
                 file.content = file.content.iter().copied().filter(|byte| *byte != b'\r').collect();
             }
             self.contents.files.put(path.to_owned(), Entry::File(file));

@@ -48,6 +48,8 @@ pub(crate) struct Runtime {
     pub(super) paused_for: Duration,
     /// The server is a program that the catalogue does not describe.
     pub assumed_server: bool,
+    /// Why the image's server has exited at its start.
+    pub refusal: Option<super::Refusal>,
     /// Further TCP ports that such a server is assumed to listen on.
     pub assumed_ports: Vec<u16>,
     /// The configuration and state of the server, if it is a reverse proxy.

@@ -32,6 +32,18 @@ const OUTPUT_LIMIT: usize = 4096;
 const PLACEHOLDER_TEST: &str = "curl -f http://localhost/ || exit 1";
 
 impl Container {
+    /// Whether a health check may be BusyBox's `wget`, which tries only `::1` for `localhost`, against a server whose
+    /// addresses the user has chosen.
+    fn may_probe_over_ipv6(&self, test: &[String]) -> bool {
+        let is_customised = self.contents.servers.is_empty()
+            || !self.contents.id.is_empty()
+            || !self.files.is_empty()
+            || self.mounts.iter().any(|mount| mount.kind == "bind");
+        is_customised
+            && matches!(self.contents.base.as_str(), "" | "alpine")
+            && ["wget", "localhost"].iter().all(|word| test.iter().any(|part| part.contains(word)))
+    }
+
     /// Whether the container is running and, if it has a health check, healthy.
     pub(super) fn is_ready(&self) -> bool {
         self.runs()
@@ -81,6 +93,9 @@ impl Engine {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health = container.check().map(|check| {
             let (health, runs_check) = initial_health(container, &self.paths, check, self.rules, cx.now);
+            if container.may_probe_over_ipv6(&health.check().test) {
+                self.assumptions.push(t!(container_check_ipv6, image = familiar(without_digest(&container.image))));
+            }
             let asks_server = health.answers.good_from.is_some() && health_check_path(&health.check().test).is_some();
             if !runs_check && asks_server && container.contents.server.cpu.queues() {
                 container.runtime.stand_in_check = container.page_request(&self.paths);

@@ -11,7 +11,8 @@ use crate::swarm::requests::options::Options;
 use std::sync::Arc;
 
 impl Engine {
-    /// Configures a server that has just started with `argv`, and binds its ports. It exits if one of them is in use.
+    /// Configures a server that has just started with `argv`, and binds its ports. It exits if one of them is in use, or
+    /// if it has a known reason to.
     pub(super) fn start_server(
         &mut self,
         id: ContainerId,
@@ -23,6 +24,13 @@ impl Engine {
             && let Some(container) = self.containers.get_mut(&id)
         {
             container.configure_busybox_httpd(argv);
+        }
+        if self.rules.servers_refuse_to_start
+            && let Some(error) = self.startup_error(id, argv)
+        {
+            self.containers.entry(id).and_modify(|container| container.runtime.refusal = Some(error.refusal));
+            self.end_server(id, error.status, cx, out);
+            return self.log_errors(id, &[error.message], cx.now, out);
         }
         self.start_proxy(id, argv, cx, out);
         let Some(container) = self.containers.get(&id) else { return };

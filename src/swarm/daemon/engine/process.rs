@@ -56,7 +56,8 @@ impl Engine {
         };
         let jitter = key.below(u64::from(container.generation), (base / 5 * 2).max(1) as u64) as i64;
         let duration = Duration::from_nanos(base - base / 5 + jitter);
-        out.alarms.push((cx.now + duration, EngineTimer::Started(id, container.generation)));
+        let begin = container.task().map_or(cx.now, |task| self.provision.networks_ready_at(task, cx.now));
+        out.alarms.push((begin + duration, EngineTimer::Started(id, container.generation)));
     }
 
     pub(super) fn on_start_timer(
@@ -299,6 +300,7 @@ impl Engine {
             self.waiting.remove(&id);
             if let Some(task) = &container_task {
                 self.provision.take_down_after_exit(task, cx.now, cx.seed);
+                self.rebuild_overlays(task, cx);
             }
             self.emit_event(id, "stop", cx, out);
             out.outcomes.push((task, operation, Outcome::Stopped { code }));

@@ -16,6 +16,7 @@ use crate::swarm::daemon::tree::{Change, Tree, dir_prefix};
 use crate::swarm::object::ContainerId;
 use crate::swarm::proxy::{Files, LoadError, Proxy, Report, Route, nginx, traefik};
 use crate::swarm::requests::client::Network;
+use crate::swarm::rules::Rules;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -58,11 +59,22 @@ impl Files for ProxyFiles<'_> {
     }
 
     fn hides(&self, path: &str) -> bool {
-        self.layer.get(path).is_some() || self.container.mount_at(path).is_some_and(|mount| mount.kind != "volume")
+        self.layer.get(path).is_some()
+            || self.container.contents.has_removed(path)
+            || self.container.mount_at(path).is_some_and(|mount| mount.kind != "volume")
     }
 
-    fn may_differ(&self) -> bool {
-        self.container.contents.skipped_run
+    fn may_differ(&self, path: &str) -> bool {
+        let contents = &self.container.contents;
+        if contents.certainty.is_none() {
+            return contents.skipped_run;
+        }
+        let is_injected = self.container.files.iter().any(|file| file.path == path);
+        if is_injected || self.container.mount_at(path).is_some_and(|mount| mount.kind != "volume") {
+            return false;
+        }
+        // A file that the container has written may come from any file of the image, such as a template.
+        contents.may_differ(path) || (contents.skipped_run && self.layer.file(path).is_some())
     }
 }
 
@@ -77,9 +89,10 @@ impl<'a> ProxyFiles<'a> {
         &self,
         path: &str,
         network: Option<&dyn Network>,
+        rules: Rules,
         report: &mut Report,
     ) -> Result<Option<nginx::Loaded>, LoadError> {
-        let result = nginx::load(path, self, report).and_then(|mut loaded| {
+        let result = nginx::load(path, self, rules, report).and_then(|mut loaded| {
             if let (Some(proxy), Some(network)) = (loaded.as_mut().and_then(|loaded| loaded.proxy.as_mut()), network) {
                 proxy.resolve_upstreams(network, report)?;
             }
@@ -210,7 +223,7 @@ impl Engine {
                 self.write(id, &rendered, cx);
             }
             let files = ProxyFiles::of(&self.containers[&id], &self.paths);
-            let loaded = files.load_nginx(&nginx::main_file(argv), None, &mut report);
+            let loaded = files.load_nginx(&nginx::main_file(argv), None, self.rules, &mut report);
             loaded.map(|loaded| loaded.map(|loaded| (loaded.ports, loaded.proxy)))
         } else {
             if container.program.own && files.is_other_proxy(argv) {
@@ -303,19 +316,25 @@ impl Engine {
             lines.extend(starting.then(|| format!("nginx: [emerg] {message}")));
         }
         if starting {
-            Arc::make_mut(&mut container.program).own = false;
-            (container.runtime.proxy, container.runtime.serving_since) = (None, None);
-            match container.runtime.main.and_then(|number| Some((number, self.executing.get_mut(&number)?))) {
-                Some((number, script)) => {
-                    if let Some(process) = script.process_mut() {
-                        process.end_server(1, cx.now);
-                    }
-                    script.wake(number, cx.now, out);
-                }
-                None => self.reschedule_exit(id, Some(1), cx, out),
-            }
+            self.end_server(id, 1, cx, out);
         }
         self.log_errors(id, &lines, cx.now, out);
+    }
+
+    /// Makes a server that has just started exit with `status`.
+    pub(super) fn end_server(&mut self, id: ContainerId, status: i32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        let Some(container) = self.containers.get_mut(&id) else { return };
+        Arc::make_mut(&mut container.program).own = false;
+        (container.runtime.proxy, container.runtime.serving_since) = (None, None);
+        match container.runtime.main.and_then(|number| Some((number, self.executing.get_mut(&number)?))) {
+            Some((number, script)) => {
+                if let Some(process) = script.process_mut() {
+                    process.end_server(status, cx.now);
+                }
+                script.wake(number, cx.now, out);
+            }
+            None => self.reschedule_exit(id, Some(status), cx, out),
+        }
     }
 
     /// Writes lines to a container's standard error.

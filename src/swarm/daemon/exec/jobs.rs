@@ -441,6 +441,13 @@ impl<'a> Step<'a, '_> {
         if self.exec.role != Role::Main {
             return Err(CommandOutput::notice(126, &t!(container_program_not_modelled, program)));
         }
+        if self.machine.files.cx.engine.rules.containers_keep_cr
+            && let Some(name) = exec.argv.last().and_then(|word| word.strip_suffix('\r'))
+            && self.machine.files.file(&shell::absolute(&exec.dir, name)).is_some()
+        {
+            // No program finds a file by a name that has a stray carriage return.
+            return Err(CommandOutput::failed(1, format!("{program}: can't open '{name}\\r': {}\n", shell::NOT_FOUND)));
+        }
         let is_image_server = container.contents.is_server(program);
         if !is_image_server && programs::is_daemon(&exec.argv) && program != "httpd" {
             return self.assume_idle(program);

@@ -250,6 +250,10 @@ impl System for Machine<'_> {
         matches!(self.files.cx.container.contents.base.as_str(), "alpine" | "buildpack" | "busybox" | "debian")
     }
 
+    fn script_has_crlf(&mut self, path: &str) {
+        self.assumptions.push(t!(container_script_crlf, path));
+    }
+
     fn hostname(&self) -> String {
         self.files.cx.container.hostname()
     }

@@ -3,6 +3,7 @@
 use super::CommandOutput;
 use super::process::Step;
 use super::programs::basename;
+use crate::i18n::t;
 use crate::swarm::proxy::{LoadError, Report, nginx};
 
 impl Step<'_, '_> {
@@ -16,7 +17,13 @@ impl Step<'_, '_> {
         }
         self.machine.read_files.set(true);
         let (path, mut report) = (nginx::main_file(argv), Report::default());
-        let loaded = self.machine.files.for_proxy().load_nginx(&path, Some(self.machine.files.cx.network), &mut report);
+        let rules = self.machine.files.cx.engine.rules;
+        let loaded =
+            self.machine.files.for_proxy().load_nginx(&path, Some(self.machine.files.cx.network), rules, &mut report);
+        if tests && matches!(loaded, Ok(Some(_))) {
+            self.progress.assumptions.push(t!(proxy_test_partial));
+            self.progress.assumptions.append(&mut report.assumptions);
+        }
         // The result depends on DNS if the configuration names a backend.
         let is_fixed = matches!(loaded, Ok(None | Some(nginx::Loaded { proxy: None, .. })));
         self.machine.volatile.set(self.machine.volatile.get() || !is_fixed);

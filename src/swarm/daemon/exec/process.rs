@@ -117,6 +117,7 @@ impl Process {
         shell.set_grammar(Grammar {
             defers_unsupported: role == Role::Main && !is_basic,
             is_basic,
+            keeps_cr: rules.containers_keep_cr,
             ..Grammar::default()
         });
         if role != Role::Main {

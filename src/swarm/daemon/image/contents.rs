@@ -7,7 +7,7 @@ use crate::engine::{Duration, Time};
 use crate::memo::Memo;
 use crate::swarm::cpu::CpuProfile;
 use crate::swarm::daemon::official::{DEFAULT_PAGE_MARKER, PATH, ROOT_DIRECTORIES};
-use crate::swarm::daemon::tree::{Change, Tree, parent_dir};
+use crate::swarm::daemon::tree::{Change, Tree, normalize_path, parent_dir};
 use std::sync::{Arc, LazyLock};
 
 /// A tag may be this many major or minor versions ahead of the newest known one.
@@ -22,8 +22,10 @@ pub(crate) struct Contents {
     pub id: String,
     /// The entrypoint or command comes from a Dockerfile or a commit, so it runs like a user's command.
     pub built: bool,
-    /// A `RUN` instruction was skipped, so any program or file may exist.
+    /// A `RUN` instruction was skipped, so it may have other users and folders.
     pub skipped_run: bool,
+    /// Which files are certain, if it was built in the lab. Otherwise `skipped_run` applies to all of them.
+    pub certainty: Option<super::certainty::Certainty>,
     /// A skipped instruction may have changed the owners and modes of files.
     pub owners_unknown: bool,
     /// The TCP ports of its `EXPOSE` instructions.
@@ -164,11 +166,14 @@ impl Contents {
             image.requires_error = format!("Error: {} must be set", self.requires.join(" or "));
         }
         for page in &self.pages {
-            let (path, content) =
-                (format!("{}/{page}", self.site), format!("{DEFAULT_PAGE_MARKER}\n").into_bytes().into());
-            image.files.apply(&Change::Write { path, content, append: false }, Time::ZERO);
+            image.add_default_page(format!("{}/{page}", self.site));
         }
         image
+    }
+
+    pub(crate) fn add_default_page(&mut self, path: String) {
+        let content = format!("{DEFAULT_PAGE_MARKER}\n").into_bytes().into();
+        self.files.apply(&Change::Write { path, content, append: false }, Time::ZERO);
     }
 
     /// The entrypoint and default command. A `command` key in the behaviour overrides those of a built-in image.
@@ -243,7 +248,7 @@ impl Contents {
         if is_command_line(program) {
             return Some(false);
         }
-        let certain = !self.base.is_empty() && !self.skipped_run;
+        let has_known_base = !self.base.is_empty();
         if name != program && !path.split(':').any(|folder| folder == parent_dir(program)) {
             if self.programs.iter().chain(&self.servers).any(|listed| listed == program) {
                 return Some(true);
@@ -252,7 +257,9 @@ impl Contents {
                 Some((top, _)) => !ROOT_DIRECTORIES.contains(&top),
                 None => self.complete,
             };
-            return (certain && absent).then_some(false);
+            // A command that the lab does not run may create a program in the container, but hardly a script.
+            let is_missing_script = program.ends_with(".sh") && self.lacks_path(&normalize_path(program));
+            return (is_missing_script || (has_known_base && absent && !self.may_differ(program))).then_some(false);
         }
         let lists: &[&str] = match self.base.as_str() {
             "scratch" => &[],
@@ -266,7 +273,8 @@ impl Contents {
             || lists.iter().any(|list| is_listed(list, name))
             || path.split(':').any(|folder| self.files.file(&format!("{folder}/{name}")).is_some());
         let absent = || self.complete || is_listed("optional", name) || is_listed("core", name);
-        (found || (certain && absent())).then_some(found)
+        let may_be_added = || path.split(':').any(|folder| self.may_differ(&format!("{folder}/{name}")));
+        (found || (has_known_base && absent() && !may_be_added())).then_some(found)
     }
 
     pub(super) fn lists_program(&self, name: &str) -> bool {

@@ -11,6 +11,9 @@ use toml::{Table, Value};
 /// Directories that every image is assumed to have.
 pub(crate) const STANDARD_DIRS: &str = "/bin /dev /etc /home /lib /media /mnt /opt /proc /root /run /sbin /srv /sys /tmp /usr /var \
     /var/log /var/lib /var/run /var/tmp /dev/shm /usr/bin /usr/local /usr/local/bin /usr/share";
+/// Paths that nobody gives to a file.
+const CONVENTIONAL_DIRS: [&str; 6] =
+    ["/usr/lib", "/usr/local/etc", "/usr/local/lib", "/usr/src", "/var/www", "/var/www/html"];
 /// Directories that belong to root even in an unknown image.
 const SYSTEM_DIRS: [&str; 8] = ["/", "/bin", "/dev", "/etc", "/lib", "/sbin", "/usr", "/var"];
 
@@ -46,6 +49,18 @@ impl Contents {
     /// Whether the lab knows all of its users and the owners of all its directories.
     fn is_described(&self) -> bool {
         !self.skipped_run && (self.image_table().is_some() || (self.base == "scratch" && self.name.is_empty()))
+    }
+
+    /// Whether it is known to keep its own files in the standard folders.
+    pub(super) fn has_standard_layout(&self) -> bool {
+        self.image_table().is_some()
+            || matches!(self.name.as_str(), "eclipse-temurin" | "php" | "ruby")
+            || (self.base == "scratch" && self.name.is_empty())
+    }
+
+    /// The files that `ownership.toml` lists, unless a build has removed them.
+    pub(crate) fn listed_files(&self) -> impl Iterator<Item = &'static str> {
+        self.listed("files").filter(|path| !self.has_removed(path))
     }
 
     /// The users and groups of the image, including those in files that a build has copied.
@@ -94,17 +109,29 @@ impl Contents {
                 || self.listed_directories().any(|listed| is_within(listed, path)))
     }
 
+    /// Like [`Self::has_directory`], with the folders that the image's configuration or a convention implies.
+    pub(crate) fn has_base_folder(&self, path: &str) -> bool {
+        let is_standard = self.base != "scratch" && STANDARD_DIRS.split_whitespace().any(|standard| standard == path);
+        let is_configured = self.volumes.iter().chain([&self.site]).any(|folder| is_within(folder, path));
+        let is_conventional = self.base != "scratch" && (path.ends_with(".d") || CONVENTIONAL_DIRS.contains(&path));
+        self.has_directory(path)
+            || (self.files.file(path).is_none() && (is_standard || is_configured || is_conventional))
+    }
+
     /// Whether a path is certainly a file that is not executable, or one that a build has copied.
     pub(crate) fn has_file(&self, path: &str) -> bool {
         self.files.file(path).is_some()
             || matches!(path, "/etc/hostname" | "/etc/hosts" | "/etc/resolv.conf")
             || (matches!(path, "/etc/passwd" | "/etc/group") && !matches!(&*self.base, "" | "scratch"))
-            || (!self.skipped_run && self.listed("files").any(|listed| listed == path))
+            || (!self.skipped_run && self.listed_files().any(|listed| listed == path))
     }
 
     /// Whether the real image may have something at a path where the lab knows of nothing.
     pub(crate) fn may_have_unknown_file(&self, path: &str) -> bool {
         let within = |dirs: &[&str]| dirs.iter().any(|dir| !dir.is_empty() && is_within(path, dir));
+        if self.lacks_path(path) {
+            return false;
+        }
         let unknown_image = self.base.is_empty() || self.skipped_run;
         (unknown_image || within(&["/bin", "/etc", "/lib", "/opt", "/proc", "/sbin", "/sys", "/usr", "/var"]))
             && !within(&["/tmp", "/run/secrets", &self.site])

@@ -90,7 +90,11 @@ impl PredictedRun {
         is_tool: &dyn Fn(&str) -> bool,
     ) -> Option<Self> {
         let mut start = Shell::new(Flavor::Busybox, environment);
-        start.set_grammar(Grammar { is_basic: !rules.start_up_scripts_run, ..Grammar::default() });
+        start.set_grammar(Grammar {
+            is_basic: !rules.start_up_scripts_run,
+            keeps_cr: rules.containers_keep_cr,
+            ..Grammar::default()
+        });
         start.start_command(words);
         let mut run = DryRun::new(is_tool);
         let settled = run.run(start.clone(), Vec::new(), Duration::MAX, limit)?;

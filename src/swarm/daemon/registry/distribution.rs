@@ -208,6 +208,7 @@ impl Registry {
                 }
                 (Err(PullError::Denied), _) if requester.logged_in && catalogue.has(reference) => return Ok(None),
                 (Err(error), _) => return fail(error),
+                (Ok(()), None) if self.misspelt(reference, catalogue).is_some() => return fail(PullError::Denied),
                 (Ok(()), None) => return Ok(None),
             }
         };

@@ -56,6 +56,7 @@ pub(in crate::swarm::daemon) fn verify(
             None if container.contents.has_directory(&path) => {
                 return refuse("is a directory: permission denied");
             }
+            None if container.contents.lacks_path(&path) => return Err(ExecError::Refused(not_found(name))),
             None => return Ok(()),
         }
     } else if search_path(container) == PATH && !has_known_files(container) {

@@ -2,10 +2,11 @@
 
 use super::super::pool::{Pool, Server};
 use super::super::{Files, LoadError, Report, Route};
-use super::directives::{check_arguments, report_unknown_names};
+use super::directives::{check_arguments, check_placement, report_unknown_names};
 use super::syntax::{DEFAULT_SITE, Directive};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
+use crate::swarm::rules::Rules;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
@@ -102,12 +103,16 @@ impl Config {
         path: &str,
         directives: Vec<Directive>,
         files: &dyn Files,
+        rules: Rules,
         report: &mut Report,
     ) -> Result<Self, LoadError> {
         let empty = Directive { name: String::new(), args: Vec::new(), block: Vec::new(), position: String::new() };
         let root = Directive { block: directives, ..empty.clone() };
         check_arguments(&root)?;
         check_nesting(&root)?;
+        if rules.nginx_checks_placement {
+            check_placement(&root)?;
+        }
         if root.children("events").next().is_none() {
             return Err(LoadError::Fatal("no \"events\" section in configuration".into()));
         }
@@ -142,7 +147,7 @@ impl Config {
         config.http.block.retain(|directive| directive.name != "server");
         config.check_default_servers()?;
         report_unknown_names(&root, report);
-        if files.may_differ() && files.read(DEFAULT_SITE).is_none() {
+        if files.may_differ(DEFAULT_SITE) && files.read(DEFAULT_SITE).is_none() {
             config.drop_default_site(report);
         }
         let all_listens = || config.servers.iter().flat_map(|server| &server.listens).chain(&stream_listens);

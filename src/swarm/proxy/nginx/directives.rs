@@ -66,6 +66,29 @@ const DIRECTIVES: [(RangeInclusive<usize>, &str); 8] = [
     (2..=usize::MAX, "error_page log_format proxy_cache_path try_files"),
 ];
 
+/// The blocks in which directives are allowed. `main` is the top level.
+const PLACES: [(&str, &str); 13] = [
+    ("main", "daemon env load_module master_process worker_rlimit_nofile"),
+    ("events", "accept_mutex multi_accept use worker_connections"),
+    ("http", "limit_req_zone proxy_cache_path"),
+    ("http stream", "geo log_format map"),
+    ("upstream", "hash ip_hash keepalive least_conn random zone"),
+    ("server", "server_name"),
+    ("server location", "if try_files"),
+    ("server location if", "break return rewrite set"),
+    ("location", "alias internal limit_except"),
+    ("location if", "fastcgi_pass grpc_pass scgi_pass uwsgi_pass"),
+    ("server location if limit_except", "proxy_pass"),
+    ("http server location", "client_max_body_size default_type index proxy_read_timeout proxy_set_header"),
+    ("http server location if", "add_header error_page gzip root sendfile"),
+];
+/// Directives that a block can have only once.
+const SINGLE: &str = "alias client_max_body_size daemon default_type events fastcgi_pass grpc_pass gzip http keepalive_timeout \
+    pid proxy_buffering proxy_connect_timeout proxy_http_version proxy_pass proxy_read_timeout proxy_send_timeout resolver \
+    root sendfile server_tokens try_files user uwsgi_pass worker_connections worker_processes";
+const SERVER_PARAMETERS: &str =
+    "backup down drain fail_timeout max_conns max_fails resolve route service slow_start weight";
+
 const VARIABLES: &str = "args binary_remote_addr body_bytes_sent bytes_received bytes_sent connection connection_requests \
     content_length content_type document_root document_uri fastcgi_path_info fastcgi_script_name gzip_ratio host hostname \
     http2 http3 https is_args msec nginx_version pid pipe protocol proxy_add_x_forwarded_for proxy_host proxy_port \
@@ -107,6 +130,34 @@ pub(super) fn check_arguments(root: &Directive) -> Result<(), LoadError> {
         }
         if !counts.contains(&directive.args.len()) {
             return Err(directive.error(&format!("invalid number of arguments in \"{name}\" directive")));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects a known directive that is repeated or in the wrong block, and an unknown parameter of an upstream server.
+pub(super) fn check_placement(parent: &Directive) -> Result<(), LoadError> {
+    let context = if parent.name.is_empty() { "main" } else { &parent.name };
+    let mut seen = BTreeSet::new();
+    for child in &parent.block {
+        let name = child.name.as_str();
+        if PLACES.iter().any(|(contexts, names)| has(names, name) && !has(contexts, context)) {
+            return Err(child.error(&format!("\"{name}\" directive is not allowed here")));
+        }
+        if has(SINGLE, name) && !seen.insert((name, "")) {
+            return Err(child.error(&format!("\"{name}\" directive is duplicate")));
+        }
+        if name == "upstream" && !seen.insert((name, child.arg(0))) {
+            return Err(child.error(&format!("duplicate upstream \"{}\"", child.arg(0))));
+        }
+        if (context, name) == ("upstream", "server") {
+            let mut parameters = child.args.iter().skip(1);
+            if let Some(stray) = parameters.find(|it| !has(SERVER_PARAMETERS, it.split('=').next().unwrap_or(it))) {
+                return Err(child.error(&format!("invalid parameter \"{stray}\"")));
+            }
+        }
+        if has(CONTEXTS, name) {
+            check_placement(child)?;
         }
     }
     Ok(())

@@ -259,7 +259,10 @@ fn read_options(argv: &[String], env: &[String], files: &dyn Files) -> Result<(O
     }
     let variables = Options::from_variables(env);
     let usual_file = format!("{}.yml", FILE_STEMS[0]);
-    let expects_file = flags.0.is_empty() && variables.0.is_empty() && (files.hides(&usual_file) || files.may_differ());
+    let may_be_built = FILE_STEMS
+        .iter()
+        .any(|stem| ["toml", "yaml", "yml"].iter().any(|extension| files.may_differ(&format!("{stem}.{extension}"))));
+    let expects_file = flags.0.is_empty() && variables.0.is_empty() && (files.hides(&usual_file) || may_be_built);
     if let Some(path) = given.or(expects_file.then_some(usual_file)) {
         return Err(LoadError::NotUnderstood(t!(proxy_missing_file, path)));
     }

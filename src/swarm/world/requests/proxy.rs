@@ -52,7 +52,7 @@ impl World {
     fn load_nginx(&mut self, at: Endpoint) {
         let Some(container) = self.running_container(at) else { return };
         let (files, mut report) = (ProxyFiles::of(container, &self.host(at.host).engine.paths), Report::default());
-        let loaded = files.load_nginx(&container.nginx_file(), Some(&self.network_of(at)), &mut report);
+        let loaded = files.load_nginx(&container.nginx_file(), Some(&self.network_of(at)), self.env.rules, &mut report);
         report.assumptions.into_iter().for_each(|message| self.env.assume(message));
         self.env.changes.containers += 1;
         self.on_host(at.host, |host, env| {

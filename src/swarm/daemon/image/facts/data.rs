@@ -184,16 +184,24 @@ impl Contents {
 impl Container {
     /// Whether its image is that of a data store.
     pub(crate) fn keeps_data(&self) -> bool {
+        self.contents.keeps_data(&self.image, &self.settings()).value
+    }
+
+    /// The folder in which its server keeps its data, if that is known.
+    pub(crate) fn data_folder(&self) -> Option<String> {
+        Some(Store::of(&self.image, &self.contents, &self.settings()).folder?.path)
+    }
+
+    fn settings(&self) -> Settings {
         let spec = self.spec();
         let service = self.task().and_then(|task| task.service_name.rsplit('_').next());
-        let settings = Settings {
+        Settings {
             name: service.unwrap_or(&self.name).to_owned(),
             words: self.program.words.to_vec(),
             env: self.env(),
             ports: self.published_target_ports().collect(),
             writable: spec.mounts.iter().filter(|mount| !mount.read_only).map(|mount| mount.target.clone()).collect(),
-        };
-        self.contents.keeps_data(&self.image, &settings).value
+        }
     }
 }
 

@@ -1,9 +1,45 @@
-//! Which tags a repository has, once the user builds its images in the lab.
+//! Which repositories and tags exist, given their spelling and the images that the user builds in the lab.
 
 use super::{Fact, Source};
-use crate::swarm::daemon::image::{Catalogue, canonical, familiar, repository, tag};
+use crate::swarm::daemon::image::{Catalogue, built_in, canonical, familiar, repository, tag};
 use crate::swarm::daemon::official;
 use crate::swarm::daemon::registry::Registry;
+
+/// The names of products whose images are called otherwise.
+const PRODUCT_NAMES: [(&str, &str); 3] = [("mongodb", "mongo"), ("nodejs", "node"), ("postgresql", "postgres")];
+/// Many ordinary words are one letter away from a name of at most this length.
+const SHORT_NAME: usize = 4;
+
+/// The well-known repository of which an unknown name is a near miss.
+pub(crate) fn intended_repository(reference: &str, catalogue: &Catalogue) -> Option<&'static str> {
+    let name = repository(familiar(reference));
+    if catalogue.described(reference).is_some() || catalogue.has_repository(name) || official::exists(name) {
+        return None;
+    }
+    if let Some((_, image)) = PRODUCT_NAMES.iter().find(|(product, _)| *product == name) {
+        return Some(image);
+    }
+    let known = built_in::catalogue().entries().filter(|(_, image)| image.official);
+    known.map(|(known, _)| repository(known)).find(|known| is_typo(name, known))
+}
+
+/// Whether one slip of the fingers turns `known` into `name`. `redis2` and `xmongo` are taken to be meant.
+fn is_typo(name: &str, known: &str) -> bool {
+    if name.len().abs_diff(known.len()) > 1 || strsim::osa_distance(name, known) != 1 {
+        return false;
+    }
+    match strsim::hamming(name, known) {
+        // Two neighbouring letters are swapped.
+        Ok(2) => true,
+        // Editions differ in one letter, as portainer-ee and portainer-ce do.
+        Ok(_) if known.contains('/') => false,
+        _ => {
+            known.len() > SHORT_NAME
+                && name.bytes().next() == known.bytes().next()
+                && !name.ends_with(|c: char| c.is_ascii_digit())
+        }
+    }
+}
 
 /// Whether a name has neither a registry nor a namespace, and is not that of an official or a declared image.
 pub(crate) fn has_no_registry(reference: &str, catalogue: &Catalogue) -> bool {
@@ -38,6 +74,11 @@ impl Registry {
             Some(earlier) if !earlier.contains(&name) => Source::Build.states(true),
             _ => Source::Guess.states(false),
         }
+    }
+
+    /// Like [`intended_repository`], unless the user builds images of this name.
+    pub(crate) fn misspelt(&self, reference: &str, catalogue: &Catalogue) -> Option<&'static str> {
+        intended_repository(reference, catalogue).filter(|_| self.built_tags(reference).is_empty())
     }
 
     /// Whether the user has built other tags of a repository, but not this one.
