@@ -37,6 +37,7 @@ mod replay;
 mod requests;
 pub(crate) mod rerun;
 mod restriction;
+mod sandbox;
 pub mod scheduling;
 mod scp;
 mod share;

@@ -24,6 +24,13 @@ verdict_are_down = { $names } { $count ->
     [one] is
    *[other] are
 } down
+verdict_restart_loop = { $names } { $count ->
+    [one] keeps
+   *[other] keep
+} { $crashes ->
+    [true] crashing
+   *[false] restarting
+}
 verdict_are_starting = { $names } { $count ->
     [one] is
    *[other] are

@@ -60,9 +60,7 @@ next_move_before_drain = Keep replicas on several nodes. Or pause the node, move
 
 cause_failed_after_monitor = There was no rollback: the update's monitor period ({ $monitor }) ended before the task failed.
 evidence_after_monitor = The last update completed, because its tasks outlived the monitor period of { $monitor }. `docker service rollback` undoes it.
-next_roll_back = Raise --update-monitor for the next update, and roll this one back:
 cause_rollback_to_failed = Swarm keeps only one earlier spec, so the rollback returned to an update that had also failed.
-evidence_previous_failed = The update before it failed too, and a rollback would return to that one: Swarm keeps only one earlier spec.
 cause_update_skipped = { $service } still runs its old spec on { $node }: an update of a global service skips a node whose availability is Pause.
 cause_deploy_reset_scale = `docker stack deploy` scaled { $service } from { $scaled } to { $replicas }: `replicas` in the stack file overrides `docker service scale` at every deploy.
 cause_deploy_undid_update = `docker stack deploy` undid what `docker service update` had changed in { $service }: every deploy replaces the spec with that of the stack file.

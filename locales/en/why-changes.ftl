@@ -10,13 +10,23 @@ change_spec = The problem began when { $deploy ->
     [true] a stack deploy
    *[false] an update
 } changed { $service }.
+change_scale = { $service } was scaled from { $from } to { $to }, and scaling it back ends the problem.
+cause_service_removed = The service { $service } was removed, but clients still need it.
+next_create_again = Swarm cannot undo a removal. If it was a mistake, create the service again, or deploy its stack.
+cause_vip_released = { $address } was the VIP of { $service } on network { $network }, until an update of { $service } released it.
+cause_replacing_pending = { $rollback ->
+    [true] A rollback
+   *[false] An update
+} of { $service } is under way. It waits up to a minute for each Pending task of the earlier spec.
+cause_file_removed = { $name } cannot start because its { $kind } { $file } was removed. A new one with that name would have another ID.
+cause_port_held = { $service } still publishes port { $port }.
+evidence_load = Of the { $total } requests of the load, { $failed } failed.
+evidence_raise_monitor = A longer --update-monitor would cover such a failure.
 evidence_change = The change was made at { $time } by `{ $command }`.
 evidence_downgrade = The new image has opened the data of { $service }, so the old one may no longer read it. Back it up before any rollback.
-evidence_no_rollback = A rollback would not undo the change: Swarm no longer has the earlier spec, or an object that it used.
 cause_image_port_closed = Requests go to container port { $port } of { $name }, but { $image } listens on { $ports }.
 cause_port_unpublished = { $service } no longer publishes port { $port }.
 next_rollback = Roll back to the previous spec:
-next_restore_image = A rollback would not undo this change any more. Restore the previous image:
 next_correct_stack_file = Correct the stack file too, or the next deploy repeats the change.
 next_await_replacement = This task has an earlier spec. Check that Swarm is replacing it:
 answer_alternative = To keep the change instead:
@@ -26,7 +36,7 @@ answer_alternative = To keep the change instead:
 change_drain = The problem began when { $node } was drained.
 change_labels = The problem began when the labels of { $node } were changed.
 next_end_drain = If the maintenance of { $node } is over, make it active again:
-next_restore_labels = If the change was a mistake, reverse it:
+next_reverse_change = If the change was a mistake, reverse it:
 cause_evicted_by_drain = Swarm took tasks off { $node } at { $time }, because the node was drained.
 cause_evicted_by_labels = Swarm took tasks off { $node } at { $time }, because its new labels did not satisfy their constraints.
 cause_evicted_as_down = Swarm gave up the tasks on { $node } at { $time }, because the node { $has_left ->
@@ -40,6 +50,11 @@ evidence_nothing_changes = Without a quorum, nothing is scheduled or changed.
 ## Guesses, private ports and repeated notes
 
 cause_guessed_port = Port { $port } of { $name } is closed in the simulation. swarmlab does not know the image { $image }, and guesses that it listens on { $ports }.
+cause_port_not_exposed = swarmlab guesses from { $built ->
+    [true] EXPOSE in its Dockerfile
+   *[false] its `expose` setting
+} that { $name } listens on { $ports }, but requests go to port { $port }. Either port may be the wrong one.
+next_otherwise_use_port = Otherwise, send the requests to { $ports }.
 next_declare_port = If the real image listens on port { $port }, declare that with `image { $image } listen={ $port }` and replace its containers.
 next_may_be_private = This may be intended. Clients on the service's networks can reach it by name, without a published port.
 next_check_image = Check that this is the intended image. The port of a data store is usually kept private.

@@ -187,6 +187,7 @@ cause_pending_reserved = { $task } is Pending because it reserves { $amount }, a
 cause_pending_no_node = Every node that { $service } could use is down, drained or paused.
 cause_pending_pinned = The constraints of { $service } allow only { $nodes }.
 cause_no_rebalancing = { $service } is spread unevenly ({ $few } on { $node }, { $many } on { $other }) because Swarm places a task once and never moves it to a node that joins or returns later.
+next_may_spread = No repair is needed. A forced update of { $service } would spread its tasks, but it restarts them, which can fail requests.
 cause_empty_node = { $node } has no replicas because Swarm does not rebalance: it places a task once and never moves it to a node that joins or returns later.
 cause_fails_constraint = That node does not satisfy the constraint { $constraint }.
 evidence_scheduler = The scheduler reports:
@@ -200,19 +201,18 @@ next_ingress_or_global = Publish the port through the routing mesh, or run one t
 next_build_for_platform = Use an image that is built for the nodes' platform.
 next_install_plugin = Check the driver's name, or run `docker plugin install` on each node.
 next_lower_reservation = Lower the reservation, free some capacity, or add a node.
-next_spread_again = Replace the tasks, which restarts them and spreads them again:
 
 ## Ports
 
 cause_no_listener_unchecked = Nothing in { $name } listens on port { $port } yet. Without a health check, Swarm sends a task traffic as soon as its container starts, ready or not.
+cause_no_server = Nothing in { $name } listens on port { $port }, because its command `{ $command }` starts no server.
+next_run_server = Run a server on that port, or do not send requests to it.
 cause_no_listener = Nothing in { $name } listens on port { $port }, although its health check passes.
 cause_ports_swapped = The ports of { $name } are swapped: { $published }:{ $port } forwards to container port { $port }, but the server listens on { $published }. The order is PUBLISHED:TARGET.
 cause_wrong_target = { $name } forwards published port { $published } to container port { $port }, but its server listens on { $ports }. The target port is wrong.
 cause_published_port_inside = { $port } is the published port of { $name }, which exists only on the nodes. On an overlay network, connect to the container port { $target }.
 cause_proxy_wrong_port = { $proxy } forwards requests to the wrong port.
 next_correct_proxy_port = In the configuration of { $proxy }, change the backend's port from { $port } to { $ports }.
-evidence_port_from_dockerfile = The server's ports are taken from EXPOSE in its Dockerfile. If it does listen on { $port }, run `image { $image } listen={ $port }` and replace its containers.
-evidence_port_from_stack = The server's ports are taken from its `expose` setting. If it does listen on { $port }, run `image { $image } listen={ $port }` and replace its containers.
 cause_wrong_port = The request went to port { $port } of { $name }, but its server listens on { $ports }.
 next_listen_everywhere = Make the server listen on 0.0.0.0.
 cause_loopback_only = { $name } listens on 127.0.0.1:{ $port } only, which nothing outside its own container can reach, not even a published port.

@@ -22,6 +22,10 @@ verdict_are_down = { $count ->
     [1] отказал
    *[other] отказали
 } { $names }
+verdict_restart_loop = { $names }: постоянные { $crashes ->
+    [true] сбои
+   *[false] перезапуски
+}
 verdict_are_starting = { $names } { $count ->
     [1] запускается
    *[other] запускаются

@@ -57,9 +57,7 @@ next_move_before_drain = Держите реплики на разных узл�
 
 cause_failed_after_monitor = Отката не было: период наблюдения ({ $monitor }) закончился раньше, чем задача отказала.
 evidence_after_monitor = Последнее обновление завершилось: его задачи пережили период наблюдения { $monitor }. Его отменяет `docker service rollback`.
-next_roll_back = Для следующего обновления увеличьте --update-monitor, а это откатите:
 cause_rollback_to_failed = Swarm хранит только одну прежнюю спецификацию, поэтому откат вернул другое неудачное обновление.
-evidence_previous_failed = Предыдущее обновление тоже не удалось, и откат вернёт именно его: Swarm хранит только одну прежнюю спецификацию.
 cause_update_skipped = На { $node } сервис { $service } работает со старой спецификацией: обновление глобального сервиса пропускает узлы в режиме Pause.
 cause_deploy_reset_scale = `docker stack deploy` изменил число реплик { $service } с { $scaled } на { $replicas }: `replicas` в файле стека при каждом развёртывании отменяет `docker service scale`.
 cause_deploy_undid_update = `docker stack deploy` отменил изменения, внесённые в { $service } через `docker service update`: развёртывание заменяет спецификацию той, что в файле стека.

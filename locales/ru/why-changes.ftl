@@ -8,13 +8,23 @@ change_spec = Проблема началась, когда { $deploy ->
     [true] развёртывание стека
    *[false] обновление
 } изменило { $service }.
+change_scale = Число реплик { $service } изменили с { $from } на { $to }, и возврат прежнего числа устраняет проблему.
+cause_service_removed = Сервис { $service } удалён, но клиенты всё ещё обращаются к нему.
+next_create_again = Swarm не может отменить удаление. Если это ошибка, создайте сервис заново или разверните его стек.
+cause_vip_released = Адрес { $address } был VIP сервиса { $service } в сети { $network }, пока обновление { $service } не освободило его.
+cause_replacing_pending = Идёт { $rollback ->
+    [true] откат
+   *[false] обновление
+} { $service }. Каждую задачу прежней спецификации в состоянии Pending Swarm ждёт до минуты.
+cause_file_removed = { $name } не запускается, потому что объект { $kind } { $file } удалён. У нового объекта с тем же именем будет другой ID.
+cause_port_held = { $service } всё ещё публикует порт { $port }.
+evidence_load = Неудачных запросов нагрузки: { $failed } из { $total }.
+evidence_raise_monitor = Более долгий --update-monitor охватил бы и такой сбой.
 evidence_change = Изменение внесено в момент { $time } командой `{ $command }`.
 evidence_downgrade = Новый образ уже открывал данные { $service }, и прежний может их не прочитать. Перед откатом сделайте резервную копию.
-evidence_no_rollback = Откат не отменит это изменение: в Swarm больше нет прежней спецификации или нужного ей объекта.
 cause_image_port_closed = Запросы идут на порт контейнера { $port } в { $name }, а { $image } слушает { $ports }.
 cause_port_unpublished = { $service } больше не публикует порт { $port }.
 next_rollback = Откатите сервис к предыдущей спецификации:
-next_restore_image = Откат уже не отменит это изменение. Верните прежний образ:
 next_correct_stack_file = Исправьте и файл стека, иначе следующее развёртывание повторит изменение.
 next_await_replacement = У этой задачи прежняя спецификация. Проверьте, что Swarm её заменяет:
 answer_alternative = Если изменение нужно сохранить:
@@ -24,7 +34,7 @@ answer_alternative = Если изменение нужно сохранить:
 change_drain = Проблема началась, когда узел { $node } перевели в Drain.
 change_labels = Проблема началась, когда изменились метки узла { $node }.
 next_end_drain = Если обслуживание { $node } закончено, снова сделайте узел активным:
-next_restore_labels = Если изменение было ошибкой, отмените его:
+next_reverse_change = Если изменение было ошибкой, отмените его:
 cause_evicted_by_drain = Swarm снял задачи с { $node } в момент { $time }, потому что узел перевели в Drain.
 cause_evicted_by_labels = Swarm снял задачи с { $node } в момент { $time }, потому что новые метки узла не подходили под их ограничения.
 cause_evicted_as_down = Swarm снял задачи с { $node } в момент { $time }, потому что узел { $has_left ->
@@ -38,6 +48,11 @@ evidence_nothing_changes = Без кворума ничего не планир�
 ## Guesses, private ports and repeated notes
 
 cause_guessed_port = Порт { $port } в { $name } закрыт в симуляции. swarmlab не знает образ { $image } и лишь предполагает, что он слушает { $ports }.
+cause_port_not_exposed = По { $built ->
+    [true] EXPOSE в Dockerfile
+   *[false] параметру `expose`
+} swarmlab предполагает, что { $name } слушает { $ports }, а запросы идут на порт { $port }. Ошибочным может быть любой из портов.
+next_otherwise_use_port = Иначе направьте запросы на { $ports }.
 next_declare_port = Если настоящий образ слушает порт { $port }, укажите это командой `image { $image } listen={ $port }` и пересоздайте его контейнеры.
 next_may_be_private = Возможно, так и задумано. Клиенты из сетей сервиса обращаются к нему по имени, без опубликованного порта.
 next_check_image = Проверьте, тот ли это образ. Порт хранилища данных обычно не публикуют.

@@ -187,6 +187,7 @@ cause_pending_reserved = { $task } в Pending: она резервирует { $
 cause_pending_no_node = Все узлы, подходящие для { $service }, недоступны или в режиме Drain либо Pause.
 cause_pending_pinned = Ограничения { $service } допускают только { $nodes }.
 cause_no_rebalancing = { $service } распределён неравномерно ({ $few } на { $node }, { $many } на { $other }): Swarm размещает задачу один раз и не переносит её на узел, который добавился или вернулся позже.
+next_may_spread = Исправлять ничего не нужно. Принудительное обновление { $service } распределит задачи заново, но перезапустит их, и часть запросов может не пройти.
 cause_empty_node = На { $node } нет реплик, потому что Swarm не выполняет ребалансировку: он размещает задачу один раз и не переносит её на узел, который добавился или вернулся позже.
 cause_fails_constraint = Этот узел не удовлетворяет ограничению { $constraint }.
 evidence_scheduler = Сообщение планировщика:
@@ -200,19 +201,18 @@ next_ingress_or_global = Опубликуйте порт через routing mesh
 next_build_for_platform = Используйте образ, собранный для платформы узлов.
 next_install_plugin = Проверьте имя драйвера или выполните `docker plugin install` на каждом узле.
 next_lower_reservation = Уменьшите резервирование, освободите ресурсы или добавьте узел.
-next_spread_again = Замените задачи: они перезапустятся и распределятся заново:
 
 ## Ports
 
 cause_no_listener_unchecked = В { $name } пока никто не слушает порт { $port }. Без health check Swarm направляет трафик в задачу сразу после запуска контейнера, даже если она не готова.
+cause_no_server = В { $name } никто не слушает порт { $port }, потому что команда `{ $command }` не запускает сервер.
+next_run_server = Запустите сервер на этом порту или не направляйте на него запросы.
 cause_no_listener = В { $name } никто не слушает порт { $port }, хотя health check проходит.
 cause_ports_swapped = Порты { $name } перепутаны: { $published }:{ $port } ведёт на порт контейнера { $port }, а сервер слушает { $published }. Порядок такой: ОПУБЛИКОВАННЫЙ:ЦЕЛЕВОЙ.
 cause_wrong_target = { $name } направляет опубликованный порт { $published } на порт контейнера { $port }, а сервер слушает { $ports }. Целевой порт указан неверно.
 cause_published_port_inside = { $port } — опубликованный порт { $name }, он существует только на узлах. В overlay-сети подключайтесь к порту контейнера { $target }.
 cause_proxy_wrong_port = { $proxy } перенаправляет запросы на неверный порт.
 next_correct_proxy_port = В конфигурации { $proxy } замените порт бэкенда { $port } на { $ports }.
-evidence_port_from_dockerfile = Порты сервера взяты из EXPOSE в его Dockerfile. Если он всё же слушает { $port }, выполните `image { $image } listen={ $port }` и пересоздайте его контейнеры.
-evidence_port_from_stack = Порты сервера взяты из его параметра `expose`. Если он всё же слушает { $port }, выполните `image { $image } listen={ $port }` и пересоздайте его контейнеры.
 cause_wrong_port = Запрос пришёл на порт { $port } в { $name }, а сервер слушает { $ports }.
 next_listen_everywhere = Пусть сервер слушает 0.0.0.0.
 cause_loopback_only = { $name } слушает только 127.0.0.1:{ $port }, а этот адрес недоступен извне контейнера, даже через опубликованный порт.

@@ -7,7 +7,7 @@ use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::assessment::{Assessment, Verdict};
-use crate::observe::why::diagnosis::{self, Command, Question};
+use crate::observe::why::diagnosis::{self, Command, Question, Sandbox};
 use crate::observe::why::{Error, Explanation};
 use crate::swarm::world::swarms::Swarm;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -80,9 +80,11 @@ impl Session {
         self.ask(HostId(0), |question| Assessment::verdicts_of(question, swarm))
     }
 
-    fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
+    pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
-        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw() })
+        // A run without a trace is a rerun or a sweep, whose answers nobody reads.
+        let lab = self.world.env.trace.is_on().then_some(self as &dyn Sandbox);
+        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw(), lab })
     }
 
     fn summary<'a>(&self, command: &'a CompletedCommand) -> Option<Command<'a>> {

@@ -15,6 +15,7 @@ pub(crate) mod dataplane;
 mod detail;
 mod disk;
 mod distribution;
+pub(crate) mod edits;
 mod engine;
 pub mod event;
 mod exchanges;
@@ -153,6 +154,7 @@ pub struct Env {
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
     details: Trace<detail::Detail>,
+    edits: Arc<VecDeque<edits::Edit>>,
     /// Those of an earlier model while an attempt that was begun with it is replayed or resumed.
     pub(crate) rules: Rules,
     exchanges: exchanges::Exchanges,

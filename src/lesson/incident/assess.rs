@@ -110,10 +110,8 @@ pub(super) fn running_tasks(session: &Session) -> BTreeSet<(Text, Text)> {
 }
 
 fn unrestricted(session: &Session) -> Session {
-    let mut copy = session.clone();
-    copy.drop_restriction();
+    let mut copy = session.scratch_copy();
     copy.keep_trace(false);
-    copy.skip_idle_rounds(true);
     copy
 }
 

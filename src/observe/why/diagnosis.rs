@@ -1,10 +1,12 @@
 //! The answer of `why`: a cause, its evidence and the next command to try, from rules that examine the present state.
 //!
 //! A rule is a function that returns a [`Finding`] if its cause is present, and nothing otherwise. Each module has a
-//! table of the rules for one kind of object, with the more specific rules first. See docs/internals/why.md.
+//! table of the rules for one kind of object, with the more specific rules first. Rules only propose commands:
+//! `repair` decides by trying them on a copy. See docs/internals/why.md.
 
 mod answer;
 pub(crate) mod assessment;
+mod candidate;
 mod caution;
 mod change;
 mod command;
@@ -16,6 +18,8 @@ mod eviction;
 mod exit;
 mod failure;
 mod finding;
+mod flags;
+mod harm;
 mod image;
 mod link;
 mod membership;
@@ -29,17 +33,21 @@ mod ports;
 mod proxy;
 mod quorum;
 mod refusal;
+mod repair;
 mod replicas;
 mod request;
 mod running;
+mod search;
 mod service;
 mod serving;
 mod stack;
 mod storage;
+mod trial;
 mod update;
 mod verdict;
 
 pub(crate) use context::Command;
+pub(crate) use trial::{Abort, Sandbox};
 
 use super::subject::Subject;
 use super::{Error, Explanation};
@@ -62,6 +70,8 @@ pub(crate) struct Question<'a> {
     pub(crate) commands: &'a [Command<'a>],
     /// The ports that `ufw` has closed, each with the rule that opens it.
     pub(crate) ufw: &'a [(HostId, u16, String)],
+    /// The lab on whose copies commands are tried. Without it, an answer has the untried command of its rule.
+    pub(crate) lab: Option<&'a dyn Sandbox>,
 }
 
 /// The swarm that a question is about: the one that has the service, the user's for a question without a subject, and
@@ -113,7 +123,8 @@ pub(crate) fn overview(question: &Question<'_>) -> Explanation {
 }
 
 fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, Error>) -> Result<Explanation, Error> {
-    let answer = Answer { cx, subject: name, events: events.as_ref().ok() };
+    let assessment = &Assessment::new(cx);
+    let answer = Answer { cx, assessment, subject: name, events: events.as_ref().ok() };
     let mut words = name.split_whitespace();
     if words.next() == Some("request") {
         let number = words.next();
@@ -126,13 +137,15 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
         let number = number.and_then(|text| text.trim_start_matches('#').parse().ok());
         let trace = cx.world.env.requests().request_trace(number, cx.world.now()).ok_or(Error(t!(why_no_requests)))?;
         let finding = if number.is_some() { request::diagnose(cx, &trace) } else { request::diagnose_last(cx, &trace) };
-        return Ok(answer::with_path(cx, finding, events));
+        return Ok(answer.with_path(finding, events));
     }
     if let Ok(subject) = Subject::find(&cx.history, name) {
-        let findings = subject_findings(cx, &subject, name);
+        let findings = subject_findings(cx, assessment, &subject, name);
         let service = if let Subject::Service(service) = &subject { cx.service(service) } else { None };
         let has_problem = findings.iter().any(|finding| finding.severity < Severity::Note);
-        let healthy = service.filter(|service| !has_problem && service::is_healthy(cx, service));
+        let healthy = service.filter(|service| {
+            !has_problem && !assessment.faults_service(service.name()) && service::is_healthy(cx, service)
+        });
         return match (events, findings.is_empty(), healthy) {
             (Err(error), true, _) => Err(error.clone()),
             (.., Some(service)) => {
@@ -150,8 +163,9 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
     if let Some(index) = command::last_failed(cx).filter(|_| name == "last") {
         return Ok(answer.of(vec![command::diagnose(cx, index)]));
     }
-    let kinds = [stack::diagnose, network::diagnose, storage::diagnose_volume, storage::diagnose_file, exit::diagnose];
-    if let Some(findings) = kinds.iter().find_map(|diagnose| diagnose(cx, name)) {
+    let of_stack = stack::diagnose(cx, assessment, name);
+    let kinds = [network::diagnose, storage::diagnose_volume, storage::diagnose_file, exit::diagnose];
+    if let Some(findings) = of_stack.or_else(|| kinds.iter().find_map(|diagnose| diagnose(cx, name))) {
         return Ok(answer.of(command::refused(cx, &[name]).into_iter().chain(findings).collect()));
     }
     // The subject does not exist, so this stays an error even if the reason is known.
@@ -179,7 +193,7 @@ fn unknown_subject(name: &str, events: &Result<Explanation, Error>) -> Error {
     })
 }
 
-fn subject_findings(cx: &Context<'_>, subject: &Subject, name: &str) -> Vec<Finding> {
+fn subject_findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject, name: &str) -> Vec<Finding> {
     let mut findings = Vec::new();
     match subject {
         Subject::Leader => findings.extend(quorum::findings(cx)),
@@ -195,7 +209,7 @@ fn subject_findings(cx: &Context<'_>, subject: &Subject, name: &str) -> Vec<Find
         }
         Subject::Service(service) => {
             findings.extend(quorum::lost(cx));
-            findings.extend(cx.service(service).into_iter().flat_map(|service| service::findings(cx, service)));
+            findings.extend(assessment.of_service(cx, service));
         }
         Subject::Task { service, slot, node } => {
             findings.extend(quorum::lost(cx));

@@ -98,12 +98,13 @@ fn resolve(server: &mut Server, hosts_file: bool, network: &dyn Network) -> bool
     server.external || !addresses.is_empty()
 }
 
-/// Explains a failure at an address that nginx has cached although its name no longer has it.
+/// Explains a failure at an address that nginx has cached although its name now has another.
 pub(super) fn stale_address(pool: &Pool, (address, _): (Ipv4Addr, u16), network: &dyn Network) -> Option<Text> {
     let server = pool.servers.iter().find(|server| server.addresses().any(|known| known == address))?;
     let mut current = server.clone();
     resolve(&mut current, true, network);
-    if current.addresses().any(|known| known == address) {
+    // A service without tasks has no DNS record, but keeps its VIP.
+    if current.addresses().next().is_none() || current.addresses().any(|known| known == address) {
         return None;
     }
     Some(match server.expires {

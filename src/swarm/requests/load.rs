@@ -84,6 +84,8 @@ pub struct Load {
     pub(crate) is_cut_short: bool,
     /// It may run for days, so it writes the access logs as it goes and [trims](Self::trim) its lists.
     pub(crate) is_background: bool,
+    /// It counts as running, but sends nothing. Only set in a copy of the world.
+    pub(crate) is_suspended: bool,
     pub(crate) omitted: Omitted,
     /// How many successful requests a queueing server has answered, and the sums of their times in it.
     service_times: (i64, ServiceTimes),
@@ -122,6 +124,7 @@ impl Load {
             retries: Retries::default(),
             is_cut_short: false,
             is_background: false,
+            is_suspended: false,
             omitted: Omitted::default(),
             service_times: Default::default(),
             next_failure_trace: now,
@@ -158,6 +161,12 @@ impl Load {
     /// Whether it sends until it is stopped.
     pub(crate) fn is_endless(&self) -> bool {
         self.parameters.count == u64::MAX
+    }
+
+    /// Whether it will still be sending after this time, at its mean rate.
+    pub(crate) fn outlasts(&self, time: Duration) -> bool {
+        let needed = time.as_nanos() / self.parameters.every.as_nanos().max(1);
+        self.parameters.count.saturating_sub(self.sent) > needed.unsigned_abs()
     }
 
     /// Drops all but the latest entries of the lists that grow with time.

@@ -45,10 +45,21 @@ pub struct RequestTable {
     pub(super) traces: VecDeque<Arc<RequestTrace>>,
     /// The localisable packet paths of `traces`, by request ID.
     pub(super) paths: BTreeMap<u64, Arc<[Vec<Step>]>>,
+    /// The last finished request that did not come from a container.
+    pub(crate) last_external: Option<SentRequest>,
     /// Finished loads, oldest first.
     finished_loads: VecDeque<Arc<Load>>,
     /// Unanswered ARP lookups: source, address and start time.
     arp_lookups: Vec<(RequestSource, Ipv4Addr, Time)>,
+}
+
+/// What it takes to send a request again.
+#[derive(Clone, Debug)]
+pub(crate) struct SentRequest {
+    pub(crate) at: Time,
+    pub(crate) from: RequestSource,
+    pub(crate) to: (Ipv4Addr, u16),
+    pub(crate) details: Arc<RequestDetails>,
 }
 
 /// A request in flight.
@@ -118,6 +129,19 @@ impl RequestTable {
     pub(crate) fn weight(&self) -> usize {
         let servers = self.servers.hosts().flat_map(|(_, cpu)| cpu.servers());
         700 * self.open.len() + 200 * servers.map(|server| server.requests().len()).sum::<usize>()
+    }
+
+    /// Keeps a finished request as [`Self::last_external`], unless a container sent it.
+    pub(crate) fn remember(&mut self, open: &OpenRequest) {
+        let Connection { from, to, begun, .. } = open.connection;
+        if matches!(from, RequestSource::Container(_)) {
+            return;
+        }
+        let mut details = open.details.clone();
+        if details.proxy_path.is_none() && !details.native {
+            Arc::make_mut(&mut details).proxy_path = Some(open.request.path.to_string());
+        }
+        self.last_external = Some(SentRequest { at: begun, from, to, details });
     }
 
     pub(crate) fn next_id(&mut self) -> u64 {

@@ -184,6 +184,7 @@ impl Env {
         state: &State,
         proposal: &[StoreEvent],
     ) {
+        self.record_edit(event);
         match event {
             StoreEvent::Cluster(cluster) => {
                 self.check_root(cluster, state);

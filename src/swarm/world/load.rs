@@ -103,7 +103,7 @@ impl World {
     pub(super) fn on_load_timer(&mut self, number: u32) {
         self.check_targets(number);
         let now = self.env.kernel.now();
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let Some(load) = self.env.asking.loads.get_mut(&number).filter(|load| !load.is_suspended) else { return };
         if let Some(attempt) = load.retries.pop_due(now) {
             load.record_retry(&mut self.env.asking.traffic);
             return self.send_attempt(number, attempt);

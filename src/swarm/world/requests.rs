@@ -520,6 +520,7 @@ impl World {
                 .into_iter()
                 .for_each(|step| open.connection.record_step(step));
             let trace = open.trace(number, now, Some(outcome.clone()));
+            self.env.asking.remember(&open);
             self.env.asking.record_trace(trace, open.connection.paths);
         }
         match open.origin {

@@ -240,6 +240,7 @@ impl World {
             calls: 0,
             request_cause: None,
             details: Trace::new(0, |_| true),
+            edits: Arc::default(),
             rules: Rules::CURRENT,
             exchanges: Default::default(),
             assumptions: Arc::default(),

@@ -1,9 +1,10 @@
 //! Arranges findings into an answer: the most serious in three parts, and the others as a list.
 
 use super::assessment::{Assessment, Entry, Level, Tone, Verdict};
-use super::caution;
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
+use super::harm::Part;
+use super::{caution, repair, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::why::Explanation;
@@ -20,26 +21,29 @@ const MAX_COMMAND: usize = 60;
 
 pub(super) struct Answer<'a> {
     pub(super) cx: &'a Context<'a>,
+    pub(super) assessment: &'a Assessment,
     pub(super) subject: &'a str,
     pub(super) events: Option<&'a Explanation>,
 }
 
 impl Answer<'_> {
     pub(super) fn of(&self, mut findings: Vec<Finding>) -> Explanation {
-        findings
-            .sort_by_key(|finding| (finding.severity, finding.change.is_none(), finding.is_past, finding.is_setting));
+        findings.sort_by_key(|finding| (finding.severity, finding.is_past, finding.is_setting));
         let mut causes = BTreeSet::new();
         findings.retain(|finding| causes.insert(finding.cause.to_string()));
         let mut findings = with_notes_merged(findings, |finding| finding).into_iter();
         let lines = self.events.map_or(&[][..], |events| &events.lines);
         let full = self.events.map(|_| format!("why {} --events", quote(self.subject)));
-        let Some(mut first) = findings.next() else {
+        let Some(first) = findings.next() else {
             return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
         };
+        let known = first.evidence.len();
+        let mut first = self.tried(first);
+        let names_change = first.evidence.len() > known;
         if let Some(Line::Note(status)) = lines.first() {
             first.evidence.insert(0, Line::Detail(status.clone()));
         }
-        if first.change.is_none() {
+        if !names_change {
             first = first.fact(root(lines).map(|(event, time)| t!(evidence_root, event, time)));
         }
         first.command = first.command.or(full);
@@ -49,12 +53,44 @@ impl Answer<'_> {
         list(&mut out, others, MAX_OTHERS.0);
         out
     }
+
+    /// The answer for a request, with its path as the evidence.
+    pub(super) fn with_path(&self, finding: Finding, path: &Explanation) -> Explanation {
+        let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
+        three_parts(self.cx, self.tried(finding).lines([Line::Indented(path)]))
+    }
+
+    /// Looks for a repair of the subject, and of whatever else suffers from the finding's cause.
+    fn tried(&self, finding: Finding) -> Finding {
+        let Self { cx, assessment, subject, .. } = *self;
+        let Some(lab) = cx.lab else { return finding };
+        let is_problem = finding.severity < Severity::Note || finding.level > Some(Level::Healthy);
+        let is_request = subject.split(' ').next() == Some("request");
+        let alike: Vec<&Entry> =
+            assessment.entries.iter().filter(|entry| entry.finding.cause == finding.cause).collect();
+        repair::advise(cx, lab, assessment, finding, &|part| {
+            let service = part.service().and_then(|name| cx.service(name));
+            let is_subject = service.is_some_and(|own| **own.name() == *subject || stack::of(own) == Some(subject))
+                || (is_request && matches!(part, Part::Requests(_)));
+            is_problem && (is_subject || alike.iter().any(|entry| entry.reports(cx, part)))
+        })
+    }
 }
 
-/// The answer for a request, with its path as the evidence.
-pub(super) fn with_path(cx: &Context<'_>, finding: Finding, path: &Explanation) -> Explanation {
-    let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-    three_parts(cx, finding.lines([Line::Indented(path)]))
+/// The first finding of the answer without a subject, with its next step.
+fn leading(cx: &Context<'_>, assessment: &Assessment, entry: &Entry, is_healthy: bool) -> Finding {
+    let finding = entry.finding.clone();
+    let Some(lab) = cx.lab else { return finding };
+    if !is_healthy || entry.is_attempt() {
+        // A request that its user has given up on is no reason to change the swarm.
+        return repair::advise(cx, lab, assessment, finding, &|part| {
+            !matches!(part, Part::Requests(_)) || assessment.entries.iter().any(|entry| entry.reports(cx, part))
+        });
+    }
+    if finding.command.as_ref().is_none_or(|command| lab.is_query(command)) {
+        return finding;
+    }
+    finding.instead(t!(next_no_repair_needed), format!("why {}", quote(&entry.subject)))
 }
 
 /// The answer without a subject: the assessment of one swarm, and a line for each of the others.
@@ -62,10 +98,10 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
     let entries = with_notes_merged(assessment.ranked().into_iter().cloned().collect(), |entry| &mut entry.finding);
     let (first, has_swarm) = (entries.first(), assessment.quorum.total > 0 || !assessment.swarm.hosts.is_empty());
     let nothing = Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject));
-    let finding = first.map_or(&nothing, |entry| &entry.finding);
+    let is_healthy = has_swarm && assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
+    let finding = &first.map_or(nothing, |entry| leading(cx, assessment, entry, is_healthy));
     let mut out = three_parts(cx, finding.clone());
-    let is_healthy = assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
-    if has_swarm && is_healthy {
+    if is_healthy && finding.change.is_none() {
         let opening = assessment.opening(first);
         match first {
             Some(_) => out = prefixed(&opening, out),
@@ -108,7 +144,7 @@ pub(super) fn prefixed(sentence: &Text, mut out: Explanation) -> Explanation {
     out
 }
 
-/// Keeps the first note of each kind, and adds the other services that have it.
+/// Keeps the first note of each kind, and adds the other services or tasks that have it.
 fn with_notes_merged<T>(items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding) -> Vec<T> {
     let mut kept = Vec::new();
     let mut first_of_kind = BTreeMap::new();
@@ -116,7 +152,7 @@ fn with_notes_merged<T>(items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding)
     for mut item in items {
         let note = &*finding(&mut item);
         if note.severity == Severity::Note
-            && let Some(service) = argument(&note.cause, "service")
+            && let Some(service) = argument(&note.cause, "service").or(argument(&note.cause, "task"))
         {
             let (first, owner) = first_of_kind.entry(message_id(&note.cause)).or_insert((kept.len(), service.clone()));
             if owner != service {
@@ -151,7 +187,7 @@ fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
 fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
     let mut out = Explanation::default();
     out.extend(finding.change.clone().map(Line::Note));
-    out.note(finding.symptom());
+    out.note(finding.summary());
     if !finding.evidence.is_empty() {
         out.note(t!(answer_evidence));
         out.extend(finding.evidence);
@@ -160,6 +196,9 @@ fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
     out.extend(warnings.into_iter().map(|warning| Line::Detail(t!(answer_warning, warning))));
     out.extend(finding.advice.map(Line::Detail));
     out.extend([Line::Command(finding.command.unwrap_or_else(|| "look".into()))]);
+    if !finding.observations.is_empty() {
+        out.detail(Text::join(finding.observations, " "));
+    }
     out
 }
 

@@ -3,11 +3,12 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, argument, message_id};
+use super::harm::{Part, Parts};
 use super::replicas::Replicas;
 use super::serving::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
 use super::{
-    Question, command, failure, link, membership, network, node, placement, quorum, replicas, request, service,
+    Question, command, failure, link, membership, network, node, ports, proxy, quorum, replicas, request, service,
 };
 use crate::i18n::{Text, t};
 use crate::swarm::object::Service;
@@ -16,6 +17,9 @@ use crate::swarm::world::swarms::Swarm;
 use crate::swarm::world::{DaemonState, Host, Prober};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+
+/// Maximum number of services whose failed probe is explained. Each takes a copy of the world.
+const MAX_PROBED: usize = 4;
 
 /// How much harm a swarm suffers, least first. It ranks the findings; people are shown the two verdicts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,7 +76,7 @@ pub(super) struct Entry {
     pub(super) subject: String,
     pub(super) finding: Finding,
     topic: Topic,
-    level: Level,
+    pub(super) level: Level,
 }
 
 impl Entry {
@@ -94,9 +98,25 @@ impl Entry {
     }
 
     /// Whether the user's own command or request failed, without harm to the swarm.
-    fn is_attempt(&self) -> bool {
+    pub(super) fn is_attempt(&self) -> bool {
         let has_failed = self.topic == Topic::Command || self.finding.severity == Severity::Error;
         self.level == Level::Healthy && self.topic != Topic::Node && has_failed
+    }
+
+    /// Whether it reports the harm to a part.
+    pub(super) fn reports(&self, cx: &Context<'_>, part: &Part) -> bool {
+        match part {
+            Part::ControlPlane => self.topic == Topic::Quorum,
+            Part::Requests(port) => {
+                self.topic == Topic::Request
+                    || cx.service(&self.subject).is_some_and(|own| ports::publishes(own, *port))
+            }
+            _ => part.service().is_some_and(|name| self.is_about_service(name)),
+        }
+    }
+
+    fn is_about_service(&self, name: &str) -> bool {
+        self.subject == name && !matches!(self.topic, Topic::Quorum | Topic::Node)
     }
 
     /// Sorts the most harmful first. A failed attempt is what its user asks about, so only a fault precedes it.
@@ -106,7 +126,6 @@ impl Entry {
         (
             Reverse(level),
             self.topic != Topic::Quorum,
-            finding.change.is_none(),
             !self.is_attempt(),
             finding.severity,
             finding.is_past,
@@ -131,6 +150,9 @@ pub(crate) struct Assessment {
     pub(crate) quorum: Quorum,
     /// In the order of the rules.
     pub(super) entries: Vec<Entry>,
+    /// The commands and requests that failed too long ago to be mentioned unasked.
+    earlier: Vec<Entry>,
+    pub(super) statuses: Vec<ServiceStatus>,
 }
 
 impl Assessment {
@@ -148,15 +170,19 @@ impl Assessment {
     pub(crate) fn verdicts_of(question: &Question<'_>, swarm: &Swarm) -> [Verdict; 2] {
         let world = question.world.only(swarm);
         let cx = &Context::new(question, &world, swarm);
-        [Verdict::of_services(cx, &serving::statuses(cx)), Verdict::of_control_plane(cx)]
+        [Verdict::of_services(cx, &serving::statuses(cx, |_| true)), Verdict::of_control_plane(cx)]
     }
 
     pub(super) fn new(cx: &Context<'_>) -> Self {
-        let mut entries = entries(cx);
-        let statuses = serving::statuses(cx);
-        let is_unexplained = entries.iter().all(|entry| entry.level == Level::Healthy || entry.is_quorum_loss());
-        if is_unexplained {
-            entries.extend(statuses.iter().filter_map(|status| unnoticed_failure(cx, status)));
+        let (mut entries, earlier): (Vec<Entry>, _) =
+            entries(cx).into_iter().partition(|entry| is_current(cx, &entry.finding));
+        let statuses = serving::statuses(cx, |_| true);
+        if entries.iter().all(|entry| matches!(entry.level, Level::Healthy | Level::AtRisk) || entry.is_quorum_loss()) {
+            let mut probed = probe_failures(cx, &statuses);
+            for risk in entries.iter().filter(|entry| entry.level == Level::AtRisk) {
+                probed.retain(|new| new.finding.cause != risk.finding.cause && !new.finding.is("cause_last_hop"));
+            }
+            entries.extend(probed);
         }
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
         let worst = entries
@@ -174,7 +200,50 @@ impl Assessment {
         let name = t!(assessment_swarm, node = first.map_or("", |host| &host.name));
         let services = Verdict::of_services(cx, &statuses);
         let control_plane = Verdict::of_control_plane(cx);
-        Self { swarm: cx.swarm.clone(), name, services, control_plane, level, headline, quorum: cx.quorum, entries }
+        Self {
+            swarm: cx.swarm.clone(),
+            name,
+            services,
+            control_plane,
+            level,
+            headline,
+            quorum: cx.quorum,
+            entries,
+            earlier,
+            statuses,
+        }
+    }
+
+    /// Whether the verdict on the services counts this one against them.
+    pub(super) fn faults_service(&self, name: &str) -> bool {
+        self.statuses.iter().any(|own| *own.name == *name && (own.serving > Serving::All || own.restarts.is_some()))
+    }
+
+    /// The findings about a service, and those about others that have the same cause.
+    pub(super) fn of_service(&self, cx: &Context<'_>, name: &str) -> Vec<Finding> {
+        let own = self.entries.iter().chain(&self.earlier).filter(|entry| entry.is_about_service(name));
+        let mut findings: Vec<Finding> = own.map(|entry| entry.finding.clone()).collect();
+        for entry in self.entries.iter().filter(|entry| entry.topic == Topic::Request) {
+            if findings.iter().any(|own| own.cause == entry.finding.cause) {
+                findings.push(entry.finding.clone());
+            }
+        }
+        if findings.iter().all(|own| own.severity > Severity::Warning && own.level != Some(Level::Changing)) {
+            let probed = probe_failures(cx, self.statuses.iter().filter(|status| *status.name == *name));
+            findings.extend(probed.into_iter().map(|entry| entry.finding));
+        }
+        findings
+    }
+
+    /// Whether these parts belong to services that are on their way to the desired state, with nothing in the way.
+    pub(super) fn is_only_changing(&self, parts: &Parts) -> bool {
+        let mut services = parts.iter().filter_map(Part::service).peekable();
+        services.peek().is_some()
+            && services.all(|name| {
+                let own = self.entries.iter().filter(|entry| entry.is_about_service(name));
+                let mut levels = own.map(|entry| entry.level);
+                levels.clone().all(|level| level < Level::Degraded) && levels.any(|level| level == Level::Changing)
+            })
     }
 
     pub(crate) fn verdicts(&self) -> [&Verdict; 2] {
@@ -259,18 +328,27 @@ impl Assessment {
     }
 }
 
-/// Explains why a service's requests would fail, although no client has sent one.
-fn unnoticed_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
-    if status.serving < Serving::Partly {
-        return None;
-    }
+/// Explains why the requests of services would fail, whether or not a client has sent one.
+pub(super) fn probe_failures<'s>(
+    cx: &Context<'_>,
+    statuses: impl IntoIterator<Item = &'s ServiceStatus>,
+) -> Vec<Entry> {
+    let failing =
+        statuses.into_iter().filter(|status| status.serving >= Serving::Partly && status.failed_probe.is_some());
+    failing.take(MAX_PROBED).filter_map(|status| probe_failure(cx, status)).collect()
+}
+
+fn probe_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
     let world = Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?;
-    let question = Question { world: &world, here: cx.here, commands: cx.commands, ufw: cx.ufw };
+    let question = Question { world: &world, here: cx.here, commands: cx.commands, ufw: cx.ufw, lab: None };
     let probed = Context::new(&question, &world, cx.swarm);
     let trace = request::newest_failure(&probed, &|trace| !trace.for_another)?;
     let finding = request::diagnose(&probed, &trace);
-    let is_fault = finding.severity == Severity::Error && message_id(&finding.cause) != "cause_scaled_to_zero";
-    is_fault.then(|| Entry::new("", Topic::Request, finding))
+    (finding.severity == Severity::Error).then(|| Entry::new(&status.name, Topic::Request, finding))
+}
+
+fn is_current(cx: &Context<'_>, finding: &Finding) -> bool {
+    finding.lead != Some(t!(cause_earlier_request)) && finding.typed_at.is_none_or(|at| command::is_recent(cx, at))
 }
 
 fn entries(cx: &Context<'_>) -> Vec<Entry> {
@@ -294,24 +372,15 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
     for (host, finding) in of_hosts {
         add(&host.name, Topic::Node, vec![finding]);
     }
-    let is_current = |finding: &Finding| finding.lead != Some(t!(cause_earlier_request));
-    let mut explains_spread = false;
     for service in cx.services() {
-        let mut findings = service_findings(cx, service);
-        findings.retain(is_current);
-        explains_spread |= findings.iter().any(|finding| finding.is("cause_no_rebalancing"));
+        let findings = service_findings(cx, service);
         let (refusals, findings): (Vec<_>, _) = findings.into_iter().partition(|each| each.typed_at.is_some());
         add(service.name(), Topic::Service(Replicas::of(cx, service)), findings);
-        let is_recent = |refusal: &Finding| refusal.typed_at.is_some_and(|at| command::is_recent(cx, at));
-        add(service.name(), Topic::Command, refusals.into_iter().filter(is_recent).collect());
+        add(service.name(), Topic::Command, refusals);
     }
     add("", Topic::Node, replicas::removed_service(cx).into_iter().collect());
-    if let Some((host, finding)) = placement::empty_node(cx, None)
-        && !explains_spread
-    {
-        add(&host.name, Topic::Node, vec![finding]);
-    }
-    add("request", Topic::Request, request::current_failure(cx, &|_| true).into_iter().filter(is_current).collect());
+    let failure = proxy::unrouted(cx).into_iter().chain(request::current_failure(cx, &|_| true));
+    add("request", Topic::Request, failure.collect());
     add("last", Topic::Command, command::unresolved(cx).into_iter().collect());
     for network in cx.networks() {
         add(network.name(), Topic::Node, network::findings(cx, network));

@@ -10,7 +10,7 @@ use crate::swarm::object::Service;
 use crate::swarm::world::Host;
 
 /// Flags of `docker service update` that replace no task.
-const IN_PLACE: [&str; 3] = ["-d", "--label-add", "--update-order"];
+const IN_PLACE: [&str; 5] = ["-d", "--label-add", "--label-rm", "--replicas", "--update-order"];
 
 /// Where a service's running tasks write, and what becomes of it when they are replaced.
 enum Data<'a> {
@@ -28,6 +28,11 @@ pub(super) fn of(cx: &Context<'_>, line: &str) -> Vec<Text> {
     warnings
 }
 
+/// Whether a command line removes a service or a member.
+pub(super) fn is_irreversible(line: &str) -> bool {
+    ["--force-new-cluster", "swarm leave", "--prune", "node rm", "node demote"].iter().any(|part| line.contains(part))
+}
+
 fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
     let words: Vec<&str> = command.split_whitespace().collect();
     let host = match words[..] {
@@ -41,7 +46,7 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
         ["swarm", "init", "--force-new-cluster"] => vec![t!(caution_force_new_cluster, node = host.name)],
         ["swarm", "leave", ..] if host.disk.raft.is_some() => vec![t!(caution_manager_leaves, node = host.name)],
         ["swarm", "leave", ..] => vec![t!(caution_worker_leaves, node = host.name)],
-        ["service", "rollback", .., name] => replaces(name, false),
+        ["service", "rollback", .., name] => replaces(name, cx.service(name).is_some_and(had_other_constraints)),
         ["service", "update", flags @ .., name] => {
             let is_in_place = flags.iter().all(|word| !word.starts_with('-') || IN_PLACE.contains(word));
             if is_in_place { Vec::new() } else { replaces(name, flags.contains(&"--constraint-rm")) }
@@ -55,6 +60,10 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
         }
         _ => Vec::new(),
     }
+}
+
+fn had_other_constraints(service: &Service) -> bool {
+    service.previous_spec.as_ref().is_some_and(|old| old.task.constraints != service.spec.task.constraints)
 }
 
 /// Whether a service has data that a task on another node, or any new task, would not see.

@@ -51,17 +51,11 @@ pub(super) fn without_tasks(cx: &Context<'_>, service: &Service) -> Option<Findi
                     .setting(cx.inspect(service)),
             )
         }
-        Mode::Global => {
-            let finding = placement::unsatisfiable(cx, service, constraints).or_else(|| {
-                let satisfies = |node: &&Node| constraints.iter().all(|constraint| constraint.matches(node));
-                let nodes: Vec<&Node> = cx.nodes().filter(satisfies).collect();
-                placement::none_available(cx, service, &nodes).filter(|_| cx.running(service).is_empty())
-            })?;
-            Some(match cx.tasks(service).max_by_key(|task| task.key) {
-                Some(last) => eviction::blame(cx, last, finding),
-                None => finding,
-            })
-        }
+        Mode::Global => placement::unsatisfiable(cx, service, constraints).or_else(|| {
+            let satisfies = |node: &&Node| constraints.iter().all(|constraint| constraint.matches(node));
+            let nodes: Vec<&Node> = cx.nodes().filter(satisfies).collect();
+            placement::none_available(cx, service, &nodes).filter(|_| cx.running(service).is_empty())
+        }),
         _ => None,
     }
 }

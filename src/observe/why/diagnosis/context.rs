@@ -1,7 +1,7 @@
 //! What rules can examine, and how they address a command to the right host.
 
-use super::Question;
 use super::finding::Finding;
+use super::{Question, Sandbox};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::why::History;
@@ -105,17 +105,20 @@ pub(super) struct Context<'a> {
     pub(super) commands: &'a [Command<'a>],
     pub(super) ufw: &'a [(HostId, u16, String)],
     pub(super) here: HostId,
+    pub(super) lab: Option<&'a dyn Sandbox>,
     pub(super) contact: Cache<HostId, Option<Finding>>,
     pub(super) network_findings: Cache<NetworkKey, Vec<Finding>>,
     running: BTreeMap<ServiceKey, Vec<(&'a Host, &'a Container)>>,
     newest_nodes: BTreeMap<HostId, &'a Node>,
     ends: OnceCell<BTreeMap<SlotName, Vec<Time>>>,
     depth: Cell<u8>,
+    /// The [work](Self::work) of its probes.
+    pub(super) probing: Cell<u64>,
 }
 
 impl<'a> Context<'a> {
     pub(super) fn new(question: &Question<'a>, world: &'a World, swarm: &'a Swarm) -> Self {
-        let Question { here, commands, ufw, .. } = *question;
+        let Question { here, commands, ufw, lab, .. } = *question;
         let (leader, raft_members) = (world.swarm_leader(), world.raft_members());
         let state = leader.map(|(_, manager)| &*manager.state);
         let backoffs = world.blocking_backoffs();
@@ -142,6 +145,7 @@ impl<'a> Context<'a> {
             commands,
             ufw,
             here,
+            lab,
             contact: Cache::new(),
             network_findings: Cache::new(),
             running: BTreeMap::new(),
@@ -152,9 +156,16 @@ impl<'a> Context<'a> {
                 .collect(),
             ends: OnceCell::new(),
             depth: Cell::new(0),
+            probing: Cell::new(0),
         };
         cx.running = cx.services().map(|service| (service.key, cx.find_running(service))).collect();
         cx
+    }
+
+    /// Estimates the work of building and examining it so far, in events.
+    pub(super) fn work(&self) -> u64 {
+        let tasks = self.state.map_or(0, |state| state.tasks.len());
+        self.probing.get() + (self.history.records.len() / 50 + tasks / 2) as u64
     }
 
     /// The hosts of the swarm.

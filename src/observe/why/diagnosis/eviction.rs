@@ -2,11 +2,9 @@
 
 use super::context::Context;
 use super::finding::Finding;
-use super::{change, node};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::shell::quote;
-use crate::swarm::object::{Availability, Node, NodeState, Service, Task, TaskState};
+use crate::swarm::object::{NodeState, Service, TaskState};
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
@@ -50,41 +48,6 @@ fn eviction_at<'a>(cx: &Context<'a>, stop: usize) -> Option<Eviction<'a>> {
         };
         Some(Eviction { reason, node, index })
     })
-}
-
-/// Adds the drain or the change of labels that evicted `old`, if that is still in effect, and offers to reverse it.
-pub(super) fn blame(cx: &Context<'_>, old: &Task, finding: Finding) -> Finding {
-    let is_own = |index: &usize| matches!(cx.history.event_at(*index), TraceEvent::Task { id, .. } if *id == old.id);
-    let eviction = (0..cx.history.records.len()).rev().filter(is_own).find_map(|stop| eviction_at(cx, stop));
-    let Some((eviction, node)) = eviction.zip(old.node.and_then(|key| cx.state?.nodes.get(key))) else {
-        return finding;
-    };
-    let name = eviction.node;
-    let (change, advice, flags) = match (eviction.reason, restored_labels(old, node)) {
-        (Reason::Drained, _) if node.spec.availability == Availability::Drain => {
-            (t!(change_drain, node = name), t!(next_end_drain, node = name), "--availability active".to_owned())
-        }
-        (Reason::Relabelled, Some(flags)) => (t!(change_labels, node = name), t!(next_restore_labels), flags),
-        _ => return finding,
-    };
-    let finding = change::began_with(cx, finding, eviction.index, change);
-    match cx.manager(&format!("docker node update {flags} {}", node::reference(cx, node))) {
-        Some(command) if node.status.state == NodeState::Ready => finding.advise(advice).run(command),
-        _ => finding,
-    }
-}
-
-/// The flags that make a node satisfy a task's constraints again, if only its labels are in the way.
-fn restored_labels(task: &Task, node: &Node) -> Option<String> {
-    let mut flags = Vec::new();
-    for constraint in task.spec.constraints.iter().filter(|constraint| !constraint.matches(node)) {
-        let label = constraint.key.strip_prefix("node.labels.")?;
-        flags.push(match constraint.equal {
-            true => format!("--label-add {}", quote(&format!("{label}={}", constraint.value))),
-            false => format!("--label-rm {}", quote(label)),
-        });
-    }
-    (!flags.is_empty()).then(|| flags.join(" "))
 }
 
 /// The latest eviction of a service's tasks, if it is recent. Services that lost tasks together get the same cause.

@@ -51,6 +51,7 @@ const START_RULES: &[Rule] = &[
     host_sysctl,
     file_onto_directory,
     storage::mount_failed,
+    storage::file_removed,
     network::no_address_for_node,
     other_error,
 ];

@@ -36,6 +36,8 @@ pub(super) struct Finding {
     pub(super) advice: Option<Text>,
     /// A line that works as it is on the user's host.
     pub(super) command: Option<String>,
+    /// What trials on a copy have shown.
+    pub(super) observations: Vec<Text>,
     pub(super) alternative: Option<Alternative>,
     /// Its harm to the swarm, if its severity does not imply that.
     pub(super) level: Option<Level>,
@@ -62,6 +64,7 @@ impl Finding {
         Self {
             severity,
             change: None,
+            observations: Vec::new(),
             alternative: None,
             lead: None,
             cause,
@@ -115,11 +118,14 @@ impl Finding {
         Self { advice: advice.into(), command: command.into(), ..self }
     }
 
-    /// Advises reversing a change, and keeps the present advice as the alternative.
-    pub(super) fn reversed_by(self, advice: Text, command: String) -> Self {
-        let alternative =
-            self.advice.map(|advice| Alternative { heading: t!(answer_alternative), advice, command: self.command });
-        Self { alternative, advice: Some(advice), command: Some(command), ..self }
+    pub(super) fn observed(mut self, observation: impl Into<Option<Text>>) -> Self {
+        self.observations.extend(observation.into());
+        self
+    }
+
+    /// Whether it rests on a guess about an image.
+    pub(super) fn is_guess(&self) -> bool {
+        self.is("cause_guessed_port") || self.is("cause_port_not_exposed")
     }
 
     /// Whether its cause is this message.
@@ -163,13 +169,8 @@ impl Finding {
         Self { command: command.into(), ..self }
     }
 
-    /// The change, the lead and the cause.
-    pub(super) fn summary(&self) -> Text {
-        Text::join(self.change.iter().chain(&self.lead).chain([&self.cause]), " ")
-    }
-
     /// The lead and the cause.
-    pub(super) fn symptom(&self) -> Text {
+    pub(super) fn summary(&self) -> Text {
         Text::join(self.lead.iter().chain([&self.cause]), " ")
     }
 }
@@ -203,10 +204,13 @@ pub(super) fn between<'t>(text: &'t str, start: &str, end: &str) -> Option<&'t s
 
 /// Lists up to four names.
 pub(super) fn some_of(names: impl IntoIterator<Item = impl ToString>) -> Text {
-    let names: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();
+    some_texts(&names.into_iter().map(|name| Text::from(name.to_string())).collect::<Vec<_>>())
+}
+
+pub(super) fn some_texts(names: &[Text]) -> Text {
     match names.len() {
         0 => t!(why_dns_none),
-        1..=4 => Text::list(&names),
+        1..=4 => Text::list(names),
         all => t!(why_and_more, names = Text::join(&names[..3], ", "), count = all - 3),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, some_of};
-use super::{network, service, stack};
+use super::{change, network, service, stack};
 use crate::i18n::t;
 use crate::observe::nearest;
 use crate::swarm::daemon::engine::Container;
@@ -128,7 +128,7 @@ fn no_shared_network(cx: &Context<'_>, client: &Client<'_>, owner: &Service, nam
     let finding = Finding::error(cause)
         .fact(t!(evidence_networks, name = client.name, networks = some_of(&client.networks)))
         .fact(t!(evidence_networks, name = peer, networks = some_of(networks.iter().map(|network| network.name()))));
-    super::change::of_networks(cx, client.service, owner, finding.advise(t!(next_share_network)).run(command))
+    finding.advise(t!(next_share_network)).run(command)
 }
 
 /// The line that attaches services to an overlay network that is named after the first, and creates it if needed.
@@ -158,6 +158,9 @@ fn unknown_name(cx: &Context<'_>, client: &Client<'_>, name: &str) -> Option<Fin
                 Some(Finding::error(cause).advise(t!(next_share_network)).run(cx.docker_on(host, "docker network ls")))
             }
         };
+    }
+    if let Some(removal) = change::removal(cx, |old| has_name(cx, old, name)) {
+        return Some(removal);
     }
     let is_called = |service: &&Service| {
         service.spec.task.api.container_spec.hostname == name

@@ -56,7 +56,7 @@ pub(super) fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Opt
     let (name, service, used) = (name(container), cx.owner(container), server.meter.cores(now));
     let scale = service.and_then(|service| match service.spec.mode {
         Mode::Replicated { replicas } => {
-            cx.manager(&format!("docker service scale {}={}", service.name(), replicas * 2))
+            cx.manager(&format!("docker service scale -d {}={}", service.name(), replicas * 2))
         }
         _ => None,
     });

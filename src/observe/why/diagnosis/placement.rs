@@ -332,37 +332,35 @@ fn uneven_on(cx: &Context<'_>, service: &Service, host: Option<&Host>) -> Option
     Some(spread_again(cx, service, finding))
 }
 
-/// Advises moving a service's tasks, unless they would leave their data behind.
+/// Says how to move a service's tasks, unless they would leave their data behind. Nothing is failing, and moving them
+/// can fail requests, so the command only lists them.
 fn spread_again(cx: &Context<'_>, service: &Service, finding: Finding) -> Finding {
-    let finding = finding.advise(t!(next_spread_again)).run(cx.update(service, "--force"));
-    match caution::keeps_data(cx, service) {
-        true => finding.instead(t!(next_do_not_move, service = service.name()), cx.list_tasks(service)),
-        false => finding,
-    }
+    let advice = if caution::keeps_data(cx, service) {
+        t!(next_do_not_move, service = service.name())
+    } else {
+        t!(next_may_spread, service = service.name())
+    };
+    finding.instead(advice, cx.list_tasks(service))
 }
 
 /// A node gets no share of the tasks that already run.
 pub(super) fn idle_node(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let uneven = cx.services().find_map(|service| uneven_on(cx, service, Some(host)));
-    uneven.or_else(|| Some(empty_node(cx, Some(host))?.1))
+    uneven.or_else(|| empty_node(cx, host))
 }
 
-/// The first node, or this one, that has no replicas although it could take one from the busiest node.
-pub(super) fn empty_node<'a>(cx: &Context<'a>, only: Option<&Host>) -> Option<(&'a Host, Finding)> {
+/// A node has no replicas, although it could take one from the busiest node.
+fn empty_node(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let state = cx.state.filter(|_| cx.world.env.policy == Policy::Swarm)?;
     let is_movable = |task: &&std::sync::Arc<Task>| task.desired == TaskState::Running && task.slot > 0;
     let load = |node: &Node| state.tasks_of_node(node.key).filter(is_movable).count();
     let busy = cx.nodes().max_by_key(|node| load(node)).filter(|busy| load(busy) >= 2)?;
-    let nodes = cx.nodes().filter(|node| only.is_none_or(|host| host.id == node.host) && is_available(node));
-    nodes.filter(|node| load(node) == 0 && !cx.world.host(node.host).disk.full).find_map(|node| {
-        let tasks = state.tasks_of_node(busy.key).filter(is_movable);
-        let tasks = tasks.filter(|task| is_eligible(cx, task, node) && !has_refused(cx, node, task));
-        let services: BTreeMap<_, _> =
-            tasks.filter_map(|task| Some((task.service, state.services.get(task.service)?))).collect();
-        let service = services.into_values().min_by_key(|service| caution::keeps_data(cx, service))?;
-        let host = cx.world.host(node.host);
-        Some((host, spread_again(cx, service, Finding::note(t!(cause_empty_node, node = host.name)))))
-    })
+    let node = cx.node_of(host).filter(|node| is_available(node) && load(node) == 0 && !host.disk.full)?;
+    let tasks = state.tasks_of_node(busy.key).filter(is_movable);
+    let tasks = tasks.filter(|task| is_eligible(cx, task, node) && !has_refused(cx, node, task));
+    let services = tasks.filter_map(|task| state.services.get(task.service));
+    let service = services.min_by_key(|service| caution::keeps_data(cx, service))?;
+    Some(spread_again(cx, service, Finding::note(t!(cause_empty_node, node = host.name))))
 }
 
 /// Replicas share a node, or a global service skips one, because that node lacks a plugin.

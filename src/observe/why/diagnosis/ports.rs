@@ -1,10 +1,9 @@
 //! Rules about the ports on which containers listen, and those that services publish.
 
-use super::change::Update;
 use super::context::Context;
-use super::finding::{Finding, Severity, some_of};
-use super::{dependency, eviction, service};
-use crate::i18n::t;
+use super::finding::{Finding, Severity, shortened, some_of};
+use super::{change, dependency, service};
+use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
 use crate::swarm::daemon::image::{familiar, without_digest};
@@ -48,7 +47,8 @@ pub(super) fn wrong_target(cx: &Context<'_>, service: &Service) -> Option<Findin
         .clone()
         .any(|port| container.listens(u32::from(port.target)) && !container.is_loopback_only(port.target));
     let finding = closed(cx, container, targets.next().filter(|_| !is_served)?.target)?;
-    Some(if finding.change.is_some() { finding } else { finding.rated(Severity::Warning) })
+    // A container that has opened no port may still be starting.
+    Some(if open(container).is_empty() { finding.rated(Severity::Warning) } else { finding })
 }
 
 /// Traffic reaches a running container on a port where nothing listens.
@@ -67,11 +67,13 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
         let finding = Finding::error(t!(cause_guessed_port, name, port, image, ports));
         return Some(finding.advise(t!(next_declare_port, image, port)).run(inspect));
     }
-    let finding = match container.port_source() {
-        Source::Build if container.program.own => finding.fact(t!(evidence_port_from_dockerfile, image, port)),
-        Source::StackFile if container.program.own => finding.fact(t!(evidence_port_from_stack, image, port)),
-        _ => finding,
-    };
+    let source = container.port_source();
+    let has_other_ports = listens_elsewhere || finding.is("cause_ports_swapped");
+    if has_other_ports && container.program.own && matches!(source, Source::Build | Source::StackFile) {
+        let finding = Finding::error(t!(cause_port_not_exposed, name, port, ports, built = source == Source::Build));
+        let advice = [t!(next_declare_port, image, port), t!(next_otherwise_use_port, ports)];
+        return Some(finding.advise(Text::join(advice, " ")).run(inspect));
+    }
     let Some(service) = owner else { return Some(finding) };
     let wrong_image = Finding::error(t!(cause_image_port_closed, name, port, image, ports));
     if listens_elsewhere && container.spec() != &service.spec.task.api.container_spec {
@@ -79,17 +81,20 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
     }
     let would_expose = finding.is("cause_wrong_target") && container.keeps_data() && WEB_PORTS.contains(&port);
     let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
-    Some(match Update::that_closed(cx, service, port) {
-        Some(update) if listens_elsewhere && update.changed_image() => update.blame(wrong_image),
-        Some(update) => update.blame(finding),
-        None => finding,
-    })
+    let mut images = change::earlier(cx, service).map(|old| &old.spec.task.image);
+    if listens_elsewhere
+        && images
+            .any(|old| *old != service.spec.task.image && cx.world.env.catalogue.behaviour(old).listen.contains(&port))
+    {
+        return Some(wrong_image.run(cx.inspect(service)));
+    }
+    Some(finding)
 }
 
 /// Like [`closed`], for a request that a reverse proxy has forwarded.
 pub(super) fn closed_to_proxy(cx: &Context<'_>, proxy: &Container, backend: &Container, port: u16) -> Option<Finding> {
     let finding = closed(cx, backend, port)?;
-    if !finding.is("cause_wrong_port") || finding.change.is_some() || finding.lead.is_some() {
+    if !finding.is("cause_wrong_port") || finding.lead.is_some() {
         return Some(finding);
     }
     let owner = cx.owner(proxy);
@@ -108,6 +113,12 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
     let name = service.map_or(&container.name, Service::name);
     let configs = service.map_or(&[][..], published);
     let Some(&actual) = open.first() else {
+        if container.health.is_none() && only_idles(container) {
+            let cause = t!(cause_no_server, name, port, command = shortened(&container.program.command, 40));
+            return Some(
+                Finding::error(cause).advise(t!(next_run_server)).run(service.and_then(|own| cx.inspect(own))),
+            );
+        }
         let finding = Finding::error(match container.health {
             None => t!(cause_no_listener_unchecked, name, port),
             Some(_) => t!(cause_no_listener, name, port),
@@ -142,6 +153,15 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
     Some(Finding::error(cause).advise(t!(next_use_port, ports)).run(service.and_then(|service| cx.inspect(service))))
 }
 
+/// Whether a container's command is a single program that never opens a port.
+fn only_idles(container: &Container) -> bool {
+    let words = container.program.words.iter().flat_map(|word| word.split(' '));
+    let mut names = words.clone().filter_map(|word| word.rsplit('/').next());
+    let program = names.find(|name| !matches!(*name, "sh" | "bash" | "-c" | "exec" | "docker-entrypoint.sh"));
+    matches!(program, Some("sleep" | "tail" | "ping" | "top" | "cat" | "yes"))
+        && !words.into_iter().any(|word| word.contains([';', '&', '|', '\n']))
+}
+
 pub(super) fn loopback_only(cx: &Context<'_>, container: &Container, port: u16) -> Option<Finding> {
     let service = cx.owner(container);
     let finding = Finding::error(t!(cause_loopback_only, name = service.map_or(&container.name, Service::name), port));
@@ -173,7 +193,8 @@ pub(super) fn unserved(cx: &Context<'_>, host: &Host, port: u16) -> Option<Findi
     }
     if config.ingress {
         let gossip = |(other, _): &(&Host, _)| super::network::gossip_between(cx, host, other);
-        return super::node::stopped(cx, host).or_else(|| running.iter().find_map(gossip));
+        let blocked = super::node::stopped(cx, host).or_else(|| running.iter().find_map(gossip));
+        return blocked.or_else(|| super::node::out_of_contact(cx, host));
     }
     let nodes: BTreeSet<_> = running.iter().map(|(host, _)| &host.name).collect();
     let command = format!("open http://{}:{port}/", nodes.first()?);
@@ -195,11 +216,11 @@ fn without_global_task(cx: &Context<'_>, service: &Service, host: &Host, finding
     if let Some(reason) = cx.nested(reasons) {
         return reason.after(finding.cause).rated(Severity::Error);
     }
-    let finding = finding.run(cx.list_tasks(service));
-    match cx.tasks(service).filter(|task| is_here(task)).max_by_key(|task| task.key) {
-        Some(last) => eviction::blame(cx, last, finding),
-        None => finding,
-    }
+    finding.run(cx.list_tasks(service))
+}
+
+pub(super) fn publishes(service: &Service, port: u16) -> bool {
+    published(service).iter().any(|config| config.published == port)
 }
 
 fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
@@ -212,12 +233,12 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
             Finding::error(t!(cause_published_as_udp, service = service.name(), port)).run(cx.inspect(service)),
         );
     }
-    for service in cx.services() {
-        // The port may have been closed on purpose, so the update is not reversed.
-        if let Some(update) = Update::of(cx, service).filter(|update| update.had_published(port)) {
-            let finding = Finding::error(t!(cause_port_unpublished, service = service.name(), port));
-            return Some(update.name_in(finding.advise(t!(next_may_be_private)).run(cx.inspect(service))));
-        }
+    if let Some(service) = cx.services().find(|own| change::earlier(cx, own).any(|old| publishes(old, port))) {
+        let finding = Finding::error(t!(cause_port_unpublished, service = service.name(), port));
+        return Some(finding.advise(t!(next_may_be_private)).run(cx.inspect(service)));
+    }
+    if let Some(removal) = change::removal(cx, |old| publishes(old, port)) {
+        return Some(removal);
     }
     if let Some((service, config)) = with_port(&|config| config.target == port) {
         let cause = t!(cause_published_elsewhere, service = service.name(), port, published = config.published);

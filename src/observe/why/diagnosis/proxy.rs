@@ -1,12 +1,14 @@
-//! Rules about services that use the Docker API, and about the labels by which Traefik finds its backends.
+//! Rules about reverse proxies, services that use the Docker API, and the labels by which Traefik finds its backends.
 
 use super::context::Context;
-use super::finding::{Finding, some_of};
-use super::ports;
+use super::finding::{Finding, Severity, message_id, some_of};
+use super::{command, ports, request};
 use crate::i18n::t;
 use crate::shell::quote;
 use crate::swarm::daemon::image::{familiar, repository};
+use crate::swarm::network::connection::Outcome;
 use crate::swarm::object::{Network, Service};
+use crate::swarm::world::RequestTrace;
 
 /// A rule about a proxy and a service behind it.
 type BackendRule = fn(&Context<'_>, &Service, &Service) -> Option<Finding>;
@@ -115,4 +117,56 @@ fn ambiguous_network(cx: &Context<'_>, proxy: &Service, backend: &Service) -> Op
     let (network, key) = (shared.first()?.name(), label.map_or("traefik.swarm.network", |(key, _)| key));
     let finding = Finding::warning(t!(cause_traefik_network, service = backend.name(), network));
     Some(finding.run(cx.update(backend, &format!("--label-add {key}={network}"))))
+}
+
+/// What a proxy notes on a request's path about its own errors, the most specific first.
+const PROXY_NOTES: [&str; 15] = [
+    "proxy_cached_at_start",
+    "proxy_cached_until",
+    "proxy_no_resolver",
+    "proxy_wrong_resolver",
+    "proxy_not_resolved",
+    "proxy_tls_mismatch",
+    "proxy_no_swarm_provider",
+    "proxy_provider_failed",
+    "proxy_container_labels",
+    "proxy_not_enabled",
+    "proxy_constrained",
+    "proxy_no_tasks",
+    "proxy_router_skipped",
+    "proxy_no_backend",
+    "proxy_no_router",
+];
+
+/// A proxy answered with an error because of its own configuration.
+pub(super) fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
+    let Some(Outcome::Answered(page)) = trace.outcome.as_ref() else { return None };
+    let steps = cx.world.env.requests().paths(trace.number).last().filter(|_| page.status >= 400)?;
+    let (_, container) = request::container(cx, page.by)?;
+    let service = cx.owner(container);
+    let labels = service.filter(|service| is_traefik(service) && page.is_error());
+    let labels = labels.and_then(|service| api_client_on_worker(cx, service).or_else(|| traefik(cx, service)));
+    if let Some(finding) = labels {
+        return Some(finding.rated(Severity::Error));
+    }
+    // With an upstream request, only a stale address is the proxy's own fault.
+    let notes = if trace.parts.is_empty() { &PROXY_NOTES[..] } else { &PROXY_NOTES[..2] };
+    let note =
+        notes.iter().find_map(|id| steps.iter().map(|step| &step.description).rfind(|text| message_id(text) == *id))?;
+    let name = service.map_or(&container.name, Service::name);
+    let finding = Finding::error(t!(cause_proxy_error, name, status = page.status, note));
+    let is_current = container.runs() && !command::changed_since(cx, trace.begun);
+    let logs = service.and_then(|service| cx.manager(&format!("docker service logs --tail 20 {}", service.name())));
+    let finding = match service.filter(|_| is_current && message_id(note).starts_with("proxy_cached")) {
+        Some(service) => finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force")),
+        None => finding.run(logs),
+    };
+    Some(finding.rated(if is_current { Severity::Error } else { Severity::Note }))
+}
+
+/// The last request got an error from a proxy that has no route for it. That counts as an answer everywhere else.
+pub(super) fn unrouted(cx: &Context<'_>) -> Option<Finding> {
+    let trace = cx.world.env.requests().request_trace(None, cx.world.now())?;
+    let applies = !request::has_failed(&trace) && command::is_recent(cx, trace.begun);
+    misrouted(cx, &trace).filter(|finding| applies && finding.severity == Severity::Error).map(Finding::harmless)
 }

@@ -287,6 +287,13 @@ fn port_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let service = between(command.output, "in use by service '", "'")?;
     ports::publisher(cx, port)
         .or_else(|| cx.service(service).and_then(|service| Some((service, ports::published(service).first()?))))?;
+    if let Some((deploy, old)) = Deploy::new(cx, command).zip(cx.service(service))
+        && deploy.omits(old)
+    {
+        return Some(
+            deploy.prune(old).after(t!(cause_port_held, port, service)).rated(super::finding::Severity::Error),
+        );
+    }
     listed(cx, t!(cause_port_in_use, port, service), "service").map(|finding| finding.advise(t!(next_other_port)))
 }
 

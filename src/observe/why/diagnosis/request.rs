@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, argument, message_id};
-use super::{names, network, node, overload, ports, proxy, replicas, service, storage};
+use super::{change, names, network, node, overload, ports, proxy, replicas, service, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::reach::{outcome_text, place_text};
@@ -39,7 +39,7 @@ const CLIENT_MISTAKES: [&str; 13] = [
 ];
 
 /// The causes that keep a client out on purpose, or may.
-const BARRIERS: [&str; 9] = [
+const BARRIERS: [&str; 8] = [
     "cause_guess_not_published",
     "cause_host_mode_port",
     "cause_internal_network",
@@ -47,10 +47,11 @@ const BARRIERS: [&str; 9] = [
     "cause_no_shared_network",
     "cause_not_published",
     "cause_own_name_without_network",
-    "cause_port_unpublished",
     "cause_published_as_udp",
 ];
 
+/// The causes that take away what a client had. They count as faults for as long as clients keep coming.
+const WITHDRAWALS: [&str; 3] = ["cause_port_unpublished", "cause_scaled_to_zero", "cause_service_removed"];
 /// The time in which a typed command sends its request.
 const SENDING_TAKES: Duration = Duration::from_secs(5);
 
@@ -134,17 +135,30 @@ pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option
     let finding = Some(diagnose(cx, &trace)).filter(|finding| finding.severity <= Severity::Error)?;
     let finding = finding.fact(t!(evidence_request, number = trace.number, to = trace.to.to_string()));
     let mut later = recent(cx).take_while(|later| later.number > trace.number && !trace.for_another);
-    let is_corrected = CLIENT_MISTAKES.contains(&message_id(&finding.cause))
-        && later.any(|later| !has_failed(&later) && selects(&later));
     let cause = message_id(&finding.cause);
-    let is_misdirected = cause == "cause_scaled_to_zero"
-        || finding.lead.is_none() && (CLIENT_MISTAKES.contains(&cause) || BARRIERS.contains(&cause));
-    Some(match is_misdirected && is_typed(cx, &trace) {
-        _ if is_corrected => finding.after(t!(cause_earlier_request)).rated(Severity::Note),
-        true if super::command::is_recent(cx, trace.begun) => finding.harmless(),
-        true => finding.after(t!(cause_earlier_request)).rated(Severity::Note),
-        false => finding,
-    })
+    let is_withdrawn = WITHDRAWALS.contains(&cause);
+    let is_mistake = CLIENT_MISTAKES.contains(&cause);
+    let is_corrected = (is_mistake || is_withdrawn) && later.any(|later| !has_failed(&later) && selects(&later));
+    let is_misdirected = finding.lead.is_none() && (is_mistake || BARRIERS.contains(&cause));
+    let table = cx.world.env.requests();
+    let load = table.loads().find(|load| load.last_failed().is_some_and(|last| is_part_of(cx, &trace, last)));
+    let count = load.map(|load| t!(evidence_load, failed = load.failed(), total = load.failed() + load.served()));
+    let finding = finding.fact(count);
+    if table.loads.values().any(|load| load.last_failed() == Some(trace.number)) {
+        return Some(finding);
+    }
+    let is_attempt = (is_misdirected || is_withdrawn) && is_typed(cx, &trace);
+    if is_corrected || (is_attempt && !super::command::is_recent(cx, trace.begun)) {
+        return Some(finding.after(t!(cause_earlier_request)).rated(Severity::Note));
+    }
+    Some(if is_attempt && is_misdirected { finding.harmless() } else { finding })
+}
+
+/// Whether a request has this number, or was sent in order to answer the one that has.
+fn is_part_of(cx: &Context<'_>, trace: &RequestTrace, number: u64) -> bool {
+    let whole = cx.world.env.requests().request_trace(Some(number), cx.world.now());
+    trace.number == number
+        || whole.is_some_and(|whole| whole.parts.iter().any(|(_, part)| is_part_of(cx, trace, *part)))
 }
 
 /// Whether a user's command sent a request, as opposed to a service.
@@ -167,7 +181,7 @@ pub(super) fn diagnose_last(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     }
 }
 
-fn container<'a>(cx: &Context<'a>, at: Endpoint) -> Option<(&'a Host, &'a Container)> {
+pub(super) fn container<'a>(cx: &Context<'a>, at: Endpoint) -> Option<(&'a Host, &'a Container)> {
     let host = cx.world.host(at.host);
     Some((host, host.engine.containers.get(&at.container)?))
 }
@@ -201,7 +215,8 @@ pub(super) fn involves(cx: &Context<'_>, trace: &RequestTrace, service: &Service
         Target::Name(name) => names::has_name(cx, service, name),
         Target::Address(address, port) => {
             let is_host = address.is_loopback() || cx.world.env.net.host_at(*address).is_some();
-            let is_port = ports::published(service).iter().any(|each| each.published == *port || each.target == *port);
+            let is_port = ports::published(service).iter().any(|each| each.published == *port || each.target == *port)
+                || change::earlier(cx, service).any(|old| ports::publishes(old, *port));
             let is_vip = service.endpoint.vips.iter().any(|vip| vip.address == Some(*address));
             let is_listener = || cx.running(service).iter().any(|(_, container)| container.listens(u32::from(*port)));
             let is_other = ports::publisher(cx, *port).is_some_and(|(other, _)| other.key != service.key);
@@ -227,7 +242,7 @@ fn attempt<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<Attempt<'a>> {
 
 /// Explains the outcome of a request. The finding is an error only if the request would still fail.
 pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
-    if let Some(finding) = misrouted(cx, trace) {
+    if let Some(finding) = proxy::misrouted(cx, trace) {
         return finding;
     }
     let parts = trace
@@ -239,7 +254,9 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
             .and_then(|(_, container)| cx.owner(container))
             .map(|service| Text::from(&**service.name()));
         let server = server.unwrap_or_else(|| place_text(cx.world, part.from));
-        return diagnose(cx, &part).after(t!(cause_upstream_failed, server, url));
+        let finding = diagnose(cx, &part);
+        let lead = t!(cause_upstream_failed, server, url);
+        return if finding.is_guess() { finding.fact(lead) } else { finding.after(lead) };
     }
     if let Some(finding) = waited_too_long(cx, trace) {
         return finding;
@@ -278,46 +295,6 @@ fn waited_too_long(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
         };
         Finding::note(cause)
     }))
-}
-
-/// What a proxy notes on a request's path about its own errors, the most specific first.
-const PROXY_NOTES: [&str; 15] = [
-    "proxy_cached_at_start",
-    "proxy_cached_until",
-    "proxy_no_resolver",
-    "proxy_wrong_resolver",
-    "proxy_not_resolved",
-    "proxy_tls_mismatch",
-    "proxy_no_swarm_provider",
-    "proxy_provider_failed",
-    "proxy_container_labels",
-    "proxy_not_enabled",
-    "proxy_constrained",
-    "proxy_no_tasks",
-    "proxy_router_skipped",
-    "proxy_no_backend",
-    "proxy_no_router",
-];
-
-/// A proxy answered with an error because of its own configuration.
-fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
-    let Some(Outcome::Answered(page)) = trace.outcome.as_ref() else { return None };
-    let (attempt, (_, container)) = (attempt(cx, trace).filter(|_| page.status >= 400)?, container(cx, page.by)?);
-    let service = cx.owner(container);
-    let labels = service.filter(|service| proxy::is_traefik(service) && page.is_error());
-    let labels =
-        labels.and_then(|service| proxy::api_client_on_worker(cx, service).or_else(|| proxy::traefik(cx, service)));
-    if let Some(finding) = labels {
-        return Some(finding.rated(Severity::Error));
-    }
-    // With an upstream request, only a stale address is the proxy's own fault.
-    let notes = if trace.parts.is_empty() { &PROXY_NOTES[..] } else { &PROXY_NOTES[..2] };
-    let note = notes.iter().find_map(|id| attempt.hop(id))?;
-    let name = service.map_or(&container.name, Service::name);
-    let finding = Finding::error(t!(cause_proxy_error, name, status = page.status, note));
-    let is_current = container.runs() && !super::command::changed_since(cx, trace.begun);
-    let logs = service.and_then(|service| cx.manager(&format!("docker service logs --tail 20 {}", service.name())));
-    Some(finding.run(logs).rated(if is_current { Severity::Error } else { Severity::Note }))
 }
 
 fn last_hop(step: &Step, outcome: Text) -> Text {
@@ -551,17 +528,21 @@ fn stale_address(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     if let Some(service) = cx.services().find(|service| holds(&service.endpoint.vips)) {
         let running = cx.running(service);
         let gossip = || running.iter().find_map(|(other, _)| network::gossip_between(cx, host, other));
-        return if running.is_empty() { service::reason(cx, service) } else { gossip() };
+        return if running.is_empty() { Some(service::reason(cx, service)?.rated(Severity::Error)) } else { gossip() };
     }
     let is_live = |task: &&Arc<crate::swarm::object::Task>| !task.status.state.is_terminal() && holds(&task.networks);
-    match cx.state?.tasks.values().find(is_live) {
-        Some(task) => network::gossip_between(cx, host, cx.host_of(task)?),
-        None => attempt.hop("why_hop_unknown_peer").map(|_| {
-            Finding::error(t!(cause_stale_address, address, network = overlay.name()))
-                .advise(t!(next_resolve_again))
-                .run("look net".to_owned())
-        }),
+    if let Some(task) = cx.state?.tasks.values().find(is_live) {
+        return network::gossip_between(cx, host, cx.host_of(task)?);
     }
+    if let Some(service) = cx.services().find(|own| change::earlier(cx, own).any(|old| holds(&old.endpoint.vips))) {
+        let cause = t!(cause_vip_released, address, service = service.name(), network = overlay.name());
+        return Some(Finding::error(cause).run(cx.inspect(service)));
+    }
+    change::removal(cx, |old| holds(&old.endpoint.vips)).or_else(|| {
+        attempt.hop("why_hop_unknown_peer")?;
+        let finding = Finding::error(t!(cause_stale_address, address, network = overlay.name()));
+        Some(finding.advise(t!(next_resolve_again)).run("look net".to_owned()))
+    })
 }
 
 /// Explains an echo request that took `steps` and got no reply, by the rules for any packet.

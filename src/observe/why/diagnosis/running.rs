@@ -34,7 +34,7 @@ pub(super) fn has_symptom(cx: &Context<'_>, task: &Task) -> bool {
 }
 
 /// The task has not yet outlived those that it replaced, so it may end in the same way.
-fn restart_loop(cx: &Context<'_>, service: &Service, task: &Task, older: &[&Task]) -> Option<Finding> {
+pub(super) fn restart_loop(cx: &Context<'_>, service: &Service, task: &Task, older: &[&Task]) -> Option<Finding> {
     let is_alike = |old: &&&Task| update::is_same_spec(&old.spec.api, &task.spec.api);
     let ended = older
         .iter()

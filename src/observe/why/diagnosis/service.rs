@@ -4,8 +4,8 @@ use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id};
 use super::{
-    change, command, configuration, deadlock, exit, failure, network, node, overload, placement, request, running,
-    stack, update,
+    command, configuration, deadlock, exit, failure, network, node, overload, placement, request, running, stack,
+    update,
 };
 use crate::i18n::t;
 use crate::observe::WorldView;
@@ -83,16 +83,30 @@ pub(super) fn shared_findings(cx: &Context<'_>, service: &Service) -> Vec<Findin
     findings
 }
 
-/// One finding for each kind of trouble in the slots that have a selected task.
-pub(super) fn task_findings(cx: &Context<'_>, service: &Service, selects: &dyn Fn(&Task) -> bool) -> Vec<Finding> {
-    let mut slots: BTreeMap<(u32, Option<NodeKey>), Slot<'_>> = BTreeMap::new();
+fn slots<'a>(cx: &Context<'a>, service: &Service) -> Vec<Slot<'a>> {
+    let mut slots: BTreeMap<(u32, Option<NodeKey>), Slot<'a>> = BTreeMap::new();
     let iteration = service.job_status.map(|status| status.iteration);
     for task in cx.tasks(service).filter(|task| task.desired != TaskState::Remove && task.job_iteration == iteration) {
         slots.entry((task.slot, task.node.filter(|_| service.spec.mode.is_by_node()))).or_default().push(task);
     }
+    slots.values_mut().for_each(|slot| slot.sort_by_key(|task| (task.desired <= TaskState::Complete, task.key)));
+    slots.into_values().collect()
+}
+
+/// The state in which a slot's tasks have ended more than once, if the one that runs now has not outlived them.
+pub(super) fn restart_loop(cx: &Context<'_>, service: &Service) -> Option<TaskState> {
+    cx.tasks(service).filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Complete)).nth(1)?;
+    slots(cx, service).iter().filter(|slot| slot.len() > 2).take(MAX_SLOTS).find_map(|slot| {
+        let (task, older) = slot.split_last().filter(|(task, _)| task.status.state == TaskState::Running)?;
+        let finding = running::restart_loop(cx, service, task, older)?;
+        (finding.severity == Severity::Error && finding.level.is_none()).then_some(older.last()?.status.state)
+    })
+}
+
+/// One finding for each kind of trouble in the slots that have a selected task.
+pub(super) fn task_findings(cx: &Context<'_>, service: &Service, selects: &dyn Fn(&Task) -> bool) -> Vec<Finding> {
     let mut suspects = Vec::new();
-    for mut slot in slots.into_values().filter(|slot| slot.iter().any(|task| selects(task))) {
-        slot.sort_by_key(|task| (task.desired <= TaskState::Complete, task.key));
+    for slot in slots(cx, service).into_iter().filter(|slot| slot.iter().any(|task| selects(task))) {
         suspects.extend(suspicion(cx, service, &slot).map(|suspicion| (suspicion, slot)));
     }
     // A restart loop has the newest tasks, so it stays in view among many slots that failed once.
@@ -101,13 +115,10 @@ pub(super) fn task_findings(cx: &Context<'_>, service: &Service, selects: &dyn F
     }
     let (starting, troubled): (Vec<_>, Vec<_>) = suspects.iter().partition(|(kind, _)| *kind == Suspicion::Starting);
     let examined = troubled.into_iter().take(MAX_SLOTS).chain(starting.into_iter().take(MAX_STARTING));
-    let found = examined.filter_map(|(_, slot)| Some((slot, diagnose_slot(cx, service, slot)?)));
+    let found = examined.filter_map(|(_, slot)| diagnose_slot(cx, service, slot));
     let mut kinds = BTreeSet::new();
-    let distinct =
-        found.filter(|(_, finding)| kinds.insert((finding.severity, finding.level, message_id(&finding.cause))));
-    distinct
-        .map(|(slot, finding)| change::of_slot(cx, service, slot, update::blocked_by(cx, service, finding)))
-        .collect()
+    let distinct = found.filter(|finding| kinds.insert((finding.severity, finding.level, message_id(&finding.cause))));
+    distinct.map(|finding| update::blocked_by(cx, service, finding)).collect()
 }
 
 /// A quick test that spares most slots the rules, some of which search the whole trace.
@@ -146,7 +157,9 @@ fn diagnose_slot(cx: &Context<'_>, service: &Service, slot: &[&Task]) -> Option<
     let finding = match state {
         TaskState::Running => return running::diagnose(cx, service, task, older),
         TaskState::New => network::waiting_for_address(cx, service, task).or_else(|| waiting(cx, service, task)),
-        TaskState::Pending if task.status.err.is_some() => placement::diagnose(cx, service, task),
+        TaskState::Pending if task.status.err.is_some() => {
+            update::replaces_pending(cx, service, task).or_else(|| placement::diagnose(cx, service, task))
+        }
         _ => network::waiting_for_address(cx, service, task)
             .or_else(|| deadlock::diagnose(cx, service))
             .or_else(|| failed(task))

@@ -1,7 +1,7 @@
 //! Whether each service would answer a client now. The data path decides that, so it needs no leader and no traffic.
 
 use super::context::Context;
-use super::{overload, ports};
+use super::{overload, ports, service};
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::daemon::engine::Container;
@@ -44,6 +44,8 @@ pub(super) struct ServiceStatus {
     pub(super) name: Arc<str>,
     pub(super) serving: Serving,
     pub(super) has_clients: bool,
+    /// The state in which its tasks keep ending, if one that runs now is in a restart loop.
+    pub(super) restarts: Option<TaskState>,
     /// The nodes at which every request fails, if none fails at any other.
     pub(super) failing_nodes: Vec<HostId>,
     pub(super) failed_probe: Option<Probe>,
@@ -51,8 +53,8 @@ pub(super) struct ServiceStatus {
 
 type Containers<'a> = [(&'a Host, &'a Container)];
 
-/// The status of each service that is meant to run, or that publishes a port.
-pub(super) fn statuses(cx: &Context<'_>) -> Vec<ServiceStatus> {
+/// The status of each selected service that is meant to run, or that publishes a port.
+pub(super) fn statuses(cx: &Context<'_>, selects: impl Fn(&Service) -> bool) -> Vec<ServiceStatus> {
     let Some(state) = cx.state.or_else(|| last_committed(cx)) else { return Vec::new() };
     let mut running: BTreeMap<Id, Vec<(&Host, &Container)>> = BTreeMap::new();
     for host in cx.members() {
@@ -64,8 +66,12 @@ pub(super) fn statuses(cx: &Context<'_>) -> Vec<ServiceStatus> {
     let listed: BTreeSet<HostId> = state.nodes.values().map(|node| node.host).collect();
     let entry_nodes = cx.members().filter(|host| listed.contains(&host.id) && takes_clients(cx, host)).collect();
     let mut survey = Survey { cx, state, entry_nodes, prober: Prober::new(cx.world) };
-    let services = state.services.values().filter(|service| !service.spec.mode.is_job());
-    services.filter_map(|service| survey.status(service, running.get(&service.id).map_or(&[], Vec::as_slice))).collect()
+    let services = state.services.values().filter(|service| !service.spec.mode.is_job() && selects(service));
+    let statuses = services
+        .filter_map(|service| survey.status(service, running.get(&service.id).map_or(&[], Vec::as_slice)))
+        .collect();
+    cx.probing.set(cx.probing.get() + survey.prober.work());
+    statuses
 }
 
 /// The store as the last leader left it.
@@ -136,6 +142,7 @@ impl Survey<'_> {
             name: service.name().clone(),
             serving: self.under_overload(containers).map_or(serving, |loaded| loaded.max(serving)),
             has_clients,
+            restarts: service::restart_loop(self.cx, service),
             failing_nodes,
             failed_probe: failed.into_iter().next(),
         })

@@ -1,8 +1,8 @@
 //! Rules about stacks. They compare the services with the last `docker stack deploy` and the files that it read.
 
+use super::assessment::Assessment;
 use super::context::{Command, Context};
 use super::finding::{Finding, between, some_of};
-use super::service;
 use super::update::is_same_spec;
 use crate::docker::compose::syntax::Tree;
 use crate::engine::Time;
@@ -34,9 +34,10 @@ fn short_name(service: &Service) -> Option<&str> {
 }
 
 /// Diagnoses the stack with this name. `None` if it has no services.
-pub(super) fn diagnose(cx: &Context<'_>, name: &str) -> Option<Vec<Finding>> {
+pub(super) fn diagnose(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Option<Vec<Finding>> {
     let services: Vec<&Service> = cx.services().filter(|service| of(service) == Some(name)).collect();
-    let mut found: Vec<Finding> = services.iter().flat_map(|service| service::findings(cx, service)).collect();
+    let mut found: Vec<Finding> =
+        services.iter().flat_map(|service| assessment.of_service(cx, service.name())).collect();
     if found.is_empty() {
         let status = t!(cause_stack_status, stack = name, services = some_of(services.iter().map(|each| each.name())));
         found.push(Finding::note(status).run(cx.manager(&format!("docker stack ps {}", quote(name)))));
@@ -94,6 +95,19 @@ impl<'a> Deploy<'a> {
             });
         }
         values
+    }
+
+    /// Whether a service belongs to the stack, but is not in its files.
+    pub(super) fn omits(&self, service: &Service) -> bool {
+        let is_readable =
+            self.paths().iter().all(|path| self.read(path).is_some_and(|text| Tree::of_valid(&text).is_some()));
+        of(service).is_some_and(|stack| self.command.mentions(stack)) && is_readable && self.section(service).is_empty()
+    }
+
+    /// Advises removing a service that the files no longer have.
+    pub(super) fn prune(&self, service: &Service) -> Finding {
+        let finding = Finding::note(t!(cause_not_pruned, service = service.name())).advise(t!(next_prune));
+        finding.run(self.again("", " --prune"))
     }
 
     /// The line that repeats the deploy after `before`.
@@ -227,6 +241,10 @@ pub(super) fn edited_since_deploy(cx: &Context<'_>, service: &Service) -> Option
 
 /// Whether the last deploy of a service's stack left it out.
 pub(super) fn is_dropped(cx: &Context<'_>, service: &Service) -> bool {
+    let refused = cx.commands.iter().rfind(|command| command.docker == "stack deploy").filter(|last| last.failed);
+    if refused.is_some_and(|command| Deploy { cx, command }.omits(service)) {
+        return true;
+    }
     let Some(deploy) = Deploy::of(cx, service).filter(|deploy| !deploy.command.failed) else { return false };
     let lines = deploy.command.output.lines();
     let mut deployed = lines
@@ -237,9 +255,7 @@ pub(super) fn is_dropped(cx: &Context<'_>, service: &Service) -> bool {
 
 /// A service was dropped from the stack file, but the deploy left it running.
 pub(super) fn not_pruned(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let deploy = Deploy::of(cx, service).filter(|_| is_dropped(cx, service))?;
-    let finding = Finding::note(t!(cause_not_pruned, service = service.name())).advise(t!(next_prune));
-    Some(finding.run(deploy.again("", " --prune")))
+    Some(Deploy::of(cx, service).filter(|_| is_dropped(cx, service))?.prune(service))
 }
 
 /// The last deploy undid what `docker service scale` or `docker service update` had changed.

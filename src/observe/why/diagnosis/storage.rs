@@ -8,7 +8,7 @@ use crate::i18n::t;
 use crate::shell::quote;
 use crate::swarm::api::Mount;
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::filesystem::volume_path;
+use crate::swarm::daemon::engine::filesystem::{is_within, volume_path};
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Service, TaskState};
 use crate::swarm::world::Host;
@@ -154,10 +154,35 @@ pub(super) fn mount_failed(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Fi
     Some(Finding::error(cause).advise(t!(next_check_device)))
 }
 
-/// A task that was replaced kept its data in a volume that the new one does not get.
+/// A rollback has restored a spec whose secret or config has been removed.
+pub(super) fn file_removed(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
+    let spec = &failure.task?.spec.api.container_spec;
+    let secrets = spec.secrets.iter().map(|secret| ("secret", &secret.id, &secret.name));
+    let mut files = secrets.chain(spec.configs.iter().map(|config| ("config", &config.id, &config.name)));
+    let (kind, _, file) = files.find(|(_, id, _)| failure.error.contains(&format!("{id} not found")))?;
+    Some(Finding::error(t!(cause_file_removed, name = failure.name, kind, file)))
+}
+
+/// A service keeps its data in a volume that a new task does not get. That is worth saying once a task has been
+/// replaced, or if a named volume at another path was probably meant for the data.
 pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let (_, container) = cx.running(service).into_iter().next()?;
-    let mount = container.mounts.iter().find(|mount| mount.kind == "volume" && is_anonymous_name(&mount.source))?;
+    let mut anonymous = container.mounts.iter().filter(|own| own.kind == "volume" && is_anonymous_name(&own.source));
+    let mut mount = anonymous.clone().next()?;
+    let store = container.store();
+    if let Some(folder) = store.as_ref().and_then(|store| store.folder.as_ref()) {
+        let around = container.mounts.iter().filter(|own| is_within(&folder.path, &own.target));
+        let innermost = around.max_by_key(|own| own.target.len())?;
+        mount = anonymous.find(|own| own.target == innermost.target)?;
+    }
+    let named = named_volumes(service).find(|named| !named.read_only);
+    let finding = Finding::note(t!(cause_anonymous_volume, service = service.name(), path = mount.target))
+        .fact(named.map(|named| t!(evidence_mounted_at, volume = named.source, path = named.target)))
+        .advise(t!(next_named_volume, path = mount.target))
+        .run(cx.inspect(service));
+    if named.is_some() && store.is_some_and(|store| !store.may_be_volatile) {
+        return Some(finding.rated(super::finding::Severity::Warning));
+    }
     cx.tasks(service).find(|task| {
         let has_served = cx
             .container_of(task)
@@ -165,10 +190,7 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
             .is_some_and(|lifetime| lifetime >= Duration::from_secs(2));
         has_served || (task.status.state == TaskState::Running && task.desired == TaskState::Shutdown)
     })?;
-    let finding = Finding::note(t!(cause_anonymous_volume, service = service.name(), path = mount.target));
-    let others =
-        named_volumes(service).next().map(|named| t!(evidence_mounted_at, volume = named.source, path = named.target));
-    Some(finding.fact(others).advise(t!(next_named_volume, path = mount.target)).run(cx.inspect(service)))
+    Some(finding)
 }
 
 /// A bind mount has different files on the nodes where the service has run.

@@ -26,10 +26,7 @@ pub(super) fn blocked_by(cx: &Context<'_>, service: &Service, finding: Finding) 
         _ if is_rollback && has_failed_before(cx, service, &service.spec.task.api) => {
             finding.after(t!(cause_rollback_to_failed))
         }
-        UpdateState::Paused => {
-            let previous = service.previous_spec.iter().find(|spec| has_failed_before(cx, service, &spec.task.api));
-            finding.after(t!(cause_update_paused_by)).fact(previous.map(|_| t!(evidence_previous_failed)))
-        }
+        UpdateState::Paused => finding.after(t!(cause_update_paused_by)),
         UpdateState::RollbackPaused => finding.after(t!(cause_rollback_paused_by)),
         UpdateState::Updating if message_id(&finding.cause).starts_with("cause_pending") => {
             finding.after(t!(cause_update_waits))
@@ -61,12 +58,23 @@ pub(super) fn after_monitor(cx: &Context<'_>, service: &Service, task: &Task, fi
         && cx.container_of(task).and_then(failure::lifetime).is_some()
         && !cx.tasks(service).any(is_old_failure);
     match config.failure_action {
-        FailureAction::Rollback if applies => finding
-            .after(t!(cause_failed_after_monitor, monitor = config.monitor))
-            .instead(t!(next_roll_back), cx.manager(&format!("docker service rollback -d {}", service.name()))),
+        FailureAction::Rollback if applies => {
+            finding.after(t!(cause_failed_after_monitor, monitor = config.monitor)).fact(t!(evidence_raise_monitor))
+        }
         FailureAction::Pause if applies => finding.fact(t!(evidence_after_monitor, monitor = config.monitor)),
         _ => finding,
     }
+}
+
+/// A Pending task has an earlier spec, and an update or a rollback has yet to replace it.
+pub(super) fn replaces_pending(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> {
+    let rollback = match service.update_status.as_ref()?.state {
+        UpdateState::RollbackStarted => true,
+        UpdateState::Updating => false,
+        _ => return None,
+    };
+    let finding = Finding::note(t!(cause_replacing_pending, service = service.name(), rollback));
+    (!is_same_spec(&task.spec.api, &service.spec.task.api)).then(|| finding.run(cx.list_tasks(service)))
 }
 
 /// An update of a global service has left the old task on a paused node.

@@ -5,6 +5,7 @@ use super::finding::some_of;
 use super::link;
 use super::serving::{ServiceStatus, Serving};
 use crate::i18n::{Text, t};
+use crate::swarm::object::TaskState;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::{DaemonState, Host};
 use serde::Serialize;
@@ -59,7 +60,14 @@ impl Verdict {
         let answers = |status: &ServiceStatus| {
             status.has_clients && matches!(status.serving, Serving::All | Serving::Slowly | Serving::Partly)
         };
+        let looping: Vec<&ServiceStatus> = statuses.iter().filter(|status| status.restarts.is_some()).collect();
         match worst {
+            Serving::Running | Serving::All if !looping.is_empty() => {
+                let names = some_of(looping.iter().map(|status| &status.name));
+                let crashes = looping.iter().all(|status| status.restarts == Some(TaskState::Failed));
+                let state = if worst == Serving::All { t!(verdict_serving) } else { t!(verdict_running) };
+                verdict(Tone::Warning, state, vec![t!(verdict_restart_loop, names, count = looping.len(), crashes)])
+            }
             Serving::Running => verdict(Tone::Good, t!(verdict_running), vec![t!(verdict_unpublished)]),
             Serving::All => verdict(Tone::Good, t!(verdict_serving), Vec::new()),
             Serving::Starting if statuses.iter().any(answers) => {
@@ -108,9 +116,7 @@ impl Verdict {
         match cx.leader {
             None if cx.state.is_some() => verdict(Tone::Warning, t!(verdict_leader_unreachable), details),
             None => verdict(Tone::Warning, t!(verdict_no_leader), details),
-            Some(leader) if !commits_promptly(cx, cx.world.host(leader)) => {
-                verdict(Tone::Warning, t!(verdict_unstable), details)
-            }
+            Some(_) if !accepts_writes(cx) => verdict(Tone::Warning, t!(verdict_unstable), details),
             Some(_) if total == 1 => verdict(Tone::Good, t!(verdict_available), Vec::new()),
             Some(_) if reachable == total => verdict(Tone::Good, t!(verdict_available), details),
             Some(_) => verdict(Tone::Warning, t!(verdict_available), details),
@@ -119,7 +125,8 @@ impl Verdict {
 }
 
 /// Whether the leader and a majority have sound disks and links, and are in the leader's term.
-fn commits_promptly(cx: &Context<'_>, leader: &Host) -> bool {
+pub(super) fn accepts_writes(cx: &Context<'_>) -> bool {
+    let Some(leader) = cx.leader.map(|leader| cx.world.host(leader)) else { return false };
     let term = |host: &Host| host.manager.as_ref().map(|manager| manager.raft.term());
     let is_sound = |host: &Host| {
         let has_sound_link =

@@ -79,6 +79,7 @@ impl PacketWalk<'_> {
                 let frozen = if node.is_paused() { &node.name } else { &backend_host.name };
                 t!(why_daemon_frozen, node = frozen)
             }
+            None if node.agent.is_none() => t!(why_gossip_swarm_stopped, node = node.name),
             None if !node.understands(backend_host) => t!(why_gossip_keys),
             None => t!(why_gossip_delay),
         };

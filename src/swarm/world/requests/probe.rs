@@ -46,15 +46,33 @@ pub(crate) struct Prober<'a> {
     world: &'a World,
     /// The frozen copy, once a probe has needed it.
     copy: Option<World>,
+    work: u64,
 }
 
 impl<'a> Prober<'a> {
     pub(crate) fn new(world: &'a World) -> Self {
-        Self { world, copy: None }
+        Self { world, copy: None, work: 0 }
+    }
+
+    /// The probes so far, and the events that they took.
+    pub(crate) fn work(&self) -> u64 {
+        self.work
+    }
+
+    /// Whether a probe succeeds, and is not turned away by its first server, as by a proxy that has no route for it.
+    pub(crate) fn reaches_backend(&mut self, probe: &Probe) -> bool {
+        if self.simulate(probe) == ProbeResult::Failed {
+            return false;
+        }
+        let trace = self.copy.as_ref().and_then(|copy| copy.env.asking.request_trace(None, copy.now()));
+        trace.is_some_and(|trace| {
+            !trace.parts.is_empty() || matches!(&trace.outcome, Some(Outcome::Answered(page)) if page.status < 400)
+        })
     }
 
     pub(crate) fn send(&mut self, probe: &Probe) -> ProbeResult {
         let world = self.world;
+        self.work += 1;
         let (outcome, walk) = follow(&world.hosts, &world.env, probe.from, probe.to, probe.entry, false);
         let PacketOutcome::Taken { by, .. } = outcome else { return ProbeResult::Failed };
         let Some(container) = world.running_container(by) else { return ProbeResult::Failed };
@@ -81,7 +99,9 @@ impl<'a> Prober<'a> {
         let world = self.world;
         let copy = self.copy.get_or_insert_with(|| world.without_packet_loss());
         copy.env.kernel = Kernel::new(world.now(), QueueKind::Heap, world.env.kernel.limits());
-        let Some(latency) = copy.run_alone(probe) else { return ProbeResult::Failed };
+        let latency = copy.run_alone(probe);
+        self.work += copy.env.kernel.handled();
+        let Some(latency) = latency else { return ProbeResult::Failed };
         let mut links = copy.env.asking.traffic.activity.latest.iter().filter_map(|each| overlay_link(each.route));
         let is_lossy = links.any(|(a, b)| world.env.net.link(a, b).loss_per_million > 0);
         if is_lossy || latency > SLOW { ProbeResult::Slow } else { ProbeResult::Served }

@@ -1,0 +1,26 @@
+# What `why` has seen on copies of the lab.
+
+trial_serving = Tried on a copy: serving again within { $time }.
+trial_recovered = Tried on a copy: { $parts } recovered within { $time }.
+trial_helped = Tried on a copy: this repaired only a part of the problem.
+trial_left = Not repaired: { $parts }.
+trial_verdicts = Tried on a copy, with this result after { $time }. { $services }. { $control_plane }.
+trial_recovers_alone = On a copy that was left alone, { $parts } recovered within { $time }.
+trial_settles_alone = On a copy that was left alone, the change was complete within { $time }.
+trial_still_changing = On a copy that was left alone, the change was still under way after { $time }.
+trial_alone_fails = On a copy that was left alone, { $parts } had not recovered after { $time }.
+trial_nothing_worked = { $count ->
+    [one] One repair was tried on a copy, and was not enough.
+   *[other] { $count } repairs were tried on copies, and none was enough.
+}
+trial_worse = `{ $command }` is not advised: on a copy, it made things worse for { $parts }.
+trial_failed = `{ $command }` is not advised, because it failed on a copy: { $error }
+trial_needs_input = Not tried on a copy, because the command asks for input.
+trial_not_tried = Not tried on a copy: the budget of events ran out.
+trial_out_of_budget = The budget of events ran out before every repair was tried.
+trial_control_plane = the control plane
+trial_requests = requests to port { $port }
+trial_data = the data of { $service }
+next_sequence = No single command was enough. Run these in order:
+next_end_faults = End the faults that are still active:
+next_no_repair_needed = No repair is needed. To see what you could change:

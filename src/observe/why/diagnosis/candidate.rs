@@ -1,0 +1,124 @@
+//! The commands that are worth a trial: those of the rules, and the reversals of recent changes and active faults.
+
+use super::assessment::{self, Assessment, Level};
+use super::context::Context;
+use super::finding::Finding;
+use super::harm::{Part, Parts};
+use super::trial::Trials;
+use super::{caution, change};
+use crate::i18n::{Text, t};
+use crate::swarm::world::edits::{Edit, Edited};
+use std::collections::BTreeSet;
+
+/// Maximum number of changes whose reversal is proposed.
+const MAX_REVERSALS: usize = 8;
+
+/// How much a command disturbs, least first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Disruption {
+    /// It repairs a host or a link, and changes no spec.
+    Infrastructure,
+    /// It restores an earlier setting, and replaces no task.
+    InPlace,
+    /// It replaces tasks with those of an earlier spec.
+    Reversal,
+    /// It takes the swarm to a state that it has not been in.
+    Forward,
+    /// It takes away replicas, services, members or readable data.
+    Loss,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Candidate<'a> {
+    pub(super) command: String,
+    pub(super) advice: Option<Text>,
+    pub(super) reverses: Option<&'a Edit>,
+    pub(super) disruption: Disruption,
+}
+
+impl<'a> Candidate<'a> {
+    pub(super) fn new(command: String, advice: Option<Text>) -> Self {
+        let disruption = if caution::is_irreversible(&command) {
+            Disruption::Loss
+        } else if ["docker service ", "docker node ", "docker stack "].iter().any(|start| command.contains(start)) {
+            Disruption::Forward
+        } else {
+            Disruption::Infrastructure
+        };
+        Self { command, advice, reverses: None, disruption }
+    }
+
+    fn reversal(cx: &Context<'_>, edit: &'a Edit) -> Option<Self> {
+        let command = change::reversal(cx, edit)?;
+        let disruption = match &edit.what {
+            _ if change::is_downgrade(cx, edit) => Disruption::Loss,
+            Edited::Service { old, new } if change::replaces_tasks(old, new) => Disruption::Reversal,
+            Edited::Service { old, new } => match change::scaling(old, new) {
+                Some((0, _)) => return None,
+                Some((from, to)) if from < to => Disruption::Loss,
+                _ => Disruption::InPlace,
+            },
+            _ => Disruption::InPlace,
+        };
+        let advice = match &edit.what {
+            Edited::Node { old, new } if old.spec.labels == new.spec.labels => {
+                t!(next_end_drain, node = cx.name(new.host))
+            }
+            _ if command.contains("service rollback") => t!(next_rollback),
+            _ => t!(next_reverse_change),
+        };
+        Some(Self { command, advice: Some(advice), reverses: Some(edit), disruption })
+    }
+}
+
+/// The candidates in the state of `cx`, which is the lab's or a copy's, the least disruptive first.
+pub(super) fn propose<'a>(
+    trials: &Trials<'a>,
+    cx: &Context<'_>,
+    assessment: &Assessment,
+    first: Option<&Finding>,
+    goal: &Parts,
+) -> Vec<Candidate<'a>> {
+    let mut edits: Vec<&Edit> = trials.cx.world.env.edits().collect();
+    edits.sort_by_key(|edit| match &edit.what {
+        Edited::Service { new, .. } => !goal.contains(&Part::Tasks(new.name().clone())),
+        _ => false,
+    });
+    let reversals = edits.into_iter().filter_map(|edit| Candidate::reversal(cx, edit));
+    let mut all: Vec<Candidate<'a>> = reversals.take(MAX_REVERSALS).collect();
+
+    let failing = assessment.statuses.iter().filter(|status| goal.contains(&Part::Clients(status.name.clone())));
+    let probed = assessment::probe_failures(cx, failing);
+    let entries = assessment.ranked().into_iter().chain(&probed).filter(|entry| entry.level >= Level::AtRisk);
+    for finding in first.into_iter().chain(entries.map(|entry| &entry.finding)) {
+        let command = finding.command.clone().filter(|command| !trials.lab.is_query(command));
+        all.extend(command.map(|command| Candidate::new(command, finding.advice.clone())));
+    }
+    let mut seen = BTreeSet::new();
+    all.retain(|candidate| seen.insert(candidate.command.clone()));
+
+    let network = network_repairs(cx);
+    let faults = all.iter().filter(|candidate| candidate.disruption == Disruption::Infrastructure);
+    let mut together: Vec<String> = network.clone();
+    for command in faults.flat_map(|candidate| candidate.command.split("; ")) {
+        if !command.starts_with("heal ") && !together.iter().any(|other| other == command) {
+            together.push(command.to_owned());
+        }
+    }
+    for command in network.into_iter().chain([together.join("; ")]) {
+        if !command.is_empty() && seen.insert(command.clone()) {
+            all.push(Candidate::new(command, Some(t!(next_end_faults))));
+        }
+    }
+    all.sort_by_key(|candidate| candidate.disruption);
+    all
+}
+
+/// The repairs that no rule proposes: that of a whole partition, and that of each link's MTU.
+fn network_repairs(cx: &Context<'_>) -> Vec<String> {
+    let net = &cx.world.env.net;
+    let mtu = net.default_link().mtu();
+    let narrow = net.own_links().filter(|(a, b, link)| a < b && link.mtu() < mtu).take(MAX_REVERSALS);
+    let widened = narrow.map(|(a, b, _)| format!("link {} {} mtu={mtu}", cx.name(a), cx.name(b)));
+    (!net.cuts().is_empty()).then(|| "heal".to_owned()).into_iter().chain(widened).collect()
+}

@@ -1,0 +1,199 @@
+//! What a trial is judged by: the two verdicts, the services' tasks, the user's requests and the data in volumes.
+
+use super::context::Context;
+use super::finding::Severity;
+use super::serving::{self, ServiceStatus, Serving};
+use super::verdict::accepts_writes;
+use super::{command, replicas, service};
+use crate::i18n::{Text, t};
+use crate::net::HostId;
+use crate::swarm::daemon::engine::filesystem::volume_path;
+use crate::swarm::daemon::volumes::is_anonymous_name;
+use crate::swarm::network::path::RequestSource;
+use crate::swarm::object::{Mode, UpdateState};
+use crate::swarm::world::{Probe, Prober};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Something that can be harmed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Part {
+    ControlPlane,
+    /// What the clients of a service get.
+    Clients(Arc<str>),
+    /// Whether a service has its tasks, and keeps them.
+    Tasks(Arc<str>),
+    /// The user's requests to a port.
+    Requests(u16),
+    /// The files that a service has written to volumes.
+    Data(Arc<str>),
+}
+
+pub(super) type Parts = BTreeSet<Part>;
+
+impl Part {
+    pub(super) fn of_service(name: &str) -> [Self; 2] {
+        [Self::Clients(name.into()), Self::Tasks(name.into())]
+    }
+
+    pub(super) fn service(&self) -> Option<&Arc<str>> {
+        match self {
+            Self::Clients(name) | Self::Tasks(name) | Self::Data(name) => Some(name),
+            Self::ControlPlane | Self::Requests(_) => None,
+        }
+    }
+
+    pub(super) fn affects_clients(&self) -> bool {
+        matches!(self, Self::Clients(_) | Self::Requests(_))
+    }
+
+    pub(super) fn name(&self) -> Text {
+        match self {
+            Self::ControlPlane => t!(trial_control_plane),
+            Self::Clients(service) | Self::Tasks(service) => Text::from(&**service),
+            Self::Requests(port) => t!(trial_requests, port),
+            Self::Data(service) => t!(trial_data, service),
+        }
+    }
+}
+
+/// The parts that are harmed, each with a degree. A higher degree is worse.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Harm(BTreeMap<Part, usize>);
+
+/// The degree of a part that does not work at all.
+const TOTAL: usize = 3;
+
+impl Harm {
+    fn raise(&mut self, part: Part, degree: usize) {
+        if degree > self.of(&part) {
+            self.0.insert(part, degree);
+        }
+    }
+
+    pub(super) fn of(&self, part: &Part) -> usize {
+        self.0.get(part).copied().unwrap_or(0)
+    }
+
+    pub(super) fn parts(&self) -> impl Iterator<Item = &Part> {
+        self.0.keys()
+    }
+
+    /// Those of `parts` that are harmed.
+    pub(super) fn among(&self, parts: &Parts) -> Parts {
+        self.parts().filter(|part| parts.contains(part)).cloned().collect()
+    }
+
+    /// Keeps the worse degree of each part.
+    pub(super) fn merge(&mut self, other: &Self) {
+        other.0.iter().for_each(|(part, degree)| self.raise(part.clone(), *degree));
+    }
+}
+
+/// What the swarm is meant to provide when the question is asked. A command cannot repair it by giving any of it up.
+pub(super) struct Expected {
+    /// The services that have clients, and those that are meant to have tasks.
+    services: Parts,
+    requests: Vec<Probe>,
+    /// The local volumes that hold files, by service.
+    volumes: BTreeMap<Arc<str>, BTreeSet<(HostId, String)>>,
+}
+
+impl Expected {
+    pub(super) fn of(cx: &Context<'_>, statuses: &[ServiceStatus]) -> Self {
+        let mut expected = Self { services: Parts::new(), requests: user_requests(cx), volumes: BTreeMap::new() };
+        for status in statuses {
+            let name = &status.name;
+            expected.services.extend(status.has_clients.then(|| Part::Clients(name.clone())));
+            let Some(service) = cx.service(name) else { continue };
+            if service.spec.mode != (Mode::Replicated { replicas: 0 }) {
+                expected.services.insert(Part::Tasks(name.clone()));
+            }
+            for (host, container) in cx.tasks(service).filter_map(|task| cx.host_of(task).zip(cx.container_of(task))) {
+                for mount in container.mounts.iter().filter(|mount| mount.kind == "volume" && !mount.read_only) {
+                    let volume = &mount.source;
+                    let is_in_reach = container.runs() || !is_anonymous_name(volume);
+                    let tree = host.engine.paths.written();
+                    let has_files = tree.within(&volume_path(volume)).any(|(path, _)| tree.file(path).is_some());
+                    if is_in_reach && has_files && !host.engine.volumes.is_remote(volume) {
+                        expected.volumes.entry(name.clone()).or_default().insert((host.id, volume.clone()));
+                    }
+                }
+            }
+        }
+        expected
+    }
+
+    /// The harm to the services of these parts, and to everything that is not a service.
+    pub(super) fn survey(&self, cx: &Context<'_>, parts: &Parts) -> Harm {
+        let names: BTreeSet<&Arc<str>> = parts.iter().filter_map(Part::service).collect();
+        let statuses = serving::statuses(cx, |service| names.contains(service.name()));
+        let mut harm = self.harm(cx, &statuses);
+        for part in parts.intersection(&self.services).filter(|part| is_given_up(cx, &statuses, part)) {
+            harm.raise(part.clone(), TOTAL);
+        }
+        harm
+    }
+
+    /// The harm to the services that have these statuses, and to everything that is not a service.
+    pub(super) fn harm(&self, cx: &Context<'_>, statuses: &[ServiceStatus]) -> Harm {
+        let mut harm = Harm::default();
+        if !accepts_writes(cx) {
+            harm.raise(Part::ControlPlane, TOTAL);
+        }
+        for status in statuses {
+            let [clients, tasks] = Part::of_service(&status.name);
+            let degree = match status.serving {
+                Serving::Starting | Serving::Nothing => TOTAL,
+                _ if status.restarts.is_some() => TOTAL,
+                Serving::Partly => 2,
+                Serving::Slowly => 1,
+                Serving::Running | Serving::All => 0,
+            };
+            harm.raise(if status.has_clients { clients } else { tasks.clone() }, degree);
+            harm.raise(tasks, usize::from(has_task_trouble(cx, &status.name)));
+        }
+        let mut prober = Prober::new(cx.world);
+        for request in self.requests.iter().filter(|request| !prober.reaches_backend(request)) {
+            harm.raise(Part::Requests(request.to.1), TOTAL);
+        }
+        for (name, volumes) in &self.volumes {
+            let running = cx.service(name).map(|service| cx.running(service)).unwrap_or_default();
+            let mut left = if running.is_empty() { BTreeSet::new() } else { volumes.clone() };
+            for (host, container) in running {
+                left.retain(|(id, volume)| *id != host.id || container.mounts.iter().all(|own| own.source != *volume));
+            }
+            harm.raise(Part::Data(name.clone()), left.len());
+        }
+        harm
+    }
+}
+
+/// Whether a service has been removed, scaled to zero or closed to its clients.
+fn is_given_up(cx: &Context<'_>, statuses: &[ServiceStatus], part: &Part) -> bool {
+    match part {
+        Part::Clients(name) => !statuses.iter().any(|status| status.name == *name && status.has_clients),
+        Part::Tasks(name) => cx.service(name).is_none_or(|own| own.spec.mode == Mode::Replicated { replicas: 0 }),
+        _ => false,
+    }
+}
+
+fn has_task_trouble(cx: &Context<'_>, name: &str) -> bool {
+    let Some(service) = cx.service(name) else { return false };
+    let update = service.update_status.as_ref().map(|status| status.state);
+    matches!(update, Some(UpdateState::Paused | UpdateState::RollbackPaused))
+        || replicas::unsettled(cx, service).is_some()
+        || service::task_findings(cx, service, &|_| true).iter().any(|finding| finding.severity == Severity::Error)
+}
+
+/// The last request, if it is recent, and one of each running load. A container may be replaced, so its own are left out.
+fn user_requests(cx: &Context<'_>) -> Vec<Probe> {
+    let table = cx.world.env.requests();
+    let last = table.last_external.iter().filter(|sent| command::is_recent(cx, sent.at));
+    let last = last.map(|sent| (sent.from, sent.to, &sent.details));
+    let loads = table.loads.values().filter(|load| load.balancer.is_none());
+    let all = last.chain(loads.map(|load| (load.parameters.from, load.parameters.to, &load.details)));
+    all.filter(|(from, ..)| !matches!(from, RequestSource::Container(_)))
+        .map(|(from, to, details)| Probe { from, to, entry: None, details: details.clone() })
+        .collect()
+}

@@ -1,0 +1,200 @@
+//! Decides the next step of an answer by trials, and says what they showed. The cause and its evidence need none of this.
+
+use super::assessment::{Assessment, Level};
+use super::candidate::{self, Candidate, Disruption};
+use super::change;
+use super::context::Context;
+use super::finding::{Alternative, Finding, shortened, some_texts};
+use super::harm::{Part, Parts};
+use super::search::{self, Plan, Search};
+use super::trial::{Abort, Sandbox, Trial, Trials};
+use crate::engine::Duration;
+use crate::i18n::{Text, t};
+use crate::swarm::world::FaultRole;
+use crate::swarm::world::edits::{Edit, Edited};
+
+/// Replaces the next step of a finding with one that has been tried. `is_asked` selects the parts to repair.
+pub(super) fn advise(
+    cx: &Context<'_>,
+    lab: &dyn Sandbox,
+    assessment: &Assessment,
+    finding: Finding,
+    is_asked: &dyn Fn(&Part) -> bool,
+) -> Finding {
+    let is_asked = |part: &Part| is_asked(part) && !matches!(part, Part::Data(_));
+    let trials = Trials::new(cx, lab, assessment);
+    let now = trials.expected.harm(cx, &assessment.statuses);
+    let goal = now.parts().filter(|part| is_asked(part) && !trials.traffic_ends()).cloned().collect();
+    let mut search = Search::new(&trials, goal, now);
+    if search.goal.is_empty() {
+        return checked(&mut search, finding);
+    }
+    let Ok(alone) = trials.run("", &search.goal) else { return finding.observed(t!(trial_not_tried)) };
+    let (later, mut harm) = trials.examine(&alone, |cx| {
+        let later = Assessment::new(cx);
+        let harm = trials.expected.harm(cx, &later.statuses);
+        (later, harm)
+    });
+    harm.merge(&alone.harm);
+    let failing: Parts = harm.parts().filter(|part| is_asked(part)).cloned().collect();
+    search.tolerated.merge(&harm);
+    if failing.is_empty() {
+        return recovers_alone(&mut search, &alone, finding);
+    }
+    if later.is_only_changing(&failing) {
+        return checked(&mut search, finding).observed(t!(trial_still_changing, time = alone.length()));
+    }
+    search.goal.extend(failing.iter().cloned());
+    let result = search.repair(candidate::propose(&trials, cx, assessment, Some(&finding), &search.goal));
+    let unrepaired = t!(trial_alone_fails, time = alone.length(), parts = names(&failing));
+    if let Ok(Some(plan)) = &result {
+        let alternative = alternative(&mut search, plan, &finding);
+        let finding = Finding { alternative, ..finding };
+        return advised(&search, plan, finding.fact((assessment.level == Level::Changing).then_some(unrepaired)));
+    }
+    let finding = match search.partial_repair(&failing) {
+        Some(plan) => advised(&search, plan, finding),
+        // A request that the swarm was never meant to serve needs no repair.
+        None if assessment.level == Level::Healthy => return checked(&mut search, finding),
+        None => {
+            let others = (search.count > 0).then(|| t!(trial_nothing_worked, count = search.count));
+            checked(&mut search, finding.observed(unrepaired).observed(others))
+        }
+    };
+    finding.observed(result.is_err().then(|| t!(trial_out_of_budget)))
+}
+
+fn names(parts: &Parts) -> Text {
+    // The services say more than the port through which they were asked.
+    let has_clients = parts.iter().any(|part| matches!(part, Part::Clients(_)));
+    let mut names = Vec::new();
+    for name in parts.iter().filter(|part| !has_clients || !matches!(part, Part::Requests(_))).map(Part::name) {
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    some_texts(&names)
+}
+
+/// Advises waiting, unless the finding is a fault that would remain.
+fn recovers_alone(search: &mut Search<'_>, alone: &Trial, finding: Finding) -> Finding {
+    let time = alone.recovery(&search.goal);
+    let seen = if finding.level == Some(Level::Changing) {
+        t!(trial_settles_alone, time)
+    } else {
+        t!(trial_recovers_alone, parts = names(&search.goal), time)
+    };
+    match own_candidate(search, &finding) {
+        Some(own) if own.disruption == Disruption::Infrastructure => checked(search, finding).observed(seen),
+        None if finding.advice.is_some() => finding.observed(seen),
+        _ => finding.instead(None, format!("wait {time}")).observed(seen),
+    }
+}
+
+/// The finding's command, if it changes something.
+fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate<'a>> {
+    let command = finding.command.clone().filter(|command| !search.trials.lab.is_query(command))?;
+    Some(Candidate::new(command, finding.advice.clone()))
+}
+
+/// Tries a command that is not known to repair anything, and withdraws it if it fails or does harm.
+fn checked(search: &mut Search<'_>, finding: Finding) -> Finding {
+    let Some(Candidate { command, .. }) = own_candidate(search, &finding) else { return finding };
+    let trials = search.trials;
+    let outcome = match search.earlier_trial(&command) {
+        Some(trial) => Ok((trial.length(), search.outcome(trial))),
+        None => trials.run(&command, &Parts::new()).map(|trial| (trial.length(), search.outcome(&trial))),
+    };
+    let command = shortened(&command, 70);
+    let (time, (harm, verdicts)) = match outcome {
+        Ok(outcome) => outcome,
+        Err(Abort::NeedsInput) => return finding.observed(t!(trial_needs_input)),
+        Err(Abort::OutOfBudget) => return finding.observed(t!(trial_not_tried)),
+        Err(Abort::Failed(error)) => {
+            return finding.instead(None, None).observed(t!(trial_failed, command, error = shortened(&error, 170)));
+        }
+    };
+    if !search.worsened(&harm).is_empty()
+        && let Ok(alone) = trials.run("", &Parts::new())
+    {
+        let (harm, _) = search.outcome(&alone);
+        search.tolerated.merge(&harm);
+    }
+    let worsened = search.worsened(&harm);
+    if !worsened.is_empty() {
+        return finding.instead(None, None).observed(t!(trial_worse, command, parts = names(&worsened)));
+    }
+    let [services, control_plane] = verdicts.map(|verdict| verdict.text());
+    finding.observed(t!(trial_verdicts, time, services, control_plane))
+}
+
+/// The rule's own advice as a way to keep the change that a repair reverses. Its command must work too.
+fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) -> Option<Alternative> {
+    let [(_, step)] = &plan.steps[..] else { return finding.alternative.clone() };
+    if finding.command.as_ref() == Some(&step.command) || finding.alternative.is_some() {
+        return finding.alternative.clone();
+    }
+    let advice = finding.advice.clone()?;
+    let keeps_change = matches!(step.reverses, Some(Edit { what: Edited::Service { .. }, .. }));
+    match own_candidate(search, finding) {
+        Some(own) if keeps_change => drop(search.attempt(vec![(Duration::ZERO, own)]).ok()??),
+        None if keeps_change || step.disruption == Disruption::Infrastructure => {}
+        _ => return None,
+    }
+    Some(Alternative { heading: t!(answer_alternative), advice, command: finding.command.clone() })
+}
+
+/// Makes a plan the next step, and names the changes that it reverses.
+fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Finding {
+    let cx = search.trials.cx;
+    let left = plan.trial.harm.among(&search.goal);
+    let mut edits: Vec<&Edit> = plan.steps.iter().filter_map(|(_, step)| step.reverses).collect();
+    edits.sort_by_key(|edit| edit.at);
+    let ends_fault = plan.steps.iter().any(|(_, step)| step.disruption == Disruption::Infrastructure);
+    if let [edit] = edits[..]
+        && left.is_empty()
+        && !ends_fault
+        && !finding.is_guess()
+        && !has_later_fault(cx, edit)
+    {
+        finding.change = change::sentence(cx, edit);
+    }
+    for edit in &edits {
+        finding = finding.fact(change::evidence(cx, edit));
+    }
+    // A copy cannot show whether an older server still reads the data.
+    if let Some(Edited::Service { new, .. }) = edits.iter().find(|it| change::is_downgrade(cx, it)).map(|it| &it.what) {
+        let query = finding.command.take().filter(|command| search.trials.lab.is_query(command));
+        let finding = Finding { alternative: None, ..finding }.fact(t!(evidence_downgrade, service = new.name()));
+        return finding.run(query.or_else(|| cx.inspect(new)));
+    }
+    let advice = match &plan.steps[..] {
+        [(_, step)] => step.advice.clone(),
+        _ => Some(t!(next_sequence)),
+    };
+    let file = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
+    let advice = advice.map(|advice| Text::join(file.into_iter().chain([advice]), " "));
+    finding.instead(advice, search::line(&plan.steps)).observed(success(&search.goal, &left, &plan.trial))
+}
+
+/// Whether a fault came after an edit. The problem may then have begun with that.
+fn has_later_fault(cx: &Context<'_>, edit: &Edit) -> bool {
+    let history = &cx.history;
+    let mut later = history.faults.iter().filter(|index| history.records[**index].at > edit.at);
+    later.any(|index| history.fault_role(*index) == Some(FaultRole::Failure))
+}
+
+fn success(goal: &Parts, left: &Parts, trial: &Trial) -> Text {
+    let clients: Parts = goal.iter().filter(|part| part.affects_clients()).cloned().collect();
+    let mut repaired = goal - left;
+    repaired.retain(|part| left.iter().all(|other| other.name() != part.name()));
+    let seen = if !clients.is_empty() && clients.is_disjoint(left) {
+        t!(trial_serving, time = trial.recovery(&clients))
+    } else if repaired.is_empty() {
+        t!(trial_helped)
+    } else {
+        t!(trial_recovered, parts = names(&repaired), time = trial.recovery(&repaired))
+    };
+    let rest = (!left.is_empty()).then(|| t!(trial_left, parts = names(left)));
+    Text::join([seen].into_iter().chain(rest), " ")
+}

@@ -1,0 +1,222 @@
+//! Runs commands on a copy of the lab, and watches what becomes of the swarm.
+
+use super::assessment::Assessment;
+use super::context::Context;
+use super::harm::{Expected, Harm, Part, Parts};
+use super::{Question, failure, overload};
+use crate::engine::{Duration, Time};
+use crate::net::HostId;
+use crate::observe::WorldView;
+use crate::observe::why::rollout::is_outdated;
+use crate::swarm::object::{Service, TaskState, UpdateState};
+use crate::swarm::world::World;
+use std::cell::Cell;
+
+/// The work that one answer may take, in events: a base, and a share for each host up to a limit. A count, unlike a
+/// time limit, keeps the answer deterministic.
+const BUDGET: (u64, u64, u64) = (45_000, 2_000, 250_000);
+/// The seconds after the last command at which the copy is surveyed. A survey each minute follows.
+const SURVEYS: [i64; 12] = [5, 10, 15, 20, 30, 40, 50, 60, 80, 100, 120, 150];
+/// A result counts once this many surveys in a row agree on it.
+const STEADY: usize = 3;
+/// How long a copy is watched. It covers the longest backoff of TCP.
+const HORIZON: Duration = Duration::from_minutes(3);
+/// The same for a copy whose tasks keep failing, or that has nothing to repair.
+const SHORT_HORIZON: Duration = Duration::from_minutes(1);
+/// The same under an overload, where each request costs events.
+const LOADED_HORIZON: Duration = Duration::from_secs(30);
+/// How much longer an update may take.
+const OVERTIME: Duration = Duration::from_minutes(7);
+
+/// A lab that can be copied and run.
+pub(crate) trait Sandbox {
+    /// A copy in which no command is running. Its loads send requests only `with_traffic`.
+    fn copy(&self, with_traffic: bool) -> Box<dyn Sandbox>;
+    fn world(&self) -> &World;
+    /// Whether a line only looks or waits.
+    fn is_query(&self, line: &str) -> bool;
+    /// Runs a line in a new terminal, for at most this many events.
+    fn execute(&mut self, host: HostId, line: &str, events: u64) -> Result<(), Abort>;
+    /// Lets time pass, for at most this many events.
+    fn pass(&mut self, until: Time, events: u64) -> Result<(), Abort>;
+    fn with_question(&self, here: HostId, answer: &mut dyn FnMut(&Question<'_>));
+}
+
+/// Why a trial has no result.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Abort {
+    /// A command failed, with this last line.
+    Failed(String),
+    NeedsInput,
+    OutOfBudget,
+}
+
+/// A copy after its commands, and what was seen on it.
+pub(super) struct Trial {
+    copy: Box<dyn Sandbox>,
+    /// The time since the first command and the harm, at each survey.
+    surveys: Vec<(Duration, Harm)>,
+    /// The worst of the last surveys, so that a restart loop does not pass between two crashes.
+    pub(super) harm: Harm,
+    /// How long the last command took to have its effect.
+    pub(super) settled: Duration,
+}
+
+impl Trial {
+    pub(super) fn length(&self) -> Duration {
+        self.surveys.last().map_or(Duration::ZERO, |(time, _)| *time)
+    }
+
+    /// The time from which every survey found these parts unharmed.
+    pub(super) fn recovery(&self, parts: &Parts) -> Duration {
+        let unharmed = self.surveys.iter().rev().take_while(|(_, harm)| harm.among(parts).is_empty());
+        unharmed.last().map_or(self.length(), |(time, _)| *time)
+    }
+}
+
+/// The trials of one answer.
+pub(super) struct Trials<'a> {
+    pub(super) cx: &'a Context<'a>,
+    pub(super) lab: &'a dyn Sandbox,
+    pub(super) expected: Expected,
+    is_overloaded: bool,
+    budget: Cell<u64>,
+}
+
+impl<'a> Trials<'a> {
+    pub(super) fn new(cx: &'a Context<'a>, lab: &'a dyn Sandbox, assessment: &Assessment) -> Self {
+        let (base, share, limit) = BUDGET;
+        Self {
+            cx,
+            lab,
+            expected: Expected::of(cx, &assessment.statuses),
+            is_overloaded: cx.services().any(|service| overload::of_service(cx, service).is_some()),
+            budget: Cell::new(limit.min(base + share * cx.swarm.hosts.len() as u64)),
+        }
+    }
+
+    /// Whether an overload would end with its traffic during a trial, whatever the command.
+    pub(super) fn traffic_ends(&self) -> bool {
+        let mut loads = self.cx.world.env.requests().loads.values();
+        self.is_overloaded && !loads.any(|load| load.outlasts(LOADED_HORIZON * 2))
+    }
+
+    fn spend(&self, work: u64) {
+        self.budget.set(self.budget.get().saturating_sub(work));
+    }
+
+    fn advance(
+        &self,
+        copy: &mut dyn Sandbox,
+        run: impl FnOnce(&mut dyn Sandbox, u64) -> Result<(), Abort>,
+    ) -> Result<(), Abort> {
+        let before = copy.world().env.kernel.handled();
+        let result = run(copy, self.budget.get());
+        self.spend(copy.world().env.kernel.handled() - before);
+        result
+    }
+
+    /// Examines the swarm of a copy that has most of the original's hosts.
+    pub(super) fn examine<T>(&self, trial: &Trial, mut look: impl FnMut(&Context<'_>) -> T) -> T {
+        let swarms = trial.copy.world().swarms().into_iter();
+        let swarm = swarms.max_by_key(|own| own.hosts.iter().filter(|host| self.cx.swarm.contains(**host)).count());
+        let swarm = swarm.unwrap_or_default();
+        let mut result = None;
+        trial.copy.with_question(self.cx.here, &mut |question| {
+            let world = question.world.only(&swarm);
+            let cx = Context::new(question, &world, &swarm);
+            result = Some(look(&cx));
+            self.spend(cx.work());
+        });
+        result.expect("the sandbox calls back")
+    }
+
+    /// Runs a line on a new copy, and surveys the goal until the result is steady. An empty line does nothing.
+    pub(super) fn run(&self, line: &str, goal: &Parts) -> Result<Trial, Abort> {
+        let with_traffic = self.is_overloaded && !goal.is_empty();
+        let mut copy = self.lab.copy(with_traffic);
+        self.advance(&mut *copy, |copy, events| copy.execute(self.cx.here, line, events))?;
+        let start = copy.world().now();
+        let typing = Duration::from_secs((start - self.cx.world.now() + Duration::from_millis(500)).as_secs());
+        let horizon = if with_traffic { LOADED_HORIZON } else { self.horizon(goal) };
+        let mut trial = Trial { copy, surveys: Vec::new(), harm: Harm::default(), settled: Duration::ZERO };
+        let mut last = Survey::default();
+        let mut steady = 0;
+        for seconds in SURVEYS.into_iter().chain((3..).map(|minutes| minutes * 60)) {
+            let elapsed = Duration::from_secs(seconds);
+            self.advance(&mut *trial.copy, |copy, events| copy.pass(start + elapsed, events))?;
+            // A proxy's cache expires without an event, so an unchanged copy that fails is surveyed now and then.
+            let is_due = !last.harm.among(goal).is_empty() && seconds % 30 == 0;
+            let has_changed = last.revision != WorldView(trial.copy.world()).revision();
+            if !goal.is_empty() && (has_changed || is_due) {
+                let survey = self.examine(&trial, |cx| self.survey(cx, goal));
+                let is_news = survey.harm.among(goal) != last.harm.among(goal) && !survey.is_failing;
+                if is_news || last.is_updating || trial.surveys.is_empty() {
+                    trial.settled = elapsed;
+                    steady = 0;
+                }
+                last = survey;
+            }
+            steady = if last.is_updating { 0 } else { steady + 1 };
+            trial.surveys.push((typing + elapsed, last.harm.clone()));
+            let is_over = elapsed >= horizon || (last.is_failing && elapsed >= SHORT_HORIZON);
+            if (is_over && steady >= STEADY) || elapsed >= horizon + OVERTIME {
+                break;
+            }
+        }
+        trial.surveys.iter().rev().take(STEADY).for_each(|(_, harm)| trial.harm.merge(harm));
+        Ok(trial)
+    }
+
+    /// Long enough for new tasks to fail as late as earlier ones did.
+    fn horizon(&self, goal: &Parts) -> Duration {
+        if goal.is_empty() {
+            return SHORT_HORIZON;
+        }
+        let cx = self.cx;
+        let tasks = services(cx, goal).flat_map(|service| cx.tasks(service));
+        let ended = tasks.filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Complete));
+        let failed = ended.filter(|task| !failure::has_ended_from_outside(cx, task));
+        let lifetimes = failed.filter_map(|task| failure::lifetime(cx.container_of(task)?));
+        lifetimes.map(|lifetime| (lifetime * 2).min(Duration::from_hours(24))).fold(HORIZON, Duration::max)
+    }
+
+    fn survey(&self, cx: &Context<'_>, goal: &Parts) -> Survey {
+        let harm = self.expected.survey(cx, goal);
+        let harmed = harm.among(goal);
+        Survey {
+            revision: WorldView(cx.world).revision(),
+            is_updating: cx.services().any(|service| is_updating(cx, service)),
+            is_failing: services(cx, &harmed).any(|service| has_just_failed(cx, service)),
+            harm,
+        }
+    }
+}
+
+#[derive(Default)]
+struct Survey {
+    revision: u64,
+    harm: Harm,
+    is_updating: bool,
+    /// Tasks of a service that is to be repaired keep failing.
+    is_failing: bool,
+}
+
+fn services<'a>(cx: &'a Context<'a>, parts: &'a Parts) -> impl Iterator<Item = &'a Service> {
+    parts.iter().filter_map(Part::service).filter_map(|name| cx.service(name))
+}
+
+/// Whether an update or a rollback is under way, and not stuck at a task that cannot start.
+fn is_updating(cx: &Context<'_>, service: &Service) -> bool {
+    let mut new = cx.tasks(service).filter(|task| task.desired <= TaskState::Running && !is_outdated(task, service));
+    let state = service.update_status.as_ref().map(|status| status.state);
+    matches!(state, Some(UpdateState::Updating | UpdateState::RollbackStarted))
+        && new.all(|task| task.status.err.is_none())
+}
+
+fn has_just_failed(cx: &Context<'_>, service: &Service) -> bool {
+    cx.tasks(service).any(|task| {
+        matches!(task.status.state, TaskState::Failed | TaskState::Rejected | TaskState::Complete)
+            && cx.world.now() - task.status.applied_at < SHORT_HORIZON / 3
+    })
+}
