@@ -163,7 +163,10 @@ fn assessment(bencher: Bencher, line: &str) {
     let terminal = timeline.open(timeline.session().world().hosts()[0].id, None);
     timeline.enter(terminal, line).expect("it is a line");
     timeline.run(timeline.session().world().now() + Duration::from_secs(2));
-    bencher.bench(|| timeline.session().diagnose(""));
+    // Like a banner, a session without a trace runs no trials.
+    let mut session = timeline.session().clone();
+    session.keep_trace(false);
+    bencher.bench(|| session.diagnose(""));
 }
 
 /// Steps back one event in a ten-minute run of 100 nodes. Target: under 5 ms.

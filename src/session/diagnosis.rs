@@ -82,7 +82,7 @@ impl Session {
 
     pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
-        // A run without a trace is a rerun or a sweep, whose answers nobody reads.
+        // Only a rerun asks without a trace, and nobody reads its answers.
         let lab = self.world.env.trace.is_on().then_some(self as &dyn Sandbox);
         answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw(), lab })
     }

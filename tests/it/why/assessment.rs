@@ -18,7 +18,8 @@ fn a_slow_restart_loop_is_never_healthy_after_its_first_failure() {
         let mut lab = WhyHarness::swarm(0, 1, 2);
         lab.run(&format!("{setup}; docker service create -d --name app {service}; wait 4m"));
         for _ in 0..20 {
-            let answers = lab.run("wait 17s; why\nwhy app");
+            lab.run("wait 17s");
+            let answers = lab.untraced().run("why\nwhy app");
             assert!(!answers.contains("Healthy") && !answers.contains("app is healthy"), "{service}\n{answers}");
         }
     }

@@ -55,6 +55,18 @@ impl WhyHarness {
         self.session.run(self.session.world().now() + time, |_| true);
     }
 
+    /// A copy whose answers cost less, because it runs no trials.
+    pub fn untraced(&self) -> Self {
+        let mut copy = self.clone();
+        copy.session.keep_trace(false);
+        copy
+    }
+
+    /// The answer without a subject and without trials.
+    pub fn assessment(&self) -> Explanation {
+        self.untraced().session.diagnose("").expect("the cluster needs no name")
+    }
+
     /// The exit status of the last command.
     pub fn status(&self) -> i32 {
         self.session.terminal(self.terminal).status

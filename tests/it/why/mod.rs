@@ -13,6 +13,7 @@ mod nodes;
 mod outcomes;
 mod pattern;
 mod placement;
+mod repairs;
 mod requests;
 mod rules;
 mod services;

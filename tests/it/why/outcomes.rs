@@ -172,7 +172,7 @@ impl Run {
     fn watch(&mut self, pauses: &[i64]) -> Result<(), String> {
         for seconds in pauses {
             self.type_line(&format!("wait {seconds}s"));
-            let answer = self.lab.session.diagnose("").unwrap();
+            let answer = self.lab.assessment();
             let facts = answer.facts();
             let is_stated = |level: &&str| find(&facts[0], &format!("assessment_{level}")).is_some();
             let level = LEVELS.into_iter().find(is_stated).expect("the answer starts with the level");

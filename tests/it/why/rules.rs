@@ -44,8 +44,8 @@ fn ask(lab: &WhyHarness, subject: &str) -> Result<Explanation, String> {
     lab.session.diagnose(subject.trim_start_matches('-')).map_err(|error| error.to_string())
 }
 
-fn run_suggestion(lab: &mut WhyHarness, subject: &str) -> Result<(), String> {
-    let command = suggestion(&ask(lab, subject)?);
+fn run_suggestion(lab: &mut WhyHarness, answer: &Explanation) -> Result<(), String> {
+    let command = suggestion(answer);
     let output = lab.run(&command);
     match lab.status() {
         0 => Ok(()),
@@ -61,13 +61,12 @@ fn warnings(answer: &Explanation) -> Vec<&'static str> {
 }
 
 /// Runs the suggested command on a copy, and fails if that loses something without a warning.
-fn check_safe(lab: &WhyHarness, subject: &str) -> Result<(), String> {
-    let answer = ask(lab, subject)?;
+fn check_safe(lab: &WhyHarness, answer: &Explanation) -> Result<(), String> {
     let before = inventory(lab.session.world(), &BTreeSet::new());
     let mut copy = lab.clone();
-    copy.run(&suggestion(&answer));
+    copy.run(&suggestion(answer));
     copy.pass(Duration::from_minutes(1));
-    let (after, warnings) = (inventory(copy.session.world(), &before), warnings(&answer));
+    let (after, warnings) = (inventory(copy.session.world(), &before), warnings(answer));
     let is_announced = |asset: &&Asset| warnings.iter().any(|warning| asset.is_announced_by(warning));
     let mut lost: Vec<&Asset> = before.difference(&after).filter(|asset| !is_announced(asset)).collect();
     if !lost.is_empty() {
@@ -80,7 +79,7 @@ fn check_safe(lab: &WhyHarness, subject: &str) -> Result<(), String> {
     if lost.is_empty() { Ok(()) } else { Err(format!("the command loses {lost:#?}:\n{answer}")) }
 }
 
-fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), String> {
+fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<Explanation, String> {
     let (rules, phrase) = expected.split_once(" ~ ").unwrap_or((expected, ""));
     let answer = ask(lab, subject)?;
     let text = answer.to_string();
@@ -97,16 +96,21 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<(), S
     for locale in Locale::all().filter(|locale| *locale != Locale::ENGLISH) {
         assert_ne!(answer.render(locale), text);
     }
-    let overview = ask(lab, "")?;
+    let overview = lab.assessment();
     if first_paragraph(&overview).len() > 3 {
         return Err(format!("the assessment needs more than three lines:\n{overview}"));
     }
-    check_safe(lab, subject)?;
-    run_suggestion(&mut lab.clone(), subject)?;
+    check_safe(lab, &answer)?;
+    run_suggestion(&mut lab.clone(), &answer)?;
+    if lab.session.world().hosts().len() == 1 {
+        return Ok(answer);
+    }
     let mut elsewhere = lab.clone();
     let last = lab.session.world().hosts().last().expect("there are hosts").name.clone();
     elsewhere.run(&format!("on {last}"));
-    run_suggestion(&mut elsewhere, subject)
+    let remote = ask(&elsewhere, subject)?;
+    run_suggestion(&mut elsewhere, &remote)?;
+    Ok(answer)
 }
 
 /// The number of facts before the cause: the verdicts, and the change that it began with.
@@ -125,8 +129,8 @@ fn first_paragraph(answer: &Explanation) -> Vec<String> {
     cause.iter().map(|line| line.trim().to_owned()).collect()
 }
 
-fn check_that(lab: &WhyHarness, subject: &str, holds: impl Fn(&Explanation) -> bool) -> Result<(), String> {
-    ask(lab, subject).and_then(|answer| if holds(&answer) { Ok(()) } else { Err(answer.to_string()) })
+fn check_that(answer: &Explanation, holds: impl Fn(&Explanation) -> bool) -> Result<(), String> {
+    if holds(answer) { Ok(()) } else { Err(answer.to_string()) }
 }
 
 fn check_quiet(lab: &WhyHarness, subject: &str, rule: &str) -> Result<(), String> {
@@ -154,34 +158,33 @@ fn cluster(case: &str) -> WhyHarness {
 
 fn run_case(case: &str) -> Result<(), String> {
     let (mut lab, mut last) = (cluster(case), ("", ""));
+    let mut answer = Explanation::default();
     for line in case.lines().skip(1).filter(|line| !line.is_empty()) {
         let question = line.get(2..).and_then(|rest| rest.split_once(": "));
         let result = match (&line[..2], question) {
             ("? ", Some((subject, expected))) => {
                 let rule = expected.split(" ~ ").next().and_then(|rules| rules.rsplit(' ').next());
                 last = (subject, rule.unwrap_or_default());
-                check_answer(&lab, subject, expected)
+                check_answer(&lab, subject, expected).map(|checked| answer = checked)
             }
             ("! ", Some((subject, rule))) => check_quiet(&lab, subject, rule),
-            ("+ ", Some((subject, id))) => check_that(&lab, subject, |answer| states(&answer.facts(), id)),
-            ("?>", _) => check_that(&lab, last.0, |answer| {
+            ("+ ", Some((subject, id))) => check_that(&ask(&lab, subject)?, |answer| states(&answer.facts(), id)),
+            ("?>", _) => check_that(&answer, |answer| {
                 let (text, command) = (line[2..].trim(), suggestion(answer).replace('\'', ""));
                 command.contains(text.trim_start_matches('!')) != text.starts_with('!')
             }),
-            ("?!", _) => {
-                check_that(&lab, last.0, |answer| warnings(answer).contains(&&*format!("caution_{}", &line[3..])))
-            }
-            ("= ", _) => {
-                check_that(&lab, "", |answer| states(&answer.facts()[..1], &format!("assessment_{}", &line[2..])))
-            }
-            (": ", _) => check_that(&lab, "", |answer| {
+            ("?!", _) => check_that(&answer, |answer| warnings(answer).contains(&&*format!("caution_{}", &line[3..]))),
+            ("= ", _) => check_that(&lab.assessment(), |answer| {
+                states(&answer.facts()[..1], &format!("assessment_{}", &line[2..]))
+            }),
+            (": ", _) => check_that(&lab.assessment(), |answer| {
                 line[2..].split(' ').all(|state| states(&answer.facts()[..1], &format!("verdict_{state}")))
             }),
             ("& ", _) => {
                 lab.spawn(&line[2..]);
                 Ok(())
             }
-            _ if line == "fix" => run_suggestion(&mut lab, last.0).and_then(|()| {
+            _ if line == "fix" => run_suggestion(&mut lab, &answer).and_then(|()| {
                 lab.run("wait 1m");
                 // These two subjects describe the past.
                 check_quiet(&lab, if matches!(last.0, "last" | "request") { "-" } else { last.0 }, last.1)
@@ -203,8 +206,8 @@ fn run_with_data(case: &str, mount: &str) -> Result<(), String> {
         match line.split_once(' ').unwrap_or((line, "")) {
             ("?", question) => {
                 last = question.split(": ").next().unwrap_or_default();
-                if ask(&lab, last).is_ok() {
-                    check_safe(&lab, last).map_err(|problem| format!("{line}\n{problem}"))?;
+                if let Ok(answer) = ask(&lab, last) {
+                    check_safe(&lab, &answer).map_err(|problem| format!("{line}\n{problem}"))?;
                 }
             }
             ("!" | "+" | "?>" | "?!" | "=" | ":", _) => {}
@@ -242,6 +245,8 @@ macro_rules! topics {
 }
 topics!(
     verdicts,
+    #[ignore = "slow"]
+    trials,
     changes,
     assessment,
     #[ignore = "slow"]

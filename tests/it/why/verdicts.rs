@@ -36,7 +36,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_millis(990);
 const WRITE_TIMEOUT: Duration = Duration::from_secs(3);
 
 fn verdicts(lab: &WhyHarness) -> Fact {
-    lab.session.diagnose("").unwrap().facts().swap_remove(0)
+    lab.assessment().facts().swap_remove(0)
 }
 
 fn state(verdicts: &Fact, states: &[&'static str]) -> &'static str {

@@ -9,6 +9,7 @@ use crate::shell::quote;
 use crate::swarm::api::Mount;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::engine::filesystem::{is_within, volume_path};
+use crate::swarm::daemon::image::facts::data::Store;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Service, TaskState};
 use crate::swarm::world::Host;
@@ -169,9 +170,8 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
     let (_, container) = cx.running(service).into_iter().next()?;
     let mut anonymous = container.mounts.iter().filter(|own| own.kind == "volume" && is_anonymous_name(&own.source));
     let mut mount = anonymous.clone().next()?;
-    let store = container.store();
-    if let Some(folder) = store.as_ref().and_then(|store| store.folder.as_ref()) {
-        let around = container.mounts.iter().filter(|own| is_within(&folder.path, &own.target));
+    if let Some(folder) = container.data_folder().filter(|_| container.keeps_data()) {
+        let around = container.mounts.iter().filter(|own| is_within(&folder, &own.target));
         let innermost = around.max_by_key(|own| own.target.len())?;
         mount = anonymous.find(|own| own.target == innermost.target)?;
     }
@@ -180,7 +180,7 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
         .fact(named.map(|named| t!(evidence_mounted_at, volume = named.source, path = named.target)))
         .advise(t!(next_named_volume, path = mount.target))
         .run(cx.inspect(service));
-    if named.is_some() && store.is_some_and(|store| !store.may_be_volatile) {
+    if named.is_some() && Store::of_container(container).is_some_and(|store| !store.may_be_volatile) {
         return Some(finding.rated(super::finding::Severity::Warning));
     }
     cx.tasks(service).find(|task| {

@@ -184,16 +184,24 @@ impl Contents {
 impl Container {
     /// Whether its image is that of a data store.
     pub(crate) fn keeps_data(&self) -> bool {
+        self.contents.keeps_data(&self.image, &self.settings()).value
+    }
+
+    /// The folder in which its server keeps its data, if that is known.
+    pub(crate) fn data_folder(&self) -> Option<String> {
+        Some(Store::of(&self.image, &self.contents, &self.settings()).folder?.path)
+    }
+
+    fn settings(&self) -> Settings {
         let spec = self.spec();
         let service = self.task().and_then(|task| task.service_name.rsplit('_').next());
-        let settings = Settings {
+        Settings {
             name: service.unwrap_or(&self.name).to_owned(),
             words: self.program.words.to_vec(),
             env: self.env(),
             ports: self.published_target_ports().collect(),
             writable: spec.mounts.iter().filter(|mount| !mount.read_only).map(|mount| mount.target.clone()).collect(),
-        };
-        self.contents.keeps_data(&self.image, &settings).value
+        }
     }
 }
 
@@ -217,6 +225,11 @@ pub(crate) struct Store {
 }
 
 impl Store {
+    /// `None` unless the container runs a data store.
+    pub fn of_container(container: &Container) -> Option<Self> {
+        container.keeps_data().then(|| Self::of(&container.image, &container.contents, &container.settings()))
+    }
+
     pub fn of(image: &str, contents: &Contents, settings: &Settings) -> Self {
         let persists = settings.get("--appendonly") == Some("yes")
             || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
