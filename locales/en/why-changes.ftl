@@ -14,10 +14,11 @@ change_scale = { $service } was scaled from { $from } to { $to }, and scaling it
 cause_service_removed = The service { $service } was removed, but clients still need it.
 next_create_again = Swarm cannot undo a removal. If it was a mistake, create the service again, or deploy its stack.
 cause_vip_released = { $address } was the VIP of { $service } on network { $network }, until an update of { $service } released it.
-cause_replacing_pending = { $rollback ->
+cause_under_way = { $rollback ->
     [true] A rollback
    *[false] An update
-} of { $service } is under way. It waits up to a minute for each Pending task of the earlier spec.
+} of { $service } is under way.
+cause_replacing_pending = It waits up to a minute for each Pending task of the earlier spec.
 cause_file_removed = { $name } cannot start because its { $kind } { $file } was removed. A new one with that name would have another ID.
 cause_port_held = { $service } still publishes port { $port }.
 evidence_load = Of the { $total } requests of the load, { $failed } failed.
@@ -54,6 +55,7 @@ cause_port_not_exposed = swarmlab guesses from { $built ->
     [true] EXPOSE in its Dockerfile
    *[false] its `expose` setting
 } that { $name } listens on { $ports }, but requests go to port { $port }. Either port may be the wrong one.
+evidence_proxy_port = The configuration of { $proxy } forwards requests to port { $port }.
 next_otherwise_use_port = Otherwise, send the requests to { $ports }.
 next_declare_port = If the real image listens on port { $port }, declare that with `image { $image } listen={ $port }` and replace its containers.
 next_may_be_private = This may be intended. Clients on the service's networks can reach it by name, without a published port.

@@ -1,6 +1,9 @@
 # What `why` has seen on copies of the lab.
 
-trial_serving = Tried on a copy: serving again within { $time }.
+trial_serving = Tried on a copy: { $again ->
+    [true] serving again
+   *[false] serving
+} within { $time }.
 trial_recovered = Tried on a copy: { $parts } recovered within { $time }.
 trial_helped = Tried on a copy: this repaired only a part of the problem.
 trial_left = Not repaired: { $parts }.
@@ -15,6 +18,7 @@ trial_nothing_worked = { $count ->
 }
 trial_worse = `{ $command }` is not advised: on a copy, it made things worse for { $parts }.
 trial_failed = `{ $command }` is not advised, because it failed on a copy: { $error }
+trial_without_traffic = On a copy without the traffic, the command did no harm. Its effect on the overload was not tried.
 trial_needs_input = Not tried on a copy, because the command asks for input.
 trial_not_tried = Not tried on a copy: the budget of events ran out.
 trial_out_of_budget = The budget of events ran out before every repair was tried.
@@ -24,3 +28,4 @@ trial_data = the data of { $service }
 next_sequence = No single command was enough. Run these in order:
 next_end_faults = End the faults that are still active:
 next_no_repair_needed = No repair is needed. To see what you could change:
+next_back_up_first = The new image could have changed the data of { $service }, so back it up first.

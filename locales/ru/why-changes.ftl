@@ -12,10 +12,11 @@ change_scale = Число реплик { $service } изменили с { $from 
 cause_service_removed = Сервис { $service } удалён, но клиенты всё ещё обращаются к нему.
 next_create_again = Swarm не может отменить удаление. Если это ошибка, создайте сервис заново или разверните его стек.
 cause_vip_released = Адрес { $address } был VIP сервиса { $service } в сети { $network }, пока обновление { $service } не освободило его.
-cause_replacing_pending = Идёт { $rollback ->
+cause_under_way = Идёт { $rollback ->
     [true] откат
    *[false] обновление
-} { $service }. Каждую задачу прежней спецификации в состоянии Pending Swarm ждёт до минуты.
+} { $service }.
+cause_replacing_pending = Каждую задачу прежней спецификации в состоянии Pending Swarm ждёт до минуты.
 cause_file_removed = { $name } не запускается, потому что объект { $kind } { $file } удалён. У нового объекта с тем же именем будет другой ID.
 cause_port_held = { $service } всё ещё публикует порт { $port }.
 evidence_load = Неудачных запросов нагрузки: { $failed } из { $total }.
@@ -52,6 +53,7 @@ cause_port_not_exposed = По { $built ->
     [true] EXPOSE в Dockerfile
    *[false] параметру `expose`
 } swarmlab предполагает, что { $name } слушает { $ports }, а запросы идут на порт { $port }. Ошибочным может быть любой из портов.
+evidence_proxy_port = Конфигурация { $proxy } направляет запросы на порт { $port }.
 next_otherwise_use_port = Иначе направьте запросы на { $ports }.
 next_declare_port = Если настоящий образ слушает порт { $port }, укажите это командой `image { $image } listen={ $port }` и пересоздайте его контейнеры.
 next_may_be_private = Возможно, так и задумано. Клиенты из сетей сервиса обращаются к нему по имени, без опубликованного порта.

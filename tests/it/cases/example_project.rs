@@ -57,7 +57,7 @@ fn a_wrong_tag() {
 
 #[test]
 fn a_wrong_proxy_port() {
-    check("sed -i s/8087/8078/ nginx.conf", "status 502", "port 8078 of library_api, but its server listens on 8087");
+    check("sed -i s/8087/8078/ nginx.conf", "status 502", "library_api listens on 8087, but requests go to port 8078");
 }
 
 #[test]

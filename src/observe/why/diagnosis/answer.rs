@@ -37,13 +37,11 @@ impl Answer<'_> {
         let Some(first) = findings.next() else {
             return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
         };
-        let known = first.evidence.len();
         let mut first = self.tried(first);
-        let names_change = first.evidence.len() > known;
         if let Some(Line::Note(status)) = lines.first() {
             first.evidence.insert(0, Line::Detail(status.clone()));
         }
-        if !names_change {
+        if first.reversed.is_empty() {
             first = first.fact(root(lines).map(|(event, time)| t!(evidence_root, event, time)));
         }
         first.command = first.command.or(full);
@@ -56,8 +54,11 @@ impl Answer<'_> {
 
     /// The answer for a request, with its path as the evidence.
     pub(super) fn with_path(&self, finding: Finding, path: &Explanation) -> Explanation {
+        let mut finding = self.tried(finding);
+        let quoted = path.to_string();
+        finding.reversed.retain(|own| argument(own, "command").is_none_or(|line| !quoted.contains(&line.to_string())));
         let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-        three_parts(self.cx, self.tried(finding).lines([Line::Indented(path)]))
+        three_parts(self.cx, finding.lines([Line::Indented(path)]))
     }
 
     /// Looks for a repair of the subject, and of whatever else suffers from the finding's cause.
@@ -101,7 +102,7 @@ pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Asse
     let is_healthy = has_swarm && assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
     let finding = &first.map_or(nothing, |entry| leading(cx, assessment, entry, is_healthy));
     let mut out = three_parts(cx, finding.clone());
-    if is_healthy && finding.change.is_none() {
+    if is_healthy && finding.reversed.is_empty() {
         let opening = assessment.opening(first);
         match first {
             Some(_) => out = prefixed(&opening, out),
@@ -188,9 +189,10 @@ fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
     let mut out = Explanation::default();
     out.extend(finding.change.clone().map(Line::Note));
     out.note(finding.summary());
-    if !finding.evidence.is_empty() {
+    if !finding.evidence.is_empty() || !finding.reversed.is_empty() {
         out.note(t!(answer_evidence));
         out.extend(finding.evidence);
+        out.extend(finding.reversed.into_iter().map(Line::Detail));
     }
     out.note(t!(answer_next));
     out.extend(warnings.into_iter().map(|warning| Line::Detail(t!(answer_warning, warning))));

@@ -396,7 +396,9 @@ fn service_findings(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
     let Some(unsettled) = replicas::unsettled(cx, service) else { return findings };
     let is_change = |finding: &Finding| finding.level == Some(Level::Changing);
     let is_failure = |finding: &Finding| finding.severity == Severity::Error && finding.level.is_none();
-    if findings.iter().any(is_change) {
+    if let Some(parked) = findings.iter_mut().find(|own| own.is_setting && own.is("cause_scaled_to_zero")) {
+        parked.level = unsettled.level;
+    } else if findings.iter().any(is_change) {
         findings.iter_mut().filter(|finding| is_change(finding)).for_each(|finding| finding.level = unsettled.level);
     } else if !findings.iter().any(is_failure) {
         findings.push(unsettled);

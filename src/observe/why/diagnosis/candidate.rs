@@ -51,7 +51,7 @@ impl<'a> Candidate<'a> {
     fn reversal(cx: &Context<'_>, edit: &'a Edit) -> Option<Self> {
         let command = change::reversal(cx, edit)?;
         let disruption = match &edit.what {
-            _ if change::is_downgrade(cx, edit) => Disruption::Loss,
+            _ if change::data_access(cx, edit).is_some() => Disruption::Loss,
             Edited::Service { old, new } if change::replaces_tasks(old, new) => Disruption::Reversal,
             Edited::Service { old, new } => match change::scaling(old, new) {
                 Some((0, _)) => return None,

@@ -5,7 +5,9 @@
 use super::context::Context;
 use super::finding::{Finding, shortened};
 use super::{flags, node, update};
+use crate::engine::Time;
 use crate::i18n::{Text, t};
+use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::{familiar, repository, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Availability, Mode, Node, Service};
@@ -76,21 +78,30 @@ pub(super) fn earlier<'a>(cx: &Context<'a>, service: &'a Service) -> impl Iterat
     })
 }
 
-/// Whether reversing an edit gives a data store an image other than the one that has opened its data.
-pub(super) fn is_downgrade(cx: &Context<'_>, edit: &Edit) -> bool {
-    let Edited::Service { old, new } = &edit.what else { return false };
+/// Whether a new image has opened the data of a data store.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum DataAccess {
+    /// It has run with the data mounted.
+    Possible,
+    /// It is another version of the server, or keeps its own data in that mount.
+    Certain,
+}
+
+/// The service whose data the earlier image may no longer read if an edit is reversed.
+pub(super) fn data_access<'e>(cx: &Context<'_>, edit: &'e Edit) -> Option<(&'e Service, DataAccess)> {
+    let Edited::Service { old, new } = &edit.what else { return None };
     let image = &*old.spec.task.image;
-    let was_store =
-        repository(image) == repository(&new.spec.task.image) || cx.world.env.catalogue.contents(image).server.stateful;
-    let mut containers = cx.tasks(new).filter_map(|task| cx.container_of(task));
-    image_name(old) != image_name(new)
-        && was_store
-        && containers.any(|container| {
-            container.keeps_data()
-                && container.started_at.is_some()
-                && container.spec().image != image
-                && container.mounts.iter().any(|mount| !mount.read_only && !is_anonymous_name(&mount.source))
-        })
+    let is_same_server = repository(image) == repository(&new.spec.task.image);
+    let was_store = is_same_server || cx.world.env.catalogue.contents(image).server.stateful;
+    if image_name(old) == image_name(new) || !was_store {
+        return None;
+    }
+    let mut started = cx.tasks(new).filter_map(|task| cx.container_of(task)).filter(|own| own.started_at.is_some());
+    let container = started.find(|own| own.keeps_data() && own.spec().image != image)?;
+    let mut kept = container.mounts.iter().filter(|own| !own.read_only && !is_anonymous_name(&own.source)).peekable();
+    kept.peek()?;
+    let uses_mount = container.data_folder().is_some_and(|folder| kept.any(|own| is_within(&folder, &own.target)));
+    Some((new, if is_same_server || uses_mount { DataAccess::Certain } else { DataAccess::Possible }))
 }
 
 fn typed_line<'a>(cx: &Context<'a>, edit: &Edit) -> Option<&'a str> {
@@ -127,6 +138,11 @@ pub(super) fn sentence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
         }
         Edited::Node { .. } | Edited::Removed(_) => return None,
     })
+}
+
+/// Whether a service has been removed since a time.
+pub(super) fn has_removal_since(cx: &Context<'_>, at: Time) -> bool {
+    cx.world.env.edits().any(|edit| edit.at > at && matches!(edit.what, Edited::Removed(_)))
 }
 
 /// A service that had what a client needs was removed, and has not been created again.

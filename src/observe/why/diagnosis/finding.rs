@@ -36,6 +36,8 @@ pub(super) struct Finding {
     pub(super) advice: Option<Text>,
     /// A line that works as it is on the user's host.
     pub(super) command: Option<String>,
+    /// When and how the changes were made that its repair reverses.
+    pub(super) reversed: Vec<Text>,
     /// What trials on a copy have shown.
     pub(super) observations: Vec<Text>,
     pub(super) alternative: Option<Alternative>,
@@ -65,6 +67,7 @@ impl Finding {
             severity,
             change: None,
             observations: Vec::new(),
+            reversed: Vec::new(),
             alternative: None,
             lead: None,
             cause,

@@ -4,7 +4,7 @@ use super::context::Context;
 use super::finding::Severity;
 use super::serving::{self, ServiceStatus, Serving};
 use super::verdict::accepts_writes;
-use super::{command, replicas, service};
+use super::{command, proxy, replicas, service};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::swarm::daemon::engine::filesystem::volume_path;
@@ -138,7 +138,7 @@ impl Expected {
     /// The harm to the services that have these statuses, and to everything that is not a service.
     pub(super) fn harm(&self, cx: &Context<'_>, statuses: &[ServiceStatus]) -> Harm {
         let mut harm = Harm::default();
-        if !accepts_writes(cx) {
+        if !cx.swarm.hosts.is_empty() && !accepts_writes(cx) {
             harm.raise(Part::ControlPlane, TOTAL);
         }
         for status in statuses {
@@ -147,6 +147,7 @@ impl Expected {
                 Serving::Starting | Serving::Nothing => TOTAL,
                 _ if status.restarts.is_some() => TOTAL,
                 Serving::Partly => 2,
+                _ if proxy::routes_at_random(cx, &status.name) => 2,
                 Serving::Slowly => 1,
                 Serving::Running | Serving::All => 0,
             };

@@ -94,11 +94,14 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
 /// Like [`closed`], for a request that a reverse proxy has forwarded.
 pub(super) fn closed_to_proxy(cx: &Context<'_>, proxy: &Container, backend: &Container, port: u16) -> Option<Finding> {
     let finding = closed(cx, backend, port)?;
+    let owner = cx.owner(proxy);
+    let proxy = owner.map_or(&proxy.name, Service::name);
+    if finding.is_guess() {
+        return Some(finding.fact(t!(evidence_proxy_port, proxy, port)));
+    }
     if !finding.is("cause_wrong_port") || finding.lead.is_some() {
         return Some(finding);
     }
-    let owner = cx.owner(proxy);
-    let proxy = owner.map_or(&proxy.name, Service::name);
     let finding = finding.after(t!(cause_proxy_wrong_port, proxy));
     let advice = t!(next_correct_proxy_port, proxy, port, ports = some_of(open(backend)));
     Some(finding.advise(advice).run(owner.and_then(|service| cx.inspect(service))))

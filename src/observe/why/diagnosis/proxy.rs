@@ -43,6 +43,12 @@ pub(super) fn traefik(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     backends.find_map(|backend| BACKEND_RULES.iter().find_map(|rule| rule(cx, proxy, backend)))
 }
 
+/// Whether this service is a Traefik that may pick an unreachable address at its next poll, even if it serves now.
+pub(super) fn routes_at_random(cx: &Context<'_>, name: &str) -> bool {
+    let Some(proxy) = cx.service(name).filter(|service| is_traefik(service)) else { return false };
+    cx.services().any(|backend| ambiguous_network(cx, proxy, backend).is_some())
+}
+
 /// The service's labels for Traefik, unless they disable it.
 fn labels(service: &Service) -> Option<impl Iterator<Item = (&String, &String)> + Clone> {
     let labels = &service.spec.api.labels;

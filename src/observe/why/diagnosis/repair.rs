@@ -2,9 +2,9 @@
 
 use super::assessment::{Assessment, Level};
 use super::candidate::{self, Candidate, Disruption};
-use super::change;
+use super::change::{self, DataAccess};
 use super::context::Context;
-use super::finding::{Alternative, Finding, shortened, some_texts};
+use super::finding::{Alternative, Finding, argument, shortened, some_texts};
 use super::harm::{Part, Parts};
 use super::search::{self, Plan, Search};
 use super::trial::{Abort, Sandbox, Trial, Trials};
@@ -29,7 +29,9 @@ pub(super) fn advise(
     if search.goal.is_empty() {
         return checked(&mut search, finding);
     }
-    let Ok(alone) = trials.run("", &search.goal) else { return finding.observed(t!(trial_not_tried)) };
+    let Ok(alone) = trials.run("", &search.goal) else {
+        return checked(&mut search, finding).observed(t!(trial_out_of_budget));
+    };
     let (later, mut harm) = trials.examine(&alone, |cx| {
         let later = Assessment::new(cx);
         let harm = trials.expected.harm(cx, &later.statuses);
@@ -39,7 +41,7 @@ pub(super) fn advise(
     let failing: Parts = harm.parts().filter(|part| is_asked(part)).cloned().collect();
     search.tolerated.merge(&harm);
     if failing.is_empty() {
-        return recovers_alone(&mut search, &alone, finding);
+        return recovers_alone(&mut search, &alone, &later, finding);
     }
     if later.is_only_changing(&failing) {
         return checked(&mut search, finding).observed(t!(trial_still_changing, time = alone.length()));
@@ -76,19 +78,23 @@ fn names(parts: &Parts) -> Text {
     some_texts(&names)
 }
 
-/// Advises waiting, unless the finding is a fault that would remain.
-fn recovers_alone(search: &mut Search<'_>, alone: &Trial, finding: Finding) -> Finding {
+/// Advises waiting, unless the cause is still there `later`.
+fn recovers_alone(search: &mut Search<'_>, alone: &Trial, later: &Assessment, finding: Finding) -> Finding {
     let time = alone.recovery(&search.goal);
     let seen = if finding.level == Some(Level::Changing) {
         t!(trial_settles_alone, time)
     } else {
         t!(trial_recovers_alone, parts = names(&search.goal), time)
     };
-    match own_candidate(search, &finding) {
-        Some(own) if own.disruption == Disruption::Infrastructure => checked(search, finding).observed(seen),
-        None if finding.advice.is_some() => finding.observed(seen),
-        _ => finding.instead(None, format!("wait {time}")).observed(seen),
+    if later.entries.iter().any(|entry| entry.finding.cause == finding.cause) {
+        // With an intermittent fault, the last surveys may only have been lucky.
+        let is_lasting = !alone.has_relapsed(&search.goal);
+        return checked(search, finding).observed(is_lasting.then_some(seen));
     }
+    if finding.advice.is_some() && own_candidate(search, &finding).is_none() {
+        return finding.observed(seen);
+    }
+    finding.instead(None, format!("wait {time}")).observed(seen)
 }
 
 /// The finding's command, if it changes something.
@@ -101,6 +107,8 @@ fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate
 fn checked(search: &mut Search<'_>, finding: Finding) -> Finding {
     let Some(Candidate { command, .. }) = own_candidate(search, &finding) else { return finding };
     let trials = search.trials;
+    trials.reserve();
+    let lacks_traffic = trials.is_overloaded && search.earlier_trial(&command).is_none();
     let outcome = match search.earlier_trial(&command) {
         Some(trial) => Ok((trial.length(), search.outcome(trial))),
         None => trials.run(&command, &Parts::new()).map(|trial| (trial.length(), search.outcome(&trial))),
@@ -124,6 +132,9 @@ fn checked(search: &mut Search<'_>, finding: Finding) -> Finding {
     if !worsened.is_empty() {
         return finding.instead(None, None).observed(t!(trial_worse, command, parts = names(&worsened)));
     }
+    if lacks_traffic {
+        return finding.observed(t!(trial_without_traffic));
+    }
     let [services, control_plane] = verdicts.map(|verdict| verdict.text());
     finding.observed(t!(trial_verdicts, time, services, control_plane))
 }
@@ -134,7 +145,7 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
     if finding.command.as_ref() == Some(&step.command) || finding.alternative.is_some() {
         return finding.alternative.clone();
     }
-    let advice = finding.advice.clone()?;
+    let advice = finding.advice.clone().filter(|_| !finding.is_setting)?;
     let keeps_change = matches!(step.reverses, Some(Edit { what: Edited::Service { .. }, .. }));
     match own_candidate(search, finding) {
         Some(own) if keeps_change => drop(search.attempt(vec![(Duration::ZERO, own)]).ok()??),
@@ -159,22 +170,29 @@ fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Findin
     {
         finding.change = change::sentence(cx, edit);
     }
-    for edit in &edits {
-        finding = finding.fact(change::evidence(cx, edit));
-    }
+    finding.reversed = edits.iter().filter_map(|edit| change::evidence(cx, edit)).collect();
+    finding.reversed.dedup_by(|one, other| argument(one, "command") == argument(other, "command"));
+    let mut cautions = Vec::new();
     // A copy cannot show whether an older server still reads the data.
-    if let Some(Edited::Service { new, .. }) = edits.iter().find(|it| change::is_downgrade(cx, it)).map(|it| &it.what) {
-        let query = finding.command.take().filter(|command| search.trials.lab.is_query(command));
-        let finding = Finding { alternative: None, ..finding }.fact(t!(evidence_downgrade, service = new.name()));
-        return finding.run(query.or_else(|| cx.inspect(new)));
+    for (service, access) in edits.iter().filter_map(|edit| change::data_access(cx, edit)) {
+        if access == DataAccess::Certain {
+            let finding =
+                Finding { alternative: None, ..finding }.fact(t!(evidence_downgrade, service = service.name()));
+            return if own_candidate(search, &finding).is_some() {
+                finding.instead(None, cx.inspect(service))
+            } else {
+                finding
+            };
+        }
+        cautions.push(t!(next_back_up_first, service = service.name()));
     }
     let advice = match &plan.steps[..] {
         [(_, step)] => step.advice.clone(),
         _ => Some(t!(next_sequence)),
     };
-    let file = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
-    let advice = advice.map(|advice| Text::join(file.into_iter().chain([advice]), " "));
-    finding.instead(advice, search::line(&plan.steps)).observed(success(&search.goal, &left, &plan.trial))
+    cautions.extend(edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file)));
+    let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
+    finding.instead(advice, search::line(&plan.steps)).observed(success(&search.goal, &left, plan))
 }
 
 /// Whether a fault came after an edit. The problem may then have begun with that.
@@ -184,12 +202,13 @@ fn has_later_fault(cx: &Context<'_>, edit: &Edit) -> bool {
     later.any(|index| history.fault_role(*index) == Some(FaultRole::Failure))
 }
 
-fn success(goal: &Parts, left: &Parts, trial: &Trial) -> Text {
+fn success(goal: &Parts, left: &Parts, Plan { steps, trial }: &Plan<'_>) -> Text {
     let clients: Parts = goal.iter().filter(|part| part.affects_clients()).cloned().collect();
     let mut repaired = goal - left;
     repaired.retain(|part| left.iter().all(|other| other.name() != part.name()));
     let seen = if !clients.is_empty() && clients.is_disjoint(left) {
-        t!(trial_serving, time = trial.recovery(&clients))
+        let again = steps.iter().any(|(_, step)| step.reverses.is_some());
+        t!(trial_serving, again, time = trial.recovery(&clients))
     } else if repaired.is_empty() {
         t!(trial_helped)
     } else {

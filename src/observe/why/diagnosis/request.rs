@@ -271,6 +271,8 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         },
         _ => attempt(cx, trace).and_then(|attempt| RULES.iter().find_map(|rule| rule(cx, &attempt))),
     };
+    // A removal does not explain a request that failed before it.
+    let found = found.filter(|own| !own.is("cause_service_removed") || !change::has_removal_since(cx, trace.begun));
     let mut finding = found.unwrap_or_else(|| {
         let last = cx.world.env.requests().paths(trace.number).last().and_then(|steps| steps.last());
         let outcome = trace.outcome.as_ref().map_or_else(|| t!(answer_no_response_yet), outcome_text);

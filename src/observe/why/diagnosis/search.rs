@@ -132,6 +132,7 @@ impl<'a> Search<'a> {
     /// Drops the steps that a repair does not need. A reversal also restarts tasks, so its change is to blame only if
     /// a restart in its place is not enough.
     fn simplified(&mut self, mut plan: Plan<'a>) -> Plan<'a> {
+        self.trials.reserve();
         for index in (0..plan.steps.len()).rev() {
             let mut steps = plan.steps.clone();
             let (pause, step) = steps.remove(index);

@@ -12,9 +12,10 @@ use crate::swarm::object::{Service, TaskState, UpdateState};
 use crate::swarm::world::World;
 use std::cell::Cell;
 
-/// The work that one answer may take, in events: a base, and a share for each host up to a limit. A count, unlike a
-/// time limit, keeps the answer deterministic.
-const BUDGET: (u64, u64, u64) = (45_000, 2_000, 250_000);
+/// The work that the search for a repair may take, in events. A count, unlike a time limit, keeps the answer deterministic.
+const BASE_BUDGET: u64 = 28_000;
+const BUDGET_PER_HOST: u64 = 1_500;
+const MAX_BUDGET: u64 = 200_000;
 /// The seconds after the last command at which the copy is surveyed. A survey each minute follows.
 const SURVEYS: [i64; 12] = [5, 10, 15, 20, 30, 40, 50, 60, 80, 100, 120, 150];
 /// A result counts once this many surveys in a row agree on it.
@@ -67,6 +68,11 @@ impl Trial {
         self.surveys.last().map_or(Duration::ZERO, |(time, _)| *time)
     }
 
+    /// Whether these parts were harmed again after a survey had found them unharmed.
+    pub(super) fn has_relapsed(&self, parts: &Parts) -> bool {
+        !self.surveys.is_sorted_by_key(|(_, harm)| harm.among(parts).is_empty())
+    }
+
     /// The time from which every survey found these parts unharmed.
     pub(super) fn recovery(&self, parts: &Parts) -> Duration {
         let unharmed = self.surveys.iter().rev().take_while(|(_, harm)| harm.among(parts).is_empty());
@@ -79,19 +85,18 @@ pub(super) struct Trials<'a> {
     pub(super) cx: &'a Context<'a>,
     pub(super) lab: &'a dyn Sandbox,
     pub(super) expected: Expected,
-    is_overloaded: bool,
+    pub(super) is_overloaded: bool,
     budget: Cell<u64>,
 }
 
 impl<'a> Trials<'a> {
     pub(super) fn new(cx: &'a Context<'a>, lab: &'a dyn Sandbox, assessment: &Assessment) -> Self {
-        let (base, share, limit) = BUDGET;
         Self {
             cx,
             lab,
             expected: Expected::of(cx, &assessment.statuses),
             is_overloaded: cx.services().any(|service| overload::of_service(cx, service).is_some()),
-            budget: Cell::new(limit.min(base + share * cx.swarm.hosts.len() as u64)),
+            budget: Cell::new(budget(cx)),
         }
     }
 
@@ -99,6 +104,11 @@ impl<'a> Trials<'a> {
     pub(super) fn traffic_ends(&self) -> bool {
         let mut loads = self.cx.world.env.requests().loads.values();
         self.is_overloaded && !loads.any(|load| load.outlasts(LOADED_HORIZON * 2))
+    }
+
+    /// Leaves enough of the budget to check a result, even if the search has spent it.
+    pub(super) fn reserve(&self) {
+        self.budget.set(self.budget.get().max(budget(self.cx) / 6));
     }
 
     fn spend(&self, work: u64) {
@@ -200,6 +210,10 @@ struct Survey {
     is_updating: bool,
     /// Tasks of a service that is to be repaired keep failing.
     is_failing: bool,
+}
+
+fn budget(cx: &Context<'_>) -> u64 {
+    MAX_BUDGET.min(BASE_BUDGET + BUDGET_PER_HOST * cx.swarm.hosts.len() as u64)
 }
 
 fn services<'a>(cx: &'a Context<'a>, parts: &'a Parts) -> impl Iterator<Item = &'a Service> {

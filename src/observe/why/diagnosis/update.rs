@@ -73,7 +73,8 @@ pub(super) fn replaces_pending(cx: &Context<'_>, service: &Service, task: &Task)
         UpdateState::Updating => false,
         _ => return None,
     };
-    let finding = Finding::note(t!(cause_replacing_pending, service = service.name(), rollback));
+    let finding =
+        Finding::note(t!(cause_replacing_pending)).after(t!(cause_under_way, service = service.name(), rollback));
     (!is_same_spec(&task.spec.api, &service.spec.task.api)).then(|| finding.run(cx.list_tasks(service)))
 }
 
