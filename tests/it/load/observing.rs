@@ -140,8 +140,8 @@ fn why_request_separates_waiting_from_service_time() {
 #[test]
 fn the_command_that_why_suggests_ends_an_overload() {
     for (keys, flags, setup, fix) in [
-        ("cpu=50ms", "--limit-cpu 1", "true", "docker service scale web=2"),
-        ("cpu=50ms concurrency=1", "", "true", "docker service scale web=2"),
+        ("cpu=50ms", "--limit-cpu 1", "true", "docker service scale -d web=2"),
+        ("cpu=50ms concurrency=1", "", "true", "docker service scale -d web=2"),
         ("cpu=80ms concurrency=8", "", "docker run -d --name hog hog", "docker update --cpus 0.50 hog"),
     ] {
         let mut lab = serving(keys, flags);

@@ -112,7 +112,7 @@ fn the_dns_pane_counts_the_services_that_it_does_not_resolve() {
 #[test]
 fn the_banner_points_to_why_if_the_cause_does_not_fit() {
     let mut ui = Ui::open(json!("traffic"), "ru", NORMAL);
-    ui.enter("docker service update -d --image redis:7 web");
+    ui.enter("docker service update -d --publish-rm 80 --publish-add 8080:81 web");
     ui.watch(60);
     let screen = ui.screen();
     assert!(screen.lines().nth(2).unwrap().contains("`why`"), "{screen}");

@@ -4,7 +4,7 @@
 //! An even seed draws one mistake, and an odd seed two.
 
 use super::harness::WhyHarness;
-use crate::support::{compiled, full_run, root};
+use crate::support::{full_run, root};
 use serde::Deserialize;
 use std::process::Command;
 use swarmlab::engine::{Seed, Stream};
@@ -100,11 +100,10 @@ impl Case {
     }
 }
 
-/// The first line under "Next" that is indented like a command, and does not continue a sentence.
+/// The last line under "Next".
 fn command_of(answer: &str) -> &str {
-    let next = &answer[answer.find("\nNext:").expect(answer)..];
-    let command = compiled(r"[.:]\n    ([a-z(].*)").captures(next).expect(answer);
-    command.get(1).unwrap().as_str()
+    let (_, next) = answer.split_once("\nNext:\n").expect(answer);
+    next.lines().take_while(|line| line.starts_with(' ')).last().expect(answer)
 }
 
 #[derive(Debug, Default)]

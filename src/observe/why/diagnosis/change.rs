@@ -34,11 +34,12 @@ fn service_reversal(cx: &Context<'_>, old: &Service, new: &Service) -> Option<St
         return flags.and(cx.manager(&format!("docker service scale -d {}={replicas}", service.name())));
     }
     let state = cx.state?;
-    let uses = &old.spec.task.uses;
+    // A rollback also sends the present spec, so the objects of both must exist.
+    let uses = [&old.spec.task.uses, &new.spec.task.uses];
     let can_roll_back = service.spec.api == new.spec.api
         && service.previous_spec.as_ref().is_some_and(|previous| previous.api == old.spec.api)
-        && uses.networks.iter().all(|key| state.networks.get(*key).is_some())
-        && uses.files.iter().all(|key| state.files.get(*key).is_some());
+        && uses.iter().flat_map(|own| own.networks.iter()).all(|key| state.networks.get(*key).is_some())
+        && uses.iter().flat_map(|own| own.files.iter()).all(|key| state.files.get(*key).is_some());
     if can_roll_back && (flags.is_some() || replaces_tasks(old, new)) {
         return cx.manager(&format!("docker service rollback -d {}", service.name()));
     }

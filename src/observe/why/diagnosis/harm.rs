@@ -19,6 +19,8 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Part {
     ControlPlane,
+    /// A link keeps going down, so a survey that finds no other harm proves nothing.
+    FlappingLink,
     /// What the clients of a service get.
     Clients(Arc<str>),
     /// Whether a service has its tasks, and keeps them.
@@ -39,7 +41,7 @@ impl Part {
     pub(super) fn service(&self) -> Option<&Arc<str>> {
         match self {
             Self::Clients(name) | Self::Tasks(name) | Self::Data(name) => Some(name),
-            Self::ControlPlane | Self::Requests(_) => None,
+            Self::ControlPlane | Self::FlappingLink | Self::Requests(_) => None,
         }
     }
 
@@ -51,6 +53,7 @@ impl Part {
         match self {
             Self::ControlPlane => t!(trial_control_plane),
             Self::Clients(service) | Self::Tasks(service) => Text::from(&**service),
+            Self::FlappingLink => t!(trial_flapping_link),
             Self::Requests(port) => t!(trial_requests, port),
             Self::Data(service) => t!(trial_data, service),
         }
@@ -141,6 +144,8 @@ impl Expected {
         if !cx.swarm.hosts.is_empty() && !accepts_writes(cx) {
             harm.raise(Part::ControlPlane, TOTAL);
         }
+        let flapping = cx.world.env.flaps.pairs().filter(|(a, b)| cx.swarm.contains(*a) && cx.swarm.contains(*b));
+        harm.raise(Part::FlappingLink, flapping.count());
         for status in statuses {
             let [clients, tasks] = Part::of_service(&status.name);
             let degree = match status.serving {

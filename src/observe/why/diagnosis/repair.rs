@@ -38,7 +38,7 @@ pub(super) fn advise(
         (later, harm)
     });
     harm.merge(&alone.harm);
-    let failing: Parts = harm.parts().filter(|part| is_asked(part)).cloned().collect();
+    let failing: Parts = harm.parts().filter(|part| is_asked(part) || **part == Part::FlappingLink).cloned().collect();
     search.tolerated.merge(&harm);
     if failing.is_empty() {
         return recovers_alone(&mut search, &alone, &later, finding);
@@ -170,7 +170,8 @@ fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Findin
     {
         finding.change = change::sentence(cx, edit);
     }
-    finding.reversed = edits.iter().filter_map(|edit| change::evidence(cx, edit)).collect();
+    // A partial repair may concern another problem than the finding's.
+    finding.reversed = edits.iter().filter(|_| left.is_empty()).filter_map(|edit| change::evidence(cx, edit)).collect();
     finding.reversed.dedup_by(|one, other| argument(one, "command") == argument(other, "command"));
     let mut cautions = Vec::new();
     // A copy cannot show whether an older server still reads the data.
@@ -187,6 +188,7 @@ fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Findin
         cautions.push(t!(next_back_up_first, service = service.name()));
     }
     let advice = match &plan.steps[..] {
+        _ if !left.is_empty() => Some(t!(next_partial, parts = names(&(&search.goal - &left)))),
         [(_, step)] => step.advice.clone(),
         _ => Some(t!(next_sequence)),
     };

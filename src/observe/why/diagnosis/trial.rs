@@ -103,7 +103,7 @@ impl<'a> Trials<'a> {
     /// Whether an overload would end with its traffic during a trial, whatever the command.
     pub(super) fn traffic_ends(&self) -> bool {
         let mut loads = self.cx.world.env.requests().loads.values();
-        self.is_overloaded && !loads.any(|load| load.outlasts(LOADED_HORIZON * 2))
+        self.is_overloaded && !loads.any(|load| load.outlasts(LOADED_HORIZON + Duration::from_secs(5)))
     }
 
     /// Leaves enough of the budget to check a result, even if the search has spent it.
@@ -175,6 +175,10 @@ impl<'a> Trials<'a> {
             }
         }
         trial.surveys.iter().rev().take(STEADY).for_each(|(_, harm)| trial.harm.merge(harm));
+        if with_traffic && trial.copy.world().env.requests().loads.is_empty() {
+            // The overload has ended with its traffic, which is not the commands' doing.
+            trial.harm.merge(&self.expected.survey(self.cx, goal));
+        }
         Ok(trial)
     }
 
