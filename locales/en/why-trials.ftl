@@ -31,3 +31,4 @@ next_end_faults = End the faults that are still active:
 next_no_repair_needed = No repair is needed. To see what you could change:
 next_back_up_first = The new image could have changed the data of { $service }, so back it up first.
 next_partial = This helps only { $parts }:
+next_other_repair = This command repaired it:

@@ -92,7 +92,9 @@ pub(super) fn propose<'a>(
     let entries = assessment.ranked().into_iter().chain(&probed).filter(|entry| entry.level >= Level::AtRisk);
     for finding in first.into_iter().chain(entries.map(|entry| &entry.finding)) {
         let command = finding.command.clone().filter(|command| !trials.lab.is_query(command));
-        all.extend(command.map(|command| Candidate::new(command, finding.advice.clone())));
+        // The advice of another finding would refer to a cause that the answer does not lead with.
+        let advice = if Some(finding) == first { finding.advice.clone() } else { Some(t!(next_other_repair)) };
+        all.extend(command.map(|command| Candidate::new(command, advice)));
     }
     let mut seen = BTreeSet::new();
     all.retain(|candidate| seen.insert(candidate.command.clone()));

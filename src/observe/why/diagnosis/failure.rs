@@ -127,6 +127,13 @@ pub(super) fn killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     Some(finding.advise(t!(next_events)).run(format!("why {} --events", task.id.text())))
 }
 
+/// Whether a task's container has run, and ended by itself.
+pub(super) fn has_exited(cx: &Context<'_>, task: &Task) -> bool {
+    matches!(task.status.state, TaskState::Failed | TaskState::Complete)
+        && cx.container_of(task).and_then(lifetime).is_some()
+        && !has_ended_from_outside(cx, task)
+}
+
 /// Whether a task's command succeeded by itself.
 pub(super) fn has_finished(cx: &Context<'_>, task: &Task) -> bool {
     task.status.state == TaskState::Complete && !was_unhealthy(cx, task) && !has_ended_from_outside(cx, task)

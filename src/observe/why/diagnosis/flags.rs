@@ -3,7 +3,7 @@
 use super::context::Context;
 use crate::engine::Duration;
 use crate::shell::quote;
-use crate::swarm::api::{ContainerSpec, FileTarget, Labels};
+use crate::swarm::api::{ContainerSpec, FileTarget, Labels, Mount};
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::object::{Availability, Mode, Node, ServiceSpec};
 use std::collections::BTreeMap;
@@ -51,10 +51,7 @@ impl Flags {
             self.element("env", name, name, variable);
         }
         for mount in &spec.mounts {
-            let source = if mount.source.is_empty() { String::new() } else { format!(",src={}", mount.source) };
-            let access = if mount.read_only { ",readonly" } else { "" };
-            let value = format!("type={}{source},dst={}{access}", mount.kind, mount.target);
-            self.element("mount", &mount.target, &mount.target, &value);
+            self.element("mount", &mount.target, &mount.target, &mount_option(mount));
         }
         spec.secrets.iter().for_each(|secret| self.file("secret", &secret.name, &secret.file));
         spec.configs.iter().for_each(|config| self.file("config", &config.name, &config.file));
@@ -68,6 +65,20 @@ impl Flags {
         self.value("health-start-period", Duration::from_nanos(check.start_period));
         self.value("health-retries", check.retries);
     }
+}
+
+fn mount_option(mount: &Mount) -> String {
+    let mut fields = vec![format!("type={}", mount.kind), format!("dst={}", mount.target)];
+    fields.extend((!mount.source.is_empty()).then(|| format!("src={}", mount.source)));
+    fields.extend(mount.read_only.then(|| "readonly".to_owned()));
+    if let Some(options) = &mount.volume_options {
+        fields.extend((!options.subpath.is_empty()).then(|| format!("volume-subpath={}", options.subpath)));
+        if let Some(driver) = &options.driver_config {
+            fields.extend((!driver.name.is_empty()).then(|| format!("volume-driver={}", driver.name)));
+            fields.extend(driver.options.iter().map(|(key, value)| format!("\"volume-opt={key}={value}\"")));
+        }
+    }
+    fields.join(",")
 }
 
 fn command_line(words: &[String]) -> String {

@@ -150,9 +150,9 @@ impl Expected {
             let [clients, tasks] = Part::of_service(&status.name);
             let degree = match status.serving {
                 Serving::Starting | Serving::Nothing => TOTAL,
-                _ if status.restarts.is_some() => TOTAL,
+                _ if status.restarts.is_some() && !has_earlier_tasks(cx, &status.name) => TOTAL,
                 Serving::Partly => 2,
-                _ if proxy::routes_at_random(cx, &status.name) => 2,
+                _ if status.restarts.is_some() || proxy::routes_at_random(cx, &status.name) => 2,
                 Serving::Slowly => 1,
                 Serving::Running | Serving::All => 0,
             };
@@ -182,6 +182,12 @@ fn is_given_up(cx: &Context<'_>, statuses: &[ServiceStatus], part: &Part) -> boo
         Part::Tasks(name) => cx.service(name).is_none_or(|own| own.spec.mode == Mode::Replicated { replicas: 0 }),
         _ => false,
     }
+}
+
+/// Whether tasks of an earlier spec still run, and so serve while those of the present one restart.
+fn has_earlier_tasks(cx: &Context<'_>, name: &str) -> bool {
+    let Some(service) = cx.service(name) else { return false };
+    cx.running(service).iter().any(|(_, container)| *container.spec() != service.spec.task.api.container_spec)
 }
 
 fn has_task_trouble(cx: &Context<'_>, name: &str) -> bool {

@@ -89,7 +89,7 @@ fn recovers_alone(search: &mut Search<'_>, alone: &Trial, later: &Assessment, fi
     if later.entries.iter().any(|entry| entry.finding.cause == finding.cause) {
         // With an intermittent fault, the last surveys may only have been lucky.
         let is_lasting = !alone.has_relapsed(&search.goal);
-        return checked(search, finding).observed(is_lasting.then_some(seen));
+        return checked(search, finding.observed(is_lasting.then_some(seen)));
     }
     if finding.advice.is_some() && own_candidate(search, &finding).is_none() {
         return finding.observed(seen);

@@ -93,11 +93,16 @@ fn slots<'a>(cx: &Context<'a>, service: &Service) -> Vec<Slot<'a>> {
     slots.into_values().collect()
 }
 
-/// The state in which a slot's tasks have ended more than once, if the one that runs now has not outlived them.
+/// The state in which a slot's tasks have ended more than once, unless the present one has outlived them.
 pub(super) fn restart_loop(cx: &Context<'_>, service: &Service) -> Option<TaskState> {
     cx.tasks(service).filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Complete)).nth(1)?;
     slots(cx, service).iter().filter(|slot| slot.len() > 2).take(MAX_SLOTS).find_map(|slot| {
-        let (task, older) = slot.split_last().filter(|(task, _)| task.status.state == TaskState::Running)?;
+        let (task, older) = slot.split_last().filter(|(task, _)| task.desired <= TaskState::Running)?;
+        if task.status.state != TaskState::Running {
+            let alike = older.iter().rev().take(2).filter(|old| old.spec.api == task.spec.api);
+            let has_exited = alike.filter(|old| failure::has_exited(cx, old)).count() == 2;
+            return has_exited.then_some(older.last()?.status.state);
+        }
         let finding = running::restart_loop(cx, service, task, older)?;
         (finding.severity == Severity::Error && finding.level.is_none()).then_some(older.last()?.status.state)
     })

@@ -44,7 +44,7 @@ pub(super) struct ServiceStatus {
     pub(super) name: Arc<str>,
     pub(super) serving: Serving,
     pub(super) has_clients: bool,
-    /// The state in which its tasks keep ending, if one that runs now is in a restart loop.
+    /// The state in which its tasks keep ending, if a slot is in a restart loop.
     pub(super) restarts: Option<TaskState>,
     /// The nodes at which every request fails, if none fails at any other.
     pub(super) failing_nodes: Vec<HostId>,

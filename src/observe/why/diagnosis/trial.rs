@@ -189,8 +189,7 @@ impl<'a> Trials<'a> {
         }
         let cx = self.cx;
         let tasks = services(cx, goal).flat_map(|service| cx.tasks(service));
-        let ended = tasks.filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Complete));
-        let failed = ended.filter(|task| !failure::has_ended_from_outside(cx, task));
+        let failed = tasks.filter(|task| failure::has_exited(cx, task));
         let lifetimes = failed.filter_map(|task| failure::lifetime(cx.container_of(task)?));
         lifetimes.map(|lifetime| (lifetime * 2).min(Duration::from_hours(24))).fold(HORIZON, Duration::max)
     }
