@@ -122,9 +122,9 @@ struct Tally {
 fn following_the_advice_restores_the_clients() {
     let text = std::fs::read_to_string(root().join("tests/cases/why/mistakes.toml")).unwrap();
     let catalogue: Catalogue = toml::from_str(&text).unwrap();
-    let seeds =
-        std::env::var("SWARMLAB_WHY_CASES").unwrap_or_else(|_| if full_run() { "1..60" } else { "1..4" }.into());
-    let (first, last) = seeds.split_once("..").expect("FIRST..LAST");
+    let usual = if full_run() { "1..60" } else { "1..4" };
+    let seeds = std::env::var_os("SWARMLAB_WHY_CASES").unwrap_or_else(|| usual.into());
+    let (first, last) = seeds.to_str().and_then(|seeds| seeds.split_once("..")).expect("FIRST..LAST");
     let mut tallies = [Tally::default(), Tally::default()];
     for seed in first.parse().unwrap()..=last.parse().unwrap() {
         let case = Case::draw(&catalogue, seed);
