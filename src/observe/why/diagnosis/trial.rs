@@ -13,9 +13,9 @@ use crate::swarm::world::World;
 use std::cell::Cell;
 
 /// The work that the search for a repair may take, in events. A count, unlike a time limit, keeps the answer deterministic.
-const BASE_BUDGET: u64 = 28_000;
-const BUDGET_PER_HOST: u64 = 1_500;
-const MAX_BUDGET: u64 = 200_000;
+const BASE_BUDGET: u64 = 22_000;
+const BUDGET_PER_HOST: u64 = 1_100;
+const MAX_BUDGET: u64 = 150_000;
 /// The seconds after the last command at which the copy is surveyed. A survey each minute follows.
 const SURVEYS: [i64; 12] = [5, 10, 15, 20, 30, 40, 50, 60, 80, 100, 120, 150];
 /// A result counts once this many surveys in a row agree on it.
@@ -156,7 +156,7 @@ impl<'a> Trials<'a> {
             let elapsed = Duration::from_secs(seconds);
             self.advance(&mut *trial.copy, |copy, events| copy.pass(start + elapsed, events))?;
             // A proxy's cache expires without an event, so an unchanged copy that fails is surveyed now and then.
-            let is_due = !last.harm.among(goal).is_empty() && seconds % 30 == 0;
+            let is_due = !last.harm.among(goal).is_empty() && (seconds == 30 || seconds % 60 == 0);
             let has_changed = last.revision != WorldView(trial.copy.world()).revision();
             if !goal.is_empty() && (has_changed || is_due) {
                 let survey = self.examine(&trial, |cx| self.survey(cx, goal));
