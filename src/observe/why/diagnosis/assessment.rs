@@ -7,9 +7,7 @@ use super::harm::{Part, Parts};
 use super::replicas::Replicas;
 use super::serving::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
-use super::{
-    Question, command, failure, link, membership, network, node, ports, proxy, quorum, replicas, request, service,
-};
+use super::{Question, command, failure, link, membership, network, node, ports, quorum, replicas, request, service};
 use crate::i18n::{Text, t};
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
@@ -379,8 +377,7 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
         add(service.name(), Topic::Command, refusals);
     }
     add("", Topic::Node, replicas::removed_service(cx).into_iter().collect());
-    let failure = proxy::unrouted(cx).into_iter().chain(request::current_failure(cx, &|_| true));
-    add("request", Topic::Request, failure.collect());
+    add("request", Topic::Request, request::current_failure(cx, &|_| true).into_iter().collect());
     add("last", Topic::Command, command::unresolved(cx).into_iter().collect());
     for network in cx.networks() {
         add(network.name(), Topic::Node, network::findings(cx, network));

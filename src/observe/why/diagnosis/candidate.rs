@@ -96,27 +96,26 @@ pub(super) fn propose<'a>(
         let advice = if Some(finding) == first { finding.advice.clone() } else { Some(t!(next_other_repair)) };
         all.extend(command.map(|command| Candidate::new(command, advice)));
     }
+    // A rule heals two hosts, which can leave the rest of a partition in place.
+    for candidate in all.iter_mut().filter(|candidate| candidate.command.starts_with("heal ")) {
+        candidate.command = "heal".to_owned();
+    }
+    all.extend(network_repairs(cx).into_iter().map(|command| Candidate::new(command, Some(t!(next_end_faults)))));
+
+    let faults = all.iter().filter(|candidate| candidate.disruption == Disruption::Infrastructure);
+    let mut together: Vec<&str> = faults.flat_map(|candidate| candidate.command.split("; ")).collect();
+    let mut seen = BTreeSet::new();
+    together.retain(|command| seen.insert(*command));
+    if together.len() > 1 {
+        all.push(Candidate::new(together.join("; "), Some(t!(next_end_faults))));
+    }
     let mut seen = BTreeSet::new();
     all.retain(|candidate| seen.insert(candidate.command.clone()));
-
-    let network = network_repairs(cx);
-    let faults = all.iter().filter(|candidate| candidate.disruption == Disruption::Infrastructure);
-    let mut together: Vec<String> = network.clone();
-    for command in faults.flat_map(|candidate| candidate.command.split("; ")) {
-        if !command.starts_with("heal ") && !together.iter().any(|other| other == command) {
-            together.push(command.to_owned());
-        }
-    }
-    for command in network.into_iter().chain([together.join("; ")]) {
-        if !command.is_empty() && seen.insert(command.clone()) {
-            all.push(Candidate::new(command, Some(t!(next_end_faults))));
-        }
-    }
     all.sort_by_key(|candidate| candidate.disruption);
     all
 }
 
-/// The repairs that no rule proposes: that of a whole partition, and that of each link's MTU.
+/// The repairs of the cut links and of each link's MTU, whether or not a rule has noticed them.
 fn network_repairs(cx: &Context<'_>) -> Vec<String> {
     let net = &cx.world.env.net;
     let mtu = net.default_link().mtu();

@@ -11,7 +11,7 @@ use crate::swarm::daemon::engine::filesystem::volume_path;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, UpdateState};
-use crate::swarm::world::{Probe, Prober};
+use crate::swarm::world::{Probe, ProbeResult, Prober};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -160,7 +160,7 @@ impl Expected {
             harm.raise(tasks, usize::from(has_task_trouble(cx, &status.name)));
         }
         let mut prober = Prober::new(cx.world);
-        for request in self.requests.iter().filter(|request| !prober.reaches_backend(request)) {
+        for request in self.requests.iter().filter(|request| prober.send(request) == ProbeResult::Failed) {
             harm.raise(Part::Requests(request.to.1), TOTAL);
         }
         for (name, volumes) in &self.volumes {

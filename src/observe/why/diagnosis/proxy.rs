@@ -169,10 +169,3 @@ pub(super) fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Findin
     };
     Some(finding.rated(if is_current { Severity::Error } else { Severity::Note }))
 }
-
-/// The last request got an error from a proxy that has no route for it. That counts as an answer everywhere else.
-pub(super) fn unrouted(cx: &Context<'_>) -> Option<Finding> {
-    let trace = cx.world.env.requests().request_trace(None, cx.world.now())?;
-    let applies = !request::has_failed(&trace) && command::is_recent(cx, trace.begun);
-    misrouted(cx, &trace).filter(|finding| applies && finding.severity == Severity::Error).map(Finding::harmless)
-}

@@ -21,6 +21,7 @@ pub(super) fn advise(
     finding: Finding,
     is_asked: &dyn Fn(&Part) -> bool,
 ) -> Finding {
+    // Data that is already left behind only limits the repairs: none may leave more.
     let is_asked = |part: &Part| is_asked(part) && !matches!(part, Part::Data(_));
     let trials = Trials::new(cx, lab, assessment);
     let now = trials.expected.harm(cx, &assessment.statuses);

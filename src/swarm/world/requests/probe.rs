@@ -59,17 +59,6 @@ impl<'a> Prober<'a> {
         self.work
     }
 
-    /// Whether a probe succeeds, and is not turned away by its first server, as by a proxy that has no route for it.
-    pub(crate) fn reaches_backend(&mut self, probe: &Probe) -> bool {
-        if self.simulate(probe) == ProbeResult::Failed {
-            return false;
-        }
-        let trace = self.copy.as_ref().and_then(|copy| copy.env.asking.request_trace(None, copy.now()));
-        trace.is_some_and(|trace| {
-            !trace.parts.is_empty() || matches!(&trace.outcome, Some(Outcome::Answered(page)) if page.status < 400)
-        })
-    }
-
     pub(crate) fn send(&mut self, probe: &Probe) -> ProbeResult {
         let world = self.world;
         self.work += 1;
