@@ -51,6 +51,7 @@ const START_RULES: &[Rule] = &[
     host_sysctl,
     file_onto_directory,
     storage::mount_failed,
+    storage::file_removed,
     network::no_address_for_node,
     other_error,
 ];
@@ -124,6 +125,13 @@ pub(super) fn killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
         Finding::note(t!(cause_killed, task = name, node = host.name))
     };
     Some(finding.advise(t!(next_events)).run(format!("why {} --events", task.id.text())))
+}
+
+/// Whether a task's container has run, and ended by itself.
+pub(super) fn has_exited(cx: &Context<'_>, task: &Task) -> bool {
+    matches!(task.status.state, TaskState::Failed | TaskState::Complete)
+        && cx.container_of(task).and_then(lifetime).is_some()
+        && !has_ended_from_outside(cx, task)
 }
 
 /// Whether a task's command succeeded by itself.

@@ -46,15 +46,22 @@ pub(crate) struct Prober<'a> {
     world: &'a World,
     /// The frozen copy, once a probe has needed it.
     copy: Option<World>,
+    work: u64,
 }
 
 impl<'a> Prober<'a> {
     pub(crate) fn new(world: &'a World) -> Self {
-        Self { world, copy: None }
+        Self { world, copy: None, work: 0 }
+    }
+
+    /// The probes so far, and the events that they took.
+    pub(crate) fn work(&self) -> u64 {
+        self.work
     }
 
     pub(crate) fn send(&mut self, probe: &Probe) -> ProbeResult {
         let world = self.world;
+        self.work += 1;
         let (outcome, walk) = follow(&world.hosts, &world.env, probe.from, probe.to, probe.entry, false);
         let PacketOutcome::Taken { by, .. } = outcome else { return ProbeResult::Failed };
         let Some(container) = world.running_container(by) else { return ProbeResult::Failed };
@@ -81,7 +88,9 @@ impl<'a> Prober<'a> {
         let world = self.world;
         let copy = self.copy.get_or_insert_with(|| world.without_packet_loss());
         copy.env.kernel = Kernel::new(world.now(), QueueKind::Heap, world.env.kernel.limits());
-        let Some(latency) = copy.run_alone(probe) else { return ProbeResult::Failed };
+        let latency = copy.run_alone(probe);
+        self.work += copy.env.kernel.handled();
+        let Some(latency) = latency else { return ProbeResult::Failed };
         let mut links = copy.env.asking.traffic.activity.latest.iter().filter_map(|each| overlay_link(each.route));
         let is_lossy = links.any(|(a, b)| world.env.net.link(a, b).loss_per_million > 0);
         if is_lossy || latency > SLOW { ProbeResult::Slow } else { ProbeResult::Served }

@@ -225,6 +225,11 @@ pub(crate) struct Store {
 }
 
 impl Store {
+    /// `None` unless the container runs a data store.
+    pub fn of_container(container: &Container) -> Option<Self> {
+        container.keeps_data().then(|| Self::of(&container.image, &container.contents, &container.settings()))
+    }
+
     pub fn of(image: &str, contents: &Contents, settings: &Settings) -> Self {
         let persists = settings.get("--appendonly") == Some("yes")
             || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
