@@ -27,6 +27,7 @@ struct Server {
     images: String,
     #[serde(default)]
     file_variables: String,
+    data_folder: Option<String>,
     old_folder: Option<OldFolder>,
     lock: Option<Lock>,
 }
@@ -77,12 +78,12 @@ impl Engine {
         if let Some(error) = container.entrypoint_error(server, &self.paths) {
             return Some(error);
         }
-        let (folder, on_disk) = container.data_location()?;
+        let (folder, on_disk) = container.data_location(server)?;
         let mut others = self.containers.values().filter(|other| other.id != id && other.runs());
         let holder = others.find(|other| {
             other.contents.name == container.contents.name
                 && other.runs_known_store()
-                && other.data_location().is_some_and(|(_, theirs)| theirs == on_disk)
+                && other.data_location(server).is_some_and(|(_, theirs)| theirs == on_disk)
         })?;
         let Some(lock) = &server.lock else {
             self.assumptions.push(t!(images_data_shared, image = familiar(without_digest(&container.image)), folder));
@@ -107,8 +108,8 @@ impl Container {
     }
 
     /// Its data folder, in the container and on the host's disk.
-    fn data_location(&self) -> Option<(String, String)> {
-        let folder = self.data_folder()?;
+    fn data_location(&self, server: &Server) -> Option<(String, String)> {
+        let folder = self.data_folder().or_else(|| server.data_folder.clone())?;
         let on_disk = self.locate(&folder).disk?;
         Some((folder, on_disk))
     }
