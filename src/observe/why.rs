@@ -56,6 +56,7 @@ use crate::swarm::store::ChangeReason;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use render::collapse_restarts;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use subject::Subject;
@@ -259,33 +260,44 @@ pub fn service_named(world: &World, subject: &str) -> Option<String> {
 struct History<'a> {
     world: &'a World,
     records: Vec<&'a Record<TraceEvent>>,
-    /// The indices of the fault records.
-    faults: Vec<usize>,
-    /// The indices of the leadership and membership records.
-    memberships: Vec<usize>,
+    faults: OnceCell<Vec<usize>>,
+    memberships: OnceCell<Vec<usize>>,
     unblocking: Option<UnblockingEvent>,
 }
 
 impl<'a> History<'a> {
     fn of(world: &'a World) -> Self {
-        let records: Vec<_> = world.env.trace.iter().collect();
-        let indices = |wanted: &dyn Fn(&Record<TraceEvent>) -> bool| -> Vec<usize> {
-            (0..records.len()).filter(|index| wanted(records[*index])).collect()
-        };
-        let faults = indices(&|record| {
-            matches!(record.what, TraceEvent::Fault { .. }) || world.env.private_fault(record).is_some()
-        });
-        let memberships = indices(&|record| match record.what {
-            TraceEvent::Leads { .. }
-            | TraceEvent::NewCluster { .. }
-            | TraceEvent::MemberAdded { .. }
-            | TraceEvent::MemberRemoved { .. } => true,
-            TraceEvent::Left { .. } => true,
-            // The initial managers have no `MemberAdded` records.
-            TraceEvent::Reachable { .. } => record.at < Time::ZERO,
-            _ => false,
-        });
-        Self { world, records, faults, memberships, unblocking: None }
+        let records = world.env.trace.iter().collect();
+        Self { world, records, faults: OnceCell::new(), memberships: OnceCell::new(), unblocking: None }
+    }
+
+    fn indices(&self, is_wanted: impl Fn(&Record<TraceEvent>) -> bool) -> Vec<usize> {
+        (0..self.records.len()).filter(|index| is_wanted(self.records[*index])).collect()
+    }
+
+    /// The indices of the fault records. They are found on demand, because most verdicts do not need them.
+    fn faults(&self) -> &[usize] {
+        self.faults.get_or_init(|| {
+            self.indices(|record| {
+                matches!(record.what, TraceEvent::Fault { .. }) || self.world.env.private_fault(record).is_some()
+            })
+        })
+    }
+
+    /// The indices of the leadership and membership records.
+    fn memberships(&self) -> &[usize] {
+        self.memberships.get_or_init(|| {
+            self.indices(|record| match record.what {
+                TraceEvent::Leads { .. }
+                | TraceEvent::NewCluster { .. }
+                | TraceEvent::MemberAdded { .. }
+                | TraceEvent::MemberRemoved { .. }
+                | TraceEvent::Left { .. } => true,
+                // The initial managers have no `MemberAdded` records.
+                TraceEvent::Reachable { .. } => record.at < Time::ZERO,
+                _ => false,
+            })
+        })
     }
 
     /// The names of all services in the trace, including removed ones.

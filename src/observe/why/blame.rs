@@ -270,7 +270,7 @@ impl History<'_> {
 
     /// An image's behaviour before any fault changed it.
     pub(super) fn initial_behaviour(&self, image: &str) -> Arc<ImageBehaviour> {
-        let changed = self.faults.iter().find_map(|index| match self.fault(*index) {
+        let changed = self.faults().iter().find_map(|index| match self.fault(*index) {
             Some(Fault::Image { reference, before, .. }) if is_of_image(reference, image) => Some(before.clone()),
             _ => None,
         });

@@ -68,7 +68,7 @@ struct FaultState {
 impl History<'_> {
     /// Whether a record is a fault, a repair or a setting, released or private.
     pub(super) fn is_fault(&self, index: usize) -> bool {
-        self.faults.binary_search(&index).is_ok()
+        self.faults().binary_search(&index).is_ok()
     }
 
     /// The command that injected the fault at `index`.
@@ -101,7 +101,7 @@ impl History<'_> {
 
     /// The indices of the faults before `at`, oldest first.
     pub(super) fn faults_before(&self, at: usize) -> &[usize] {
-        &self.faults[..self.faults.partition_point(|index| *index < at)]
+        &self.faults()[..self.faults().partition_point(|index| *index < at)]
     }
 
     /// The newest matching fault before `at`.
@@ -336,7 +336,7 @@ impl History<'_> {
 
     /// The last leader before `at`.
     pub(super) fn leader_at(&self, at: usize) -> Option<HostId> {
-        self.memberships.iter().rev().filter(|index| **index < at).find_map(|index| match self.event_at(*index) {
+        self.memberships().iter().rev().filter(|index| **index < at).find_map(|index| match self.event_at(*index) {
             TraceEvent::Leads { host, .. } => Some(*host),
             _ => None,
         })

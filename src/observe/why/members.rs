@@ -22,7 +22,7 @@ impl History<'_> {
             Some(index) => members[index].left = None,
             None => members.push(PastMember { host, left: None }),
         };
-        for &position in self.memberships.iter().take_while(|position| **position < at) {
+        for &position in self.memberships().iter().take_while(|position| **position < at) {
             match *self.event_at(position) {
                 TraceEvent::Reachable { host, peer, .. } => {
                     [host, peer].into_iter().for_each(|host| activate(&mut members, host))

@@ -54,7 +54,7 @@ fn object_kind(history: &History<'_>, name: &str) -> Option<Text> {
         return Some(t!(why_kind_volume));
     }
     let is_image = engines.any(|engine| engine.images.contains_key(&canonical(name)))
-        || history.faults.iter().any(|index| {
+        || history.faults().iter().any(|index| {
             matches!(history.fault(*index), Some(Fault::Image { reference, .. }) if canonical(reference) == canonical(name))
         });
     is_image.then(|| t!(why_kind_image))

@@ -93,7 +93,7 @@ fn mentions(fact: &Fact, injection: &Injection) -> bool {
 
 impl History<'_> {
     fn injections(&self) -> Vec<Injection> {
-        let typed = self.faults.iter().filter(|index| self.typed_at(**index).is_some());
+        let typed = self.faults().iter().filter(|index| self.typed_at(**index).is_some());
         let injections = typed.filter_map(|&index| {
             let is_setup =
                 matches!(self.fault(index), Some(Fault::Image { .. } | Fault::Backup { .. } | Fault::Restore { .. }));
@@ -115,7 +115,7 @@ impl History<'_> {
         let mut add = |symptom: Symptom, holds: bool| symptoms.extend(holds.then_some(symptom));
         match subject {
             Subject::Leader => {
-                let initial = self.faults.iter().find_map(|fault| self.leader_at(*fault));
+                let initial = self.faults().iter().find_map(|fault| self.leader_at(*fault));
                 add(Symptom::LeaderChanged, initial.is_some_and(|initial| initial != leader));
             }
             Subject::Node(name) => {

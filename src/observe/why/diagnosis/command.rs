@@ -37,7 +37,7 @@ pub(super) fn last_failed(cx: &Context<'_>) -> Option<usize> {
 pub(super) fn changed_since(cx: &Context<'_>, at: Time) -> bool {
     let history = &cx.history;
     let changes = |command: &Command<'_>| command.changed && command.started > at && !PROBES.contains(&command.docker);
-    cx.commands.iter().any(changes) || history.faults.last().is_some_and(|fault| history.records[*fault].at > at)
+    cx.commands.iter().any(changes) || history.faults().last().is_some_and(|fault| history.records[*fault].at > at)
 }
 
 /// Whether a command that failed at this time is still what the user asks about.

@@ -144,7 +144,7 @@ pub(super) fn interrupted(cx: &Context<'_>, task: &Task) -> Option<Finding> {
     let has_ended = matches!(task.status.state, TaskState::Failed | TaskState::Complete);
     let (history, host, ended) = (&cx.history, cx.host_of(task).filter(|_| has_ended)?, task.status.applied_at);
     let at = |index: &usize| history.records[*index].at;
-    let recent = history.faults.iter().rev().take_while(|index| cx.world.now() - at(index) < RESTART_REMEMBERED);
+    let recent = history.faults().iter().rev().take_while(|index| cx.world.now() - at(index) < RESTART_REMEMBERED);
     let boots = recent.filter(|index| matches!(history.fault(**index), Some(Fault::Boot(id)) if *id == host.id));
     // A task that was replaced while its node was Down is not among these ends.
     let is_recorded = |boot: Time| cx.ends_of(task).iter().any(|end| *end >= boot);
@@ -157,7 +157,7 @@ pub(super) fn interrupted(cx: &Context<'_>, task: &Task) -> Option<Finding> {
 pub(super) fn was_stopped_from_outside(cx: &Context<'_>, container: &Container) -> bool {
     let history = &cx.history;
     let is_target = |index: &usize| matches!(history.fault(*index), Some(Fault::Crash { container: id, .. } | Fault::Unhealthy { container: id, .. }) if *id == container.id);
-    if history.faults.iter().any(is_target) {
+    if history.faults().iter().any(is_target) {
         return true;
     }
     if lifetime(container).is_none() || is_unhealthy(container) || container.oom_killed {
@@ -183,7 +183,7 @@ pub(super) fn was_stopped_from_outside(cx: &Context<'_>, container: &Container) 
         history.newest(|event| matches!(event, TraceEvent::ContainerEnded { name, .. } if *name == container.name));
     let was_asked =
         matches!(ended.map(|index| history.event_at(index)), Some(TraceEvent::ContainerEnded { asked: Some(_), .. }));
-    is_signalled || was_asked || history.faults.iter().any(stops_host)
+    is_signalled || was_asked || history.faults().iter().any(stops_host)
 }
 
 pub(super) fn is_unhealthy(container: &Container) -> bool {

@@ -201,7 +201,7 @@ fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Findin
 /// Whether a fault came after an edit. The problem may then have begun with that.
 fn has_later_fault(cx: &Context<'_>, edit: &Edit) -> bool {
     let history = &cx.history;
-    let mut later = history.faults.iter().filter(|index| history.records[**index].at > edit.at);
+    let mut later = history.faults().iter().filter(|index| history.records[**index].at > edit.at);
     later.any(|index| history.fault_role(*index) == Some(FaultRole::Failure))
 }
 
