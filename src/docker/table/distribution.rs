@@ -49,7 +49,7 @@ pub const BUILD: Command = aliased(
             ],
         ],
         distribution::build,
-        "Build an image; RUN instructions are skipped",
+        "Build an image; most RUN instructions are skipped",
     ),
     &[],
     &["docker image build"],
