@@ -126,7 +126,10 @@ fn subnet(address: Ipv4Addr, length: u8) -> Subnet {
 
 /// The output of `ip route`, whose gateway is the first address of the subnet. `None` for a use that is not modelled.
 fn routes(interface: &Interface, has_gateway: bool, words: &[&str]) -> Option<String> {
-    let &(source, length) = interface.addresses.first().filter(|_| !interface.unplugged)?;
+    if interface.unplugged {
+        return None;
+    }
+    let &(source, length) = interface.addresses.first()?;
     let local = subnet(source, length);
     let gateway = has_gateway.then(|| Ipv4Addr::from(u32::from(local.base) | 1));
     let default =

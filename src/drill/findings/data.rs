@@ -251,7 +251,7 @@ impl Run<'_> {
     /// Whether a mount was meant for a server's data, which is kept elsewhere.
     fn is_misplaced(&self, holder: &Holder) -> bool {
         let service = self.service(holder);
-        let Some(store) = service.store.as_ref().filter(|_| service.facts.data.is_none()) else { return false };
+        let (Some(store), None) = (&service.store, &service.facts.data) else { return false };
         let contents = self.drill.cluster.catalogue.contents(&service.image);
         !service.has_configs && service.owns(&holder.mount) && not_persisted(service, &contents, store).is_some()
     }

@@ -157,7 +157,9 @@ fn group_headlines(group: &[&Entry]) -> Vec<String> {
             others => format!("{line} (also {})", some_of(others, MAX_LIST_CHARS)),
         });
     }
-    if let Some(last) = lines.last_mut().filter(|_| !further.is_empty()) {
+    if !further.is_empty()
+        && let Some(last) = lines.last_mut()
+    {
         *last += &format!("; see --verbose for {}", some_of(&services(&further), MAX_LIST_CHARS));
     }
     lines

@@ -337,7 +337,7 @@ impl<'a> Parser<'a> {
                     .incomplete());
             }
             let text = rest.split('\n').next().unwrap_or("");
-            let bare = text.strip_suffix('\r').filter(|_| !self.grammar.keeps_cr).unwrap_or(text);
+            let bare = if self.grammar.keeps_cr { text } else { text.strip_suffix('\r').unwrap_or(text) };
             let bare = if strip { bare.trim_start_matches('\t') } else { bare };
             let next = (line + text.len() + 1).min(self.source.len());
             if bare == delimiter {

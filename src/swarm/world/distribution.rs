@@ -251,7 +251,7 @@ impl World {
         let context = match request.context.as_str() {
             "" => Default::default(),
             folder if files.has_folder(folder) => {
-                let dockerfile = Some(request.dockerfile_path.as_str()).filter(|_| self.env.rules.builds_track_files);
+                let dockerfile = self.env.rules.builds_track_files.then_some(request.dockerfile_path.as_str());
                 context::load(files.written(), folder, dockerfile)?
             }
             folder => return Err(format!("unable to prepare context: path {folder:?} not found")),

@@ -200,7 +200,10 @@ fn refused_start(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 }
 
 fn line_endings(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let gaps = &failure.container.filter(|_| code(failure) != Some(0))?.runtime.gaps;
+    if code(failure) == Some(0) {
+        return None;
+    }
+    let gaps = &failure.container?.runtime.gaps;
     let path = gaps.iter().find_map(|(_, gap)| match gap {
         Gap::Assumed(Text::Message("container_script_crlf", arguments)) => Some(arguments.first()?.1.clone()),
         _ => None,

@@ -147,7 +147,10 @@ const PROXY_NOTES: [&str; 15] = [
 /// A proxy answered with an error because of its own configuration.
 pub(super) fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
     let Some(Outcome::Answered(page)) = trace.outcome.as_ref() else { return None };
-    let steps = cx.world.env.requests().paths(trace.number).last().filter(|_| page.status >= 400)?;
+    if page.status < 400 {
+        return None;
+    }
+    let steps = cx.world.env.requests().paths(trace.number).last()?;
     let (_, container) = request::container(cx, page.by)?;
     let service = cx.owner(container);
     let labels = service.filter(|service| is_traefik(service) && page.is_error());
@@ -163,9 +166,11 @@ pub(super) fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Findin
     let finding = Finding::error(t!(cause_proxy_error, name, status = page.status, note));
     let is_current = container.runs() && !command::changed_since(cx, trace.begun);
     let logs = service.and_then(|service| cx.manager(&format!("docker service logs --tail 20 {}", service.name())));
-    let finding = match service.filter(|_| is_current && message_id(note).starts_with("proxy_cached")) {
-        Some(service) => finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force")),
-        None => finding.run(logs),
+    let finding = match service {
+        Some(service) if is_current && message_id(note).starts_with("proxy_cached") => {
+            finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force"))
+        }
+        _ => finding.run(logs),
     };
     Some(finding.rated(if is_current { Severity::Error } else { Severity::Note }))
 }

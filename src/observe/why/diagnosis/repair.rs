@@ -146,7 +146,10 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
     if finding.command.as_ref() == Some(&step.command) || finding.alternative.is_some() {
         return finding.alternative.clone();
     }
-    let advice = finding.advice.clone().filter(|_| !finding.is_setting)?;
+    if finding.is_setting {
+        return None;
+    }
+    let advice = finding.advice.clone()?;
     let keeps_change = matches!(step.reverses, Some(Edit { what: Edited::Service { .. }, .. }));
     match own_candidate(search, finding) {
         Some(own) if keeps_change => drop(search.attempt(vec![(Duration::ZERO, own)]).ok()??),
@@ -172,8 +175,10 @@ fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Findin
         finding.change = change::sentence(cx, edit);
     }
     // A partial repair may concern another problem than the finding's.
-    finding.reversed = edits.iter().filter(|_| left.is_empty()).filter_map(|edit| change::evidence(cx, edit)).collect();
-    finding.reversed.dedup_by(|one, other| argument(one, "command") == argument(other, "command"));
+    if left.is_empty() {
+        finding.reversed = edits.iter().filter_map(|edit| change::evidence(cx, edit)).collect();
+        finding.reversed.dedup_by(|one, other| argument(one, "command") == argument(other, "command"));
+    }
     let mut cautions = Vec::new();
     // A copy cannot show whether an older server still reads the data.
     for (service, access) in edits.iter().filter_map(|edit| change::data_access(cx, edit)) {

@@ -255,7 +255,8 @@ pub(super) fn is_dropped(cx: &Context<'_>, service: &Service) -> bool {
 
 /// A service was dropped from the stack file, but the deploy left it running.
 pub(super) fn not_pruned(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    Some(Deploy::of(cx, service).filter(|_| is_dropped(cx, service))?.prune(service))
+    let deploy = Deploy::of(cx, service)?;
+    is_dropped(cx, service).then(|| deploy.prune(service))
 }
 
 /// The last deploy undid what `docker service scale` or `docker service update` had changed.

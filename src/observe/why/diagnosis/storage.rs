@@ -170,7 +170,9 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
     let (_, container) = cx.running(service).into_iter().next()?;
     let mut anonymous = container.mounts.iter().filter(|own| own.kind == "volume" && is_anonymous_name(&own.source));
     let mut mount = anonymous.clone().next()?;
-    if let Some(folder) = container.data_folder().filter(|_| container.keeps_data()) {
+    if container.keeps_data()
+        && let Some(folder) = container.data_folder()
+    {
         let around = container.mounts.iter().filter(|own| is_within(&folder, &own.target));
         let innermost = around.max_by_key(|own| own.target.len())?;
         mount = anonymous.find(|own| own.target == innermost.target)?;

@@ -37,9 +37,11 @@ impl Stage {
         now: Time,
         assumptions: &mut Vec<Text>,
     ) -> Result<(), String> {
-        let script = self.script(instruction).filter(|_| self.contents.certainty.is_some());
+        let script = if self.contents.certainty.is_some() { self.script(instruction) } else { None };
         // A flag such as `--mount` adds files that the stage does not have.
-        if let Some(script) = script.as_ref().filter(|_| instruction.flags.is_empty()) {
+        if instruction.flags.is_empty()
+            && let Some(script) = &script
+        {
             match self.attempt(script, now) {
                 Attempt::Applied(stage) => {
                     *self = *stage;

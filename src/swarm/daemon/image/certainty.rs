@@ -96,9 +96,9 @@ impl Contents {
             return true;
         }
         let is_standard = BASE_FOLDERS.split(' ').any(|folder| is_within(path, folder));
-        let command = self.entrypoint.iter().chain(&self.cmd).filter(|_| !self.built);
         (is_standard && !is_within(path, APPLICATION_FOLDER))
-            || self.programs.iter().chain(&self.servers).chain(command).any(|program| program == path)
+            || self.programs.iter().chain(&self.servers).any(|program| program == path)
+            || (!self.built && self.entrypoint.iter().chain(&self.cmd).any(|word| word == path))
             || (!self.servers.is_empty() && path.starts_with("/docker-entrypoint"))
             || path.starts_with("/__cacert")
     }

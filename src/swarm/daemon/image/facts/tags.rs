@@ -78,7 +78,8 @@ impl Registry {
 
     /// Like [`intended_repository`], unless the user builds images of this name.
     pub(crate) fn misspelt(&self, reference: &str, catalogue: &Catalogue) -> Option<&'static str> {
-        intended_repository(reference, catalogue).filter(|_| self.built_tags(reference).is_empty())
+        let intended = intended_repository(reference, catalogue)?;
+        self.built_tags(reference).is_empty().then_some(intended)
     }
 
     /// Whether the user has built other tags of a repository, but not this one.
