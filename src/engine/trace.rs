@@ -183,6 +183,15 @@ impl<R: Clone> Trace<R> {
         self.chunks().flat_map(|chunk| &chunk.records)
     }
 
+    /// Like collecting [`Self::iter`], but one chunk at a time, which is quicker.
+    pub(crate) fn to_vec(&self) -> Vec<&Record<R>> {
+        let mut records = Vec::with_capacity(self.len());
+        for chunk in self.chunks() {
+            records.extend(&chunk.records);
+        }
+        records
+    }
+
     /// The records up to and including time `at`, newest first.
     pub(crate) fn back_from(&self, at: Time) -> impl Iterator<Item = &Record<R>> {
         self.chunks().rev().flat_map(move |chunk| {

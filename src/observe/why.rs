@@ -267,7 +267,7 @@ struct History<'a> {
 
 impl<'a> History<'a> {
     fn of(world: &'a World) -> Self {
-        let records = world.env.trace.iter().collect();
+        let records = world.env.trace.to_vec();
         Self { world, records, faults: OnceCell::new(), memberships: OnceCell::new(), unblocking: None }
     }
 
