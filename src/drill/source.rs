@@ -115,7 +115,13 @@ impl Loader<'_> {
             }
         }
         for key in compose::unsupported(&documents) {
-            self.assume(format!("`{key}` is ignored, as it is by `docker stack deploy`"));
+            if key == "restart" {
+                self.assume(
+                    "Docker calls `restart` unsupported, but applies it unless there is a `restart_policy`".to_owned(),
+                );
+            } else {
+                self.assume(format!("`{key}` is ignored, as it is by `docker stack deploy`"));
+            }
         }
         let (read, mut env_file) = (self.read, String::new());
         let mut read = |path: &str| {

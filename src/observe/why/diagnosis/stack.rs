@@ -217,7 +217,11 @@ pub(super) fn ignored_options(cx: &Context<'_>, service: &Service) -> Option<Fin
     }
     let reported = between(output, "Ignoring unsupported options: ", "\n").unwrap_or_default().split(", ");
     let silent = ["depends_on", "container_name", "ipv4_address"];
-    let keys: Vec<&str> = reported.filter(|key| !key.is_empty()).chain(silent).filter(has).collect();
+    let mut keys: Vec<&str> = reported.filter(|key| !key.is_empty()).chain(silent).filter(has).collect();
+    // Docker calls `restart` unsupported, but applies it unless a restart policy overrides it.
+    if !section.iter().any(|(path, _)| path.iter().any(|key| key == "restart_policy")) {
+        keys.retain(|key| *key != "restart");
+    }
     let mut finding = Finding::note(t!(cause_ignored_options, service = name, keys = some_of(&keys)));
     for key in &keys {
         finding = finding.fact(match *key {
