@@ -1,6 +1,6 @@
 // Prints the timings in docs/internals/browser.md. Run it on an idle machine with `npm run bench`.
 
-import { native, SCENARIOS, scenarioRunner, test } from "./support";
+import { native, openSandbox, prompt, run, SCENARIOS, scenarioRunner, test } from "./support";
 
 async function median(measure: () => Promise<number> | number) {
   const samples = [];
@@ -46,5 +46,20 @@ test("simulation time", async ({ page }) => {
     const program = await median(() => nativeTime("run", ...names));
     const times = `${browser.toFixed(0)} ms (first run ${first.toFixed(0)} ms), natively ${program.toFixed(0)} ms`;
     console.log(`${label}: ${times}, ratio ${(browser / program).toFixed(2)}`);
+  }
+});
+
+test("an answer of why", async ({ page }) => {
+  await openSandbox(page);
+  await prompt(page).focus();
+  await run(page, "docker service create -q --name forum -p 9000:80 --replicas 3 nginx");
+  for (const change of ["--label-add team=web", "--health-cmd false --health-interval 2s", "--publish-rm 80"]) {
+    await run(page, `docker service update -d ${change} forum; wait 30s; curl -s m1:9000`);
+    const milliseconds = await median(async () => {
+      const start = performance.now();
+      await run(page, "why");
+      return performance.now() - start;
+    });
+    console.log(`why after ${change}: ${milliseconds.toFixed(0)} ms`);
   }
 });
