@@ -479,6 +479,7 @@ cause_container_elsewhere = The container of { $name } is on { $node }. Containe
 cause_push_denied = The registry refused the push. A name without a registry goes to Docker Hub, where you need a login and your own namespace.
 cause_had_no_leader = `{ $program }` failed because its manager could not reach a leader at the time. The swarm has a leader now.
 next_check_and_repeat = Check that the managers answer, and then repeat the command if you still need it:
+cause_container_name_taken = An earlier container has the name { $name }, and keeps it until it is removed.
 cause_command_failed = `{ $program }` failed: { $error }
 cause_command_status = `{ $program }` exited with status { $status } and printed nothing.
 evidence_command_failed = `{ $command }` failed on { $node } at { $time }.

@@ -482,6 +482,7 @@ cause_container_elsewhere = Контейнер { $name } находится на
 cause_push_denied = Реестр отклонил отправку. Имя без реестра относится к Docker Hub, где нужны авторизация и собственное пространство имён.
 cause_had_no_leader = `{ $program }` завершилась с ошибкой, потому что в тот момент у менеджера не было связи с лидером. Сейчас лидер есть.
 next_check_and_repeat = Проверьте, что менеджеры отвечают, и повторите команду, если она ещё нужна:
+cause_container_name_taken = Имя { $name } занято прежним контейнером и освободится только после его удаления.
 cause_command_failed = `{ $program }` завершилась с ошибкой: { $error }
 cause_command_status = `{ $program }` завершилась с кодом { $status } и ничего не вывела.
 evidence_command_failed = `{ $command }` завершилась с ошибкой на { $node } в { $time }.

@@ -40,6 +40,7 @@ const RULES: &[(&str, Rule)] = &[
     ("secret not found", missing_file),
     ("config not found", missing_file),
     ("already exists", already_exists),
+    ("is already in use by container", container_name_taken),
     ("not manually attachable", not_attachable),
     ("is in use by service", network_in_use),
     ("is in use by task", network_in_use),
@@ -88,6 +89,12 @@ fn plain(cx: &Context<'_>, command: &Command<'_>, cause: Text, next: &str) -> Op
 /// A cause, with the command that lists the objects of a kind.
 fn listed(cx: &Context<'_>, cause: Text, kind: &str) -> Option<Finding> {
     Some(Finding::error(cause).run(cx.manager(&format!("docker {kind} ls"))))
+}
+
+fn container_name_taken(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
+    let name = between(command.output, "The container name \"/", "\"")?;
+    let list = cx.docker_on(cx.world.host(command.host), "docker ps --all");
+    Some(Finding::error(t!(cause_container_name_taken, name)).run(list))
 }
 
 /// A cause in a stack file, with the command that shows the file.
