@@ -123,6 +123,9 @@ pub struct LearnArgs {
     /// Your student ID, used to derive a personal random seed.
     #[arg(long, value_name = "NAME", conflicts_with = "seed")]
     pub student: Option<String>,
+    /// `student` is the answer to a question, and not an option of this command line.
+    #[arg(skip)]
+    pub has_remembered_student: bool,
     /// Record the lesson to a file that you can submit for grading.
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,
@@ -195,6 +198,9 @@ pub struct GradeArgs {
     /// The lesson that counts for --gradebook, by number or ID [default: the only one handed in].
     #[arg(long, requires = "gradebook")]
     pub lesson: Option<String>,
+    /// The result that --gradebook writes [default: points].
+    #[arg(long, value_enum, value_name = "RESULT", requires = "gradebook")]
+    pub(crate) score: Option<crate::lesson::grade::Measure>,
     /// Minimum passing score, as a percentage.
     #[arg(long, value_name = "PERCENT", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=100))]
     pub pass_mark: u8,

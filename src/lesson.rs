@@ -6,6 +6,7 @@
 //! [`Sources`]. See docs/reference/lesson-format.md for the format.
 
 mod abandoned;
+pub(crate) mod answer;
 mod attempt;
 mod course;
 pub mod draft;
@@ -60,6 +61,8 @@ pub use line::Line;
 pub use notice::Notice;
 pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, is_error_output, letter, outcomes, wrap};
 pub(crate) use presenter::{PANEL_WIDTH, Panel, field_labels, is_hidden_output};
+#[cfg(feature = "native")]
+pub(crate) use read::has_fading_guidance;
 pub use replay::{Claim, Follower};
 pub use restore::{Restored, revision};
 pub use text::{Language, LessonText, OptionText, PredictionText, StepText};

@@ -25,6 +25,7 @@ mod interpreter;
 mod ip;
 mod journal;
 mod left_out;
+pub(crate) mod lesson_limits;
 mod machine;
 mod output;
 mod pace;
@@ -134,6 +135,7 @@ pub struct Session {
     firewalls: BTreeMap<HostId, firewall::Firewall>,
     editing: interpreter::editor::Editing,
     restriction: Option<restriction::Restriction>,
+    lesson_limits: lesson_limits::LessonLimits,
     /// The loads in the background, oldest first.
     jobs: Vec<background::Job>,
     writes: writes::Writes,
@@ -199,6 +201,7 @@ impl Session {
             firewalls: BTreeMap::new(),
             editing: Default::default(),
             restriction: None,
+            lesson_limits: lesson_limits::LessonLimits::default(),
             jobs: Vec::new(),
             writes: writes::Writes::default(),
             shared: share::SharedFolders::default(),
@@ -332,7 +335,7 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(Directive::Restrict | Directive::Rules(_) | Directive::CurrentWording) => {
+            Some(Directive::Restrict | Directive::Rules(_) | Directive::CurrentWording | Directive::Extensions(_)) => {
                 self.start_lines(id, &Marker::PlainNote.append_to(text), None)
             }
             _ => self.start_lines(id, text, None),
@@ -359,7 +362,8 @@ impl Session {
         match Directive::parse(text) {
             Some(Directive::Rules(model)) => self.world.env.rules = Rules::of_model(&model),
             Some(Directive::CurrentWording) => self.wording = Wording::Current,
-            _ => {}
+            Some(directive) => self.lesson_limits.apply(id, directive),
+            None => {}
         }
         let is_basic = !self.world.env.rules.start_up_scripts_run;
         self.terminals[id.0].shell.set_grammar(crate::shell::Grammar { is_basic, ..shell::LAB });

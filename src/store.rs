@@ -36,7 +36,7 @@ pub(crate) use hand_in::{HandIn, file_beside, file_name};
 pub(crate) use listing::{Damaged, Listing, Row};
 pub(crate) use local_storage::{LocalStorage, Write};
 pub(crate) use open::{Opened, Wanted};
-pub(crate) use report::{attempts_table, nothing_saved};
+pub(crate) use report::{attempts_table, nothing_saved, with_id_warning};
 
 use crate::i18n::Text;
 use crate::lesson::grade::Score;

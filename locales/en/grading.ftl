@@ -78,3 +78,7 @@ grade_export_other_file = { $student }: another file was refused or is unreadabl
 grade_export_locked = { $student }: the grade is locked, so { $grade } was not written.
 grade_export_kept = { $student }: kept { $old } instead of { $grade }. To replace it, clear the cell in the roster.
 grade_export_total = Grades written: { $count }.
+grade_unaided = Challenges solved unaided
+grade_unaided_short = { $unaided }/{ $total } unaided
+grade_export_unaided = Only the challenges that were solved unaided count, with one point each.
+grade_export_no_challenges = it has no challenges

@@ -11,13 +11,14 @@ lesson_lost_service = Service `{ $name }` was removed.
 lesson_lost_replicas = The replica count of `{ $name }` was changed from { $was } to { $now }.
 lesson_lost_image = The image of `{ $name }` was changed from { $was } to { $now }.
 lesson_lost_network = Network `{ $name }` was removed.
+lesson_lost_outcome = This step needs the cluster as the previous step left it, but you changed it after that.
 lesson_lost_container = Container `{ $name }` was removed.
 
 ## After a command that misses the goal
 
 lesson_miss_lacks = Your command lacks `{ $missing }`.
-lesson_miss_adds = Your command has `{ $extra }`, which the suggested one does not.
-lesson_miss_replaces = Your command has `{ $extra }` where the suggested one has `{ $missing }`.
+lesson_miss_adds = This step does not work with `{ $extra }`.
+lesson_miss_replaces = Your command has `{ $extra }` where this step needs `{ $missing }`.
 lesson_miss_host = You ran this on { $host }, but the step expects it on { $wanted }. Switch with `on { $wanted }`.
 lesson_miss_stuck = The lesson's solution does not work from this state. Continue your own way, or type `again` to restart the step, which also reverts its changes to files.
 
@@ -28,16 +29,20 @@ lesson_waiting_role = Still reconnecting to the managers: { $nodes }. A node tak
 lesson_waiting_reconnect = { $name } is running but has not reconnected to a manager yet.
 lesson_waiting_down = { $name } is down, but the managers notice that only after about 15 seconds without a heartbeat.
 lesson_waiting_update = A rolling update of `{ $name }` is still in progress.
+lesson_waiting_blocked = A task of `{ $name }` is Pending: { $error }.
+lesson_waiting_paused = The update of `{ $name }` is paused, because a new task failed.
 lesson_waiting_tasks = Tasks of `{ $name }` that are still starting: { $count }.
 lesson_todo_detach = `docker run` is attached to its container, so the step cannot complete. Press Ctrl-C, which also stops the container. `--detach` runs a container in the background.
 
 ## The solution, going back, and unexpected results
 
-lesson_solution_wait = No more commands are needed. Press Enter to advance time. This step now counts as assisted.
-lesson_solution_again = The solution does not work from this state. Type `again` first, then run these commands (this step now counts as assisted):
-lesson_solution_back = The solution does not work here, even after `again`, because of an earlier change. Type `back` to return to the previous step. These are the commands for this step (it now counts as assisted):
+lesson_solution_wait = No more commands are needed. Press Enter to advance time.
+lesson_solution_again = The solution does not work from this state. Type `again` first, then run these commands:
+lesson_solution_back = The solution does not work here, even after `again`, because of an earlier change. Type `back` to return to the previous step. These are the commands for this step:
 lesson_went_back = Returned to the start of step { $number }.
 lesson_no_way_back = The lesson is finished, so `back` no longer applies.
 lesson_alias_back = back
 lesson_done_differently = You met the goal, but this run differed from the experiment that the step describes. Type `again` to repeat it.
 lesson_not_scored = Not scored, because the experiment in the question did not take place.
+lesson_miss_after_image = Docker passes everything after the image to the container. Put `{ $option }` before `{ $image }`.
+lesson_setup_failed = This step could not be set up, probably because of an earlier change. Type `back` to repeat the previous step, at no cost.

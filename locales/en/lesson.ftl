@@ -11,9 +11,8 @@ lesson_release = Press Enter to trigger this event. You can inspect the cluster 
 lesson_help = Lesson commands: `hint` gives a hint, `goal` lists what is left to do, `task` shows the instructions, `solution` shows a solution, `again` restarts the step and reverts its changes to files, `back` returns to the previous step and `undo` reverts your last change. Enter advances time. Ctrl-D saves and quits.
 lesson_hint = Hint { $number } of { $count }
 lesson_no_hint = There are no more hints. Type `solution` to see a solution.
-lesson_solution_assisted = Solution (this step now counts as assisted):
 lesson_solution = Solution:
-lesson_challenge = Challenge: find the commands yourself.
+lesson_challenge = Challenge: `solution` counts as assisted.
 lesson_done = Done.
 lesson_failed = This attempt failed. Type `again` to restart the step, or `undo` to revert your last change.
 lesson_restarted = Step restarted.
@@ -120,3 +119,16 @@ lesson_draft_text = Say what to do and what to look for.
 lesson_draft_fault = Describe the event that is about to happen.
 lesson_draft_hint = Name the command or flag to use.
 lesson_draft_done = Explain the result.
+
+## Help, results and the student id
+
+lesson_recall = If you need the commands, `solution` is free.
+lesson_now_assisted = This step now counts as assisted.
+lesson_hint_has_answer = The next hint shows the answer. If you open it, the challenge does not count as solved unaided.
+lesson_no_hint_in_challenge = There are no more hints. `solution` shows the answer, and the challenge then counts as assisted.
+lesson_steps_completed = Steps completed: { $done } of { $steps }.
+lesson_unaided = Challenges solved unaided: { $unaided } of { $total }.
+lesson_student_about = Work that you hand in needs your student id, which cannot be added later.
+lesson_student_prompt = Type your id, or only press Enter to practise:
+lesson_student_is = Your id is { $student }. To change it, start with `--student ID`.
+lesson_not_in_swarm = `{ $name }` is a lab feature that Swarm does not have, so this lesson does not allow it; use Docker's commands

@@ -85,3 +85,4 @@ menu_group_attempts = Saved attempts
 menu_group_labs = Saved labs
 menu_saved_lab = Lab
 menu_damaged = damaged: { $file }
+store_without_id = Warning: this attempt has no student id, so your instructor may refuse it.

@@ -78,3 +78,7 @@ grade_export_other_file = { $student }: ещё один файл отклонё�
 grade_export_locked = { $student }: оценка заблокирована, поэтому значение { $grade } не записано.
 grade_export_kept = { $student }: оставлено { $old } вместо { $grade }. Чтобы заменить оценку, очистите ячейку в списке группы.
 grade_export_total = Записано оценок: { $count }.
+grade_unaided = Заданий решено самостоятельно
+grade_unaided_short = самостоятельно { $unaided }/{ $total }
+grade_export_unaided = Учитываются только задания, решённые самостоятельно, по одному баллу за каждое.
+grade_export_no_challenges = в работе нет заданий

@@ -85,3 +85,4 @@ menu_group_attempts = Сохранённые попытки
 menu_group_labs = Сохранённые сеансы
 menu_saved_lab = Сеанс
 menu_damaged = повреждено: { $file }
+store_without_id = Внимание: у попытки нет идентификатора студента, и её могут не принять.

@@ -100,8 +100,8 @@ fn write_gradebook(
     course: &TranslatedCourse,
     attempts: &[Attempt],
 ) -> Result<Option<PathBuf>, String> {
-    let export =
-        column.fill(course, attempts, args.lesson.as_deref()).map_err(|problem| problem.render(locale(args)))?;
+    let export = column.fill(course, attempts, args.lesson.as_deref(), args.score.unwrap_or_default());
+    let export = export.map_err(|problem| problem.render(locale(args)))?;
     let exists = path.is_file() && !is_stream(path);
     let differs = exists && !input::read(path, MAX_ROSTER_BYTES).is_ok_and(|old| old == export.bytes);
     let backup = differs.then(|| output::back_up(path)).transpose()?;

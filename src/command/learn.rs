@@ -3,6 +3,7 @@
 mod attempts;
 pub mod incident;
 mod select;
+mod student;
 
 pub use attempts::say_farewell;
 pub use select::titles;
@@ -111,6 +112,20 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     let owner = args.student.as_deref();
     let wanted = Wanted { lesson: &lesson.id, has_end_step, seed, owner, student: None, anew: args.anew, entry, file };
     let mut opened = attempts::open(&store, &wanted);
+    if let Some(id) = owner {
+        student::remember(id);
+    } else if seed.is_none()
+        && opened.recording.is_none()
+        && let Some(id) = student::id(locale)
+    {
+        args.student = Some(id);
+        args.has_remembered_student = true;
+        return run_lesson(selected, args, entry);
+    }
+    if args.has_remembered_student {
+        let notice = t!(lesson_student_is, student = owner.unwrap_or_default());
+        opened.autosave.notices.push(crate::store::Notice::Message(notice));
+    }
     let resumed = opened.recording.as_ref().and_then(|it| Attempt::reopen(it, &selected.entry, sources, locale));
     let restarted = opened.recording.is_some() && resumed.is_none();
     if restarted {

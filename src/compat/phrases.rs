@@ -142,7 +142,7 @@ fn render(locale: Locale) -> Phrases {
         lasts: text(t!(lesson_todo_stable)),
         seconds: text(t!(lesson_todo_wait, passed = "{}", wanted = "{}")),
         task: text(t!(lesson_todo_footer)),
-        solution: text(t!(lesson_solution_assisted)),
+        solution: text(Text::join([t!(lesson_now_assisted), t!(lesson_solution)], " ")),
         way: text(t!(lesson_solution)),
         more: text(t!(lesson_more)),
         challenge: text(t!(lesson_challenge)),

@@ -14,6 +14,8 @@ pub use recorded::Draft;
 use std::fmt::Write;
 
 const SKELETON: &str = r#"wording = "current"
+guidance = "fading"
+extensions = []
 minutes = 10
 commands = ["docker node ls"]
 keep = ["swarm"]
@@ -24,6 +26,7 @@ workers = 2
 
 [[step]]
 id = "look"
+new = true
 do = ["docker node ls"]
 check = 'ran("docker node ls")'
 "#;

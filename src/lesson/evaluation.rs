@@ -259,6 +259,12 @@ impl StepEvaluator {
         self.baseline.describe(&self.losses)
     }
 
+    /// The entries of `changes` that would allow those losses.
+    pub(super) fn lost_items(&self) -> Vec<String> {
+        let items: BTreeSet<String> = self.losses.iter().filter_map(Loss::item).collect();
+        items.into_iter().collect()
+    }
+
     fn losses_in_english(&self) -> String {
         i18n::Text::join(self.losses(), " ").render(Locale::ENGLISH)
     }

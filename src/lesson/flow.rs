@@ -9,7 +9,8 @@ use super::keep::{Inventory, Keep, Loss};
 use super::own_swarm::{OwnSwarms, OwnView};
 use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::Time;
-use crate::session::{Directive, Input, Session, TerminalId};
+use crate::session::{Directive, Input, Session, TerminalId, is_read_only_line};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The student's current phase.
@@ -92,6 +93,8 @@ pub struct Flow {
     pending_fault: Option<String>,
     /// The first unexpected input at the lesson's terminal, which indicates tampering.
     pub foul: Option<String>,
+    /// The indices of the challenges whose answer a hint or `why` has shown, or may have.
+    pub(super) answers_shown: BTreeSet<usize>,
     /// The results of each step.
     pub records: Vec<StepRecord>,
 }
@@ -121,6 +124,7 @@ impl Flow {
             pending_fault: None,
             foul: None,
             missed_step: false,
+            answers_shown: BTreeSet::new(),
             records,
         }
     }
@@ -130,11 +134,27 @@ impl Flow {
         self.phase
     }
 
-    /// Whether the student has yet to solve a challenge, and has not asked for its solution.
+    /// Whether the student has yet to solve a challenge, and has not been shown its answer.
     pub(crate) fn is_in_challenge(&self) -> bool {
         matches!(self.phase, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken)
             && self.step().is_some_and(|step| step.challenge)
-            && self.record().is_some_and(|record| !record.assisted)
+            && !self.was_answer_shown(self.step_index)
+    }
+
+    pub(super) fn was_answer_shown(&self, step: usize) -> bool {
+        self.records[step].assisted || self.answers_shown.contains(&step)
+    }
+
+    /// Earlier releases did not record whether help had shown an answer, so any help in their challenges counts.
+    fn note_unrecorded_answer(&mut self, session: &Session) {
+        if !self.is_in_challenge() || session.is_in_challenge() {
+            return;
+        }
+        let since = self.evaluator.as_ref().map_or(session.done(), |evaluator| evaluator.start().done());
+        let asked_why = session.done_since(since).iter().any(|command| command.is("why"));
+        if asked_why || self.records[self.step_index].hints > 0 {
+            self.answers_shown.insert(self.step_index);
+        }
     }
 
     /// Whether a fault was requested but not yet typed.
@@ -275,6 +295,7 @@ impl Flow {
             self.own = Arc::new(self.own.settled(session.world()));
             self.baseline = Arc::new(Inventory::of_own(session.world(), &self.own).or(evaluator.baseline()));
             self.inputs_before_step = session.inputs().len();
+            self.note_unrecorded_answer(session);
             self.phase = Phase::Done;
         }
     }
@@ -289,8 +310,20 @@ impl Flow {
         let keep = self.lesson.steps.get(next).and_then(|step| step.rules.last()).and_then(Keep::of_rule);
         if let Some(keep) = keep.filter(|_| self.early_losses.is_empty()) {
             let now = Inventory::of_own(session.world(), &self.own);
+            let outcome = keep.lost_outcome();
             self.early_losses = keep.without_exceptions().losses(&self.baseline, &now);
+            if outcome.is_some() && self.early_losses.is_empty() && self.has_changes_since_last_step(session) {
+                self.early_losses.extend(outcome);
+            }
         }
+    }
+
+    fn has_changes_since_last_step(&self, session: &Session) -> bool {
+        let mut inputs = session.inputs().iter().enumerate().skip(self.inputs_before_step);
+        inputs.any(|(index, entry)| {
+            let Input::Typed { terminal, text } = &entry.input else { return false };
+            *terminal != self.lesson_terminal && !is_read_only_line(text) && !session.had_no_effect(index)
+        })
     }
 
     fn apply(&mut self, directive: Directive, session: &Session) {
@@ -319,7 +352,11 @@ impl Flow {
             }
             (Directive::Hint(_), Phase::Done) => self.records[self.step_index].late += 1,
             (Directive::Hint(_), _) => {
-                self.records.get_mut(self.step_index).into_iter().for_each(|record| record.hints += 1)
+                self.records.get_mut(self.step_index).into_iter().for_each(|record| record.hints += 1);
+                self.note_unrecorded_answer(session);
+            }
+            (Directive::AnswerShown(step), _) => {
+                self.answers_shown.extend(self.lesson.step(&step).map(|(index, _)| index))
             }
             (Directive::Solution, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken) => {
                 self.records.get_mut(self.step_index).into_iter().for_each(|record| record.assisted = true);

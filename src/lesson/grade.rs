@@ -4,6 +4,7 @@
 
 mod activity;
 mod attempt;
+mod challenges;
 pub mod class;
 #[cfg(feature = "native")]
 mod export;
@@ -26,9 +27,10 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use self::personal_seed as own_seed;
 pub use attempt::{Attempt, Grader};
+pub(crate) use challenges::Challenges;
 #[cfg(feature = "native")]
 pub(crate) use {
-    export::GradeColumn,
+    export::{GradeColumn, Measure},
     roster::Roster,
     submission::{Class, Origin, Skipped},
 };

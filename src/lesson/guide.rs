@@ -113,6 +113,9 @@ impl Guide {
         terminal: TerminalId,
         text: &str,
     ) -> Result<EnterOutcome, TravelError> {
+        if terminal != self.teacher {
+            self.declare_challenge(timeline);
+        }
         if !timeline.is_past() {
             self.save_snapshot(timeline.present().position());
         }
@@ -122,6 +125,17 @@ impl Guide {
         let entered = timeline.enter(terminal, text);
         self.look(timeline);
         entered
+    }
+
+    /// Tells the session whether the student is in a challenge, if that has changed.
+    fn declare_challenge(&mut self, timeline: &mut Timeline) {
+        // An incident has its own restriction, and a check may need the whole answer of `why`.
+        let reads_why = self.flow.step().is_some_and(|step| step.check.source().contains("printed(\"why"));
+        let is_challenge = self.flow.is_in_challenge() && !reads_why && !timeline.is_restricted();
+        if is_challenge != timeline.present().is_in_challenge() && !self.flow.has_pending_fault() {
+            let note = if is_challenge { Directive::ChallengeBegins } else { Directive::ChallengeEnds };
+            self.record_note(timeline, &note);
+        }
     }
 
     fn save_snapshot(&mut self, position: u64) {
@@ -244,6 +258,7 @@ impl Guide {
 
     fn record_restart_point(&mut self, timeline: &mut Timeline, note: &Directive) {
         self.record_note(timeline, note);
+        self.declare_challenge(timeline);
         self.restart_position = timeline.present().position();
         self.save_snapshot(self.restart_position);
     }
@@ -295,12 +310,19 @@ impl Guide {
 
     /// Records that a hint was opened.
     pub fn hint(&mut self, timeline: &mut Timeline) {
+        self.declare_challenge(timeline);
         self.record_note(timeline, &Directive::Hint(None));
+    }
+
+    /// Records that a hint has shown the answer to the challenge with this id.
+    pub(super) fn show_answer(&mut self, timeline: &mut Timeline, step: &str) {
+        self.record_note(timeline, &Directive::AnswerShown(step.to_owned()));
     }
 
     /// Records that the solution was shown.
     pub fn solution(&mut self, timeline: &mut Timeline) {
         self.record_note(timeline, &Directive::Solution);
+        self.declare_challenge(timeline);
     }
 
     /// A guide for a new timeline that starts at the present of this one.

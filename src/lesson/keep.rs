@@ -24,12 +24,14 @@ pub(super) enum Kind {
     Network,
     /// A standalone container.
     Container,
+    /// The cluster as the previous step left it. No inventory has it: any change between two steps loses it.
+    Outcome,
 }
 
 impl Kind {
     /// Whether only a leader can report the fact.
     fn is_reported(self) -> bool {
-        !matches!(self, Self::Member | Self::Power | Self::Container)
+        !matches!(self, Self::Member | Self::Power | Self::Container | Self::Outcome)
     }
 
     /// Whether the fact is a setting of an object. It is not lost separately when the object is removed.
@@ -41,7 +43,7 @@ impl Kind {
 const OF_NODE: &[Kind] = &[Kind::Member, Kind::Listed, Kind::Power, Kind::Role, Kind::Availability];
 
 /// The first word of an item, and the facts that it covers.
-const WORDS: [(&str, &[Kind]); 10] = [
+const WORDS: [(&str, &[Kind]); 11] = [
     ("swarm", OF_NODE),
     ("node", OF_NODE),
     ("power", &[Kind::Power]),
@@ -52,6 +54,7 @@ const WORDS: [(&str, &[Kind]); 10] = [
     ("image", &[Kind::Image]),
     ("network", &[Kind::Network]),
     ("container", &[Kind::Container]),
+    ("outcome", &[Kind::Outcome]),
 ];
 
 /// An entry of `keep` or `changes`, such as `service web`. Without a name, it covers every object of its kind.
@@ -69,6 +72,7 @@ impl<'a> Item<'a> {
         let is_name = |name: &str| name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
         match WORDS.iter().find(|(word, _)| Some(*word) == first) {
             Some(("swarm", _)) if name.is_some() => Err("`swarm` takes no name; for one node, use `node NAME`".into()),
+            Some(("outcome", _)) if name.is_some() => Err("`outcome` takes no name".into()),
             Some(&(_, kinds)) if words.next().is_none() && name.is_none_or(is_name) => Ok(Self { kinds, name }),
             Some((word, _)) => Err(format!("use `{word} NAME`, with one name in each entry")),
             None => Err(format!("start with one of: {}", WORDS.map(|(word, _)| word).join(", "))),
@@ -111,6 +115,12 @@ impl<'a> Keep<'a> {
         let arguments = rule.condition.source().strip_prefix("kept(\"")?.strip_suffix("\")")?;
         let (items, except) = arguments.split_once("\", \"")?;
         Self::parse(items, except).ok().filter(|_| rule.holds)
+    }
+
+    /// The loss that any change before the step causes, if the step keeps the outcome of the previous one.
+    pub(super) fn lost_outcome(&self) -> Option<Loss> {
+        let loss = Loss { kind: Kind::Outcome, name: String::new(), was: String::new(), is: None };
+        self.items.iter().any(|item| item.covers(&loss)).then_some(loss)
     }
 
     /// The same items, as they apply before the step begins.
@@ -234,6 +244,13 @@ pub(super) struct Loss {
 }
 
 impl Loss {
+    /// The narrowest item that covers it.
+    pub(super) fn item(&self) -> Option<String> {
+        let (word, _) = WORDS.iter().rfind(|(_, kinds)| kinds.contains(&self.kind))?;
+        // A container's generated name depends on the seed.
+        Some(if self.kind == Kind::Container { (*word).to_owned() } else { format!("{word} {}", self.name) })
+    }
+
     fn describe(&self) -> Text {
         let (name, was, now) = (&self.name, &self.was, self.is.clone().unwrap_or_default());
         match self.kind {
@@ -247,6 +264,7 @@ impl Loss {
             Kind::Image => t!(lesson_lost_image, name, was, now),
             Kind::Network => t!(lesson_lost_network, name),
             Kind::Container => t!(lesson_lost_container, name),
+            Kind::Outcome => t!(lesson_lost_outcome),
         }
     }
 }

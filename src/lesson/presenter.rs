@@ -7,11 +7,12 @@ use super::suggestions::Suggestions;
 use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText, StepText, seat};
 use crate::engine::Duration;
 use crate::i18n::{Locale, Text, t};
-use crate::session::{Timeline, is_known_line, is_read_only_line};
+use crate::session::{Entry, Timeline, is_known_line, is_read_only_line};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
 mod course_files;
+mod difference;
 mod goals;
 mod incident;
 mod listing;
@@ -23,7 +24,6 @@ mod results;
 mod setbacks;
 mod submission;
 mod waiting;
-mod withheld;
 
 pub(crate) use goals::field_labels;
 pub(super) use incident::Dialogue;
@@ -90,8 +90,8 @@ pub struct LessonPresenter {
     extras: Arc<course_files::Extras>,
     /// The number of finished commands when the running one was last found to be stalled or not.
     stall_checked: Option<usize>,
-    /// The pane shows a response to a command, which the next command may make untrue.
-    shows_response: bool,
+    /// The last input, if the pane shows a response to a command. The next command or an undo may make that untrue.
+    responded_at: Option<Entry>,
 }
 
 impl LessonPresenter {
@@ -120,7 +120,7 @@ impl LessonPresenter {
             submission: None,
             extras: Arc::default(),
             stall_checked: None,
-            shows_response: false,
+            responded_at: None,
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
     }
@@ -338,6 +338,8 @@ impl LessonPresenter {
         }
         let response = match word.as_str() {
             "" | "next" | "n" => self.advance(timeline),
+            // No step has begun, so the help would not be recorded.
+            "solution" if self.guide.flow.phase() == Phase::Intro => self.render_step(timeline),
             "hint" | "h" if self.has_panel() => self.open_hint(timeline),
             "solution" if self.has_panel() => self.open_solution(timeline),
             // A completed step shows its result instead of a hint.
@@ -374,11 +376,13 @@ impl LessonPresenter {
                 }
                 // A mutating command would change the cluster that the prediction is about.
                 None if awaiting_answer && !is_read_only_line(typed) => self.answer_first(timeline),
-                None if self.withholds(typed) => self.withheld_answer(timeline),
+
                 None => return InputResult::Lab,
             },
         };
-        self.shows_response &= matches!(word.as_str(), "goal" | "g");
+        if !matches!(word.as_str(), "goal" | "g") {
+            self.responded_at = None;
+        }
         InputResult::Told(response)
     }
 
@@ -412,13 +416,19 @@ impl LessonPresenter {
             return None;
         }
         if self.position() != self.presented {
-            self.shows_response = false;
+            self.responded_at = None;
             return Some(self.render_phase(timeline, false));
         }
         let seen = self.commands_seen;
         let response = self.miss(timeline);
-        self.shows_response |= self.live && response.is_some();
-        response.or_else(|| (self.shows_response && seen != self.commands_seen).then(|| self.status(timeline)))
+        let last = timeline.present().inputs().last();
+        let is_rewritten = self.responded_at.as_ref() != last && timeline.present().is_idle(self.guide.learner);
+        let is_stale = self.responded_at.is_some() && (seen != self.commands_seen || is_rewritten);
+        let response = response.or_else(|| is_stale.then(|| self.status(timeline)))?;
+        if self.live {
+            self.responded_at = last.cloned();
+        }
+        Some(response)
     }
 
     /// Answers the current prediction with a classroom's vote and returns the next text.
@@ -462,7 +472,9 @@ impl LessonPresenter {
                 self.guide.release(timeline);
                 if self.guide.flow.phase() != Phase::Broken {
                     self.presented = self.position();
-                    return self.task(timeline);
+                    // In plain mode, the fault's output would otherwise follow that of the student's next command.
+                    let printed = if self.live { String::new() } else { self.take_lesson_output(timeline) };
+                    return printed + &self.failed_setup(timeline).unwrap_or_default() + &self.task(timeline);
                 }
             }
             // In the terminal UI, time already advances.
@@ -507,25 +519,8 @@ impl LessonPresenter {
         if self.has_panel() {
             return String::new();
         }
-        let (Some(step), Some(step_text)) = (self.guide.flow.step(), self.step()) else { return String::new() };
-        let mut text = format!("{}\n", self.wrapped(&self.interpolate(timeline, &step_text.text)));
-        if step.challenge {
-            text += &format!("\n{}\n", self.message(t!(lesson_challenge)));
-        } else if !step.suggested.is_empty() {
-            text = format!("{text}\n{}", self.listing(Suggestions::of(&self.guide, timeline).lines));
-        }
-        text
-    }
-
-    fn recap(&self) -> String {
-        let facts: String = self.lesson_text.recap.iter().map(|fact| self.item("- ", fact)).collect();
-        let number = self.number;
-        let closing = match &self.next {
-            Next::None => t!(lesson_complete_last, number),
-            Next::Command(command) => t!(lesson_complete, number, command),
-            Next::Offered | Next::Requested => t!(lesson_complete_enter, number),
-        };
-        format!("{}\n\n{facts}\n{}{}\n", self.message(t!(lesson_recap)), self.submission_text(), self.message(closing))
+        let Some(step_text) = self.step() else { return String::new() };
+        format!("{}\n{}", self.wrapped(&self.interpolate(timeline, &step_text.text)), self.suggestions(timeline))
     }
 }
 

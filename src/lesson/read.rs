@@ -1,7 +1,7 @@
 //! Parses and statically validates `lesson.toml`, collecting all problems.
 
 use super::keep::{Item, Keep};
-use super::options::{Options, StepOptions};
+use super::options::{Guidance, Options, StepOptions};
 use super::{Choice, FORMAT, FileErrors, Lesson, Line, MAX_STEPS, Prediction, Problem, Rule, Step};
 use crate::docker;
 use crate::engine::Duration;
@@ -12,6 +12,7 @@ use crate::scenario::check;
 use crate::scenario::presentation::Tab;
 use crate::scenario::read::{File, Table};
 use crate::scenario::text::SpannedText;
+use crate::session::lesson_limits::EXTENSIONS;
 use crate::session::{Directive, Wording};
 use std::sync::Arc;
 
@@ -44,6 +45,12 @@ pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
 /// The options of the steps in a `lesson.toml`. An invalid file has none.
 pub(super) fn options(text: &str) -> Options {
     lesson_with_options("", text).map(|(_, options)| options).unwrap_or_default()
+}
+
+/// Whether a `lesson.toml` has `guidance = "fading"`.
+#[cfg(feature = "native")]
+pub(crate) fn has_fading_guidance(text: &str) -> bool {
+    options(text).values().any(|step| step.guidance != Guidance::Full)
 }
 
 fn lesson_with_options(path: &str, text: &str) -> Result<(Lesson, Options), FileErrors> {
@@ -135,14 +142,40 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The setup commands. The choice of wording is one of them, so that recordings keep it.
+    /// The setup commands. The choices of wording and extensions are among them, so that recordings keep these.
     fn prelude(&self, top: &Table) -> Vec<Line> {
         let mut lines = Vec::new();
         if check::wording(self.file, top) == Wording::Current {
             lines.extend(Line::parse(&Directive::CurrentWording.to_string()));
         }
         lines.extend(self.lines(top, "prelude"));
+        let extensions = self.extensions(top);
+        if top.has("extensions") {
+            lines.extend(Line::parse(&Directive::Extensions(extensions).to_string()));
+        }
         lines
+    }
+
+    fn extensions(&self, top: &Table) -> Vec<String> {
+        let names = top.list_of_texts("extensions");
+        for name in names.iter().filter(|name| !EXTENSIONS.contains(&name.text.as_str())) {
+            let problem = Problem::new(name.span, format!("unknown extension {:?}", name.text));
+            self.file.problem(problem.help(format!("use some of: {}", EXTENSIONS.join(", "))));
+        }
+        names.into_iter().map(|name| name.text).collect()
+    }
+
+    /// The guidance of the steps that introduce nothing.
+    fn guidance(&self, top: &Table) -> Guidance {
+        match top.text("guidance") {
+            Some(value) if value.text == "fading" => Guidance::Faded,
+            Some(value) if value.text != "full" => {
+                let problem = Problem::new(value.span, format!("invalid value {:?} for `guidance`", value.text));
+                self.file.problem(problem.help("use \"full\" or \"fading\""));
+                Guidance::Full
+            }
+            _ => Guidance::Full,
+        }
     }
 
     /// Reads `commands = ["docker service ps"]` as the CLI's canonical command names.
@@ -228,6 +261,7 @@ impl Reader<'_, '_> {
         let failures = table.list_of_texts("failures").into_iter().map(|service| service.text);
         StepOptions {
             view: view.or(inherited.view),
+            guidance: inherited.guidance,
             failures: failures.chain(inherited.failures.clone()).collect(),
             evidence: Vec::new(),
         }
@@ -250,7 +284,7 @@ impl Reader<'_, '_> {
     }
 
     fn steps(&mut self, top: &Table) -> Vec<Arc<Step>> {
-        let inherited = self.step_options(top, &StepOptions::default());
+        let inherited = self.step_options(top, &StepOptions { guidance: self.guidance(top), ..StepOptions::default() });
         let tables = top.tables("step");
         if tables.is_empty() && !top.has("step") {
             top.missing("step", "[[step]] for each step");
@@ -267,7 +301,10 @@ impl Reader<'_, '_> {
                 let problem = Problem::new(id.span, format!("duplicate step id {:?}", id.text));
                 self.file.problem(problem.label("already used"));
             }
-            let options = StepOptions { evidence: self.evidence(&table), ..self.step_options(&table, &inherited) };
+            let mut options = StepOptions { evidence: self.evidence(&table), ..self.step_options(&table, &inherited) };
+            if table.bool("new") == Some(true) && options.guidance == Guidance::Faded {
+                options.guidance = Guidance::New;
+            }
             if let Some(step) = self.step(table, id, &mut prediction_ids) {
                 self.options.insert(step.id.clone(), options);
                 steps.push(Arc::new(step));

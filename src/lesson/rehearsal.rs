@@ -173,9 +173,15 @@ impl Player {
 
     /// Types `again`, and tries the solution from there.
     pub(super) fn restart_and_find_route(&mut self) -> Option<Route> {
+        self.restart()?;
+        self.find_route()
+    }
+
+    /// Types `again`. Fails only if the earlier state cannot be rebuilt.
+    pub(super) fn restart(&mut self) -> Option<()> {
         self.guide.reset(&mut self.timeline).ok()?;
         self.guide.release(&mut self.timeline);
-        self.find_route()
+        Some(())
     }
 }
 

@@ -98,7 +98,16 @@ impl Follower {
     }
 }
 
-/// Whether a note only records help or discarded commands. A step does not restart from such a note.
+/// Whether a note only records help, its limits or discarded commands. A step does not restart from such a note.
 fn is_annotation(directive: &Directive) -> bool {
-    matches!(directive, Directive::Hint(_) | Directive::Solution | Directive::Help { .. } | Directive::Abandoned { .. })
+    matches!(
+        directive,
+        Directive::Hint(_)
+            | Directive::Solution
+            | Directive::AnswerShown(_)
+            | Directive::ChallengeBegins
+            | Directive::ChallengeEnds
+            | Directive::Help { .. }
+            | Directive::Abandoned { .. }
+    )
 }

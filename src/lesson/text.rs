@@ -66,7 +66,7 @@ pub struct StepText {
     pub done: Line,
     /// Describes the fault; empty if the step has none.
     pub fault: Line,
-    /// Hints, from a nudge to nearly the command.
+    /// Hints, from the smallest nudge on.
     pub hints: Vec<Line>,
     /// Descriptions of the parts of the check that cannot be described automatically
     /// ([`Condition::unspoken`](crate::predicate::Condition::unspoken)).

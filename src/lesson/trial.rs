@@ -11,6 +11,8 @@ pub use self::validate as prove;
 use super::{Guide, Lesson, Line, Phase, Problem, Step};
 use crate::engine::{Duration, Time};
 use crate::session::{EnterOutcome, Stop, Timeline};
+#[cfg(feature = "native")]
+pub(crate) use detour::Scope;
 use failures::Failures;
 use std::sync::Arc;
 pub use stray::{DetourReport, Finding, Flaw, try_detours};
@@ -93,11 +95,13 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool, failures: &mut
                 let broken = guide.flow.evaluator().and_then(|evaluator| evaluator.broken.clone());
                 let (at, _, observed) = broken.unwrap_or((timeline.now(), 0, String::new()));
                 let message = format!("the solution of `{}` violates a rule at {at}: {observed}", step.id);
-                problems.push(problem(
-                    step.span,
-                    message,
-                    "fix the solution, relax `always` or `never`, or add to `changes`",
-                ));
+                let items = guide.flow.evaluator().map(super::StepEvaluator::lost_items).unwrap_or_default();
+                let help = if items.is_empty() {
+                    "fix the solution, or relax `always` or `never`".to_owned()
+                } else {
+                    format!("if this is intended, add changes = {items:?} to the step")
+                };
+                problems.push(problem(step.span, message, &help));
                 return problems;
             }
             _ => {

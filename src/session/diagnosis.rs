@@ -59,6 +59,14 @@ impl Session {
     }
 
     fn answer_why(&self, here: HostId, arguments: &str) -> Result<Explanation, Error> {
+        let answer = self.full_answer(here, arguments)?;
+        if self.is_in_challenge() {
+            return Ok(diagnosis::evidence_only(answer, &self.assess()));
+        }
+        Ok(answer)
+    }
+
+    fn full_answer(&self, here: HostId, arguments: &str) -> Result<Explanation, Error> {
         if arguments.trim().is_empty() {
             return Ok(self.ask(here, diagnosis::overview));
         }
@@ -68,6 +76,15 @@ impl Session {
             Err(_) if wants_events && subject == "quorum" => self.explain("leader"),
             events => self.ask(here, |question| diagnosis::diagnose(question, &subject, &events)),
         }
+    }
+
+    /// The sentence with which `why last` explains the last failed command, unless it only repeats the error.
+    pub(crate) fn cause_of_last_error(&self) -> Option<Text> {
+        let answer = self.diagnose("last").ok()?;
+        if answer.facts().first()?.parts.iter().any(|fact| fact.kind == "cause_command_failed") {
+            return None;
+        }
+        answer.headline()
     }
 
     /// The assessment of each swarm, oldest first. An incident must not show it.
@@ -83,7 +100,8 @@ impl Session {
     pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
         // Only a rerun asks without a trace, and nobody reads its answers.
-        let lab = self.world.env.trace.is_on().then_some(self as &dyn Sandbox);
+        let shows_repair = self.world.env.trace.is_on() && !self.is_in_challenge();
+        let lab = shows_repair.then_some(self as &dyn Sandbox);
         answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw(), lab })
     }
 

@@ -28,6 +28,13 @@ pub(crate) enum Directive {
     Rules(String),
     /// The lesson has `wording = "current"`.
     CurrentWording,
+    /// Of the features that Swarm lacks, the lesson allows only these.
+    Extensions(Vec<String>),
+    /// From here on, `why` gives only evidence.
+    ChallengeBegins,
+    ChallengeEnds,
+    /// A hint has shown the answer to the challenge with this id.
+    AnswerShown(String),
     Student(String),
     /// Enters the step with this id, or the summary with `end`.
     Next(String),
@@ -122,6 +129,11 @@ impl Directive {
             ["legacy-recovery"] => Self::Rules(LEGACY_RECOVERY_MODEL.into()),
             ["rules", model] => Self::Rules(model.into()),
             ["current-wording"] => Self::CurrentWording,
+            ["extensions"] => Self::Extensions(Vec::new()),
+            ["extensions", names] => Self::Extensions(names.split(',').map(str::to_owned).collect()),
+            ["challenge-begins"] => Self::ChallengeBegins,
+            ["challenge-ends"] => Self::ChallengeEnds,
+            ["answer-shown", step] => Self::AnswerShown(step.into()),
             ["restored"] => Self::Restored,
             ["retake"] => Self::Retake,
             ["refused"] => Self::Refused,
@@ -154,6 +166,10 @@ impl fmt::Display for Directive {
             Self::Rules(model) if model == LEGACY_RECOVERY_MODEL => f.write_str(" legacy-recovery"),
             Self::Rules(model) => write!(f, " rules {model}"),
             Self::CurrentWording => f.write_str(" current-wording"),
+            Self::Extensions(names) => f.write_str(format!(" extensions {}", names.join(",")).trim_end()),
+            Self::ChallengeBegins => f.write_str(" challenge-begins"),
+            Self::ChallengeEnds => f.write_str(" challenge-ends"),
+            Self::AnswerShown(step) => write!(f, " answer-shown {step}"),
             Self::Restored => f.write_str(" restored"),
             Self::Retake => f.write_str(" retake"),
             Self::Refused => f.write_str(" refused"),
@@ -245,6 +261,11 @@ mod tests {
             "legacy-recovery",
             "current-wording",
             "rules 1.5",
+            "extensions",
+            "extensions policy,queue",
+            "challenge-begins",
+            "challenge-ends",
+            "answer-shown scale",
             "restored",
             "refused",
             "retake",

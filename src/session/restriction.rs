@@ -72,9 +72,9 @@ impl Session {
         Some(text.line())
     }
 
-    /// Fails a lab command if the restriction forbids it. Returns whether it did.
+    /// Fails a lab command if the restriction or the lesson forbids it. Returns whether it did.
     pub(super) fn refuse(&mut self, id: TerminalId, text: &str) -> bool {
-        let Some(refusal) = self.refusal(id, text) else { return false };
+        let Some(refusal) = self.refusal(id, text).or_else(|| self.lesson_limits.refusal(text)) else { return false };
         self.log_start(id, text.split_whitespace().map(str::to_owned).collect());
         self.terminals[id.0].reject(1, refusal);
         true

@@ -113,7 +113,7 @@ pub(crate) struct Autosave {
     pub(super) store_error: Option<Text>,
     pub(super) file_error: Option<Text>,
     pub(super) progress_error: Option<Text>,
-    pub(super) notices: Vec<Notice>,
+    pub notices: Vec<Notice>,
 }
 
 impl Autosave {

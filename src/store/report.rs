@@ -26,6 +26,11 @@ fn suggested_name(presenter: &LessonPresenter) -> String {
     file_name(&presenter.student().unwrap_or_default(), &presenter.guide.flow.lesson.id)
 }
 
+/// Puts a warning before what is said about handing in an attempt that has no student id.
+pub(crate) fn with_id_warning(student: Option<&str>, text: Text) -> Text {
+    if student.is_none_or(str::is_empty) { Text::join([t!(store_without_id), text], "\n") } else { text }
+}
+
 /// What a recording earns if it is handed in.
 fn grade(score: Option<Score>) -> Text {
     match score {
@@ -97,11 +102,13 @@ impl Autosave {
             Some(file) if self.is_attempt() && self.file_error.is_some() => {
                 t!(store_submit_failed, file = file.shown())
             }
-            _ => self.file_to_submit().unwrap_or_else(|| t!(store_submit_save, file = suggested_name(presenter))),
+            _ => self.file_to_submit(presenter).unwrap_or_else(|| {
+                with_id_warning(presenter.student().as_deref(), t!(store_submit_save, file = suggested_name(presenter)))
+            }),
         })
     }
 
-    fn file_to_submit(&self) -> Option<Text> {
+    fn file_to_submit(&self, presenter: &LessonPresenter) -> Option<Text> {
         let file = self.file.as_ref()?;
         if !self.is_attempt() || file.holds == Holds::Nothing {
             return None;
@@ -111,7 +118,8 @@ impl Autosave {
             Holds::Better => t!(store_submit_better, result),
             _ => t!(store_submit_result, result),
         };
-        Some(Text::join([score, t!(store_submit, file = file.shown())], "\n"))
+        let text = Text::join([score, t!(store_submit, file = file.shown())], "\n");
+        Some(with_id_warning(presenter.student().as_deref(), text))
     }
 
     /// The errors of the last save and the copies that were made, to be printed on exit.
@@ -157,19 +165,22 @@ impl Autosave {
         let is_complete = is_over || presenter.score(self.points).passed;
         Some(match &self.file {
             Some(file) if self.is_empty() && file.holds == Holds::Better && self.file_error.is_none() => {
-                self.file_to_submit()?
+                self.file_to_submit(presenter)?
             }
             _ if self.is_empty() => return None,
             _ if self.is_unsaved() => t!(store_attempt_not_saved),
             Some(file) if self.file_error.is_some() => t!(store_file_out_of_date, file = file.shown(), command),
-            _ if is_superseded => Text::join([t!(store_superseded)].into_iter().chain(self.file_to_submit()), "\n"),
-            Some(_) if is_over => self.file_to_submit()?,
+            _ if is_superseded => {
+                Text::join([t!(store_superseded)].into_iter().chain(self.file_to_submit(presenter)), "\n")
+            }
+            Some(_) if is_over => self.file_to_submit(presenter)?,
             Some(file) if is_complete || file.holds == Holds::Better => {
-                Text::join([resume, self.file_to_submit()?], "\n")
+                Text::join([resume, self.file_to_submit(presenter)?], "\n")
             }
             None if is_complete => {
                 let slot = self.slot.as_ref()?;
-                t!(store_complete_export, file = slot.backend.location(&slot.name), command)
+                let text = t!(store_complete_export, file = slot.backend.location(&slot.name), command);
+                with_id_warning(presenter.student().as_deref(), text)
             }
             _ => resume,
         })
@@ -227,7 +238,8 @@ impl Store {
         let [student, _, age, _] = self.cells(entry);
         let cells = [student, grade(self.verified(&entry.text, entry.summary.score)), age];
         let attempt = Text::join(cells.into_iter().filter(|cell| *cell != Text::default()), "; ");
-        t!(store_exported, lesson = entry.summary.lesson.clone().unwrap_or_default(), attempt, file)
+        let text = t!(store_exported, lesson = entry.summary.lesson.clone().unwrap_or_default(), attempt, file);
+        with_id_warning(Some(&entry.summary.student), text)
     }
 
     /// Names the versions that are listed with a better result than `best`, but lack the student's id or do not earn that

@@ -2,9 +2,10 @@
 
 use crate::command::workers::{INTERRUPTED, Next, Workers};
 use crate::i18n::Locale;
-use crate::lesson::trial::{DetourReport, Finding, try_detours, validate_and_watch};
+use crate::lesson::trial::{DetourReport, Finding, Scope, try_detours, validate_and_watch};
 use crate::lesson::{
-    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Problem, Sources, TranslatedCourse,
+    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Problem, Sources, TranslatedCourse, answer,
+    has_fading_guidance,
 };
 use crate::tui::evidence;
 use std::sync::Arc;
@@ -61,8 +62,11 @@ impl Loaded<'_> {
             return Err(problems);
         }
         self.check_evidence(entry, lesson)?;
-        let texts = Locale::all().filter_map(|locale| self.course.words(entry, locale));
-        Ok((try_detours(lesson, &texts.map(|text| &**text).collect::<Vec<&LessonText>>()), failures))
+        Ok((try_detours(lesson, &self.texts(entry)), failures))
+    }
+
+    fn texts<'a>(&'a self, entry: &'a Entry) -> Vec<&'a LessonText> {
+        Locale::all().filter_map(|locale| self.course.words(entry, locale)).map(|text| &**text).collect()
     }
 
     /// Plays a lesson that declares evidence in each language and terminal size. A step is reported once.
@@ -94,10 +98,21 @@ impl Loaded<'_> {
             }
         };
         let is_strict = self.course.is_strict();
-        let is_error = |finding: &Finding| is_strict || (self.course.fails_on_detours() && !finding.is_advisory);
+        let is_fading = is_strict && has_fading_guidance(source);
+        let is_error = |finding: &Finding| match finding.scope {
+            Scope::Basic => is_strict || self.course.fails_on_detours(),
+            Scope::Strict => is_strict,
+            Scope::Fading => is_fading,
+        };
+        let steps = entry.lesson.iter().flat_map(|lesson| &lesson.steps);
+        let hints: Vec<Problem> = steps.filter_map(|step| answer::check_hints(step, &self.texts(entry))).collect();
+        hints.iter().for_each(|problem| print_problem(is_fading, &path, source, problem, None));
         print_findings(&is_error, &path, source, &detours.findings);
         failures.iter().for_each(|problem| print_problem(is_strict, &path, source, problem, None));
-        if detours.findings.iter().any(is_error) || (is_strict && !failures.is_empty()) {
+        if detours.findings.iter().any(is_error)
+            || (is_strict && !failures.is_empty())
+            || (is_fading && !hints.is_empty())
+        {
             return false;
         }
         let is_invalid = self.errors.iter().any(|errors| errors.path.contains(&format!("{}/", entry.folder)));

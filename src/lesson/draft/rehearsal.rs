@@ -2,7 +2,7 @@
 
 use super::facts::Facts;
 use crate::engine::Duration;
-use crate::lesson::keep::{Inventory, Kind, Loss};
+use crate::lesson::keep::{Inventory, Loss};
 use crate::lesson::{Guide, Lesson, trial};
 use crate::observe::WorldView;
 use crate::predicate::{Condition, Verdict};
@@ -109,19 +109,7 @@ impl Rehearsal {
 
 /// The entries of `changes` that allow for what the session has lost.
 fn changes(before: &Inventory, session: &Session) -> Vec<String> {
-    let entry = |Loss { kind, name, .. }| match kind {
-        Kind::Member | Kind::Listed => format!("node {name}"),
-        Kind::Power => format!("power {name}"),
-        Kind::Role => format!("role {name}"),
-        Kind::Availability => format!("availability {name}"),
-        Kind::Service => format!("service {name}"),
-        Kind::Replicas => format!("replicas {name}"),
-        Kind::Image => format!("image {name}"),
-        Kind::Network => format!("network {name}"),
-        // A generated name depends on the seed.
-        Kind::Container => "container".to_owned(),
-    };
-    before.losses(&Inventory::of(session.world())).into_iter().map(entry).collect()
+    before.losses(&Inventory::of(session.world())).iter().filter_map(Loss::item).collect()
 }
 
 fn holds(condition: &Condition, session: &Session) -> bool {

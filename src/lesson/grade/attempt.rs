@@ -1,7 +1,7 @@
 //! A graded recording with its student, its replay warnings, and the commands typed in each step.
 
 use super::activity::{Activity, activity};
-use super::{Grade, Outcome, score};
+use super::{Challenges, Grade, Outcome, score};
 use crate::i18n::{Locale, t};
 use crate::lesson::incident::Request;
 use crate::lesson::{Claim, Course, Restored, Sources, revision, student};
@@ -42,6 +42,8 @@ pub struct Attempt {
     pub(super) is_missing: bool,
     /// What the student did in each step.
     pub(super) activity: Vec<Activity>,
+    /// `None` unless it is a graded recording of a lesson.
+    pub(super) challenges: Option<Challenges>,
 }
 
 impl From<Grade> for Attempt {
@@ -62,6 +64,7 @@ impl From<Grade> for Attempt {
             is_own: false,
             is_missing: false,
             activity: Vec::new(),
+            challenges: None,
         }
     }
 }
@@ -82,6 +85,14 @@ impl Attempt {
     /// The label of its state in tables.
     pub(super) fn state(&self) -> &'static str {
         if self.is_missing { "missing" } else { self.grade.outcome.word() }
+    }
+
+    pub(super) fn unaided(&self) -> Option<u32> {
+        self.challenges.map(|challenges| challenges.unaided)
+    }
+
+    pub(super) fn challenge_count(&self) -> Option<u32> {
+        self.challenges.map(|challenges| challenges.total)
     }
 
     pub(super) fn failed_attempts(&self, step: usize) -> usize {
@@ -173,6 +184,7 @@ impl<'a> Grader<'a> {
             file: file.to_owned(),
             remarks,
             revision: Some(restored.flow.lesson.revision),
+            challenges: Request::of(recording).is_none().then(|| Challenges::of(&restored.flow)),
             author,
             owner,
             activity,

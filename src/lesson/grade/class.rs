@@ -2,7 +2,7 @@
 
 use super::activity::{LineStatus, TypedLine};
 use super::gradebook::{Gradebook, Submission};
-use super::{Attempt, Grade, Outcome};
+use super::{Attempt, Challenges, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Course, Language, LessonText, TranslatedCourse};
 use crate::markup;
@@ -129,10 +129,10 @@ impl<'a> Report<'a> {
         ];
         let sections = [
             json!({"text": self.text(&t!(grade_totals, students, total, passed, open, refused, unknown))}),
-            json!({"heading": self.text(&t!(grade_students)), "table": self.students(&gradebook, attempts, &files)}),
+            json!({"heading": self.text(&t!(grade_misconceptions)), "table": self.misconceptions(&counted)}),
             json!({"heading": self.text(&t!(grade_struggles)), "text": self.text(&t!(grade_struggles_note))}),
             json!({"table": self.steps(&counted, &gradebook)}),
-            json!({"heading": self.text(&t!(grade_misconceptions)), "table": self.misconceptions(&counted)}),
+            json!({"heading": self.text(&t!(grade_students)), "table": self.students(&gradebook, attempts, &files)}),
             json!({"heading": self.text(&t!(grade_recordings)), "table": self.table(&head, rows)}),
         ];
         self.document(&self.text(&t!(grade_class)), &sections)
@@ -148,6 +148,9 @@ impl<'a> Report<'a> {
                     let grade = &cell.attempt.grade;
                     let mut parts = vec![state(cell.attempt)];
                     parts.extend((grade.most > 0).then(|| Text::Verbatim(format!("{}/{}", grade.points, grade.most))));
+                    if let Some(Challenges { unaided, total: total @ 1.. }) = cell.attempt.challenges {
+                        parts.push(t!(grade_unaided_short, unaided, total));
+                    }
                     parts.extend((!cell.attempt.same_history.is_empty()).then(|| t!(grade_same_history_short)));
                     json!({"href": files[cell.index], "text": self.text(&Text::join(parts, ", "))})
                 }
@@ -156,11 +159,16 @@ impl<'a> Report<'a> {
                 None if submissions.contains(&Submission::Missing) => json!(self.text(&t!(grade_missing))),
                 None => json!(""),
             });
-            [json!(student), json!(row.passed()), json!(row.points())].into_iter().chain(cells).collect()
+            [json!(student), json!(row.passed()), json!(row.points()), row.unaided().map_or(json!(""), Value::from)]
+                .into_iter()
+                .chain(cells)
+                .collect()
         });
         let titles = lessons.iter().map(|lesson| Text::Verbatim(self.lesson_title(lesson).to_owned()));
-        let head: Vec<Text> =
-            [t!(grade_student), t!(grade_lessons_passed), t!(grade_points)].into_iter().chain(titles).collect();
+        let head: Vec<Text> = [t!(grade_student), t!(grade_lessons_passed), t!(grade_points), t!(grade_unaided)]
+            .into_iter()
+            .chain(titles)
+            .collect();
         self.table(&head, rows)
     }
 
@@ -185,7 +193,8 @@ impl<'a> Report<'a> {
         self.table(&[t!(grade_misconception), t!(grade_chosen), t!(grade_certain)], rows)
     }
 
-    /// All steps, the hardest first. Failures and hints count in every attempt, and the rest only in each student's result.
+    /// The steps that caused trouble, the hardest first. Failures and hints count in every attempt, and the rest
+    /// only in each student's result.
     fn steps(&self, attempts: &[&Attempt], gradebook: &Gradebook) -> Value {
         let mut steps: BTreeMap<(&str, usize, &str), (Difficulty, Vec<i64>)> = BTreeMap::new();
         for attempt in attempts {
@@ -204,7 +213,7 @@ impl<'a> Report<'a> {
                 seconds.extend(step.seconds);
             }
         }
-        let mut steps: Vec<_> = steps.into_iter().collect();
+        let mut steps: Vec<_> = steps.into_iter().filter(|(_, (total, _))| *total != Difficulty::default()).collect();
         steps.sort_by(|(_, (a, _)), (_, (b, _))| b.cmp(a));
         let rows = steps.into_iter().map(|((lesson, index, step), (total, mut seconds))| {
             seconds.sort_unstable();
@@ -246,6 +255,9 @@ impl<'a> Report<'a> {
             json!({"text": self.text(&t!(grade_summary, lesson, state, points = grade.points, most = grade.most))}),
             json!({"text": self.remarks(attempt), "table": self.table(&head, rows)}),
         ];
+        if let Some(Challenges { unaided, total: total @ 1.. }) = attempt.challenges {
+            sections.insert(1, json!({"text": self.text(&t!(lesson_unaided, unaided, total))}));
+        }
         for (heading, key, items) in [
             (t!(grade_predictions), "predictions", self.predictions(grade)),
             (t!(grade_history), "history", self.history(attempt)),

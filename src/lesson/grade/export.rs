@@ -5,7 +5,7 @@
 use super::gradebook::{Gradebook, Submission};
 use super::roster::{Roster, squeezed};
 use super::table::Row;
-use super::{Attempt, Grade, Outcome};
+use super::{Attempt, Outcome};
 use crate::i18n::{Text, t};
 use crate::lesson::Course;
 use std::collections::BTreeSet;
@@ -18,6 +18,26 @@ const NO: [&str; 2] = ["no", "нет"];
 
 /// Precedes the maximum in the header of a Brightspace grade item.
 const MAX_POINTS: &str = "MaxPoints:";
+
+/// The result that a gradebook gets.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum Measure {
+    /// The points for completed steps and answered predictions.
+    #[default]
+    Points,
+    /// The challenges that were solved before their answer was shown.
+    Unaided,
+}
+
+impl Measure {
+    /// What an attempt has earned, and the most that it could. `None` if there was nothing to earn.
+    fn of(self, attempt: &Attempt) -> Option<(u32, u32)> {
+        match self {
+            Self::Points => Some((attempt.grade.points, attempt.grade.most)),
+            Self::Unaided => attempt.unaided().zip(attempt.challenge_count()).filter(|(_, total)| *total > 0),
+        }
+    }
+}
 
 /// A number as a gradebook writes it.
 #[derive(Clone, Copy)]
@@ -45,9 +65,9 @@ impl Decimal {
     }
 
     /// The grade's share of this maximum, rounded half up.
-    fn share(self, grade: &Grade) -> Self {
-        let most = u128::from(grade.most.max(1));
-        let points = u128::from(grade.points).min(most);
+    fn share(self, earned: u32, most: u32) -> Self {
+        let most = u128::from(most.max(1));
+        let points = u128::from(earned).min(most);
         Self { hundredths: ((u128::from(self.hundredths) * points + most / 2) / most) as u64, ..self }
     }
 
@@ -111,13 +131,22 @@ impl<'a> GradeColumn<'a> {
     }
 
     /// Fills the empty cells with each student's best result in the lesson that is `wanted`, or else in the only one.
-    pub(crate) fn fill(&self, course: &Course, attempts: &[Attempt], wanted: Option<&str>) -> Result<Export, Text> {
+    pub(crate) fn fill(
+        &self,
+        course: &Course,
+        attempts: &[Attempt],
+        wanted: Option<&str>,
+        measure: Measure,
+    ) -> Result<Export, Text> {
         let lesson = choose_lesson(course, attempts, wanted)?;
         let column = &self.roster.header[self.index];
         let mut notes = vec![match self.maximum {
             Some(maximum) => t!(grade_export_scaled, column, lesson, maximum = maximum.text()),
             None => t!(grade_export_unscaled, column, lesson),
         }];
+        if measure == Measure::Unaided {
+            notes.push(t!(grade_export_unaided));
+        }
         let mut gradebook = Gradebook::of(attempts);
         let mut numbers = Vec::new();
         for listed in &self.roster.students {
@@ -125,7 +154,8 @@ impl<'a> GradeColumn<'a> {
             let results = gradebook.0.remove(student).unwrap_or_default();
             let submissions = Submission::of_student(attempts, student);
             let best = results.0.get(lesson).map(|cell| cell.attempt);
-            let Some(Attempt { grade, .. }) = best.filter(|best| Submission::of(best) == Submission::Graded) else {
+            let Some(best @ Attempt { grade, .. }) = best.filter(|best| Submission::of(best) == Submission::Graded)
+            else {
                 notes.push(t!(grade_export_none, student, reason = why_ungraded(&submissions)));
                 continue;
             };
@@ -133,15 +163,19 @@ impl<'a> GradeColumn<'a> {
                 notes.push(t!(grade_export_none, student, reason = t!(grade_export_namesakes)));
                 continue;
             }
+            let Some((earned, most)) = measure.of(best) else {
+                notes.push(t!(grade_export_none, student, reason = t!(grade_export_no_challenges)));
+                continue;
+            };
             if grade.outcome == Outcome::Open {
                 notes.push(t!(grade_export_open, student, points = grade.points, most = grade.most));
             }
             if submissions.len() > 1 {
                 notes.push(t!(grade_export_other_file, student));
             }
-            let unscaled = Decimal { hundredths: u64::from(grade.points) * 100, mark: '.' };
-            let number = self.maximum.map_or(unscaled, |maximum| maximum.share(grade));
-            let text = if self.maximum.is_some() { number.text() } else { grade.points.to_string() };
+            let unscaled = Decimal { hundredths: u64::from(earned) * 100, mark: '.' };
+            let number = self.maximum.map_or(unscaled, |maximum| maximum.share(earned, most));
+            let text = if self.maximum.is_some() { number.text() } else { earned.to_string() };
             for row in &listed.rows {
                 let old = row.cell(self.index);
                 if Decimal::parse(old).is_some_and(|old| old.hundredths == number.hundredths) {

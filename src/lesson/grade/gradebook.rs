@@ -64,6 +64,11 @@ impl Row<'_> {
         self.0.values().filter(|cell| cell.attempt.grade.outcome == Outcome::Passed).count()
     }
 
+    /// Number of challenges solved unaided, if that is known of any lesson.
+    pub fn unaided(&self) -> Option<u32> {
+        self.0.values().filter_map(|cell| cell.attempt.unaided()).reduce(u32::saturating_add)
+    }
+
     pub fn points(&self) -> u32 {
         self.0.values().map(|cell| cell.attempt.grade.points).sum()
     }
@@ -75,7 +80,12 @@ pub(super) struct Gradebook<'a>(pub BTreeMap<&'a str, Row<'a>>);
 impl<'a> Gradebook<'a> {
     pub fn of(attempts: &'a [Attempt]) -> Self {
         let rank = |attempt: &Attempt| {
-            (attempt.grade.outcome == Outcome::Passed, attempt.grade.points, !attempt.grade.steps.is_empty())
+            (
+                attempt.grade.outcome == Outcome::Passed,
+                attempt.grade.points,
+                attempt.unaided(),
+                !attempt.grade.steps.is_empty(),
+            )
         };
         let mut rows: BTreeMap<&str, Row> = BTreeMap::new();
         for (index, attempt) in attempts.iter().enumerate().filter(|(_, attempt)| attempt.duplicate_of.is_none()) {

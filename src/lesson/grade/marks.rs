@@ -17,7 +17,7 @@ pub fn csv(grades: &[Grade]) -> String {
 pub fn attempts_csv(attempts: &[Attempt]) -> String {
     let head = "student,lesson,state,points,of,steps,of_steps,assisted,hints,predictions,right,commands,minutes,reason,\
                 attempt,best,failed_attempts,remarks,revision,duplicate_of,same_history,abandoned,\
-                file,submitter\n";
+                file,submitter,unaided,challenges\n";
     let mut out = String::from(head);
     for attempt in attempts {
         let grade = &attempt.grade;
@@ -43,12 +43,14 @@ pub fn attempts_csv(attempts: &[Attempt]) -> String {
             attempt.best.to_string(),
             (0..grade.steps.len()).map(|step| attempt.failed_attempts(step)).sum::<usize>().to_string(),
             quoted(&attempt.remarks.join(" ")),
-            attempt.revision.map(|revision| revision.to_string()).unwrap_or_default(),
+            number(attempt.revision),
             quoted(attempt.duplicate_of.as_deref().unwrap_or_default()),
             quoted(&attempt.same_history.join("; ")),
             attempt.lines().filter(|line| line.status == LineStatus::Abandoned).count().to_string(),
             quoted(&attempt.path),
             quoted(attempt.submitter.as_deref().unwrap_or_default()),
+            number(attempt.unaided()),
+            number(attempt.challenge_count()),
         ];
         out += &cells.join(",");
         out.push('\n');
@@ -75,6 +77,10 @@ pub fn students_csv(course: &Course, attempts: &[Attempt]) -> String {
         out += &format!(",{}", words.join(" "));
     }
     out + "\n"
+}
+
+fn number(value: Option<u32>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
 }
 
 /// Quotes a CSV cell, and escapes text that a spreadsheet would treat as a formula.
@@ -120,6 +126,7 @@ pub(crate) fn class_json(attempts: &[Attempt], skipped: Value) -> String {
                 "file": attempt.file, "attempt": attempt.number, "best": attempt.best, "remarks": attempt.remarks,
                 "revision": attempt.revision, "duplicate_of": attempt.duplicate_of, "same_history": attempt.same_history,
                 "path": attempt.path, "submitter": attempt.submitter,
+                "unaided": attempt.unaided(), "challenges": attempt.challenge_count(),
             })
         })
         .collect();

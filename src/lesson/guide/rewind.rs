@@ -112,6 +112,9 @@ impl Guide {
                 let help = Directive::Help { step: step.id.clone(), hints: seen.hints, assisted: seen.assisted };
                 self.record_note(timeline, &help);
             }
+            if abandoned.answers_shown.contains(&index) && !self.flow.answers_shown.contains(&index) {
+                self.show_answer(timeline, &step.id);
+            }
         }
     }
 

@@ -3,7 +3,7 @@
 use super::LessonPresenter;
 use crate::i18n::Locale;
 use crate::lesson::attempt::archived_texts;
-use crate::lesson::options::Options;
+use crate::lesson::options::{Guidance, Options};
 use crate::lesson::translated::{Translations, closest};
 use crate::lesson::{Entry, LessonText, Phase, Sources, StepEvaluator, read};
 use crate::scenario::presentation::Tab;
@@ -27,9 +27,28 @@ impl LessonPresenter {
     /// Reads the views of the steps and, for an attempt at an old revision, that revision's text.
     pub(crate) fn read_course_files(&mut self, entry: &Entry, sources: &Sources) {
         let source = sources.get(&format!("{}/lesson.toml", entry.folder));
-        let options = source.map(|source| read::options(source)).unwrap_or_default();
+        let mut options = source.map(|source| read::options(source)).unwrap_or_default();
+        let revision = self.guide.flow.lesson.revision;
+        if entry.lesson.as_ref().is_some_and(|current| current.revision != revision)
+            && let Some(archived) = sources.get(&format!("{}/revisions/{revision}.toml", entry.folder))
+        {
+            for (id, own) in read::options(archived) {
+                options.entry(id).or_default().guidance = own.guidance;
+            }
+        }
         self.extras = Arc::new(Extras { options, texts: archived_texts(entry, sources, &self.guide.flow.lesson) });
         self.translate(self.lesson_text.clone(), self.locale);
+    }
+
+    /// The guidance of the current step, or `None` in a challenge.
+    pub(super) fn guidance(&self) -> Option<Guidance> {
+        let step = self.guide.flow.step().filter(|step| !step.challenge)?;
+        Some(self.extras.options.get(&step.id).map_or(Guidance::Full, |options| options.guidance))
+    }
+
+    /// Whether the current step shows its commands only on request.
+    pub(crate) fn is_faded(&self) -> bool {
+        self.guidance() == Some(Guidance::Faded)
     }
 
     /// The view that the current step names.

@@ -358,6 +358,10 @@ impl LessonPresenter {
         }
         self.record(dialogue, timeline, &Directive::Submit);
         self.guide.next(timeline);
+        // The cluster beside the debrief must be the one that was judged.
+        if let Some(Ok(outage)) = dialogue.tracker.score.as_ref().map(|score| &score.outage) {
+            self.guide.run(timeline, timeline.now().max(dialogue.tracker.reported() + *outage));
+        }
         self.incident_text(dialogue)
     }
 }

@@ -2,9 +2,20 @@
 
 use super::LessonPresenter;
 use crate::lesson::saved_file;
+use crate::lesson::suggestions::Suggestions;
+use crate::session::Timeline;
 use unicode_width::UnicodeWidthStr;
 
 impl LessonPresenter {
+    /// The suggested commands, or what the student is told in their place, after an empty line.
+    pub(super) fn suggestions(&self, timeline: &Timeline) -> String {
+        match self.remark_on_help() {
+            Some(remark) => format!("\n{}\n", self.message(remark)),
+            None if self.guide.flow.step().is_none_or(|step| step.suggested.is_empty()) => String::new(),
+            None => format!("\n{}", self.listing(Suggestions::of(&self.guide, timeline).lines)),
+        }
+    }
+
     /// Formats suggested commands. Plain mode leaves them unwrapped so that they can be copied.
     pub(super) fn listing(&self, commands: Vec<String>) -> String {
         let format_line = |text: String| match (self.live, saved_file::parse(&text)) {

@@ -123,8 +123,11 @@ impl LessonPresenter {
         sentence(&text.render(self.locale))
     }
 
-    /// The suggested line that runs `command`, which a check gives only in part. Without one, `command` itself.
+    /// The suggested line that runs `command`, which a check gives only in part. If none is shown, `command` itself.
     fn full_command(&self, timeline: &Timeline, command: &str) -> String {
+        if self.is_faded() {
+            return command.to_owned();
+        }
         let lines = self.guide.flow.step().into_iter().flat_map(|step| &step.suggested);
         let mut lines = lines.map(|line| self.interpolate(timeline, line)).filter(|line| !line.contains('\n'));
         let runs = |line: &String| {

@@ -145,7 +145,8 @@ impl LessonPresenter {
             Phase::Done => ("done", self.result_blocks(timeline), vec![Action::enter("continue")]),
             Phase::Over => {
                 let recap = Block::List(self.lesson_text.recap.iter().map(|fact| spans(fact)).collect());
-                let submission = parse(&self.submission_text());
+                let mut submission = self.prose(&self.text(self.results()));
+                submission.extend(parse(&self.submission_text()));
                 let complete =
                     Block::note(Tone::Success, self.text(t!(panel_complete, number = self.number)), submission);
                 let next = (self.next == Next::Offered).then(|| Action::enter("next"));
@@ -203,8 +204,8 @@ impl LessonPresenter {
     fn task_blocks(&self, timeline: &Timeline) -> Vec<Block> {
         let (Some(step), Some(text)) = (self.guide.flow.step(), self.step()) else { return Vec::new() };
         let mut blocks = self.prose(&self.interpolate(timeline, &text.text));
-        if step.challenge {
-            blocks.extend(self.prose(&self.text(t!(lesson_challenge))));
+        if let Some(remark) = self.remark_on_help() {
+            blocks.extend(self.prose(&self.text(remark)));
         } else if !step.suggested.is_empty() {
             let Suggestions { lines, next } = Suggestions::of(&self.guide, timeline);
             let commands = lines.into_iter().enumerate().map(|(at, line)| Command { next: next == Some(at), line });

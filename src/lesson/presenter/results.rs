@@ -1,12 +1,29 @@
 //! Shows how a step ended, and the help on the way there: hints and the solution.
 
 use super::{LessonPresenter, outcomes};
-use crate::i18n::t;
-use crate::lesson::Phase;
+use crate::i18n::{Text, t};
+use crate::lesson::options::Guidance;
 use crate::lesson::rehearsal::Player;
+use crate::lesson::{Phase, answer};
 use crate::session::Timeline;
 
 impl LessonPresenter {
+    /// What a step that shows no commands says about getting them.
+    pub(super) fn remark_on_help(&self) -> Option<Text> {
+        if !self.guide.flow.step()?.challenge {
+            return self.is_faded().then(|| t!(lesson_recall));
+        }
+        Some(Text::join([t!(lesson_challenge)].into_iter().chain(self.hint_warning()), " "))
+    }
+
+    /// A warning if the next hint is the first to show the answer to a challenge.
+    fn hint_warning(&self) -> Option<Text> {
+        let flow = &self.guide.flow;
+        let hint = self.step()?.hints.get(flow.record()?.hints)?;
+        let is_first = !flow.was_answer_shown(flow.step_index()?);
+        (is_first && answer::is_in(&hint.filled_with("x"), flow.step()?)).then(|| t!(lesson_hint_has_answer))
+    }
+
     pub(super) fn hint(&mut self, timeline: &mut Timeline) -> String {
         let opened = self.guide.flow.record().map_or(0, |record| record.hints + record.late);
         let hints = self.step().map_or(&[][..], |step| &step.hints);
@@ -14,9 +31,18 @@ impl LessonPresenter {
             Some(hint) => {
                 let head = t!(lesson_hint, number = opened + 1, count = hints.len()).render(self.locale);
                 let text = self.wrapped(&format!("{head}: {}", self.interpolate(timeline, hint)));
+                if self.hint_warning().is_some()
+                    && let Some(step) = self.guide.flow.step().cloned()
+                {
+                    self.guide.show_answer(timeline, &step.id);
+                }
                 self.guide.hint(timeline);
-                text
+                match self.hint_warning() {
+                    Some(warning) => format!("{text}\n{}", self.message(warning)),
+                    None => text,
+                }
             }
+            None if self.guide.flow.is_in_challenge() => self.message(t!(lesson_no_hint_in_challenge)),
             None => self.message(t!(lesson_no_hint)),
         };
         // The pane shows one text at a time, so it repeats the instructions. The hint must be on its first page.
@@ -34,7 +60,7 @@ impl LessonPresenter {
             Phase::Done => (t!(lesson_solution), self.commands(timeline, &step.solution)),
             Phase::Works | Phase::Broken => match Player::branch(&self.guide, timeline).find_route() {
                 Some(route) if route.lines.is_empty() => (t!(lesson_solution_wait), String::new()),
-                Some(route) => (t!(lesson_solution_assisted), self.commands(timeline, &route.lines)),
+                Some(route) => (t!(lesson_solution), self.commands(timeline, &route.lines)),
                 None => {
                     let mut player = Player { timeline: timeline.clone(), guide: self.guide.clone() };
                     match player.restart_and_find_route() {
@@ -46,10 +72,14 @@ impl LessonPresenter {
                     }
                 }
             },
-            _ => (t!(lesson_solution_assisted), self.commands(timeline, &step.solution)),
+            _ => (t!(lesson_solution), self.commands(timeline, &step.solution)),
         };
+        let is_free = matches!(self.guidance(), Some(Guidance::New | Guidance::Faded));
+        if is_free || self.guide.flow.phase() == Phase::Done {
+            return format!("{}\n{commands}", self.message(head));
+        }
         self.guide.solution(timeline);
-        format!("{}\n{commands}", self.message(head))
+        format!("{}\n{commands}", self.message(Text::join([t!(lesson_now_assisted), head], " ")))
     }
 
     /// Says that the attempt failed, and names what was lost or the rule that was violated.

@@ -52,6 +52,14 @@ impl LessonPresenter {
         Some(if self.live { format!("{notice}\n{}", self.render_step(timeline)) } else { notice })
     }
 
+    /// Says so if a command of the step's fault has failed, and the solution no longer works.
+    pub(super) fn failed_setup(&self, timeline: &Timeline) -> Option<String> {
+        let commands = timeline.present().done_since(self.guide.flow.evaluator()?.start().done());
+        commands.iter().find(|command| command.terminal == self.guide.teacher && !command.succeeded())?;
+        let is_stuck = Player::branch(&self.guide, timeline).find_route().is_none();
+        is_stuck.then(|| format!("{}\n\n", self.message(t!(lesson_setup_failed))))
+    }
+
     /// Says how long to wait, if the student's last line failed and would succeed after a pause.
     pub(super) fn came_too_early(&self, timeline: &Timeline) -> Option<Text> {
         let (session, learner) = (timeline.present(), self.guide.learner);

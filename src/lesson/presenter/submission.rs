@@ -1,9 +1,9 @@
-//! What saving needs from a lesson: its score so far, and a place on the last screen for the file to hand in.
+//! The results of a lesson: its score so far, and the last screen with the file to hand in.
 
-use super::LessonPresenter;
-use crate::i18n::Text;
+use super::{LessonPresenter, Next};
+use crate::i18n::{Text, t};
 use crate::lesson::Points;
-use crate::lesson::grade::{self, Score};
+use crate::lesson::grade::{self, Challenges, Score};
 
 impl LessonPresenter {
     /// What `swarmlab grade` would give a recording of the present. `points` are the course's, which an incident ignores.
@@ -20,6 +20,35 @@ impl LessonPresenter {
     /// Sets what the last screen says about handing in. Returns whether that screen has to be shown again.
     pub(crate) fn set_submission(&mut self, text: Option<Text>) -> bool {
         std::mem::replace(&mut self.submission, text) != self.submission && self.submission.is_some()
+    }
+
+    /// The two results of the lesson.
+    pub(super) fn results(&self) -> Text {
+        let flow = &self.guide.flow;
+        let done = flow.records.iter().filter(|record| record.done.is_some()).count();
+        let Challenges { unaided, total } = Challenges::of(flow);
+        let completed = t!(lesson_steps_completed, done, steps = flow.records.len());
+        if total == 0 {
+            return completed;
+        }
+        Text::join([completed, t!(lesson_unaided, unaided, total)], " ")
+    }
+
+    pub(super) fn recap(&self) -> String {
+        let facts: String = self.lesson_text.recap.iter().map(|fact| self.item("- ", fact)).collect();
+        let number = self.number;
+        let closing = match &self.next {
+            Next::None => t!(lesson_complete_last, number),
+            Next::Command(command) => t!(lesson_complete, number, command),
+            Next::Offered | Next::Requested => t!(lesson_complete_enter, number),
+        };
+        let results = self.message(self.results());
+        format!(
+            "{}\n\n{facts}\n{results}\n\n{}{}\n",
+            self.message(t!(lesson_recap)),
+            self.submission_text(),
+            self.message(closing)
+        )
     }
 
     /// The paragraph about handing in, with a blank line after it.

@@ -47,8 +47,13 @@ impl LessonPresenter {
         let tasks = view.tasks().unwrap_or_default();
         for service in view.services().unwrap_or_default().iter().filter(|service| is_about(&service.name)) {
             let own = tasks.iter().filter(|task| task.service == service.name && &*task.desired != "shutdown");
-            let (name, count) = (service.name.to_string(), own.filter(|task| STARTING.contains(&&*task.state)).count());
-            if ["updating", "rollback_started"].contains(&&*service.update.state) {
+            let name = service.name.to_string();
+            let count = own.clone().filter(|task| STARTING.contains(&&*task.state)).count();
+            if let Some(blocked) = own.clone().find(|task| &*task.state == "pending" && !task.error.is_empty()) {
+                texts.push(t!(lesson_waiting_blocked, name, error = blocked.error.to_string()));
+            } else if &*service.update.state == "paused" {
+                texts.push(t!(lesson_waiting_paused, name));
+            } else if ["updating", "rollback_started"].contains(&&*service.update.state) {
                 texts.push(t!(lesson_waiting_update, name));
             } else if count > 0 {
                 texts.push(t!(lesson_waiting_tasks, name, count));

@@ -6,6 +6,8 @@ use crate::lesson::rehearsal::{Player, changes_something};
 use crate::lesson::{Line, Step, seat};
 use crate::observe::{View, WorldView};
 use crate::swarm::world::DaemonState;
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// Maximum number of services that the detours of one step remove or rescale.
 const MAX_SERVICES: usize = 4;
@@ -16,23 +18,33 @@ const MAX_FREE_HOSTS: usize = 2;
 /// How many replicas a detour adds to a service.
 const EXTRA_REPLICAS: u64 = 3;
 
+/// The courses in which a flaw is an error. Each release keeps passing the courses that the one before it passed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    /// Those with `detours = "error"` or `"strict"`.
+    Basic,
+    /// Those with `detours = "strict"`.
+    Strict,
+    /// The same, and only in lessons with `guidance = "fading"`.
+    Fading,
+}
+
 /// Lines that a simulated student types before following the solution.
 pub(super) struct Detour {
     pub lines: Vec<Line>,
     /// The lines are typed before the step is entered.
     pub is_early: bool,
-    /// A flaw that it reveals fails only a strict course. Released courses were not checked for it.
-    pub is_advisory: bool,
+    pub scope: Scope,
 }
 
 impl Detour {
     fn new(lines: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         let lines = lines.into_iter().filter_map(|line| Line::parse(line.as_ref()).ok()).collect();
-        Self { lines, is_early: false, is_advisory: false }
+        Self { lines, is_early: false, scope: Scope::Basic }
     }
 
     fn advisory(lines: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
-        Self { is_advisory: true, ..Self::new(lines) }
+        Self { scope: Scope::Strict, ..Self::new(lines) }
     }
 }
 
@@ -57,6 +69,15 @@ pub(super) fn detours(step: &Step, before: &Player, player: &Player) -> Vec<Deto
     all.extend(with_misspelt_image(&solution).map(Detour::advisory));
     all.extend(second_swarms(player).into_iter().map(Detour::advisory));
     all
+}
+
+/// Repeats what each of the `earlier` steps has taught, before the next one is entered.
+pub(super) fn repetitions(earlier: &[Arc<Step>]) -> Vec<Detour> {
+    let mut solutions = BTreeSet::new();
+    for step in earlier.iter().filter(|step| step.solution.iter().any(changes_something)) {
+        solutions.insert(step.solution.iter().map(Line::source).collect::<Vec<_>>());
+    }
+    solutions.into_iter().map(|lines| Detour { is_early: true, scope: Scope::Fading, ..Detour::new(lines) }).collect()
 }
 
 /// Starts a swarm on each host that is in none, and either keeps it or leaves it again.

@@ -3,7 +3,7 @@
 //! The verdicts do not depend on what the lesson declares. Each detour is compared with the reference run, in which the
 //! student types only the solutions, because that is the run which the lesson's text describes.
 
-use super::detour::{Detour, detours};
+use super::detour::{Detour, Scope, detours, repetitions};
 use crate::i18n::Locale;
 use crate::lesson::keep::{Inventory, Kind, Loss};
 use crate::lesson::rehearsal::{Player, changes_something};
@@ -36,8 +36,7 @@ pub struct Finding {
     pub detour: String,
     /// The step's position, what went wrong and a fix.
     pub problem: Problem,
-    /// It fails only a course with `detours = "strict"`.
-    pub(crate) is_advisory: bool,
+    pub(crate) scope: Scope,
 }
 
 /// The result of [`try_detours`].
@@ -65,7 +64,9 @@ pub fn try_detours(lesson: &Arc<Lesson>, texts: &[&LessonText]) -> DetourReport 
     }
     for (index, (step, reference)) in lesson.steps.iter().zip(&references).enumerate() {
         let mut restarts = [false; 2];
-        for detour in detours(step, &reference.before, &reference.begun) {
+        let mut all = detours(step, &reference.before, &reference.begun);
+        all.extend(repetitions(&lesson.steps[..index]));
+        for detour in all {
             report.played += 1;
             let trial = Trial { lesson, texts, references: &references, index, detour: &detour };
             report.findings.extend(trial.run(&mut restarts[usize::from(detour.is_early)]).err().map(|found| *found));
@@ -91,7 +92,7 @@ fn follow_suggestions(step: &Step, mut player: Player) -> Option<Finding> {
         flaw: Flaw::DeadEnd,
         detour: format!("Tab and Enter alone, which type: {} (in step `{}`)", typed.join("; "), step.id),
         problem: Problem::new(step.span, message).label("in this step").help("add the missing commands to `do`"),
-        is_advisory: true,
+        scope: Scope::Strict,
     })
 }
 
@@ -221,7 +222,11 @@ impl Trial<'_> {
         match player.guide.flow.evaluator().filter(|_| player.phase() == Phase::Works) {
             Some(evaluator) => {
                 let message = format!("the solution no longer works: {}", unmet(evaluator, player.timeline.present()));
-                let help = "relax `check`, or make the attempt fail with `keep` or `never`";
+                let help = if self.detour.scope == Scope::Fading {
+                    "make the step independent of this, or add keep = [\"outcome\"] to it"
+                } else {
+                    "relax `check`, or make the attempt fail with `keep` or `never`"
+                };
                 Err(self.finding(index, Flaw::DeadEnd, message, help))
             }
             None => Ok(()),
@@ -325,7 +330,7 @@ impl Trial<'_> {
             flaw,
             detour: format!("{} ({when} step `{}`)", lines.join("; "), origin.id),
             problem: Problem::new(step.span, message).label("in this step").help(help),
-            is_advisory: self.detour.is_advisory,
+            scope: self.detour.scope,
         })
     }
 }

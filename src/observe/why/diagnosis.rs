@@ -46,6 +46,7 @@ mod trial;
 mod update;
 mod verdict;
 
+pub(crate) use answer::evidence_only;
 pub(crate) use context::Command;
 pub(crate) use trial::{Abort, Sandbox};
 

@@ -115,6 +115,11 @@ impl Explanation {
         self.lines.iter().flat_map(Line::facts).collect()
     }
 
+    /// Its first paragraph.
+    pub(crate) fn headline(self) -> Option<Text> {
+        self.lines.into_iter().find_map(|line| if let Line::Note(text) = line { Some(text) } else { None })
+    }
+
     pub(super) fn note(&mut self, text: Text) {
         self.lines.push(Line::Note(text));
     }

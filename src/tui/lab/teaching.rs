@@ -284,7 +284,7 @@ impl Lab {
                         // Show the unmet conditions while waiting.
                         Phase::Works if text.trim().is_empty() => {
                             lesson.wait_until = Some(self.timeline.now() + IDLE_ADVANCE);
-                            if lesson.presenter.is_past_instructions(&self.timeline) {
+                            if lesson.presenter.is_faded() || lesson.presenter.is_past_instructions(&self.timeline) {
                                 lesson.pane.set_text(goal.clone());
                             }
                         }

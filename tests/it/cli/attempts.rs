@@ -101,6 +101,7 @@ fn the_start_menu_offers_lesson_1_to_a_newcomer() {
     let terminal = screen(&sandbox, "");
     terminal.wait_for_text("Lessons");
     terminal.send("\r");
+    terminal.answer_id("");
     terminal.wait_for_text("1. Container orchestration");
 }
 

@@ -18,6 +18,9 @@ fn a_kill_loses_at_most_the_last_input() {
         let mode = modes[round % modes.len()];
         let args: Vec<&str> = mode.split(' ').chain(["--record", "r.rec"]).collect();
         let terminal = Pty::spawn(round % 2 == 1, &sandbox.0, &sandbox.0, &args);
+        if mode.starts_with("learn") {
+            terminal.answer_id("");
+        }
         terminal.wait_for_text("s$");
         terminal.send("\r");
         let confirmed = 1 + random.below(4);
@@ -157,7 +160,9 @@ fn a_data_folder_that_cannot_be_created_is_reported_at_the_start_and_on_exit() {
     }
     assert_eq!(sandbox.run("shell", "echo a\n").stderr, "", "a script has no autosave");
     sandbox.write("swarmlab", "a file");
-    Pty::spawn(true, &sandbox.0, &sandbox.0, &["learn", "2"]).wait_for_text("not saved");
+    let terminal = Pty::spawn(true, &sandbox.0, &sandbox.0, &["learn", "2"]);
+    terminal.answer_id("");
+    terminal.wait_for_text("not saved");
 }
 
 #[test]

@@ -41,7 +41,8 @@ fn characters_typed_with_altgr_reach_every_text_field() {
 fn a_paste_that_arrives_as_keys_is_saved_whole() {
     let home = scratch_folder("paste-as-keys");
     let terminal = Pty::start_in(&home, &home, &["learn", "3"]);
-    terminal.wait_for_text("Enter");
+    terminal.answer_id("");
+    terminal.wait_for_text("Press Enter");
     terminal.send("\r");
     terminal.send("nano long.txt\r");
     terminal.wait_for_text("long.txt");

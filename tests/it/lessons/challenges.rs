@@ -74,7 +74,7 @@ fn the_plain_solution_can_be_pasted_and_manual_changes_do_not_repair_a_file() {
 
 #[test]
 #[ignore = "slow"]
-fn neither_the_banner_nor_why_names_the_cause_until_the_solution_is_opened() {
+fn the_banner_keeps_the_cause_to_itself_until_the_solution_is_opened() {
     let course = course();
     let entry = course.find("15").unwrap().1;
     let mut lesson = Lesson::clone(entry.lesson.as_ref().unwrap());
@@ -85,10 +85,6 @@ fn neither_the_banner_nor_why_names_the_cause_until_the_solution_is_opened() {
     enter(&mut timeline, &mut presenter, "");
     enter(&mut timeline, &mut presenter, "");
     enter(&mut timeline, &mut presenter, "wait 30s");
-    for line in ["why", "why report --events", "wait 1s; why report"] {
-        let answer = enter(&mut timeline, &mut presenter, line);
-        assert!(answer.contains("Services: ") && !answer.contains("db_password"), "{answer}");
-    }
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
     lab.teach(presenter);
     let reveals = |lab: &mut Lab| {

@@ -6,11 +6,13 @@ mod detours;
 mod dialogue;
 mod gradebook;
 mod grading;
+mod guidance;
 mod lms;
 mod recorded;
 mod roster;
 mod setbacks;
 mod straying;
+mod unaided;
 
 use crate::support::scratch_folder;
 use crate::support::{program, root, snapshot_settings};
@@ -193,6 +195,7 @@ fn solve(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) 
         let until = timeline.now() + step.within;
         guide.work(&mut timeline, until);
         assert_eq!(guide.flow.phase(), Phase::Done, "{}", step.id);
+        assert!(guide.flow.record().unwrap().resolved.iter().all(Option::is_some), "a prediction of {}", step.id);
     }
     if steps >= lesson.steps.len() {
         guide.next(&mut timeline);
@@ -288,7 +291,7 @@ fn the_lesson_pane_in_the_terminal_ui() {
         lab.pass(Duration::from_millis(100));
         // The introduction may need a second page.
         for _ in 0..3 {
-            if lab.timeline().present().inputs().len() < 6 {
+            if lab.lesson().unwrap().guide.flow.phase() == Phase::Intro {
                 lab.enter("");
             }
         }

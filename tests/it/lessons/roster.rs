@@ -38,7 +38,7 @@ fn everyone_on_the_roster_has_a_row_and_every_skipped_file_a_reason() {
     assert!(grades[2]["remarks"][0].as_str().unwrap().contains("s3.zip"));
     let reasons: std::collections::BTreeSet<_> = skipped.iter().map(|file| file["reason"].as_str()).collect();
     assert_eq!((skipped.len(), reasons.len(), output.stderr.matches(": skipped: ").count()), (6, 6, 6));
-    assert!(output.stdout.lines().nth(2).unwrap().ends_with("s2.rec.txt,S2"), "{}", output.stdout);
+    assert!(output.stdout.lines().nth(2).unwrap().ends_with("s2.rec.txt,S2,0,0"), "{}", output.stdout);
     assert!(sandbox.read("s.csv").ends_with("s3,0,0,,,,skipped\ns4,0,0,,,,missing\n"));
     assert_eq!(sandbox.read("g.xml").matches("<failure").count(), 2);
     assert!(sandbox.read("pages/class.html").contains("s4"));

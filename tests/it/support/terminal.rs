@@ -34,6 +34,12 @@ fn non_zero(count: u16) -> NonZeroU16 {
 }
 
 impl Pty {
+    /// Answers the question that comes before a student's first lesson.
+    pub fn answer_id(&self, id: &str) {
+        self.wait_for_text("practise");
+        self.send(&format!("{id}\r"));
+    }
+
     pub fn shell(home: &Path, args: &[&str]) -> Self {
         let mut shell_args = vec!["shell"];
         shell_args.extend(args);
@@ -146,6 +152,9 @@ impl Pty {
         for _ in 0..12_000 {
             if let Some(status) = self.child.try_wait().expect("the child's status") {
                 return status.success();
+            }
+            if self.text().trim_end().ends_with("practise:") {
+                self.send("s1\r");
             }
             if self.on_alternate_screen() || self.text().trim_end().ends_with(['$', '>']) {
                 return true;

@@ -204,6 +204,18 @@ fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
     out
 }
 
+/// An answer without its cause and its repair. A chain of events has neither, and stays whole.
+pub(crate) fn evidence_only(answer: Explanation, assessments: &[Assessment]) -> Explanation {
+    let next = Line::Note(t!(answer_next));
+    let Some(end) = answer.lines.iter().position(|line| *line == next) else { return answer };
+    let heading = Line::Note(t!(answer_evidence));
+    let mut out = Explanation::default();
+    out.extend(assessments.iter().flat_map(|swarm| swarm.verdicts()).map(|verdict| Line::Note(verdict.text())));
+    out.extend(answer.lines.into_iter().take(end).skip_while(|line| *line != heading));
+    out.note(t!(lesson_why_withheld));
+    out
+}
+
 fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {
     if !others.is_empty() {
         out.note(t!(answer_also));
