@@ -14,7 +14,7 @@ export default defineConfig({
   timeout: 240_000,
   expect: { timeout: 30_000 },
   use: {
-    viewport: { width: 1366, height: 768 },
+    viewport: { width: 1366, height: 650 },
     locale: "en-GB",
     actionTimeout: 30_000,
     screenshot: "only-on-failure",

@@ -1,28 +1,12 @@
 // axe-core's rules, and the Content Security Policy.
 
-import { AxeBuilder } from "@axe-core/playwright";
-import type { Page } from "@playwright/test";
-import { click, expect, keys, paused, run, test } from "./support";
+import { click, expect, expectNoViolations, keys, PHONE, paused, run, test } from "./support";
 
-/** Checks the page as it is, in both themes. */
-async function check(page: Page, state: string) {
-  for (const colorScheme of ["dark", "light"] as const) {
-    await page.emulateMedia({ colorScheme });
-    await expect(page.locator("html")).toHaveAttribute("data-theme", colorScheme);
-    const { violations } = await new AxeBuilder({ page }).setLegacyMode().analyze();
-    const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
-    const found = serious.flatMap(({ id, nodes }) =>
-      nodes.map(({ html, failureSummary }) => [id, html, failureSummary]),
-    );
-    expect.soft(found, `${state}, ${colorScheme}`).toEqual([]);
-  }
-}
-
-test("axe-core finds nothing serious in either theme", async ({ page }) => {
+test("axe-core finds nothing in either theme", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.goto("");
   await page.locator("#lessons").waitFor();
-  await check(page, "start page");
+  await expectNoViolations(page);
 
   await page.goto("#lesson=9&seed=1");
   await click(page, "Start");
@@ -30,17 +14,17 @@ test("axe-core finds nothing serious in either theme", async ({ page }) => {
   await run(page, "docker node ls");
   await keys(page, "docker s\t");
   await page.getByRole("listbox").waitFor();
-  await check(page, "lesson");
+  await expectNoViolations(page);
   await page.keyboard.press("Control+c");
   await run(page, "nano stack.yml");
   await page.getByRole("textbox", { name: "stack.yml" }).fill("services: # none\n  web: 'x'\n");
   await page.locator(".cm-error-message").waitFor();
-  await check(page, "editor");
+  await expectNoViolations(page);
   await click(page, "Save and close");
   await paused(page);
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize(PHONE);
   await click(page, "Menu");
-  await check(page, "phone");
+  await expectNoViolations(page);
 
   await page.goto("#drill");
   await click(page, "Use an example");
@@ -48,7 +32,7 @@ test("axe-core finds nothing serious in either theme", async ({ page }) => {
   await page.getByLabel("Seeds per experiment").selectOption("1");
   await click(page, "Run the drill");
   await page.getByText("Measurements").click();
-  await check(page, "drill");
+  await expectNoViolations(page);
 });
 
 test("the page refuses to turn a string into markup or a script", async ({ browser, server }) => {

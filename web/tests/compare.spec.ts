@@ -20,7 +20,7 @@ test("spread and binpack lose different numbers of tasks to the same fault", asy
   // The node that binpack has filled most.
   const labels = await side(page, "B")
     .getByRole("button", { name: /, reserved: / })
-    .evaluateAll((hosts) => hosts.map((host) => host.ariaLabel ?? ""));
+    .evaluateAll((hosts) => hosts.map((host) => host.querySelector("title")?.textContent ?? ""));
   const tasks = (label: string) => Number(/(\d+) tasks?$/.exec(label)?.[1]);
   const [node] = labels.sort((a, b) => tasks(b) - tasks(a))[0]?.split(",") ?? [];
   const host = (name: string) => side(page, name).getByRole("button", { name: new RegExp(`^${node},`) });

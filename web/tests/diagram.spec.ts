@@ -1,9 +1,22 @@
 // The diagram, its menus and the timeline.
 
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
 import { create, openBusyCluster, openCluster, part, SCENES, slider } from "./pictures";
-import { click, downloaded, expect, native, openSandbox, paused, run, shows, test } from "./support";
+import {
+  click,
+  DESKTOP,
+  downloaded,
+  expect,
+  expectNoViolations,
+  LAPTOP,
+  native,
+  openSandbox,
+  PHONE,
+  paused,
+  run,
+  shows,
+  test,
+} from "./support";
 
 const menu = (page: Page) => page.getByRole("dialog");
 
@@ -117,24 +130,16 @@ for (const name of Object.keys(SCENES) as (keyof typeof SCENES)[]) {
   test(`${name} is visible and accessible at every size, in both themes`, async ({ page }) => {
     await page.emulateMedia({ reducedMotion: "reduce" });
     await SCENES[name](page);
-    for (const [width, height] of [
-      [390, 844],
-      [683, 384],
-      [1920, 1080],
-      [1366, 768],
-    ] as const) {
-      await page.setViewportSize({ width, height });
+    for (const size of [PHONE, { width: LAPTOP.width / 2, height: LAPTOP.height / 2 }, DESKTOP, LAPTOP]) {
+      await page.setViewportSize(size);
       await expect(() => expectTidy(page)).toPass();
       for (const text of EVIDENCE[name]) await expect(part(page, text).first()).toBeVisible();
     }
     await part(page, /^w1,/).click({ position: { x: 10, y: 10 } });
     await expect(menu(page)).toBeVisible();
-    for (const colorScheme of ["dark", "light"] as const) {
-      await page.emulateMedia({ colorScheme });
-      const { violations } = await new AxeBuilder({ page }).setLegacyMode().include(".stage").analyze();
-      expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
-      await page.keyboard.press("Escape");
-    }
+    await expectNoViolations(page);
+    await page.keyboard.press("Escape");
+    await expectNoViolations(page);
   });
 }
 
@@ -169,14 +174,6 @@ test("a large cluster is a grid of hosts", async ({ page }) => {
   await expectTidy(page);
 });
 
-async function expectAccessible(page: Page) {
-  for (const colorScheme of ["dark", "light"] as const) {
-    await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-    const { violations } = await new AxeBuilder({ page }).setLegacyMode().include(".stage").analyze();
-    expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
-  }
-}
-
 test("each swarm has its own outline, mesh, banner and leader lane", async ({ page }) => {
   await openSandbox(page, "#machines");
   await run(page, `docker swarm init; ${create("web", 2, "-p 80:80")}`);
@@ -186,9 +183,9 @@ test("each swarm has its own outline, mesh, banner and leader lane", async ({ pa
   await expect(page.locator(".diagram-status")).toHaveCount(2);
   await expect(page.locator(".lane:has(.span-leader)")).toHaveText(["h1", "h2"]);
   await expect(part(page, /^web\.\d on h1, Running/)).toHaveCount(2);
-  await expectAccessible(page);
-  for (const width of [1366, 390]) {
-    await page.setViewportSize({ width, height: 844 });
+  await expectNoViolations(page);
+  for (const size of [LAPTOP, PHONE]) {
+    await page.setViewportSize(size);
     await expect(() => expectTidy(page)).toPass();
   }
 });
@@ -215,7 +212,7 @@ test("failures, an overload and a volume that was left behind are visible", asyn
   await expect(page.locator(".meter-full")).toHaveCount(1);
   await expect(page.locator(".marker-fault")).toHaveCount(0);
   await expectTidy(page);
-  await expectAccessible(page);
+  await expectNoViolations(page);
   await part(page, /^Services: /).click();
   await expect(menu(page)).toContainText("loop");
 });

@@ -53,7 +53,7 @@ test("a pasted stack gets the native findings, and a finding opens its run", asy
   await expect(page.locator(".stage")).toContainText("web");
   await page.getByRole("slider").press("End");
   const shown = expected.findings.filter((it: FindingView) => it.experiment).map((it: FindingView) => it.message);
-  expect(shown.join().replaceAll("`", "")).toContain(await page.locator(".diagram-finding span").innerText());
+  expect(shown.join().replaceAll("`", "")).toContain(await page.locator(".about-finding span").innerText());
   await page.goBack();
   await expect(page.locator("#verdict")).toBeVisible();
   await replaceText(page.getByRole("textbox", { name: "Stack file" }), `${STACK}    user: nobody\n`);

@@ -5,6 +5,7 @@ import { PRESENTATIONS } from "../src/present/presentations";
 import { part } from "./pictures";
 import { click, expect, expectNoViolations, keepScreenshot, paused, screen, test } from "./support";
 
+// A presentation fills the screen, so these are the sizes of projectors.
 test.use({ viewport: { width: 1920, height: 1080 } });
 
 test("a scenario is presented with captions in large type", async ({ page }) => {

@@ -1,8 +1,20 @@
 // The page shows what a step is about.
 
-import { expect, expectNoViolations, keepScreenshot, openSandbox, paused, prompt, run, test } from "./support";
+import {
+  expect,
+  expectNoViolations,
+  keepScreenshot,
+  nextStop,
+  openSandbox,
+  PHONE,
+  paused,
+  prompt,
+  run,
+  SMALL_LAPTOP,
+  test,
+} from "./support";
 
-test.use({ viewport: { width: 390, height: 844 } });
+test.use({ viewport: PHONE });
 
 test("a slide is a transcript, and shows the uncommitted entry of a partitioned leader", async ({ page }) => {
   await page.goto("");
@@ -11,11 +23,7 @@ test("a slide is a transcript, and shows the uncommitted entry of a partitioned 
   await expect(page.locator(".slide-caption")).toBeVisible();
   await keepScreenshot(page, "0");
   for (const [index, uncommitted] of [0, 0, 1, 1, 0, 0].entries()) {
-    await page.keyboard.press("PageDown");
-    const state = await page.locator("#lab:not([data-state=busy])").getAttribute("data-state");
-    if (state === "running") await page.keyboard.press("PageDown");
-    await expect(page.locator(".slide")).toHaveAttribute("data-stop", String(index + 1));
-    await paused(page);
+    await nextStop(page, index + 1);
     await expect(page.locator(".entry-uncommitted")).toHaveCount(uncommitted);
     const clipped = await page
       .locator(".diagram-canvas, .raft-logs, .reading")
@@ -33,17 +41,14 @@ test("a slide is a transcript, and shows the uncommitted entry of a partitioned 
 });
 
 test("a lesson on scheduling draws the reservations", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.setViewportSize(SMALL_LAPTOP);
   await page.goto("#lesson=19&seed=1");
   await page.locator(".lesson-actions .primary").click();
   await expect(page.locator(".reserved-cpu")).toHaveCount(5);
   await keepScreenshot(page, "reservations");
 });
 
-for (const viewport of [
-  { width: 1280, height: 720 },
-  { width: 390, height: 844 },
-]) {
+for (const viewport of [SMALL_LAPTOP, PHONE]) {
   test(`the first step shows the container ID at the end of its output, at width ${viewport.width}`, async ({
     page,
   }) => {
@@ -67,7 +72,7 @@ test("a phone shows what to break on its first screen", async ({ page }) => {
 });
 
 test("the lesson on spreading marks the host that runs a busy loop", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.setViewportSize(SMALL_LAPTOP);
   await page.goto("#lesson=5&seed=1");
   await page.locator(".lesson-actions .primary").click();
   await expect(page.locator(".host:has(.note) .host-name")).toHaveText(["w3"]);
@@ -75,8 +80,8 @@ test("the lesson on spreading marks the host that runs a busy loop", async ({ pa
   await keepScreenshot(page, "busy");
 });
 
-test("at 1280x720, the console has ten lines below the whole cluster and its charts", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
+test("on a small laptop, the console has ten lines beside the whole cluster and its charts", async ({ page }) => {
+  await page.setViewportSize(SMALL_LAPTOP);
   await openSandbox(page, "#traffic");
   await run(page, "docker service update -d --image redis:7 web; wait 10s; seq 9");
   const lines = page.locator(".console-output > div");
@@ -86,10 +91,7 @@ test("at 1280x720, the console has ten lines below the whole cluster and its cha
   for (const host of await page.locator(".host-frame").all()) await expect(host).toBeInViewport({ ratio: 0.99 });
 });
 
-for (const viewport of [
-  { width: 1280, height: 720 },
-  { width: 390, height: 844 },
-]) {
+for (const viewport of [SMALL_LAPTOP, PHONE]) {
   test(`the policy lab is labelled at width ${viewport.width}, and its fault costs binpack more`, async ({ page }) => {
     await page.setViewportSize(viewport);
     await openSandbox(page, "#policies");

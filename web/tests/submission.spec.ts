@@ -11,9 +11,11 @@ import {
   gradeOf,
   keepScreenshot,
   openSandbox,
+  PHONE,
   paused,
   restoreStorage,
   run,
+  SMALL_LAPTOP,
   screen,
   shows,
   test,
@@ -49,7 +51,7 @@ async function edit(page: Page, id: string, change: (text: string) => string) {
 const withFields = (fields: object) => (text: string) => JSON.stringify({ ...JSON.parse(text), ...fields });
 
 test.describe("with a pass and a worse branch", () => {
-  test.use({ viewport: { width: 1280, height: 720 } });
+  test.use({ viewport: SMALL_LAPTOP });
   test.beforeEach(({ page }) => restoreStorage(page, "f45fd38"));
 
   test("Download, save and the start page all hand in the pass", async ({ page }) => {
@@ -136,7 +138,7 @@ test.describe("with a pass and a worse branch", () => {
     expect(count).toBeGreaterThanOrEqual(6);
     await expect(page.locator("#saved").getByRole("link")).toHaveCount(count);
     await expectNoViolations(page);
-    await page.setViewportSize({ width: 390, height: 844 });
+    await page.setViewportSize(PHONE);
     await attempt(page).scrollIntoViewIfNeeded();
     await keepScreenshot(page, "versions");
     await attempt(page).getByRole("link").nth(2).click();

@@ -27,6 +27,12 @@ export const test = base.extend<{ server: Awaited<ReturnType<typeof serve>> }>({
   },
 });
 
+/** What browsers leave of a screen of 1366x768, 1280x720, 1920x1080 and 390x844 pixels. */
+export const LAPTOP = { width: 1366, height: 650 };
+export const SMALL_LAPTOP = { width: 1280, height: 600 };
+export const DESKTOP = { width: 1920, height: 950 };
+export const PHONE = { width: 390, height: 664 };
+
 export const inRepository = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
 export const SCENARIOS = readdirSync(inRepository("scenarios")).flatMap((name) => name.match(/.*(?=\.toml$)/) ?? []);
@@ -95,12 +101,22 @@ export async function openSandbox(page: Page, address = "#sandbox") {
   await paused(page);
 }
 
+/** Skips to the next stop of a presentation. */
+export async function nextStop(page: Page, stop: number) {
+  await page.keyboard.press("PageDown");
+  const state = await page.locator("#lab:not([data-state=busy])").getAttribute("data-state");
+  if (state === "running") await page.keyboard.press("PageDown");
+  await expect(page.locator(".slide")).toHaveAttribute("data-stop", String(stop));
+  await paused(page);
+}
+
 /** axe-core finds nothing on the page, in either theme. */
 export async function expectNoViolations(page: Page) {
   for (const colorScheme of ["dark", "light"] as const) {
     await page.emulateMedia({ colorScheme });
     await expect(page.locator("html")).toHaveAttribute("data-theme", colorScheme);
-    const { violations } = await new AxeBuilder({ page }).setLegacyMode().analyze();
+    const rules = { "label-content-name-mismatch": { enabled: true } };
+    const { violations } = await new AxeBuilder({ page }).options({ rules }).setLegacyMode().analyze();
     expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
   }
 }

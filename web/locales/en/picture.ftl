@@ -73,6 +73,7 @@ task_requests = since { $time }: { $served } served and { $failed } failed
 task_queued = { $count } queued
 
 service_actual = { $count } running
+service_differs = { $count } running, Docker reports { $reported }
 update_updating = Updating to { $tag }
 update_paused = Update to { $tag } paused
 update_rollback_started = Rolling back to { $tag }

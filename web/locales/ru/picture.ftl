@@ -74,6 +74,7 @@ task_requests = с { $time }: успешно { $served }, ошибок { $failed
 task_queued = в очереди: { $count }
 
 service_actual = работает: { $count }
+service_differs = работает: { $count }, по данным Docker: { $reported }
 update_updating = Обновление до { $tag }
 update_paused = Обновление до { $tag } приостановлено
 update_rollback_started = Откат к { $tag }

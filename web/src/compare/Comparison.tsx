@@ -4,7 +4,7 @@ import { useId } from "preact/hooks";
 import { Canvas } from "../diagram/Canvas";
 import { useMenu } from "../diagram/FaultMenu";
 import { Banner, Legend } from "../diagram/Summary";
-import type { ComparisonView, Picture, SideView } from "../generated";
+import type { ComparisonView, Diagram, HostCard, Picture, SideView } from "../generated";
 import type { Lab } from "../lab/lab";
 import { Suggestion } from "../lab/Suggestions";
 import { t } from "../messages";
@@ -28,27 +28,31 @@ export const Comparison = (props: Props) => (
     {props.comparison.sides.map((side, index) => (
       <Side key={index} {...props} side={side} index={index} />
     ))}
-    <div class="comparison-foot">
-      <span>{t("reserved_about")}</span>
-      {!props.lab.lesson && !props.picture.timeline.past && !props.picture.suggestions.length && <Fault {...props} />}
-    </div>
   </div>
 );
 
 /** Offers to power off the worker with the most tasks on either side, and then to boot it. */
-function Fault({ lab, comparison }: Props) {
+export function Fault({ lab, picture, comparison }: Props) {
+  if (lab.lesson || picture.timeline.past || picture.suggestions.length) return null;
   const workers = comparison.sides.flatMap(({ cluster }) => cluster.hosts).filter(({ role }) => role === "worker");
   const off = workers.find(({ fault }) => fault === "off");
   if (off) return <Suggestion lab={lab} kind="repair" run={`boot ${off.name}`} />;
   const [busiest] = workers.toSorted((a, b) => b.taskCount - a.taskCount);
   if (!busiest?.taskCount) return null;
-  return (
-    <>
-      <b>{t("compare_fault")}</b>
-      <Suggestion lab={lab} kind="fault" run={`kill ${busiest.name}`} />
-    </>
-  );
+  return <Suggestion lab={lab} kind="fault" run={`kill ${busiest.name}`} title={t("compare_fault")} />;
 }
+
+/** Drained managers take no tasks under any policy, so they are drawn only if something is wrong with them. */
+function withoutIdleManagers(cluster: Diagram): Diagram {
+  const managers = cluster.hosts.filter(({ role }) => role === "manager");
+  const others = cluster.hosts.filter(({ role }) => role !== "manager");
+  const isWhole = cluster.groups.length === 1 && !cluster.faultyLinks.length;
+  if (!isWhole || !others.length || !managers.every(isIdle)) return cluster;
+  return { ...cluster, hosts: others, raftLinks: [] };
+}
+
+const isIdle = ({ fault, taskCount, notes }: HostCard) =>
+  !fault && !taskCount && notes.length === 1 && notes[0]?.text === "Drain";
 
 function Side({ lab, picture, comparison, onOutput, side, index }: Props & { side: SideView; index: number }) {
   const { onClick, menu } = useMenu(lab, { onOutput, isRerun: side.line !== "" });
@@ -73,7 +77,7 @@ function Side({ lab, picture, comparison, onOutput, side, index }: Props & { sid
         ))}
       </div>
       <Canvas
-        cluster={cluster}
+        cluster={withoutIdleManagers(cluster)}
         reservations={reservations}
         now={picture.timeline.now}
         running={lab.running.value}

@@ -30,7 +30,7 @@ export function Metrics({ lab }: { lab: Lab }) {
           ))}
         </tbody>
       </table>
-      <p>{t("compare_about")}</p>
+      <p>{`${t("reserved_about")} ${t("compare_about")}`}</p>
     </section>
   );
 }

@@ -11,7 +11,7 @@ import { routeOf } from "./paths";
 import { neighbour, targetOf } from "./target";
 
 /** The size for which the diagram's text and spacing are designed. A small cluster in a larger space is magnified. */
-const DESIGN = { width: 860, height: 330 };
+const DESIGN = { width: 620, height: 380 };
 /** For an audience, the magnification starts in a smaller space. */
 const PRESENTED_DESIGN = { width: 640, height: 250 };
 

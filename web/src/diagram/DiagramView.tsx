@@ -3,16 +3,12 @@
 import type { Picture } from "../generated";
 import type { Lab } from "../lab/lab";
 import { t } from "../messages";
-import { Prose } from "../ui/Prose";
 import { Canvas } from "./Canvas";
 import { useMenu } from "./FaultMenu";
 import { Logs } from "./Logs";
 import { Legend, Status } from "./Summary";
 import { Starter, TrafficSwitches } from "./Switches";
 import "./diagram.css";
-
-/** A scenario's description is shown for this many of its milliseconds. */
-const INTRODUCTION = 10_000;
 
 interface Props {
   lab: Lab;
@@ -23,22 +19,12 @@ interface Props {
 
 export function DiagramView({ lab, picture, onOutput }: Props) {
   const { onClick, menu } = useMenu(lab, { onOutput });
-  const { cluster, timeline, finding, about } = picture;
+  const { cluster, timeline } = picture;
   // A lesson and a scenario say themselves what to do next.
   const isFree = !lab.lesson && !lab.origin.scenario && !timeline.past;
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: the buttons inside turn keys into clicks
     <section class="diagram" aria-label={t("diagram")} onClick={onClick}>
-      {finding ? (
-        <p class="diagram-about diagram-finding">
-          <b>{t("diagram_finding")}</b>{" "}
-          <span lang="en">
-            <Prose text={finding} />
-          </span>
-        </p>
-      ) : (
-        about && timeline.now < INTRODUCTION && <p class="diagram-about">{about}</p>
-      )}
       <Status picture={picture} />
       <Canvas
         cluster={cluster}

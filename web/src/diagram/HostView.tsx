@@ -3,7 +3,7 @@
 import type { Diagram, HostCard } from "../generated";
 import { t } from "../messages";
 import { colourOf } from "./colours";
-import { fitting, Glyph, shortened, textWidth } from "./glyphs";
+import { fitting, Glyph, SMALL_TEXT, shortened, textWidth } from "./glyphs";
 import { type Box, type Card, centre, isRoomy } from "./layout";
 import { Reserved } from "./Reserved";
 import { TaskView } from "./TaskView";
@@ -93,7 +93,7 @@ export function HostView({ card, cluster }: { card: Card; cluster: Diagram }) {
     (host.failedCount > 0 && !card.chips.length);
   return (
     <g class={`host host-${kind}${host.fault ? " host-faulty" : ""}${isDoubted && !card.notes ? " host-doubted" : ""}`}>
-      <g {...target({ host: host.name }, label)}>
+      <g {...target({ host: host.name })}>
         <title>{label}</title>
         <rect class="host-frame" x={x} y={y} width={width} height={height} rx={roomy ? 10 : 6} />
         <rect class="anchor" x={x} y={y} width={width} height={Math.min(roomy ? 40 : 22, height)} />
@@ -109,13 +109,13 @@ export function HostView({ card, cluster }: { card: Card; cluster: Diagram }) {
           !unlisted &&
           !(host.fault && card.notes) &&
           (host.role !== "worker" || host.fault) && (
-            <text class="host-state" x={x + width - 6} y={iconY + 4} font-size={10.5} text-anchor="end">
-              {fitting(state, room - textWidth(name, 12) - 8, 10.5)}
+            <text class="host-state" x={x + width - 6} y={iconY + 4} font-size={SMALL_TEXT} text-anchor="end">
+              {fitting(state, room - textWidth(name, 12) - 8, SMALL_TEXT)}
             </text>
           )
         )}
         {unlisted > 0 && room - textWidth(name, 12) > 14 && (
-          <text class="host-state" x={x + width - 5} y={iconY + 4} font-size={10.5} text-anchor="end">
+          <text class="host-state" x={x + width - 5} y={iconY + 4} font-size={SMALL_TEXT} text-anchor="end">
             {card.chips.length ? `+${unlisted}` : unlisted}
           </text>
         )}
@@ -167,7 +167,7 @@ function Emblem({ host, x, y, radius }: { host: HostCard; x: number; y: number; 
         transform={`rotate(-90 ${x} ${y})`}
       />
       {radius > 10 && (
-        <text x={x} y={y + 3.7} font-size={10.5} text-anchor="middle">
+        <text x={x} y={y + 3.7} font-size={SMALL_TEXT} text-anchor="middle">
           {left}
         </text>
       )}
@@ -177,32 +177,31 @@ function Emblem({ host, x, y, radius }: { host: HostCard; x: number; y: number; 
 
 /** As many notes as fit in a row, followed by the CPU meter. */
 function Notes({ notes, meter, box }: { notes: Note[]; meter: HostCard["meter"]; box: Box }) {
-  const size = 10.5;
   let x = box.x;
   const room = () => box.x + box.width - x;
   const tags = notes.map(({ kind, variants }, index) => {
     const glyph = NOTE_GLYPHS[kind];
     const indent = glyph ? 17 : 4;
     const reserved = index < notes.length - 1 && room() > 110 ? 50 : 0;
-    const text = fitting(variants, room() - indent - 3 - reserved, size);
+    const text = fitting(variants, room() - indent - 3 - reserved, SMALL_TEXT);
     if (!text && (!glyph || room() < indent)) return null;
-    const [start, width] = [x, text ? indent + textWidth(text, size) + 4 : indent + 1];
+    const [start, width] = [x, text ? indent + textWidth(text, SMALL_TEXT) + 4 : indent + 1];
     x += width + 3;
     return (
       <g key={variants[0]} class={`note note-${kind}`}>
         <rect x={start} y={box.y} width={Math.min(width, box.width)} height={box.height} rx={4} />
         {glyph && <Glyph name={glyph} x={start + 9} y={box.y + box.height / 2} size={11} />}
-        <text x={start + indent} y={box.y + 12.2} font-size={size}>
+        <text x={start + indent} y={box.y + 12.2} font-size={SMALL_TEXT}>
           {text}
         </text>
       </g>
     );
   });
   const cpu = meter
-    ? fitting([`CPU ${meter.text}`, `CPU ${meter.percent}%`, `${meter.percent}%`], room() - 24, size)
+    ? fitting([`CPU ${meter.text}`, `CPU ${meter.percent}%`, `${meter.percent}%`], room() - 24, SMALL_TEXT)
     : "";
   const bar = { x, y: box.y + box.height / 2 - 2.5, height: 5, rx: 2.5 };
-  const barWidth = room() - (cpu ? textWidth(cpu.replace(/\d+/, "000"), size) + 8 : 0);
+  const barWidth = room() - (cpu ? textWidth(cpu.replace(/\d+/, "000"), SMALL_TEXT) + 8 : 0);
   return (
     <>
       {tags}
@@ -210,7 +209,7 @@ function Notes({ notes, meter, box }: { notes: Note[]; meter: HostCard["meter"];
         <g class={meter.saturated ? "meter meter-full" : "meter"}>
           <rect {...bar} width={barWidth} />
           <rect {...bar} class="meter-value" width={(barWidth * Math.min(meter.percent, 100)) / 100} />
-          <text x={box.x + box.width} y={box.y + 12.2} font-size={size} text-anchor="end">
+          <text x={box.x + box.width} y={box.y + 12.2} font-size={SMALL_TEXT} text-anchor="end">
             {cpu}
           </text>
         </g>

@@ -68,8 +68,11 @@ export function Walls({ cluster, layout }: Props) {
 
 /** Each swarm's routing mesh, and the plain network of the hosts outside. */
 export function Bands({ cluster, layout, routes }: Props & { routes: Route[] }) {
+  const names = [cluster.swarms.length ? "diagram_mesh" : "diagram_network"];
+  if (cluster.sides.length) names.push("diagram_partitioned");
   return (
-    <g class="bands" {...target("network", t(cluster.sides.length ? "diagram_partitioned" : "diagram_network"))}>
+    <g class="bands" {...target("network")}>
+      <title>{names.map((name) => t(name)).join(", ")}</title>
       {layout.areas.map((area, index) => (
         <Band key={area.x} cluster={cluster} layout={layout} routes={routes} area={area} index={index} />
       ))}
@@ -161,14 +164,14 @@ type RaftArc = ReturnType<typeof raftArcs>[number];
 
 /** A symbol, with text if there is any, on a rounded plate. */
 function Badge({ at, glyph, text, within }: { at: Point; glyph: GlyphName; text?: string; within?: number }) {
-  const width = text ? textWidth(text, 10.5) + 26 : 17;
+  const width = text ? textWidth(text, 11) + 26 : 17;
   const x = clamp(at.x - width / 2, 2, (within ?? Number.POSITIVE_INFINITY) - width - 2);
   return (
     <g class="badge">
       <rect class="anchor" x={x} y={at.y - 8.5} width={width} height={17} rx={8.5} />
       <Glyph name={glyph} x={x + (text ? 10.5 : 8.5)} y={at.y} size={11.5} />
       {text && (
-        <text x={x + 19} y={at.y + 3.7} font-size={10.5}>
+        <text x={x + 19} y={at.y + 3.7} font-size={11}>
           {text}
         </text>
       )}
@@ -186,7 +189,7 @@ export function RaftLinks({ arcs }: { arcs: RaftArc[] }) {
       const hasRoom = span > 170 && arcs.length <= 3;
       const text = hasRoom && message !== "lost" ? t(`raft_${message}`) : undefined;
       return (
-        <g key={[from, to].sort().join(" ")} class={`link link-${message}`} {...target({ link: [from, to] }, label)}>
+        <g key={[from, to].sort().join(" ")} class={`link link-${message}`} {...target({ link: [from, to] })}>
           <title>{label}</title>
           <path class="link-reach" d={polyline(reached)} />
           {message === "lost" && wall === undefined && <path class="link-rest" d={polyline(points)} />}
@@ -203,9 +206,9 @@ export function FaultyLinks({ cluster, layout }: Props) {
     if (!a || !b) return null;
     const points = bow(a, b);
     const text = `${from} ${fault === "oneWay" ? "→" : "↔"} ${to}: ${label}`;
-    const shown = cluster.faultyLinks.length > 1 ? undefined : fitting([text, label], layout.width * 0.45, 10.5);
+    const shown = cluster.faultyLinks.length > 1 ? undefined : fitting([text, label], layout.width * 0.45, 11);
     return (
-      <g key={`${from} ${to}`} class={`link link-${fault}`} {...target({ link: [from, to] }, text)}>
+      <g key={`${from} ${to}`} class={`link link-${fault}`} {...target({ link: [from, to] })}>
         <title>{text}</title>
         <path class="link-reach" d={polyline(points)} />
         <path class="link-line" d={polyline(points)} />
@@ -241,7 +244,8 @@ export function Routes({ routes, layout }: { routes: Route[]; layout: Layout }) 
         const x = area.client < area.trunk ? area.client - layout.band / 2 : area.client + layout.band / 2 - width;
         const y = area.bands[0] ?? 0;
         return (
-          <g key={area.x} class="client" {...target("requests", t("diagram_client"))}>
+          <g key={area.x} class="client" {...target("requests")}>
+            <title>{t("diagram_client")}</title>
             <rect x={x} y={y - layout.band / 2} width={width} height={layout.band} rx={layout.band / 2} />
             <Glyph name="client" x={x + layout.band / 2} y={y} size={layout.band * 0.62} />
             <text x={x + layout.band - 1} y={y + 3.8} font-size={11}>
@@ -251,11 +255,7 @@ export function Routes({ routes, layout }: { routes: Route[]; layout: Layout }) 
         );
       })}
       {[...failures].map(([key, { at, flow }]) => (
-        <g
-          key={key}
-          class="request-failure"
-          {...target("requests", t("requests_fail_here", { outcome: flow.outcome }))}
-        >
+        <g key={key} class="request-failure" {...target("requests")}>
           <title>{t("requests_fail_here", { outcome: flow.outcome })}</title>
           <Badge at={at} glyph="cross" within={layout.width} />
         </g>

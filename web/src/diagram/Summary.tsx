@@ -139,25 +139,30 @@ function describe({ state, tag, changes }: Rollout) {
   return [t(`update_${state}_plain`), fields.join(", ")].filter(Boolean).join(": ");
 }
 
+/** Docker's count, after the actual one if they differ. */
+function Replicas({ service: { replicas, actual } }: { service: ServiceSummary }) {
+  if (!replicas) return <span>{t("service_actual", { count: actual })}</span>;
+  const [running, desired] = replicas;
+  const reported = `${running}/${desired}`;
+  if (actual !== running) return <span class="tag-warn">{t("service_differs", { count: actual, reported })}</span>;
+  return (
+    <>
+      <span class={running < desired ? "tag-warn" : ""} title={t("key_replicas")}>
+        {reported}
+      </span>
+      {running > desired && <span class="tag-quiet surplus">{t("service_surplus", { count: running - desired })}</span>}
+    </>
+  );
+}
+
 function ServiceTag({ service, colour, swarm }: { service: ServiceSummary; colour: number; swarm?: SwarmSummary }) {
-  const { name, replicas, actual, problems, update } = service;
-  const [running, desired] = replicas ?? [0, 0];
+  const { name, replicas, problems, update } = service;
+  const desired = replicas?.[1] ?? 0;
   return (
     <button class={`tag service-${colour}`} {...opens({ service: name })}>
       <i class="swatch" />
       <b>{name}</b>
-      {replicas && (
-        <span class={running < desired ? "tag-warn" : ""} title={t("key_replicas")}>{`${running}/${desired}`}</span>
-      )}
-      {running > desired && actual === running && (
-        <span class="tag-quiet surplus">{t("service_surplus", { count: running - desired })}</span>
-      )}
-      {(!replicas || actual !== running) && (
-        <span class={replicas ? "tag-warn" : ""}>
-          {replicas && <Sign name="differs" />}
-          {t("service_actual", { count: actual })}
-        </span>
-      )}
+      <Replicas service={service} />
       {swarm && <span class="tag-quiet">{swarm.title}</span>}
       {problems.map(({ kind, text }) => (
         <span key={kind} class={kind === "pending" ? "tag-warn" : "tag-bad"}>

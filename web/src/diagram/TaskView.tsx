@@ -3,7 +3,7 @@
 import type { ServiceSummary, TaskChip, TaskStatus } from "../generated";
 import { t } from "../messages";
 import { clock } from "../timeline/clock";
-import { Glyph, type GlyphName } from "./glyphs";
+import { Glyph, type GlyphName, SMALL_TEXT } from "./glyphs";
 import type { Chip } from "./layout";
 import { target } from "./target";
 
@@ -89,12 +89,12 @@ export function TaskView({ chip, host, service, colour, since }: Props) {
   const { task, x, y, width, height } = chip;
   const { version } = task;
   const isRollback = service?.update?.state.startsWith("rollback") ?? false;
-  const size = height >= 20 && width > 60 ? 12 : Math.min(height - 1, 10.5);
+  const size = height >= 20 && width > 60 ? 12 : SMALL_TEXT;
   const glyph = STATUS_GLYPHS[task.status] ?? (version?.current ? (isRollback ? "undo" : "up") : null);
   const inset = width > 60 ? 7 : 2;
   const glyphSize = Math.min(height - 2, width - 2, 13);
   const indent = inset + (glyph ? glyphSize + 2 : 0);
-  const letters = height < 9 ? 0 : Math.floor((width - indent - inset) / (size * LETTER));
+  const letters = height < SMALL_TEXT ? 0 : Math.floor((width - indent - inset) / (size * LETTER));
   const text = title(task, letters);
   const counts = figures(task, letters - text.length);
   const isCentred = width <= 60;
@@ -102,7 +102,7 @@ export function TaskView({ chip, host, service, colour, since }: Props) {
   const age = version ? (version.current ? " task-new" : " task-old") : "";
   const baseline = y + height / 2 + size * 0.35;
   return (
-    <g class={`task task-${task.status}${age} service-${colour ?? "none"}`} {...target({ task: task.id }, label)}>
+    <g class={`task task-${task.status}${age} service-${colour ?? "none"}`} {...target({ task: task.id })}>
       <title>{label}</title>
       <rect x={x} y={y} width={width} height={height} rx={Math.min(height / 4, 5)} />
       {!!task.cpuOfLimit && width > 12 && (

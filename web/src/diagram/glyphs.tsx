@@ -48,6 +48,9 @@ export const Sign = ({ name }: { name: GlyphName }) => (
   </svg>
 );
 
+/** The size of the smallest text in the diagram. A label that does not fit at this size is shortened or left out. */
+export const SMALL_TEXT = 11;
+
 /** An upper estimate of the width of text, which does not depend on whether the fonts have loaded. */
 export const textWidth = (text: string, size: number) =>
   (text.length - (text.match(/[ .,:;·ilrtf1]/g)?.length ?? 0) * 0.4) * size * 0.62;

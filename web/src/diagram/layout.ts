@@ -61,6 +61,8 @@ const MIN_CARD = { width: 52, height: 50 };
 const MIN_TILE = { width: 40, height: 26 };
 /** The height of a card with only a header and a row of notes. */
 const IDLE_CARD = 46;
+/** From this height of a row, idle managers keep their two-line header. */
+const SPACIOUS_CARD = 100;
 const GROUP_TITLE = 22;
 const WALL = 26;
 const NOTE_ROW = 20;
@@ -69,21 +71,21 @@ const WIDE_CARD = 112;
 /** So does a card below this height. Reservation bars matter more than the role. */
 const TALL_CARD = { plain: 78, reserved: 140 };
 /** The preferred ratio of a card's width to its height. */
-const CARD_RATIO = 1.7;
+const CARD_RATIO = 1.3;
 /** A manager's card widens to this if its row has room, so that its term and votes fit. */
 const MANAGER_WIDTH = 190;
 /** The most that the bands of a group extend beyond its cards. */
 const MAX_SPARE = 220;
 /** Below this width, and above this number of hosts, the gaps shrink. */
-const [NARROW, SOME_HOSTS] = [560, 12];
+const [NARROW, SOME_HOSTS] = [520, 12];
 /** Above this number, hosts without listed tasks become tiles. */
 const MANY_HOSTS = 48;
 /** The sizes of a chip: the tallest, the smallest with full-sized text, and the smallest that is drawn. */
 const CHIP = { tallest: 24, readable: 18, smallest: 5 };
 /** The smallest chip that holds a short name. */
-const NAMED_CHIP = { width: 36, height: 12 };
+const NAMED_CHIP = { width: 36, height: 13 };
 /** The height of a reservation bar, with and without its text. */
-const RESERVED_ROW = { labelled: 11.5, plain: 6 };
+const RESERVED_ROW = { labelled: 12.5, plain: 6 };
 
 export const isRoomy = ({ width, height, reserved }: Box & { reserved?: Reservation }) =>
   width >= WIDE_CARD && height >= (reserved ? TALL_CARD.reserved : TALL_CARD.plain);
@@ -103,7 +105,7 @@ export function layOut(cluster: Diagram, width: number, height: number, reservat
   const min = isGrid ? MIN_TILE : MIN_CARD;
   const managers = sum(groups.map((group) => group.managers.length));
   const isDense = isNarrow || cluster.hosts.length > SOME_HOSTS;
-  const gap = isDense ? 5 : 16;
+  const gap = isDense ? 5 : clamp(width / 60, 8, 16);
   const [margin, padding] = [isNarrow ? 4 : 14, isSplit ? (isNarrow ? 4 : 10) : 0];
   const wall = isNarrow ? 12 : WALL;
   const hasArcs = cluster.raftLinks.length > 0 || groups.some((group) => group.managers.length > 1);
@@ -140,14 +142,15 @@ export function layOut(cluster: Diagram, width: number, height: number, reservat
   const hasServices = busy.some((host) => host.tasks.some((task) => task.service !== ""));
   const areManagersIdle = managers > 0 && hasServices && busy.every((host) => host.role === "worker");
   const canYield = areManagersIdle && groups.every(({ group }) => group.swarm !== null);
-  const yielded = canYield ? Math.min(evenHeight - IDLE_CARD, (MAX_CARD.height - evenHeight) * best.workerRows) : 0;
-  const firstHeight = evenHeight - yielded;
-  const cardHeight = evenHeight + yielded / Math.max(best.workerRows, 1);
+  const idleHeight = evenHeight >= SPACIOUS_CARD ? TALL_CARD.plain : IDLE_CARD;
+  const firstHeight = canYield ? Math.min(idleHeight, evenHeight) : evenHeight;
+  const yielded = evenHeight - firstHeight;
+  const cardHeight = Math.min(evenHeight + yielded / Math.max(best.workerRows, 1), MAX_CARD.height);
   const heightOf = (row: number) => (row === 0 ? firstHeight : cardHeight);
   const heightAbove = (row: number) => (row === 0 ? 0 : firstHeight + (row - 1) * cardHeight);
 
   const contentWidth = best.frame + sum(best.columns) * (cardWidth + gap);
-  const contentHeight = top + best.between + best.rows * evenHeight + 8 + padding;
+  const contentHeight = top + best.between + heightAbove(best.rows) + 8 + padding;
   const size = {
     width: Math.max(width, Math.floor(contentWidth)),
     height: Math.max(height, Math.floor(contentHeight)),

@@ -2,12 +2,11 @@
 
 import type { DiagramSubject } from "../generated";
 
-/** The attributes of an element that opens the menu of `subject`. */
-export const target = (subject: DiagramSubject, label: string) =>
+/** The attributes of an element that opens the menu of `subject`. Its `<title>` names it. */
+export const target = (subject: DiagramSubject) =>
   ({
     role: "button",
     tabindex: -1,
-    "aria-label": label,
     "aria-haspopup": "dialog",
     "data-subject": JSON.stringify(subject),
   }) as const;

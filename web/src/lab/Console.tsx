@@ -18,14 +18,15 @@ export function Console({ lab }: { lab: Lab }) {
   return (
     <section class={enlarged ? "console enlarged" : "console"} aria-label={t("console")} translate={false}>
       <Output lab={lab} />
-      <Button
-        class="quiet compact console-size"
-        icon={enlarged ? "collapse" : "expand"}
-        label={t("console_enlarge")}
-        pressed={enlarged}
-        onClick={() => setEnlarged(!enlarged)}
-      />
-      <Prompt lab={lab} />
+      <Prompt lab={lab}>
+        <Button
+          class="quiet compact console-size"
+          icon={enlarged ? "collapse" : "expand"}
+          label={t("console_enlarge")}
+          pressed={enlarged}
+          onClick={() => setEnlarged(!enlarged)}
+        />
+      </Prompt>
     </section>
   );
 }
@@ -43,6 +44,19 @@ function restingTop(log: HTMLElement): number {
   return Math.max(start, Math.min(toShowLast, first.offsetTop - MARGIN_PX));
 }
 
+/** The height that shows all of a step's evidence. */
+function evidenceHeight(log: HTMLElement): number {
+  const evidence = [...log.querySelectorAll<HTMLElement>("[data-evidence]")];
+  const first = evidence.at(0);
+  const last = evidence.at(-1);
+  return first && last ? last.offsetTop + last.offsetHeight - first.offsetTop + 2 * MARGIN_PX : 0;
+}
+
+/** A row of a table, which wraps between its cells. */
+const Cells = ({ row }: { row: string }) => (
+  <>{row.split(/( {2,})/).map((part, index) => (index % 2 ? part : <span key={index}>{part}</span>))}</>
+);
+
 function Output({ lab }: { lab: Lab }) {
   const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
@@ -55,6 +69,7 @@ function Output({ lab }: { lab: Lab }) {
 
   const scroll = () => {
     if (!log.current) return;
+    log.current.style.setProperty("--evidence-height", `${evidenceHeight(log.current)}px`);
     log.current.scrollTo(0, lab.prompt.peek()?.busy ? log.current.scrollHeight : restingTop(log.current));
   };
   useLayoutEffect(scroll, [lines, busy, evidence]);
@@ -65,7 +80,8 @@ function Output({ lab }: { lab: Lab }) {
       const columns = Math.floor((entry?.contentRect.width ?? 0) / (ruler.current?.getBoundingClientRect().width || 8));
       if (columns !== reported) lab.send({ columns });
       reported = columns;
-      scroll();
+      // Scrolling may resize the output, which an observer must not do.
+      requestAnimationFrame(scroll);
     });
     if (log.current) observer.observe(log.current);
     return () => observer.disconnect();
@@ -90,7 +106,7 @@ function Output({ lab }: { lab: Lab }) {
           data-evidence={marked.includes(index) || undefined}
         >
           {prompt && <span>{prompt}</span>}
-          {prompt ? <Command line={text.slice(prompt.length)} /> : text}
+          {prompt ? <Command line={text.slice(prompt.length)} /> : isTable ? <Cells row={text} /> : text}
           {clippedError && <p class="console-error">ERROR: {clippedError}</p>}
         </div>
       ))}

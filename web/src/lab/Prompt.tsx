@@ -1,5 +1,6 @@
 // The prompt. The browser edits the text; completion, the history and Enter belong to the simulator's line editor.
 
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { PromptView } from "../generated";
 import { t } from "../messages";
@@ -28,7 +29,8 @@ function keyName(event: KeyboardEvent, field: HTMLTextAreaElement, view: PromptV
   return names[event.key] || undefined;
 }
 
-export function Prompt({ lab }: { lab: Lab }) {
+/** `children` are further buttons. */
+export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildren }) {
   const field = useRef<HTMLTextAreaElement>(null);
   const [text, setText] = useState("");
   const view = lab.prompt.value;
@@ -122,6 +124,7 @@ export function Prompt({ lab }: { lab: Lab }) {
           label={t("prompt_run")}
           onClick={() => press("enter")}
         />
+        {children}
       </div>
       <div class="touch-keys">
         {Object.entries({ tab: "Tab", up: "↑", down: "↓" }).map(([key, label]) => (

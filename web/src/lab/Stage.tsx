@@ -1,9 +1,15 @@
 // The diagram, or the two of a comparison, with the timeline.
 
-import { Comparison } from "../compare/Comparison";
+import { Comparison, Fault } from "../compare/Comparison";
 import { DiagramView } from "../diagram/DiagramView";
+import type { Picture } from "../generated";
+import { t } from "../messages";
 import { Timeline } from "../timeline/Timeline";
+import { Prose } from "../ui/Prose";
 import type { Lab } from "./lab";
+
+/** A scenario's description is shown for this many of its milliseconds. */
+const INTRODUCTION = 10_000;
 
 interface Props {
   lab: Lab;
@@ -12,18 +18,35 @@ interface Props {
   onOutput?(): void;
 }
 
-/** Empty during an incident. */
+/** Empty during an incident. The page's layout places each child by itself. */
 export function Stage({ lab, isSlide = false, onOutput }: Props) {
   const picture = lab.picture.value;
+  if (!picture) return <div class="stage" />;
+  const { comparison } = picture;
   return (
     <div class="stage">
-      {picture &&
-        (picture.comparison ? (
-          <Comparison lab={lab} picture={picture} comparison={picture.comparison} onOutput={onOutput} />
-        ) : (
-          <DiagramView lab={lab} picture={picture} onOutput={onOutput} />
-        ))}
-      {picture && <Timeline lab={lab} picture={picture} isSlide={isSlide} />}
+      {!isSlide && <About picture={picture} />}
+      {comparison ? (
+        <Comparison lab={lab} picture={picture} comparison={comparison} onOutput={onOutput} />
+      ) : (
+        <DiagramView lab={lab} picture={picture} onOutput={onOutput} />
+      )}
+      <Timeline lab={lab} picture={picture} isSlide={isSlide}>
+        {comparison && <Fault lab={lab} picture={picture} comparison={comparison} />}
+      </Timeline>
     </div>
+  );
+}
+
+/** What a drill has found in this run, or what a scenario is about. */
+function About({ picture: { finding, about, timeline } }: { picture: Picture }) {
+  if (!finding) return about && timeline.now < INTRODUCTION ? <p class="about">{about}</p> : null;
+  return (
+    <p class="about about-finding">
+      <b>{t("diagram_finding")}</b>{" "}
+      <span lang="en">
+        <Prose text={finding} />
+      </span>
+    </p>
   );
 }

@@ -5,8 +5,15 @@ import { t } from "../messages";
 import { Command } from "../ui/Command";
 import type { Lab } from "./lab";
 
-export const Suggestion = ({ lab, kind, run }: { lab: Lab; kind: "fault" | "repair"; run: string }) => (
-  <button type="button" class={`suggestion suggestion-${kind}`} onClick={() => lab.send({ run })}>
+interface Props {
+  lab: Lab;
+  kind: "fault" | "repair";
+  run: string;
+  title?: string;
+}
+
+export const Suggestion = ({ lab, kind, run, title = run }: Props) => (
+  <button type="button" class={`suggestion suggestion-${kind}`} title={title} onClick={() => lab.send({ run })}>
     <Sign name={kind === "fault" ? "bolt" : "check"} />
     <b>{t(`suggestion_${kind}`)}</b>{" "}
     <code translate={false}>
@@ -20,7 +27,9 @@ export function Suggestions({ lab }: { lab: Lab }) {
   if (!suggestions?.length) return null;
   return (
     <section class="suggestions" aria-labelledby="suggestions-title">
-      <h2 id="suggestions-title">{t("suggestions")}</h2>
+      <h2 id="suggestions-title" class="hidden-text">
+        {t("suggestions")}
+      </h2>
       {suggestions.map(({ title, command, repair }) => (
         <div key={command}>
           <h3>{title}</h3>

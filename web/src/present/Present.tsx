@@ -1,7 +1,7 @@
 // The presenting mode: the diagram in large type, with captions and the audience's votes.
 
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Input } from "../generated";
 import type { Lab } from "../lab/lab";
 import { Stage } from "../lab/Stage";
@@ -28,7 +28,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
     lab.presenting.value = false;
   };
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     const listeners = new AbortController();
     const options = { signal: listeners.signal };
     lab.send({ picture: { presenting: true } });

@@ -1,14 +1,15 @@
 // The playback controls, and the history of the run as lanes to scrub through.
 
+import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { type GlyphName, Sign } from "../diagram/glyphs";
 import { Key } from "../diagram/Key";
-import type { DiagramInput, LaneSpan, Lanes, Picture, Traffic } from "../generated";
+import type { Diagram, DiagramInput, LaneSpan, Lanes, Picture } from "../generated";
 import type { Lab } from "../lab/lab";
 import { t } from "../messages";
 import { report } from "../notices";
 import { Icon } from "../ui/Icon";
-import { LatencyChart, ReplicasChart, readings } from "./charts";
+import { isSlow, LatencyChart, ReplicasChart, readings } from "./charts";
 import { clock } from "./clock";
 import "./timeline.css";
 
@@ -24,9 +25,21 @@ const KEY_STEPS: Record<string, number> = {
   PageUp: 10_000,
 };
 
-export function Timeline({ lab, picture, isSlide }: { lab: Lab; picture: Picture; isSlide: boolean }) {
+interface Props {
+  lab: Lab;
+  picture: Picture;
+  isSlide: boolean;
+  /** Further controls. */
+  children?: ComponentChildren;
+}
+
+export function Timeline({ lab, picture, isSlide, children }: Props) {
   const timeline = (isSlide && picture.slideTimeline) || picture.timeline;
   const running = lab.running.value;
+  // A lesson and a comparison need the room, so their lanes wait until they are asked for or have something to teach.
+  const [choice, setChoice] = useState<boolean>();
+  const isOptional = !isSlide && (lab.lesson !== null || picture.comparison !== null);
+  const showsLanes = !isOptional || (choice ?? (timeline.past || isSlow(timeline)));
   const send = (input: DiagramInput) => lab.send({ picture: input });
   const control = (sign: GlyphName, label: string, onClick: () => void) => (
     <button type="button" class="button compact quiet" aria-label={t(label)} title={t(label)} onClick={onClick}>
@@ -51,31 +64,49 @@ export function Timeline({ lab, picture, isSlide }: { lab: Lab; picture: Picture
         {control("minus", "slower", () => lab.send("slower"))}
         <span class="timeline-speed">{t("speed", { speed: lab.speed.value })}</span>
         {control("plus", "faster", () => lab.send("faster"))}
-        <p class="timeline-event" title={picture.event ?? ""}>
-          {!lab.presenting.value && picture.step && <b>{picture.step}</b>}
-          {picture.event}
-        </p>
+        {showsLanes && (
+          <p class="timeline-event" title={picture.event ?? ""}>
+            {!lab.presenting.value && picture.step && <b>{picture.step}</b>}
+            {picture.event}
+          </p>
+        )}
         {timeline.past && (
           <button type="button" class="button timeline-return" onClick={() => send("present")}>
             {t("timeline_return")}
             <Sign name="arrow" />
           </button>
         )}
+        {children}
+        {isOptional && (
+          <button type="button" class="button quiet" aria-expanded={showsLanes} onClick={() => setChoice(!showsLanes)}>
+            <Icon name={showsLanes ? "collapse" : "expand"} />
+            {t("timeline")}
+          </button>
+        )}
         {!lab.presenting.value && <Key />}
       </div>
-      <Scrubber lab={lab} lanes={timeline} traffic={picture.cluster.traffic} isSlide={isSlide} />
+      {showsLanes && <Scrubber lab={lab} lanes={timeline} cluster={picture.cluster} isSlide={isSlide} />}
     </section>
   );
+}
+
+/** A lane for each swarm. There is none while the leader has never changed, or only one manager could have led. */
+function leaderLanesOf({ leaders }: Lanes, { hosts }: Diagram) {
+  const managers = hosts.filter(({ role }) => role === "manager").map(({ name }) => name);
+  const candidates = new Set([...managers, ...leaders.flatMap(({ label }) => label ?? [])]);
+  if (leaders.length < 2 || candidates.size < 2) return [];
+  const count = (leaders.at(-1)?.lane ?? 0) + 1;
+  return Array.from({ length: count }, (_, lane) => leaders.filter((span) => span.lane === lane));
 }
 
 interface ScrubberProps {
   lab: Lab;
   lanes: Lanes;
-  traffic: Traffic | null;
+  cluster: Diagram;
   isSlide: boolean;
 }
 
-function Scrubber({ lab, lanes, traffic, isSlide }: ScrubberProps) {
+function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
   const { present, end } = lanes;
   // A seek can take longer than a move of the pointer. The cursor follows at once, and only the latest wish is sent.
   const [wanted, setWanted] = useState<number>();
@@ -140,11 +171,9 @@ function Scrubber({ lab, lanes, traffic, isSlide }: ScrubberProps) {
   };
   const interval =
     1000 * (INTERVALS.find((seconds) => end / (seconds * 1000) <= ticks) ?? Math.ceil(end / ticks / 1000));
-  const leaderLanes = Array.from({ length: (lanes.leaders.at(-1)?.lane ?? 0) + 1 }, (_, lane) =>
-    lanes.leaders.filter((span) => span.lane === lane),
-  );
+  const leaderLanes = leaderLanesOf(lanes, cluster);
   const hasRequests = lanes.requests.length > 0 || lanes.charts.length > 0;
-  const charted = lanes.charts.length > 0 && readings(lanes, now, traffic);
+  const charted = lanes.charts.length > 0 && readings(lanes, now, cluster.traffic);
   return (
     <div class="timeline-lanes">
       <div class="timeline-names">
@@ -223,7 +252,7 @@ function Scrubber({ lab, lanes, traffic, isSlide }: ScrubberProps) {
             {lanes.waiting && spans([lanes.waiting], (count) => ["waiting", t("requests_waiting", { count })])}
           </div>
         )}
-        {charted && <LatencyChart lanes={lanes} />}
+        {isSlow(lanes) && <LatencyChart lanes={lanes} />}
         {lanes.past && <div class="timeline-later" style={{ left: percent(now), width: percent(present - now) }} />}
         <div class="timeline-cursor" style={{ left: percent(now) }} />
       </div>

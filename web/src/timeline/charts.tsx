@@ -6,6 +6,12 @@ import { language, t } from "../messages";
 /** A load reports once a second, so the latest points may have no requests yet. */
 const REPORT_DELAY_MS = 1500;
 
+/** A service that is not overloaded answers well within this time. */
+const SLOW_MICROS = 50_000;
+
+/** Whether requests have ever been slow. Until then, a chart of their latency would show only noise. */
+export const isSlow = ({ charts }: Lanes) => charts.some(({ latencyMicros }) => (latencyMicros ?? 0) >= SLOW_MICROS);
+
 /** A missing value leaves a gap. */
 type Value = (point: ChartPoint) => number | null;
 
@@ -15,8 +21,8 @@ const duration = (micros: number) =>
   });
 
 /** The value of each chart at the viewed time. */
-export function readings({ charts }: Lanes, now: number, traffic: Traffic | null) {
-  const past = charts.filter(({ at }) => at <= now);
+export function readings(lanes: Lanes, now: number, traffic: Traffic | null) {
+  const past = lanes.charts.filter(({ at }) => at <= now);
   const latest = past.at(-1);
   const reported = past.findLast(
     (point) => point.failurePercent !== null && point.at >= (latest?.at ?? 0) - REPORT_DELAY_MS,
@@ -32,7 +38,7 @@ export function readings({ charts }: Lanes, now: number, traffic: Traffic | null
     replicas: latest ? `${latest.running}/${latest.desired}` : "–",
     // "0%" would be premature before the first timeout.
     failures: traffic?.waiting && !failurePercent ? t("chart_waiting") : failures,
-    latency: latencyMicros === null ? "–" : duration(latencyMicros),
+    ...(isSlow(lanes) && { latency: latencyMicros === null ? "–" : duration(latencyMicros) }),
   };
 }
 
