@@ -12,9 +12,9 @@
 //! - [`canvas`]: clipped drawing, which also records where selectable items are. `table`: column layout.
 //! - [`theme`]: colours and symbols. No view names a colour, and colour is never the only sign of a state.
 //! - [`keymap`]: the table behind both key handling and key help. [`config`]: user settings. [`messages`]: the locale.
-//! - `pane`: the header, the console, the lesson, the slide, the captions, the editor, the timeline, the footer and the
-//!   popups. [`layout`] divides the screen among them and the view.
-//! - `lab` connects the panes to the timeline: it routes keys, runs commands and lessons, and asks each pane for its size.
+//! - `pane`: the header, the views, the console, the lesson, the narration with its slide and captions, the editor, the
+//!   timeline, the footer and the popups. Each owns its state and handles its events. [`layout`] divides the screen.
+//! - `lab` holds the session: it routes events to the panes, carries out their requests, and asks each for its size.
 //!   `evidence` plays a lesson in it for `swarmlab check`.
 //! - `scheduling`: the scores that the Scheduler view shows. `comparison`: two policies side by side. `series`: the
 //!   charts' data. `search`: text matching. `text`: wrapping.

@@ -1,6 +1,8 @@
 //! Two runs of the same inputs under different scheduling settings, kept at the viewed time.
 
 use super::lab::Lab;
+use super::pane::popup::Picker;
+use super::scheduling::Scheduling;
 use super::view::scheduler;
 use crate::i18n::{Text, t};
 use crate::observe::WorldView;
@@ -166,50 +168,67 @@ impl Reservation {
     }
 }
 
-impl Lab {
+/// The lines that a side can take, with their descriptions.
+fn policy_choices(world: &World) -> Vec<(String, Text)> {
+    let current = world.env.strategy();
+    let custom = matches!(current, Strategy::Custom { .. }).then_some(current);
+    let entry = |policy: Strategy| (format!("policy {}", policy.definition()), policy.description());
+    let mut entries: Vec<_> = Strategy::built_in().chain(custom).map(entry).collect();
+    entries.extend([
+        ("policy roomy = node.cpu - node.cpu_reserved".into(), t!(scheduler_picker_score)),
+        ("rebalance on-join".into(), t!(rebalance_on_join, budget = 1)),
+        ("rebalance every=30s budget=1".into(), t!(rebalance_periodic, every = "30s", budget = 1)),
+    ]);
+    let mut orders: Vec<_> = QueueOrder::names().filter_map(named_order).collect();
+    let current = &world.env.scheduling.queue;
+    if !orders.contains(current) {
+        orders.push(current.clone());
+    }
+    orders.retain(|order| order.is_on() || current.is_on());
+    entries.extend(orders.iter().map(|order| (order.command(), order.description())));
+    entries.push((String::new(), t!(comparison_as_typed_about)));
+    entries
+}
+
+impl Scheduling {
     /// Reruns side 0 (A) or 1 (B) with the scheduling commands of `line`. With an empty line, that side is
     /// the session as it was typed. The comparison closes when both are.
-    pub(crate) fn compare_policies(&mut self, side: usize, line: &str) -> Result<(), ShellError> {
-        let line = Some(line.trim()).filter(|line| !line.is_empty());
-        let track = |line| Pinned::parse(line).map(|pinned| Track::new(self.timeline.session(), line, &pinned));
-        let track = line.map(track).transpose()?;
-        self.scheduling.comparison.get_or_insert_default().tracks[side.min(1)] = track;
-        self.scheduling.comparison.take_if(|comparison| comparison.tracks.iter().all(Option::is_none));
-        self.scheduling.invalidate();
-        (self.compared, self.changed) = (None, true);
+    pub(super) fn rerun(&mut self, session: &Session, side: usize, line: &str) -> Result<(), ShellError> {
+        let line = line.trim();
+        let track = if line.is_empty() { None } else { Some(Track::new(session, line, &Pinned::parse(line)?)) };
+        self.comparison.get_or_insert_default().tracks[side.min(1)] = track;
+        self.comparison.take_if(|comparison| comparison.tracks.iter().all(Option::is_none));
+        self.invalidate();
         Ok(())
     }
 
-    /// The lines that a side can take, with their descriptions.
-    pub(super) fn policy_choices(&self) -> Vec<(String, Text)> {
-        let current = self.timeline.session().world().env.strategy();
-        let custom = matches!(current, Strategy::Custom { .. }).then_some(current);
-        let entry = |policy: Strategy| (format!("policy {}", policy.definition()), policy.description());
-        let mut entries: Vec<_> = Strategy::built_in().chain(custom).map(entry).collect();
-        entries.extend([
-            ("policy roomy = node.cpu - node.cpu_reserved".into(), t!(scheduler_picker_score)),
-            ("rebalance on-join".into(), t!(rebalance_on_join, budget = 1)),
-            ("rebalance every=30s budget=1".into(), t!(rebalance_periodic, every = "30s", budget = 1)),
-        ]);
-        let mut orders: Vec<_> = QueueOrder::names().filter_map(named_order).collect();
-        let current = &self.timeline.session().world().env.scheduling.queue;
-        if !orders.contains(current) {
-            orders.push(current.clone());
-        }
-        orders.retain(|order| order.is_on() || current.is_on());
-        entries.extend(orders.iter().map(|order| (order.command(), order.description())));
-        entries.push((String::new(), t!(comparison_as_typed_about)));
-        entries
+    /// The dialog that chooses a side's policy.
+    pub(super) fn picker(&self, world: &World, side: usize) -> Picker {
+        let line = match &self.comparison {
+            Some(comparison) => comparison.line(side).unwrap_or_default(),
+            None if side == 0 => "",
+            None if world.env.strategy().name() == "swarm" => "policy binpack",
+            None => "policy swarm",
+        };
+        Picker::new(policy_choices(world), side, line)
+    }
+}
+
+impl Lab {
+    /// See [`Scheduling::rerun`].
+    pub(crate) fn compare_policies(&mut self, side: usize, line: &str) -> Result<(), ShellError> {
+        self.changed = true;
+        self.views.compare_policies(&self.timeline, side, line)
     }
 
     /// Brings the comparison to the viewed time, if there is one, and describes it.
     pub(super) fn comparison_view(&mut self) -> Option<ComparisonView> {
-        self.scheduling.comparison.as_mut()?.go_to(self.timeline.session());
-        let (comparison, labels) = (self.scheduling.comparison.as_ref()?, self.labels);
+        self.views.scheduling.comparison.as_mut()?.go_to(self.timeline.session());
+        let (comparison, labels) = (self.views.scheduling.comparison.as_ref()?, self.labels);
         let side = |side: usize| {
             let session = comparison.session(side);
             let (world, assessments) = (session.world(), comparison.assessments[side].get(session));
-            let colours = &self.history.service_numbers;
+            let colours = &self.views.history.service_numbers;
             let options = Options { locale: labels.locale(), colours, election: None, assessments: &assessments };
             SideView {
                 label: labels.render(&session.policy_label()),
@@ -220,7 +239,9 @@ impl Lab {
             }
         };
         let metrics = comparison.metrics().into_iter().map(|(metric, values)| (labels.render(&metric.label()), values));
-        let choices = self.policy_choices().into_iter().map(|(line, about)| (line, labels.render(&about)));
+        let choices = policy_choices(self.timeline.session().world())
+            .into_iter()
+            .map(|(line, about)| (line, labels.render(&about)));
         Some(ComparisonView { sides: [0, 1].map(side), metrics: metrics.collect(), choices: choices.collect() })
     }
 }

@@ -59,8 +59,7 @@ fn play(lab: &mut Lab, step: &Step) -> bool {
     while let Some(Phase::Asks(_)) = phase(lab)
         && let Some(lesson) = &mut lab.lesson
     {
-        let text = lesson.presenter.answer(&mut lab.timeline, 0);
-        lesson.pane.set_text(text);
+        lesson.answer(&mut lab.timeline, 0);
     }
     if phase(lab) == Some(Phase::Ready) {
         lab.enter("next");

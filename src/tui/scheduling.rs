@@ -1,14 +1,15 @@
 //! The state behind the Scheduler view: the scores for the selected task, and the rerun under another policy.
 
-use super::canvas::Subject;
 use super::comparison::Comparison;
 use super::keymap::Action;
 use super::lab::Lab;
+use super::snapshot::ClusterSnapshot;
 use super::view::{SCHEDULER, scheduler};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::decision::NodeScores;
 use crate::observe::queue;
+use crate::session::Timeline;
 use std::sync::Arc;
 
 /// Services of different shapes, on which the policies disagree.
@@ -37,6 +38,39 @@ impl Scheduling {
             comparison.restart();
         }
     }
+
+    /// Updates the rerun and the scores to the viewed time. The scores are those of the task that is `selected` in the
+    /// Scheduler view, or else of the last such task, or else of the one that is selected `elsewhere`.
+    pub(super) fn update(
+        &mut self,
+        timeline: &mut Timeline,
+        snapshot: &ClusterSnapshot,
+        selected: Option<&str>,
+        elsewhere: Option<&str>,
+    ) {
+        let tasks = scheduler::live_tasks(snapshot, &queue::waiting(timeline.session().world()));
+        let candidates = [selected, self.task.as_deref(), elsewhere];
+        let task = candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
+        let task = task.or(tasks.first()).map(|task| task.name.clone());
+        if self.task != task {
+            self.task = task;
+            self.scored_at = [None; 2];
+        }
+        if let Some(comparison) = &mut self.comparison {
+            comparison.go_to(timeline.session());
+        }
+        for side in 0..1 + usize::from(self.comparison.is_some()) {
+            let rerun = self.comparison.as_ref().filter(|it| it.line(side).is_some()).map(|it| it.session(side));
+            let version = rerun.unwrap_or(timeline.session()).world().env.changes.belief;
+            if self.scored_at[side].replace(version) != Some(version) {
+                let previous = self.scores[side].take();
+                self.scores[side] = self.task.as_ref().and_then(|task| match rerun {
+                    Some(session) => session.node_scores(task, previous),
+                    None => timeline.node_scores(task, previous),
+                });
+            }
+        }
+    }
 }
 
 impl Lab {
@@ -48,37 +82,5 @@ impl Lab {
         }
         self.act(Action::View(SCHEDULER));
         self.say(self.labels.render(&t!(scheduler_welcome, key = self.keymap.key_of(Action::Compare))));
-    }
-
-    /// Updates the rerun and the scores to the viewed time. This is expensive, so it runs only while the Scheduler view
-    /// is open.
-    pub(super) fn update_scheduling(&mut self) {
-        if self.views.current != SCHEDULER {
-            return;
-        }
-        let tasks = scheduler::live_tasks(self.view_context().picture, &queue::waiting(self.view_context().world));
-        let selected = self.views.selected().filter(|subject| matches!(subject, Subject::Task(..))).map(Subject::name);
-        let candidates = [selected.as_deref(), self.scheduling.task.as_deref(), self.view_context().task];
-        let task = candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
-        let task = task.or(tasks.first()).map(|task| task.name.clone());
-
-        let state = &mut self.scheduling;
-        if state.task != task {
-            (state.task, state.scored_at) = (task, [None; 2]);
-        }
-        if let Some(comparison) = &mut state.comparison {
-            comparison.go_to(self.timeline.session());
-        }
-        for side in 0..1 + usize::from(state.comparison.is_some()) {
-            let rerun = state.comparison.as_ref().filter(|it| it.line(side).is_some()).map(|it| it.session(side));
-            let version = rerun.unwrap_or(self.timeline.session()).world().env.changes.belief;
-            if state.scored_at[side].replace(version) != Some(version) {
-                let previous = state.scores[side].take();
-                state.scores[side] = state.task.as_ref().and_then(|task| match rerun {
-                    Some(session) => session.node_scores(task, previous),
-                    None => self.timeline.node_scores(task, previous),
-                });
-            }
-        }
     }
 }

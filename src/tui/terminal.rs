@@ -42,7 +42,7 @@ fn next_event(lab: &mut Lab, mut timeout: RealDuration) -> std::io::Result<Optio
         timeout = SHORTEST_POLL;
     }
     if !text.is_empty() {
-        lab.type_into_editor(&text);
+        lab.route_to_editor(&text);
     }
     Ok(other)
 }

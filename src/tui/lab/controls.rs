@@ -2,8 +2,10 @@
 
 use crate::engine::Duration;
 use crate::i18n::Locale;
+use crate::session::Pace;
 use crate::tui::lab::Lab;
 use crate::tui::messages::Messages;
+use crate::tui::theme::StyleRole;
 
 /// Playback speeds, in thousandths of real time.
 pub(in crate::tui) const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
@@ -26,12 +28,55 @@ pub(in crate::tui) struct Clock {
     /// Index into [`SPEEDS`].
     pub speed: usize,
     /// The user has set the speed, so commands run at it too.
-    pub is_speed_chosen: bool,
+    is_speed_chosen: bool,
 }
 
 impl Clock {
     pub(super) fn new(running: bool) -> Self {
         Self { running, run_for_command: false, speed: NORMAL_SPEED, is_speed_chosen: false }
+    }
+
+    /// The index of the speed that is shown. `is_waiting` says that a command or the lesson needs time to pass.
+    fn speed_index(&self, is_waiting: bool) -> usize {
+        if is_waiting && !self.is_speed_chosen { self.speed.max(COMMAND_SPEED) } else { self.speed }
+    }
+
+    /// Chooses the speed that is `steps` above the one that is shown.
+    pub(super) fn change_speed(&mut self, steps: isize, is_waiting: bool) {
+        self.speed = self.speed_index(is_waiting).saturating_add_signed(steps).min(SPEEDS.len() - 1);
+        self.is_speed_chosen = true;
+    }
+
+    /// Stops time if it runs for any reason, and otherwise starts it.
+    pub(super) fn toggle(&mut self, is_waiting: bool) {
+        self.running = !self.running && !is_waiting;
+        self.run_for_command = false;
+    }
+
+    /// Whether time runs, and how fast.
+    pub(super) fn label(
+        &self,
+        labels: &Messages,
+        is_past: bool,
+        is_waiting: bool,
+        is_busy: bool,
+    ) -> (String, StyleRole) {
+        let is_paused = !self.running && !is_waiting;
+        let (state, style) = if is_past {
+            (labels.past, StyleRole::Past)
+        } else if is_paused {
+            (labels.paused, StyleRole::Waiting)
+        } else if is_busy && !self.running {
+            (labels.command_runs, StyleRole::Busy)
+        } else {
+            (labels.runs, StyleRole::Good)
+        };
+        if is_paused && !self.is_speed_chosen {
+            return (state.to_owned(), style);
+        }
+        let speed = Pace::Steady(SPEEDS[self.speed_index(is_waiting)]).to_string();
+        let speed = if speed.contains('.') { speed.replace("00x", "x") } else { speed };
+        (format!("{state} {speed}"), style)
     }
 }
 
@@ -55,33 +100,20 @@ impl Lab {
 
     /// The speed in use, or while paused the one at which time will run.
     pub(crate) fn shown_speed(&self) -> u32 {
-        SPEEDS[self.speed_index()]
-    }
-
-    fn speed_index(&self) -> usize {
-        if !self.clock.is_speed_chosen && self.is_waiting() {
-            self.clock.speed.max(COMMAND_SPEED)
-        } else {
-            self.clock.speed
-        }
+        SPEEDS[self.clock.speed_index(self.is_waiting())]
     }
 
     /// Whether a command or the lesson needs time to pass, even while paused.
-    fn is_waiting(&self) -> bool {
+    pub(super) fn is_waiting(&self) -> bool {
         let waits_for_user = || self.editor.is_some() || self.wants_line();
-        self.lesson_waits() || (self.clock.run_for_command && self.is_command_running() && !waits_for_user())
-    }
-
-    /// Chooses the speed that is `steps` above the one that is shown.
-    pub(in crate::tui) fn change_speed(&mut self, steps: isize) {
-        self.clock.speed = self.speed_index().saturating_add_signed(steps).min(SPEEDS.len() - 1);
-        self.clock.is_speed_chosen = true;
+        self.lesson.as_ref().is_some_and(|lesson| lesson.is_waiting(&self.timeline))
+            || (self.clock.run_for_command && self.is_command_running() && !waits_for_user())
     }
 
     /// Handles Ctrl-C: drops the lines typed ahead, and interrupts the running command.
     pub(in crate::tui) fn interrupt(&mut self) {
         self.console.type_ahead.clear();
-        self.console.pager = None;
+        self.console.close_pager();
         if self.is_command_running() {
             self.timeline.interrupt(self.terminal);
             self.update_lesson();
@@ -101,7 +133,9 @@ impl Lab {
 
     /// Switches the language of the UI and of the scrollback. A lesson also needs [`Lab::translate_lesson`].
     pub fn set_locale(&mut self, locale: Locale) {
-        (self.labels, self.status_message, self.popup) = (Messages::for_locale(locale), None, None);
+        self.labels = Messages::for_locale(locale);
+        self.footer.message = None;
+        self.popup = None;
         self.timeline.set_locale(locale);
         self.refresh();
         self.reprint_journal();

@@ -28,38 +28,24 @@ impl Lab {
         }
     }
 
-    /// Inserts pasted text if the editor is open. Returns whether it is.
-    pub(in crate::tui) fn paste_into_editor(&mut self, text: &str) -> bool {
-        let Some(editor) = &mut self.editor else { return false };
-        editor.insert(text);
-        editor.update(self.timeline.present());
-        true
-    }
-
-    pub(in crate::tui) fn handle_editor_key(&mut self, key: &KeyEvent) {
-        let Some(editor) = &mut self.editor else { return };
-        let request = editor.key(key, self.size.height);
-        editor.update(self.timeline.present());
-        self.serve_editor(request);
-    }
-
     /// Whether the editor would take a key as text, which is all that a paste without a paste event consists of.
     pub(in crate::tui) fn is_editor_text(&self, key: &KeyEvent) -> bool {
         self.popup.is_none() && self.editor.as_ref().is_some_and(|editor| editor.is_text(&without_altgr(key)))
     }
 
-    /// Handles keys that [are text](Self::is_editor_text), and checks the file once.
-    pub(in crate::tui) fn type_into_editor(&mut self, keys: &[KeyEvent]) {
+    /// Gives keys to the editor, and checks the file once. All but the last must [be text](Self::is_editor_text).
+    pub(in crate::tui) fn route_to_editor(&mut self, keys: &[KeyEvent]) {
         let Some(editor) = &mut self.editor else { return };
+        let mut request = None;
         for key in keys {
-            editor.key(&without_altgr(key), self.size.height);
+            request = editor.key(&without_altgr(key), self.size.height);
         }
         editor.update(self.timeline.present());
         self.changed = true;
-        self.serve_editor(None);
+        self.serve_editor(request);
     }
 
-    fn serve_editor(&mut self, request: Option<Request>) {
+    pub(super) fn serve_editor(&mut self, request: Option<Request>) {
         let Some(editor) = &mut self.editor else { return };
         let exit = match request {
             None => false,
@@ -81,20 +67,5 @@ impl Lab {
             self.run_type_ahead();
         }
         self.update_lesson();
-    }
-
-    /// Returns false, and keeps the old text, if the new one exceeds a limit.
-    pub(in crate::tui) fn replace_edited_text(&mut self, text: &str) -> bool {
-        self.editor.as_mut().is_some_and(|editor| editor.replace_text(text, self.timeline.present()))
-    }
-
-    pub(in crate::tui) fn save_edited_text(&mut self, text: &str, then_exit: bool) {
-        if self.replace_edited_text(text) {
-            self.serve_editor(Some(Request::Save { then_exit }));
-        }
-    }
-
-    pub(in crate::tui) fn close_editor(&mut self) {
-        self.serve_editor(Some(Request::Exit));
     }
 }

@@ -8,7 +8,8 @@ use crate::tui::keymap::{self, Action};
 use crate::tui::lab::{Focus, Lab, TerminalAction};
 use crate::tui::layout::SMALLEST;
 use crate::tui::line::LineBuffer;
-use crate::tui::pane::editor::EditorView;
+use crate::tui::pane::editor::{self, EditorView};
+use crate::tui::pane::lesson::LessonPane;
 use crate::tui::pane::popup::Popup;
 use serde::{Deserialize, Serialize};
 
@@ -129,11 +130,15 @@ impl Lab {
             (self.focus, self.popup) = (Focus::Prompt, None);
             if self.views.current >= DIAGRAM_VIEWS {
                 // That view's message would name keys of the terminal UI.
-                (self.views.current, self.status_message) = (0, None);
+                self.views.current = 0;
+                self.footer.message = None;
             }
         }
         self.is_graphical = on;
-        self.use_lesson_panel(on);
+        if let Some(lesson) = &mut self.lesson {
+            lesson.use_panel(on, &self.timeline);
+        }
+        self.update_lesson();
         self.changed = true;
     }
 
@@ -154,29 +159,33 @@ impl Lab {
             menu: console.menu.as_ref().map(|menu| MenuView { items: &menu.found, chosen: menu.chosen }),
             busy: is_running,
             queued: &console.type_ahead,
-            status: self.status_message.as_deref(),
+            status: self.footer.message.as_deref(),
             fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
             evidence: &console.evidence,
         };
-        let editor = self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.save_warning.is_none()));
+        let editor =
+            self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.footer.save_warning.is_none()));
         let columns = usize::from(self.size.width.saturating_sub(2));
         let output = console.scrollback().lines.iter().map(|line| {
             let clipped = line.error.as_ref().filter(|(_, end)| *end > columns).map(|(error, _)| error.as_str());
             OutputLine(&line.text, line.is_table, console.prompt_of(&line.text), clipped)
         });
-        Panes { output: output.collect(), prompt, lesson: self.lesson_panel(), editor }
+        let lesson = self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline));
+        Panes { output: output.collect(), prompt, lesson, editor }
     }
 
     /// Applies an input of a graphical front end.
     pub fn pane_input(&mut self, input: PaneInput) -> TerminalAction {
         self.catch_up();
+        self.focus = Focus::Prompt;
+        self.changed = true;
         // The front end scrolls long output itself.
-        (self.focus, self.console.pager, self.changed) = (Focus::Prompt, None, true);
+        self.console.close_pager();
         if !matches!(input, PaneInput::Columns(_)) {
-            self.status_message = None;
+            self.footer.message = None;
         }
         if matches!(&input, PaneInput::Run(_)) || matches!(&input, PaneInput::Press(key) if key == "enter") {
-            self.clear_lesson_response();
+            self.lesson.iter_mut().for_each(LessonPane::clear_response);
         }
         match input {
             PaneInput::Columns(columns) => {
@@ -216,9 +225,17 @@ impl Lab {
                 }
             }
             PaneInput::Now => return self.act(Action::Now),
-            PaneInput::Edit(text) => _ = self.replace_edited_text(&text),
-            PaneInput::Save { text, close } => self.save_edited_text(&text, close),
-            PaneInput::CloseEditor => self.close_editor(),
+            PaneInput::Edit(text) => {
+                if let Some(editor) = &mut self.editor {
+                    editor.replace_text(&text, self.timeline.present());
+                }
+            }
+            PaneInput::Save { text, close } => {
+                if self.editor.as_mut().is_some_and(|editor| editor.replace_text(&text, self.timeline.present())) {
+                    self.serve_editor(Some(editor::Request::Save { then_exit: close }));
+                }
+            }
+            PaneInput::CloseEditor => self.serve_editor(Some(editor::Request::Exit)),
         }
         TerminalAction::Nothing
     }

@@ -11,7 +11,7 @@ use crate::tui::pane::{captions, console, editor, timeline};
 use crate::tui::table::{below, indented};
 use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
-use crate::tui::view::{self, CLUSTER, SCHEDULER, TIME, VIEWS, compare, scheduler};
+use crate::tui::view::{self, CLUSTER, TIME};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -39,14 +39,14 @@ impl Lab {
         let banner = || Banner {
             labels: self.labels,
             assessments: self.view_context().assessments(),
-            is_crowded: self.lesson.is_some() || self.scheduling.comparison.is_some(),
+            is_crowded: self.lesson.is_some() || self.views.scheduling.comparison.is_some(),
             hides_cause: self.hides_cause(),
         };
         Header {
             labels: self.labels,
             view: self.views.current,
             seed: shows_seed.then(|| self.timeline.recording().start.seed.to_string()),
-            filter: self.filter.as_ref().map(|filter| filter.text.as_str()),
+            filter: self.view_context().filter.map(|filter| filter.text.as_str()),
             banner: (!self.is_restricted()).then(banner),
         }
     }
@@ -58,11 +58,11 @@ impl Lab {
 
     /// The area of each pane, or `None` if the screen is too small.
     pub(in crate::tui) fn layout(&self, screen: Rect) -> Option<Layout> {
-        let screen = self.above_warning(screen);
+        let screen = self.footer.above_warning(self.labels.locale(), screen);
         let slide = self.shown_slide();
         let content = match &self.lesson {
-            Some(lesson) if self.is_restricted() => Content::Report(lesson.pane.rows()),
-            Some(lesson) => Content::Lesson(lesson.pane.rows()),
+            Some(lesson) if self.is_restricted() => Content::Report(lesson.rows()),
+            Some(lesson) => Content::Lesson(lesson.rows()),
             None if slide.is_some() => Content::Slide,
             None => Content::View,
         };
@@ -71,7 +71,7 @@ impl Lab {
             None => self.console.rows(self.console_context(), layout::least_console_rows(screen, self.focus)),
         };
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
-        let is_crowded = self.shows_rerun() && self.focus == Focus::View && screen.height < layout::TALL_HEIGHT;
+        let is_crowded = self.views.shows_rerun() && self.focus == Focus::View && screen.height < layout::TALL_HEIGHT;
         let needs = Needs {
             header: self.header().rows(screen),
             content,
@@ -93,7 +93,7 @@ impl Lab {
             width -= layout::instruction_width(screen);
         }
         let mut rows = view::rows(&self.view_context(), self.views.current, width, screen);
-        if self.captions.is_some() && !self.shows_slide() {
+        if self.narration.is_on() && !self.shows_slide() {
             rows.least += captions::USUAL_ROWS;
             rows.preferred = rows.preferred.saturating_add(captions::USUAL_ROWS);
         }
@@ -103,7 +103,7 @@ impl Lab {
     fn timeline_rows(&self, screen: Rect) -> Rows {
         // The Time view draws its own lanes.
         if self.views.current == TIME
-            || self.shows_rerun()
+            || self.views.shows_rerun()
             || self.is_restricted()
             || screen.width < layout::NARROW_WIDTH
         {
@@ -113,7 +113,7 @@ impl Lab {
         // The axis would give away what comes next in a presentation, and matters to a lesson only in the past.
         let has_axis =
             layout::is_tall(screen) && !self.shows_slide() && (self.lesson.is_none() || self.timeline.is_past());
-        timeline::rows(&cx, self.views.current == CLUSTER && self.compared.is_none(), has_axis)
+        timeline::rows(&cx, self.views.current == CLUSTER && cx.other.is_none(), has_axis)
     }
 
     /// The keys that show what the view hides.
@@ -139,10 +139,15 @@ impl Lab {
         };
         self.header().draw(&mut canvas, layout.header);
         match &self.editor {
-            Some(open) => self.draw_editor(open, &mut canvas, self.above_warning(screen), layout.header.height),
+            Some(open) => self.draw_editor(
+                open,
+                &mut canvas,
+                self.footer.above_warning(self.labels.locale(), screen),
+                layout.header.height,
+            ),
             None => self.draw_panes(&mut canvas, &layout),
         }
-        self.draw_warning(&mut canvas, screen);
+        self.footer.draw_warning(&mut canvas, screen);
         if let Some(popup) = &self.popup {
             popup.draw(&self.popup_context(), &mut canvas, screen);
         }
@@ -158,9 +163,9 @@ impl Lab {
         {
             let width = layout::instruction_width(screen);
             area.width -= width;
-            lesson.pane.draw(&lesson.presenter, canvas, Rect { x: area.right(), width, ..area });
+            lesson.draw(canvas, Rect { x: area.right(), width, ..area });
         }
-        open.draw(self.save_warning.is_none(), canvas, area);
+        open.draw(self.footer.save_warning.is_none(), canvas, area);
     }
 
     fn draw_panes(&self, canvas: &mut Canvas<'_>, layout: &Layout) {
@@ -168,17 +173,14 @@ impl Lab {
         if let Some(lesson) = &self.lesson
             && !layout.instruction.is_empty()
         {
-            lesson.pane.draw(&lesson.presenter, canvas, layout.instruction);
+            lesson.draw(canvas, layout.instruction);
         }
         if !layout.view.is_empty() && !self.is_restricted() {
-            let area = self.caption_pane().map_or(layout.view, |pane| pane.draw(canvas, layout.view));
-            match &self.compared {
-                Some(other) if self.views.current != TIME => {
-                    compare::draw(&cx, other, self.views.current, canvas, area)
-                }
-                _ if self.views.current == SCHEDULER => scheduler::draw_with(&cx, &self.scheduling, canvas, area),
-                _ => (VIEWS[self.views.current].draw)(&cx, canvas, area),
-            }
+            // A slide has its own caption.
+            let captions =
+                if self.shows_slide() { None } else { self.narration.captions(&self.timeline, canvas.locale) };
+            let area = captions.map_or(layout.view, |pane| pane.draw(canvas, layout.view));
+            self.views.draw(&cx, canvas, area);
         }
         match self.shown_slide() {
             _ if layout.console.is_empty() => {}
@@ -188,7 +190,7 @@ impl Lab {
             }
         }
         timeline::draw_below_view(&cx, canvas, indented(layout.timeline));
-        self.footer(layout).draw(canvas, layout.footer);
+        self.footer.draw(self.status(layout), canvas, layout.footer);
     }
 
     /// Catches up with the timeline, draws the screen and clears the redraw flag.

@@ -2,13 +2,19 @@
 //!
 //! Commands are executed by the lab's shell.
 
+mod completion;
 mod draw;
-pub(crate) mod pager;
+mod journal;
+mod pager;
 pub(super) mod scrollback;
 mod wide_table;
 
+use super::Response;
+use super::footer::Hint;
+use crate::i18n::t;
 use crate::session::history;
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::keymap;
 use crate::tui::line::LineBuffer;
 use crate::tui::messages::Messages;
 use pager::Pager;
@@ -23,21 +29,16 @@ const ROWS: u16 = 400;
 /// Bytes of raw output kept for reflowing after a resize.
 const MAX_OUTPUT_BYTES: usize = 64 << 10;
 
-/// The result of a key press in the line editor.
+/// What a key asks of the lab.
 #[derive(Debug, PartialEq, Eq)]
-pub enum EditResult {
-    /// The text changed, or the cursor moved.
-    Changed,
-    /// The line was submitted.
-    Entered(String),
-    /// Ctrl-C.
-    Interrupted,
-    /// Ctrl-D on an empty line.
-    Eof,
-    /// Tab.
-    Complete,
-    /// The editor does not handle this key.
-    Unhandled,
+pub enum Request {
+    /// Run this line.
+    Enter(String),
+    Interrupt,
+    Quit,
+    /// Pass the completions of this text, which ends at the cursor, to [`Console::complete`].
+    Complete(String),
+    Say(String),
 }
 
 /// A menu of completions or history entries.
@@ -57,7 +58,7 @@ pub struct Menu {
 
 impl Menu {
     /// Creates a completion menu for the word at offset `start`.
-    pub fn new(start: usize, all: Vec<(String, String)>) -> Self {
+    fn new(start: usize, all: Vec<(String, String)>) -> Self {
         Self { start, found: all.clone(), all, chosen: None, is_history: false }
     }
 
@@ -90,15 +91,15 @@ pub struct Console {
     /// The layout of `screen`, computed on demand.
     scrollback: OnceLock<Scrollback>,
     /// The last command and its output, until it is dismissed.
-    pub(in crate::tui) pager: Option<Pager>,
+    pager: Option<Pager>,
     /// Columns by which wide tables are scrolled to the right; `None` while they are fitted to the pane.
     panned: Option<usize>,
     /// The texts that a lesson points at. They are highlighted and kept in view.
     pub evidence: Vec<String>,
     /// Number of journal entries printed.
-    pub journal_printed: usize,
+    journal_printed: usize,
     /// Output from other terminals, deferred until the current command finishes.
-    pub deferred_output: String,
+    deferred_output: String,
     /// The line being edited.
     pub line: LineBuffer,
     history: Vec<String>,
@@ -113,6 +114,8 @@ pub struct Console {
     draft: String,
     /// The open menu, if any.
     pub menu: Option<Menu>,
+    /// The lab began with a service under traffic, so Tab at an empty prompt suggests what to break.
+    pub suggests_faults: bool,
 }
 
 fn cells(count: u16) -> NonZeroU16 {
@@ -144,6 +147,7 @@ impl Console {
             history_offset: 0,
             draft: String::new(),
             menu: None,
+            suggests_faults: false,
         }
     }
 
@@ -270,14 +274,37 @@ impl Console {
         self.scrollback.get_or_init(|| Scrollback::of(self.screen.screen(), row + u16::from(column > 0)))
     }
 
-    /// Handles a key while the console has the focus.
-    pub fn key(&mut self, key: &KeyEvent) -> EditResult {
+    /// Handles a key while the pane, which has this height, has the focus.
+    pub fn key(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Response<Request> {
         if self.handle_menu_key(key) {
-            return EditResult::Changed;
+            return Response::Handled;
         }
-        let edited = self.handle_edit_key(key);
-        self.update_menu(matches!(edited, EditResult::Changed));
+        if self.menu.is_none() {
+            // `?` on an empty line opens the help, since no command starts with it.
+            if self.line.is_empty() && keymap::name(key).as_deref() == Some("?") {
+                return Response::Ignored;
+            }
+            let scrolled = self.scroll(cx, key, height);
+            if scrolled != Response::Ignored {
+                return scrolled;
+            }
+        }
+        let edited = self.handle_edit_key(cx, key);
+        self.update_menu(edited == Response::Handled);
         edited
+    }
+
+    /// Inserts pasted text at the cursor.
+    pub fn paste(&mut self, text: &str) {
+        self.line.insert_str(&text.replace("\r\n", "\n").replace('\r', "\n"));
+    }
+
+    /// What to press, unless a lesson knows better.
+    pub fn hints(&self) -> Vec<Hint> {
+        if !self.line.is_empty() {
+            return vec![Hint::new("Enter", t!(footer_enter)), Hint::new("Tab", t!(footer_complete))];
+        }
+        vec![Hint::new("Tab", if self.suggests_faults { t!(footer_suggestions) } else { t!(footer_complete) })]
     }
 
     /// Replaces the line after a front end has edited it.
@@ -299,24 +326,25 @@ impl Console {
         }
     }
 
-    fn handle_edit_key(&mut self, key: &KeyEvent) -> EditResult {
+    fn handle_edit_key(&mut self, cx: Context, key: &KeyEvent) -> Response<Request> {
         let to_end = matches!(key.code, KeyCode::Right | KeyCode::End)
             || (matches!(key.code, KeyCode::Char('e' | 'f')) && key.modifiers.contains(KeyModifiers::CONTROL));
         if let Some(suggestion) = self.suggestion().filter(|_| to_end).map(str::to_owned) {
             self.line.insert_str(&suggestion);
-            return EditResult::Changed;
+            return Response::Handled;
         }
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         let alt = key.modifiers.contains(KeyModifiers::ALT);
         let line = &mut self.line;
         match key.code {
             KeyCode::Enter => return self.enter(),
-            KeyCode::Tab => return EditResult::Complete,
+            KeyCode::Tab if line.is_empty() && self.suggests_faults => self.open_suggestions(cx.labels),
+            KeyCode::Tab => return Response::Request(Request::Complete(line.text()[..line.cursor()].to_owned())),
             KeyCode::Char('c') if control => {
                 line.clear();
-                return EditResult::Interrupted;
+                return Response::Request(Request::Interrupt);
             }
-            KeyCode::Char('d') if control && line.is_empty() => return EditResult::Eof,
+            KeyCode::Char('d') if control && line.is_empty() => return Response::Request(Request::Quit),
             KeyCode::Char('d') if control => line.delete_to(line.right()),
             KeyCode::Char('a') if control => line.move_to(line.line_start()),
             KeyCode::Char('e') if control => line.move_to(line.line_end()),
@@ -339,21 +367,21 @@ impl Console {
             KeyCode::End => line.move_to(line.line_end()),
             KeyCode::Up => self.recall(true),
             KeyCode::Down => self.recall(false),
-            _ => return EditResult::Unhandled,
+            _ => return Response::Ignored,
         }
-        EditResult::Changed
+        Response::Handled
     }
 
-    fn enter(&mut self) -> EditResult {
+    fn enter(&mut self) -> Response<Request> {
         let text = self.line.text().to_owned();
         if !crate::session::shell::is_complete(&text) {
             self.line.move_to(self.line.text().len());
             self.line.insert_char('\n');
-            return EditResult::Changed;
+            return Response::Handled;
         }
         self.line.clear();
         self.remember(&text);
-        EditResult::Entered(text)
+        Response::Request(Request::Enter(text))
     }
 
     /// Adds an entered line to the history.

@@ -8,7 +8,7 @@ use crate::tui::table::below;
 use crate::tui::theme::StyleRole;
 use crate::tui::view::VIEWS;
 use banner::Banner;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
 /// Below this width, the seed is omitted.
 const NARROW_WIDTH: u16 = 60;
@@ -32,7 +32,7 @@ impl Header<'_> {
     }
 
     /// The label and position of each view's tab.
-    pub fn tabs(&self, area: Rect) -> Vec<(String, Rect)> {
+    fn tabs(&self, area: Rect) -> Vec<(String, Rect)> {
         if self.banner.is_none() {
             return Vec::new();
         }
@@ -50,6 +50,11 @@ impl Header<'_> {
             tabs.push((label, rect));
         }
         tabs
+    }
+
+    /// The index of the view whose tab is at a position.
+    pub fn click(&self, area: Rect, at: Position) -> Option<usize> {
+        self.tabs(area).iter().position(|(_, tab)| tab.contains(at))
     }
 
     pub fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {

@@ -1,139 +1,185 @@
-//! The lesson pane: the instruction or the response to the last input, a page at a time.
+//! The lesson pane: a lesson in progress, with the text that it shows and the audience's votes.
 
-use crate::i18n::t;
-use crate::lesson::{LessonPresenter, Phase};
+mod pages;
+mod progress;
+mod votes;
+
+use super::Response;
+use super::footer::Hint;
+use crate::engine::Time;
+use crate::i18n::{Locale, Text, t};
+use crate::lesson::{LessonPresenter, LessonText, Panel, Phase};
+use crate::session::Timeline;
 use crate::tui::canvas::Canvas;
+use crate::tui::input::{KeyCode, KeyEvent};
+use crate::tui::keymap::{self, Action, Keymap};
 use crate::tui::layout::Rows;
-use crate::tui::theme::StyleRole;
+use pages::Pages;
 use ratatui::layout::Rect;
+use std::sync::Arc;
+use votes::Vote;
 
-/// The most lines that the pane keeps whatever the other panes need.
-const MAX_KEPT_LINES: usize = 11;
+/// The text width until the screen size is known.
+const INITIAL_WIDTH: usize = 34;
 
-/// The text that a lesson shows.
-#[derive(Debug, Default)]
+/// Where the keyboard focus is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::tui) enum Keyboard {
+    EmptyPrompt,
+    /// The prompt has text or an open menu.
+    Typing,
+    /// On the view, in which nothing is selected.
+    View,
+    Selection,
+}
+
+/// What a key asks of the lab.
+pub(in crate::tui) enum Request {
+    /// Do what comes next in a presented lesson.
+    Forward,
+    /// Continue as an empty line does.
+    Continue,
+    ClosePoll,
+    /// Put a command at the prompt.
+    Suggest(String),
+    Say(String),
+}
+
 pub(in crate::tui) struct LessonPane {
-    pub text: String,
-    /// The first line that is shown.
-    first: usize,
-    /// The text lists the unmet conditions, and is kept up to date.
-    pub shows_goal: bool,
-    /// While viewing the past, the heading and footer of that time.
-    pub past_frame: Option<[String; 2]>,
+    pub presenter: LessonPresenter,
+    pages: Pages,
+    /// Time runs until this deadline, or until the step is done.
+    wait_until: Option<Time>,
+    /// The number of finished commands when it was last tried whether waiting completes the step.
+    wait_tried: usize,
+    /// When presenting, the votes on the open question.
+    votes: Option<Vec<Vote>>,
+    /// The vote counts of the questions answered in this step.
+    polls: Vec<Vec<usize>>,
+    /// Quit was pressed once, and a second press confirms it.
+    quit_requested: bool,
 }
 
 impl LessonPane {
-    pub fn new(text: String) -> Self {
-        Self { text, ..Self::default() }
+    pub fn new(mut presenter: LessonPresenter, timeline: &Timeline) -> Self {
+        presenter.resize(INITIAL_WIDTH);
+        presenter.live();
+        Self {
+            pages: Pages::new(presenter.render_step(timeline)),
+            presenter,
+            wait_until: None,
+            wait_tried: timeline.present().done(),
+            votes: None,
+            polls: Vec::new(),
+            quit_requested: false,
+        }
     }
 
-    /// Replaces the text and scrolls to its start.
-    pub fn set_text(&mut self, text: String) {
-        self.text = text;
-        self.first = 0;
-        self.shows_goal = false;
+    /// The whole text.
+    pub fn text(&self) -> &str {
+        &self.pages.text
     }
 
-    fn remaining(&self) -> Vec<&str> {
-        self.text.trim_end().lines().skip(self.first).collect()
+    fn show_step(&mut self, timeline: &Timeline) {
+        let text = self.presenter.render_step(timeline);
+        self.pages.set_text(text);
     }
 
-    /// At least the first paragraph, and preferably the rest of the text.
+    pub fn translate(&mut self, text: Arc<LessonText>, locale: Locale, timeline: &Timeline) {
+        self.presenter.translate(text, locale);
+        self.show_step(timeline);
+    }
+
+    /// Sets what the last screen says about handing in. Returns whether the text has changed.
+    pub fn set_submission(&mut self, text: Option<Text>, timeline: &Timeline) -> bool {
+        let is_changed = self.presenter.set_submission(text) && !timeline.is_past();
+        if is_changed {
+            self.show_step(timeline);
+        }
+        is_changed
+    }
+
+    /// Switches to the panel of a graphical front end, or back. With it, the text is only the last response.
+    pub fn use_panel(&mut self, on: bool, timeline: &Timeline) {
+        self.presenter.use_panel(on);
+        self.show_step(timeline);
+    }
+
+    pub fn panel(&self, timeline: &Timeline) -> Panel {
+        self.presenter.panel(timeline, &self.pages.text)
+    }
+
+    /// Removes the panel's response, which the next line makes obsolete.
+    pub fn clear_response(&mut self) {
+        if self.presenter.has_panel() {
+            self.pages.set_text(String::new());
+        }
+    }
+
+    /// Handles Tab at an empty prompt, and the presenter's keys.
+    pub fn key(
+        &mut self,
+        key: &KeyEvent,
+        keyboard: Keyboard,
+        keymap: &Keymap,
+        timeline: &Timeline,
+    ) -> Response<Request> {
+        let is_quit_key = match keyboard {
+            Keyboard::EmptyPrompt | Keyboard::Typing => keymap::name(key).as_deref() == Some("ctrl-d"),
+            Keyboard::View | Keyboard::Selection => keymap.action(key) == Some(Action::Quit),
+        };
+        self.quit_requested &= is_quit_key;
+        if key.code == KeyCode::Tab && keyboard == Keyboard::EmptyPrompt && !self.presenter.is_incident() {
+            // Without a suggestion, nothing happens: the menu of completions would cover the lesson.
+            let suggestion = self.presenter.offer(timeline);
+            return suggestion.map_or(Response::Handled, |line| Response::Request(Request::Suggest(line)));
+        }
+        if self.votes.is_none() || keyboard == Keyboard::Typing {
+            return Response::Ignored;
+        }
+        match key.code {
+            _ if self.vote_counts().is_some() => self.vote(key),
+            // Presentation remotes send PageDown.
+            KeyCode::PageDown => Response::Request(Request::Forward),
+            KeyCode::Enter if keyboard == Keyboard::View => Response::Request(Request::Continue),
+            _ => Response::Ignored,
+        }
+    }
+
+    /// Returns the question to ask before quitting. A presenter has to ask twice.
+    pub fn confirm_quit(&mut self) -> Option<String> {
+        if self.votes.is_none() || self.quit_requested {
+            return None;
+        }
+        self.quit_requested = true;
+        Some(t!(lesson_confirm_quit).render(self.presenter.locale()))
+    }
+
+    /// What to press at an empty prompt, if the pane has this area.
+    pub fn hints(&self, timeline: &Timeline, area: Rect) -> Vec<Hint> {
+        match self.presenter.position().1 {
+            _ if timeline.is_past() => vec![Hint::new("seek now", t!(ui_key_now))],
+            _ if self.pages.has_more(area) => vec![Hint::new("Enter", t!(footer_more))],
+            Phase::Intro | Phase::Ready | Phase::Done => vec![Hint::new("Enter", t!(footer_continue))],
+            Phase::Asks(_) => vec![Hint::new("Enter", t!(footer_answer))],
+            Phase::Works if self.presenter.offer(timeline).is_some() => vec![Hint::new("Tab", t!(screen_help_tab))],
+            Phase::Works if self.is_waiting(timeline) => Vec::new(),
+            Phase::Works => vec![Hint::new("hint", t!(screen_help_hint)), Hint::new("Enter", t!(footer_wait))],
+            Phase::Broken => vec![Hint::new("again", t!(screen_help_again))],
+            Phase::Over => vec![Hint::new("Ctrl-D", t!(screen_help_quit))],
+        }
+    }
+
     pub fn rows(&self) -> Rows {
-        let lines = self.remaining();
-        let paragraph = lines.iter().take_while(|line| !line.is_empty()).count();
-        Rows::new(paragraph.clamp(2, MAX_KEPT_LINES) + 2, lines.len() + 2)
-    }
-
-    /// The number of lines on the current page of a pane with this area.
-    fn page_len(&self, area: Rect) -> usize {
-        page_len(&self.remaining(), area.height.saturating_sub(2).max(2).into())
-    }
-
-    pub fn has_more(&self, area: Rect) -> bool {
-        self.page_len(area) < self.remaining().len()
+        self.pages.rows()
     }
 
     /// Shows the next page. Returns false on the last one.
     pub fn turn_page(&mut self, area: Rect) -> bool {
-        if !self.has_more(area) {
-            return false;
-        }
-        self.first += self.page_len(area);
-        self.first += self.remaining().iter().take_while(|line| line.trim().is_empty()).count();
-        true
+        self.pages.turn_page(area)
     }
 
-    pub fn draw(&self, presenter: &LessonPresenter, canvas: &mut Canvas<'_>, area: Rect) {
-        let [heading, footer] = self.past_frame.clone().unwrap_or_else(|| [presenter.heading(), presenter.footer()]);
-        let title = if heading.is_empty() { &presenter.words().title } else { &heading };
-        let border = match presenter.position().1 {
-            _ if self.past_frame.is_some() || presenter.is_incident() => StyleRole::Line,
-            Phase::Done => StyleRole::Good,
-            Phase::Broken => StyleRole::Bad,
-            _ => StyleRole::Line,
-        };
-        let inside = canvas.frame(area, &[(title, StyleRole::Strong)], border, false);
-        let lines: Vec<&str> = self.text.lines().collect();
-        for (row, index) in (0..inside.height).zip(self.first..self.first + self.page_len(area)) {
-            canvas.row(inside, row, &spans(presenter, &lines, index));
-        }
-        let footer = if self.has_more(area) { t!(lesson_more).render(presenter.locale()) } else { footer };
-        if !footer.is_empty() {
-            canvas.text(area.x + 2, area.bottom() - 1, area.right() - 1, &format!(" {footer} "), StyleRole::Quiet);
-        }
+    pub fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
+        self.pages.draw(&self.presenter, canvas, area);
     }
-}
-
-/// Styles a line of the text. Code loses its backticks, except in a command, which is shown as it must be typed.
-fn spans<'a>(presenter: &LessonPresenter, lines: &[&'a str], index: usize) -> Vec<(&'a str, StyleRole)> {
-    let mut line = lines[index];
-    let is_indented = line.starts_with("  ") && !in_list(lines, index);
-    let is_continued = index > 0 && lines[index - 1].ends_with('\\');
-    // The label of a prediction's verdict may be on an earlier line.
-    let mut block = lines[..=index].iter().rev().take_while(|line| line.starts_with("  "));
-    let style = match block.find_map(|line| presenter.verdict_of(line)) {
-        Some(true) => StyleRole::Good,
-        Some(false) => StyleRole::Bad,
-        None if is_indented || is_continued => StyleRole::Key,
-        None => StyleRole::Plain,
-    };
-    let backticks = |line: &&str| line.matches('`').count();
-    let before: usize = lines[..index].iter().rev().take_while(|line| !line.is_empty()).map(backticks).sum();
-    let after: usize = lines[index..].iter().take_while(|line| !line.is_empty()).map(backticks).sum();
-    let is_command = style == StyleRole::Key && presenter.position().1 == Phase::Works;
-    if is_command || (before + after) % 2 == 1 {
-        return vec![(line, style)];
-    }
-    let mut spans = Vec::new();
-    let done = t!(lesson_done).interned(presenter.locale());
-    if let Some(rest) = line.strip_prefix(done) {
-        spans.push((done, StyleRole::Good));
-        line = rest;
-    }
-    for (number, part) in (before..).zip(line.split('`')) {
-        spans.push((part, if number % 2 == 1 && style == StyleRole::Plain { StyleRole::Key } else { style }));
-    }
-    spans
-}
-
-/// Whether a line continues a list item. Such lines are indented like commands.
-fn in_list(lines: &[&str], at: usize) -> bool {
-    lines[..at].iter().rev().take_while(|line| !line.is_empty()).any(|line| line.starts_with("- "))
-}
-
-/// The number of lines on the first page, breaking at a paragraph or list item if possible.
-fn page_len(lines: &[&str], height: usize) -> usize {
-    if lines.len() <= height {
-        return lines.len();
-    }
-    let indent = |line: &str| line.len() - line.trim_start().len();
-    let break_quality = |at: &usize| {
-        let (before, after) = (lines[at - 1], lines[*at]);
-        let item = after.starts_with("- ") || (indent(after) == 2 && !in_list(lines, *at));
-        if before.trim().is_empty() || after.trim().is_empty() { 2 } else { u8::from(item) }
-    };
-    // Take the last of the best break points, but fill at least a quarter of the page.
-    let candidates = height.div_ceil(4)..=height;
-    candidates.max_by_key(|at| (break_quality(at), *at)).filter(|at| break_quality(at) > 0).unwrap_or(height).max(1)
 }

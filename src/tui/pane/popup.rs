@@ -105,6 +105,13 @@ impl Popup {
         }
     }
 
+    /// Inserts pasted text. Returns false if the popup takes none.
+    pub fn paste(&mut self, text: &str) -> bool {
+        let Self::Policy(picker) = self else { return false };
+        picker.line.insert_str(&text.replace(char::is_control, " "));
+        true
+    }
+
     pub fn draw(&self, cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         let line = Rect { y: area.bottom() - 1, height: 1, ..area };
         match self {

@@ -11,7 +11,7 @@ use crate::tui::leaders::Reign;
 use crate::tui::series::{Sample, series};
 use crate::tui::theme::StyleRole;
 use crate::tui::view::ViewContext;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
 /// Width of the lane labels.
 const LABEL_WIDTH: u16 = 11;
@@ -84,6 +84,11 @@ pub(in crate::tui) fn rows(cx: &ViewContext<'_>, with_charts: bool, with_axis: b
         _ => 0,
     };
     Rows::new(is_live.into(), preferred)
+}
+
+/// The time to seek to, if a position is on the axis or a lane.
+pub(in crate::tui) fn click(ruler: Ruler, at: Position) -> Option<Time> {
+    ruler.area.contains(at).then(|| ruler.moment(at.x - ruler.area.x))
 }
 
 /// Maximum number of swarms whose leaders are plotted.

@@ -3,7 +3,7 @@
 //! The pager is not a mode: the prompt stays active, so the next command can be typed at once.
 
 use super::scrollback::Scrollback;
-use super::{Console, Context};
+use super::{Console, Context, Request, Response};
 use crate::i18n::{Text, t};
 use crate::tui::input::{KeyCode, KeyEvent};
 use crate::tui::layout::Rows;
@@ -18,7 +18,7 @@ const CHROME_ROWS: usize = 3;
 
 /// The last command and its output.
 #[derive(Debug, Default)]
-pub(in crate::tui) struct Pager {
+pub(super) struct Pager {
     text: String,
     /// The number of lines in the command, of which only the first is shown.
     command_lines: usize,
@@ -58,15 +58,6 @@ impl Pager {
 fn search_in(line: &str) -> Option<&str> {
     let query = line.strip_prefix('/')?;
     (!query.split(' ').next().unwrap_or_default().contains('/')).then(|| query.trim())
-}
-
-/// The result of a key that may scroll the output.
-pub(in crate::tui) enum Scrolled {
-    /// The key is for the line editor.
-    No,
-    Yes,
-    /// A search for this text found nothing.
-    NoMatch(String),
 }
 
 /// The part of the output that the pane shows.
@@ -129,13 +120,18 @@ impl Console {
         Window { output, first: first.min(output.rows.len() - page), pager }
     }
 
-    /// Whether a key can scroll or search the output. No other key needs the pane's height.
-    pub fn may_scroll(&self, key: &KeyEvent) -> bool {
-        self.menu.is_none() && !matches!(key.code, KeyCode::Char(_) | KeyCode::Backspace | KeyCode::Tab | KeyCode::Esc)
+    /// Pages the output of a command that is about to start.
+    pub fn open_pager(&mut self, command: &str) {
+        self.pager = Some(Pager::new(command));
+    }
+
+    /// Shows the end of the output again.
+    pub fn close_pager(&mut self) {
+        self.pager = None;
     }
 
     /// Scrolls or searches the output in a pane of this height.
-    pub fn scroll(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Scrolled {
+    pub(super) fn scroll(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Response<Request> {
         let page = usize::from(height).saturating_sub(CHROME_ROWS).max(1);
         let Window { output, first, pager } = self.window(cx, page);
         let total = output.rows.len();
@@ -151,12 +147,12 @@ impl Console {
                 self.scrolled = (self.scrolled + page).min(total.saturating_sub(page))
             }
             KeyCode::PageDown if pager.is_none() => self.scrolled = self.scrolled.saturating_sub(page),
-            _ if pager.is_none() => return Scrolled::No,
+            _ if pager.is_none() => return Response::Ignored,
             KeyCode::Enter if self.line.text() == "q" => {
                 self.line.clear();
                 self.pager = None;
             }
-            KeyCode::Enter => return self.search(first, page),
+            KeyCode::Enter => return self.search(cx, first, page),
             // Above the command is the earlier output.
             KeyCode::PageUp if first == 0 => {
                 self.scrolled = total.min(self.scrollback().rows.len().saturating_sub(page));
@@ -169,9 +165,9 @@ impl Console {
             KeyCode::Down if is_empty => self.page_to(first + 1),
             KeyCode::Home if is_empty => self.page_to(0),
             KeyCode::End if is_empty => self.page_to(total),
-            _ => return Scrolled::No,
+            _ => return Response::Ignored,
         }
-        Scrolled::Yes
+        Response::Handled
     }
 
     fn page_to(&mut self, first: usize) {
@@ -181,9 +177,11 @@ impl Console {
     }
 
     /// Shows the next match from row `first` on, if the typed line is a search.
-    fn search(&mut self, first: usize, page: usize) -> Scrolled {
+    fn search(&mut self, cx: Context, first: usize, page: usize) -> Response<Request> {
         let width = self.width();
-        let Some((pager, query)) = self.pager.as_mut().zip(search_in(self.line.text())) else { return Scrolled::No };
+        let Some((pager, query)) = self.pager.as_mut().zip(search_in(self.line.text())) else {
+            return Response::Ignored;
+        };
         if !query.is_empty() && query != pager.query {
             query.clone_into(&mut pager.query);
             pager.found = None;
@@ -193,12 +191,12 @@ impl Console {
         let from = pager.found.map_or(first.max(1), |row| row + 1).min(rows.len());
         let first_match = |row: usize| Some((row, matches(&rows[row].text, &pager.query).next()?));
         let Some((row, columns)) = (from..rows.len()).chain(0..from).find_map(first_match) else {
-            return Scrolled::NoMatch(pager.query.clone());
+            return Response::Request(Request::Say(cx.labels.render(&t!(search_no_match, query = pager.query))));
         };
         // A match in a wide table may be out of view.
         self.panned = rows[row].table.is_some().then(|| columns.end.saturating_sub(width.into()));
         pager.found = Some(row);
         pager.first = Some(row.saturating_sub(page / 3));
-        Scrolled::Yes
+        Response::Handled
     }
 }

@@ -21,7 +21,7 @@ pub struct Picker {
     chosen: usize,
     /// 0 for A and 1 for B.
     side: usize,
-    pub(in crate::tui) line: LineBuffer,
+    pub(super) line: LineBuffer,
     error: Option<String>,
 }
 

@@ -23,18 +23,11 @@ impl TextDialog {
         Self { title, text, first: 0, subject }
     }
 
-    /// Replaces the text and scrolls to its start.
-    pub fn set_text(&mut self, text: String) {
-        self.text = text;
-        self.first = 0;
-    }
-
     pub(super) fn key(&mut self, cx: &Context<'_>, key: &KeyEvent) -> Option<Request> {
-        if let Some((subject, events)) = &mut self.subject
+        if let Some((subject, events)) = &self.subject
             && keymap::name(key).as_deref() == Some("e")
         {
-            *events = !*events;
-            return Some(Request::Explain { subject: subject.clone(), events: *events });
+            return Some(Request::Explain { subject: subject.clone(), events: !events });
         }
         match cx.keymap.action(key) {
             Some(Action::Copy) => Some(Request::Copy(self.text.clone())),

@@ -1,14 +1,18 @@
 //! The details dialog of a selected item: its state, then its causes, including any scheduling decision.
 
+use super::ViewPane;
 use crate::engine::EventId;
 use crate::i18n::t;
 use crate::observe::entries;
 use crate::observe::why::event::{causes, direct_effects};
-use crate::swarm::world::World;
+use crate::session::Timeline;
 use crate::tui::canvas::Subject;
 use crate::tui::events::sentence;
-use crate::tui::lab::Lab;
-use crate::tui::view::{SCHEDULER, without_digest};
+use crate::tui::messages::Messages;
+use crate::tui::pane::popup::TextDialog;
+use crate::tui::snapshot::ClusterSnapshot;
+use crate::tui::theme::Theme;
+use crate::tui::view::{SCHEDULER, ViewContext, without_digest};
 
 /// Maximum number of causes, and of effects, shown for an event.
 const MAX_STEPS: usize = 12;
@@ -17,8 +21,8 @@ const MAX_STEPS: usize = 12;
 const CANDIDATES: usize = 200;
 
 /// Describes an event with its causes and effects.
-fn event_details(lab: &Lab, event: EventId) -> String {
-    let (labels, world) = (lab.labels, lab.timeline.present().world());
+fn event_details(cx: &ViewContext<'_>, event: EventId) -> String {
+    let (labels, world) = (cx.words, cx.timeline.present().world());
     let trace = &world.env.trace;
     let Some(record) = trace.get(event) else { return format!("{}\n", labels.forgotten) };
     let (text, reason) = sentence(world, event, labels).unwrap_or_default();
@@ -29,7 +33,7 @@ fn event_details(lab: &Lab, event: EventId) -> String {
         let text = labels.render(&t!(ui_caused_by, cause = labels.render(&step.text) + &reason));
         out += &format!("{:>12}  {text}\n", step.at.to_string());
     }
-    let after = lab.history.events.iter().skip_while(|other| other.event != event).skip(1);
+    let after = cx.chronicle.events.iter().skip_while(|other| other.event != event).skip(1);
     let inferred = direct_effects(world, event, after.clone().take(CANDIDATES).map(|other| other.event));
     let mut effects = after.filter(|other| other.cause == event || inferred.contains(&other.event)).peekable();
     if effects.peek().is_some() {
@@ -47,8 +51,7 @@ fn event_details(lab: &Lab, event: EventId) -> String {
 }
 
 /// Describes an item's state as reported by the leader. Empty if the item is unknown.
-fn state_details(lab: &Lab, subject: &Subject) -> String {
-    let (words, snapshot) = (lab.labels, &lab.snapshot);
+fn state_details(words: &Messages, snapshot: &ClusterSnapshot, subject: &Subject) -> String {
     let mut lines: Vec<String> = Vec::new();
     match subject {
         Subject::Task(id, _) => {
@@ -118,23 +121,24 @@ fn state_details(lab: &Lab, subject: &Subject) -> String {
 }
 
 /// Describes the link between two hosts and the faults that affected it.
-fn link_details(lab: &Lab, world: &World, a: &str, b: &str) -> String {
+fn link_details(cx: &ViewContext<'_>, theme: Theme, a: &str, b: &str) -> String {
+    let world = cx.world;
     let ids = (world.host_named(a), world.host_named(b));
     let (Some(first), Some(second)) = ids else { return String::new() };
     let mut out = String::new();
     for (from, to) in [(first, second), (second, first)] {
-        let ends = format!("{} {} {}", world.env.name(from), lab.theme.glyphs.arrows[0], world.env.name(to));
+        let ends = format!("{} {} {}", world.env.name(from), theme.glyphs.arrows[0], world.env.name(to));
         let state = if world.env.net.cuts().binary_search(&(from, to)).is_ok() {
-            lab.labels.cut.to_owned()
+            cx.words.cut.to_owned()
         } else {
-            lab.labels.render(&crate::observe::look::quality_text(&world.env.net.link(from, to)))
+            cx.words.render(&crate::observe::look::quality_text(&world.env.net.link(from, to)))
         };
         out += &format!("{ends}  {state}\n");
     }
     out.push('\n');
     let now = world.now();
-    for (at, fault, _) in lab.history.faults.iter().filter(|(at, ..)| *at <= now) {
-        if let Some((text, _)) = sentence(lab.timeline.present().world(), *fault, lab.labels) {
+    for (at, fault, _) in cx.chronicle.faults.iter().filter(|(at, ..)| *at <= now) {
+        if let Some((text, _)) = sentence(cx.timeline.present().world(), *fault, cx.words) {
             let touches = text.split([' ', ',']).any(|word| word == a || word == b);
             if touches || text.contains("heal") {
                 out += &format!("{at}  {text}\n");
@@ -144,37 +148,65 @@ fn link_details(lab: &Lab, world: &World, a: &str, b: &str) -> String {
     out
 }
 
-impl Lab {
-    /// The full text of an item's details dialog.
-    pub(in crate::tui) fn detail(&mut self, subject: &Subject, events: bool) -> String {
+impl ViewPane {
+    /// The dialog with an item's details. `events` adds the chain of events to an explanation.
+    pub fn details(
+        &self,
+        timeline: &mut Timeline,
+        labels: &Messages,
+        theme: Theme,
+        subject: Subject,
+        events: bool,
+    ) -> TextDialog {
+        let text = self.details_text(timeline, labels, theme, &subject, events);
+        let title = match &subject {
+            Subject::Event(event) => labels.render(&t!(ui_event_title, number = event.0)),
+            Subject::Entry(number) => labels.render(&t!(ui_entry_title, number)),
+            Subject::Request(number) => labels.render(&t!(ui_request_title, number)),
+            named => named.name(),
+        };
+        let is_explained =
+            matches!(subject, Subject::Node(_) | Subject::Service(_) | Subject::Task(..) | Subject::Member(_));
+        TextDialog::new(title, text, is_explained.then_some((subject, events)))
+    }
+
+    fn details_text(
+        &self,
+        timeline: &mut Timeline,
+        labels: &Messages,
+        theme: Theme,
+        subject: &Subject,
+        events: bool,
+    ) -> String {
+        let cx = self.context(timeline, labels, false);
         match subject {
-            Subject::Event(number) => return event_details(self, *number),
+            Subject::Event(number) => return event_details(&cx, *number),
             Subject::Entry(index) => {
-                return self.labels.render(&entries::details(self.timeline.session().world(), *index));
+                return labels.render(&entries::details(cx.world, *index));
             }
-            Subject::Other(_) if self.views.current == SCHEDULER => {
-                return self.labels.render(&t!(scheduler_metric_details));
+            Subject::Other(_) if self.current == SCHEDULER => {
+                return labels.render(&t!(scheduler_metric_details));
             }
-            Subject::Link(a, b) => return link_details(self, self.timeline.session().world(), a, b),
+            Subject::Link(a, b) => return link_details(&cx, theme, a, b),
             _ => {}
         }
         if let Subject::Task(id, name) = subject
             && let Some(container) = self.snapshot.containers.iter().find(|own| own.id == *id && own.service.is_empty())
         {
-            return self.labels.render(&t!(
+            return labels.render(&t!(
                 ui_unmanaged_details,
                 name,
                 host = container.node,
                 image = without_digest(&container.image)
             ));
         }
-        let state = state_details(self, subject);
+        let state = state_details(labels, &self.snapshot, subject);
         let query = match subject {
             // For the leader, explain the election rather than the node's history.
             Subject::Member(name) if *name == self.snapshot.raft.leader => "leader".to_owned(),
             subject => subject.name(),
         };
         let query = if events { query + " --events" } else { query };
-        state + &self.timeline.why(&query).unwrap_or_else(|error| error + "\n")
+        state + &timeline.why(&query).unwrap_or_else(|error| error + "\n")
     }
 }

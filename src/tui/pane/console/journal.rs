@@ -1,0 +1,55 @@
+//! Prints the session's journal: the typed lines and the output of every terminal.
+
+use super::Console;
+use crate::lesson::is_hidden_output;
+use crate::session::{Directive, JournalItem, TerminalId, Timeline};
+
+/// Maximum number of journal entries that are reprinted after a seek.
+const MAX_REPRINTED: usize = 400;
+
+impl Console {
+    /// Prints new journal entries. Output of terminals other than `own` is held while a command is running, because
+    /// that command may redraw its last lines to show progress.
+    pub fn print_journal(&mut self, timeline: &Timeline, own: TerminalId, lesson: Option<TerminalId>, is_busy: bool) {
+        let mut text = String::new();
+        for (terminal, entry) in timeline.journal().skip(self.journal_printed) {
+            self.journal_printed += 1;
+            let line = match entry {
+                // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
+                // answer.
+                JournalItem::Typed(_, line) if Directive::parse(line).is_some() || Some(terminal) == lesson => continue,
+                JournalItem::Printed(chunk) if Some(terminal) == lesson && is_hidden_output(&chunk.text) => continue,
+                JournalItem::Typed(prompt, line) => self.echo(prompt.to_string(), line.trim_end()),
+                JournalItem::Printed(chunk) => chunk.text.clone(),
+            };
+            match entry {
+                _ if terminal != own => self.deferred_output += &line,
+                JournalItem::Typed(..) => text += &(std::mem::take(&mut self.deferred_output) + &line),
+                JournalItem::Printed(_) => text += &line,
+            }
+        }
+        if !is_busy {
+            text += &std::mem::take(&mut self.deferred_output);
+        }
+        if !text.is_empty() {
+            self.print(&text);
+        }
+    }
+
+    /// Clears the output, so that [`Self::print_journal`] prints the end of the journal again.
+    pub fn rewind_journal(&mut self, timeline: &Timeline) {
+        self.clear();
+        self.deferred_output.clear();
+        self.journal_printed = timeline.journal().count().saturating_sub(MAX_REPRINTED);
+    }
+
+    /// Prints a notice of swarmlab's own, after the running command if there is one.
+    pub fn print_notice(&mut self, text: &str, is_busy: bool) {
+        let notice = format!("swarmlab: {}\n", crate::report::escaped(text));
+        if is_busy {
+            self.deferred_output += &notice;
+        } else {
+            self.print(&notice);
+        }
+    }
+}

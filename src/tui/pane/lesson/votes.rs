@@ -1,0 +1,119 @@
+//! Counts an audience's votes on a prediction.
+
+use super::{LessonPane, Request, Response};
+use crate::i18n::{Text, t};
+use crate::lesson::{Phase, letter};
+use crate::session::Timeline;
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::keymap;
+
+/// The presenter's notes are shown in another terminal, which is taken to have 80 columns.
+const NOTE_WIDTH: usize = 78;
+
+const MAX_TOTAL: usize = 9_999;
+
+/// One input of the presenter.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Vote {
+    /// Adds one vote to an option.
+    Option(usize),
+    /// A digit of the total for the option that was chosen last.
+    Digit(usize),
+    /// Sets the total of an option.
+    Total(usize, usize),
+}
+
+/// The number of votes for each option.
+fn tally(votes: &[Vote], options: usize) -> Vec<usize> {
+    let (mut counts, mut option, mut total) = (vec![0; options], 0, 0);
+    for vote in votes {
+        match *vote {
+            Vote::Option(chosen) => (option, total) = (chosen, 0),
+            Vote::Digit(digit) => total = (total * 10 + digit).min(MAX_TOTAL),
+            Vote::Total(chosen, count) => (option, total) = (chosen, count.min(MAX_TOTAL)),
+        }
+        if let Some(count) = counts.get_mut(option) {
+            *count = if matches!(vote, Vote::Option(_)) { *count + 1 } else { total };
+        }
+    }
+    counts
+}
+
+/// Formats a tally as `a 3   b 12   c 1`.
+pub(super) fn histogram(counts: &[usize]) -> String {
+    let parts = counts.iter().enumerate().map(|(index, count)| format!("{} {count}", letter(index)));
+    parts.collect::<Vec<_>>().join("   ")
+}
+
+impl LessonPane {
+    /// Starts or stops counting votes.
+    pub fn set_presenting(&mut self, on: bool) {
+        self.votes = on.then(|| self.votes.take().unwrap_or_default());
+    }
+
+    /// The votes for each option, while a question is open to the audience.
+    pub fn vote_counts(&self) -> Option<Vec<usize>> {
+        let flow = &self.presenter.guide.flow;
+        let Phase::Asks(index) = flow.phase() else { return None };
+        Some(tally(self.votes.as_ref()?, flow.step()?.predictions.get(index)?.options.len()))
+    }
+
+    /// Handles a key that counts a vote or closes the poll.
+    pub(super) fn vote(&mut self, key: &KeyEvent) -> Response<Request> {
+        let Some(counts) = self.vote_counts() else { return Response::Ignored };
+        let votes = self.votes.get_or_insert_default();
+        match key.code {
+            KeyCode::Char(_) if key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => {
+                return Response::Ignored;
+            }
+            KeyCode::Char(digit @ '0'..='9') if !votes.is_empty() => {
+                votes.push(Vote::Digit(digit as usize - '0' as usize))
+            }
+            KeyCode::Char(typed) => match (0..counts.len()).find(|index| keymap::latin(typed) == letter(*index)) {
+                Some(option) => votes.push(Vote::Option(option)),
+                None => return Response::Ignored,
+            },
+            KeyCode::Backspace => _ = votes.pop(),
+            KeyCode::Enter | KeyCode::PageDown if counts.iter().any(|count| *count > 0) => {
+                return Response::Request(Request::ClosePoll);
+            }
+            _ => return Response::Ignored,
+        }
+        let counts = t!(lesson_votes, tally = histogram(&tally(votes, counts.len())));
+        let text = Text::join([counts, t!(lesson_vote_keys)], "   ");
+        Response::Request(Request::Say(text.render(self.presenter.locale())))
+    }
+
+    /// Sets the total of an option of the open question.
+    pub fn set_votes(&mut self, timeline: &Timeline, option: usize, count: usize) {
+        if !timeline.is_past() && self.vote_counts().is_some_and(|counts| option < counts.len()) {
+            self.votes.get_or_insert_default().push(Vote::Total(option, count));
+        }
+    }
+
+    /// Answers with the first of the options that have the most votes. Does nothing without votes.
+    pub fn close_poll(&mut self, timeline: &mut Timeline) {
+        let counts = self.vote_counts().unwrap_or_default();
+        let winner = counts.iter().position(|count| *count > 0 && Some(count) == counts.iter().max());
+        if let Some(winner) = winner
+            && !timeline.is_past()
+        {
+            self.answer(timeline, winner);
+            self.votes = Some(Vec::new());
+            self.polls.push(counts);
+        }
+    }
+
+    /// The presenter's notes with the current votes; `None` unless the lesson is being presented.
+    pub fn note(&self) -> Option<String> {
+        self.votes.as_ref()?;
+        let mut lines: Vec<Text> =
+            self.polls.iter().map(|counts| t!(lesson_votes, tally = histogram(counts))).collect();
+        if let Some(counts) = self.vote_counts() {
+            lines.extend([t!(lesson_votes, tally = histogram(&counts)), t!(lesson_vote_help)]);
+        }
+        let mut presenter = self.presenter.clone();
+        presenter.resize(NOTE_WIDTH);
+        Some(format!("{}\n{}\n", presenter.note(), Text::join(lines, "\n").render(presenter.locale())))
+    }
+}
