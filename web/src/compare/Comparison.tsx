@@ -33,7 +33,7 @@ export const Comparison = (props: Props) => (
 
 /** Offers to power off the worker with the most tasks on either side, and then to boot it. */
 export function Fault({ lab, picture, comparison }: Props) {
-  if (lab.lesson || picture.timeline.past || picture.suggestions.length) return null;
+  if (lab.lesson || picture.timeline.past) return null;
   const workers = comparison.sides.flatMap(({ cluster }) => cluster.hosts).filter(({ role }) => role === "worker");
   const off = workers.find(({ fault }) => fault === "off");
   if (off) return <Suggestion lab={lab} kind="repair" run={`boot ${off.name}`} />;

@@ -1,12 +1,13 @@
 // The output of commands, and the prompt below it.
 
 import { useComputed } from "@preact/signals";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { t } from "../messages";
 import { Button } from "../ui/Button";
 import { Command } from "../ui/Command";
 import type { Lab } from "./lab";
 import { Prompt } from "./Prompt";
+import { Cells, tableColumns } from "./tables";
 
 /** The first commands of any investigation. They reveal nothing about an incident. */
 const FIRST_LOOK = ["docker service ls", "docker node ls"];
@@ -31,35 +32,28 @@ export function Console({ lab }: { lab: Lab }) {
   );
 }
 
-/** Where long output is shown from: its command, or as much later as a step's evidence needs. */
+/** The part of the output that holds a step's evidence, with the command if that comes directly before it. */
+function evidenceSpan(log: HTMLElement): { top: number; bottom: number } | undefined {
+  const evidence = [...log.querySelectorAll<HTMLElement>("[data-evidence]")];
+  const first = log.querySelector<HTMLElement>(".console-command:has(+ [data-evidence]), [data-evidence]");
+  const last = evidence.at(-1);
+  if (!first || !last) return undefined;
+  return { top: first.offsetTop - MARGIN_PX, bottom: last.offsetTop + last.offsetHeight + MARGIN_PX };
+}
+
+/** Where long output is shown from: its command, or as near to that as a step's evidence allows. */
 function restingTop(log: HTMLElement): number {
   const command = [...log.querySelectorAll<HTMLElement>(".console-command")].at(-1);
   if (!command) return log.scrollHeight;
   const start = command.offsetTop - MARGIN_PX;
-  const evidence = [...log.querySelectorAll<HTMLElement>("[data-evidence]")];
-  const first = evidence.at(0);
-  const last = evidence.at(-1);
-  if (!first || !last) return start;
-  const toShowLast = last.offsetTop + last.offsetHeight + MARGIN_PX - log.clientHeight;
-  return Math.max(start, Math.min(toShowLast, first.offsetTop - MARGIN_PX));
+  const span = evidenceSpan(log);
+  return span ? Math.min(Math.max(start, span.bottom - log.clientHeight), span.top) : start;
 }
-
-/** The height that shows all of a step's evidence. */
-function evidenceHeight(log: HTMLElement): number {
-  const evidence = [...log.querySelectorAll<HTMLElement>("[data-evidence]")];
-  const first = evidence.at(0);
-  const last = evidence.at(-1);
-  return first && last ? last.offsetTop + last.offsetHeight - first.offsetTop + 2 * MARGIN_PX : 0;
-}
-
-/** A row of a table, which wraps between its cells. */
-const Cells = ({ row }: { row: string }) => (
-  <>{row.split(/( {2,})/).map((part, index) => (index % 2 ? part : <span key={index}>{part}</span>))}</>
-);
 
 function Output({ lab }: { lab: Lab }) {
   const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
+  const tables = useMemo(() => tableColumns(lines), [lines]);
   const busy = useComputed(() => lab.prompt.value?.busy).value;
   // One string, so that typing at the prompt does not draw the output again.
   const evidence = useComputed(() => lab.prompt.value?.evidence.join("\n")).value;
@@ -69,7 +63,8 @@ function Output({ lab }: { lab: Lab }) {
 
   const scroll = () => {
     if (!log.current) return;
-    log.current.style.setProperty("--evidence-height", `${evidenceHeight(log.current)}px`);
+    const span = evidenceSpan(log.current);
+    log.current.style.setProperty("--evidence-height", `${span ? span.bottom - span.top : 0}px`);
     log.current.scrollTo(0, lab.prompt.peek()?.busy ? log.current.scrollHeight : restingTop(log.current));
   };
   useLayoutEffect(scroll, [lines, busy, evidence]);
@@ -106,7 +101,7 @@ function Output({ lab }: { lab: Lab }) {
           data-evidence={marked.includes(index) || undefined}
         >
           {prompt && <span>{prompt}</span>}
-          {prompt ? <Command line={text.slice(prompt.length)} /> : isTable ? <Cells row={text} /> : text}
+          {prompt ? <Command line={text.slice(prompt.length)} /> : <Cells row={text} columns={tables[index]} />}
           {clippedError && <p class="console-error">ERROR: {clippedError}</p>}
         </div>
       ))}

@@ -23,14 +23,15 @@ export const Suggestion = ({ lab, kind, run, title = run }: Props) => (
 );
 
 export function Suggestions({ lab }: { lab: Lab }) {
-  const suggestions = lab.picture.value?.suggestions;
-  if (!suggestions?.length) return null;
+  const picture = lab.picture.value;
+  // A comparison needs the room, and offers a fault of its own.
+  if (!picture?.suggestions.length || picture.comparison) return null;
   return (
     <section class="suggestions" aria-labelledby="suggestions-title">
       <h2 id="suggestions-title" class="hidden-text">
         {t("suggestions")}
       </h2>
-      {suggestions.map(({ title, command, repair }) => (
+      {picture.suggestions.map(({ title, command, repair }) => (
         <div key={command}>
           <h3>{title}</h3>
           <Suggestion lab={lab} kind="fault" run={command} />
