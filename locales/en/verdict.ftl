@@ -31,6 +31,14 @@ verdict_restart_loop = { $names } { $count ->
     [true] crashing
    *[false] restarting
 }
+verdict_running_jobs = { $count ->
+    [one] job { $names }
+   *[other] { $count } jobs
+}
+verdict_completed_jobs = { $count ->
+    [one] job { $names } has
+   *[other] { $count } jobs have
+} completed
 verdict_are_starting = { $names } { $count ->
     [one] is
    *[other] are

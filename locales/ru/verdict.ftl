@@ -26,6 +26,14 @@ verdict_restart_loop = { $names }: постоянные { $crashes ->
     [true] сбои
    *[false] перезапуски
 }
+verdict_running_jobs = { $count ->
+    [1] задание { $names }
+   *[other] заданий: { $count }
+}
+verdict_completed_jobs = { $count ->
+    [1] задание { $names } выполнено
+   *[other] выполнено заданий: { $count }
+}
 verdict_are_starting = { $names } { $count ->
     [1] запускается
    *[other] запускаются

@@ -154,6 +154,40 @@ fn each_verdict_predicts_what_happens() {
     assert!(["serving", "partly_serving", "available"].iter().all(|state| counts.contains_key(state)), "{counts:?}");
 }
 
+fn states(lab: &WhyHarness, kind: &str) -> bool {
+    find(&verdicts(lab), kind).is_some()
+}
+
+#[test]
+fn a_job_counts_as_running_until_it_has_completed() {
+    let mut lab = WhyHarness::swarm(0, 1, 1);
+    lab.run("docker service create -d --name j --mode replicated-job --replicas 3 alpine sleep 20; wait 15s");
+    assert!(states(&lab, "verdict_running") && states(&lab, "verdict_running_jobs"));
+    lab.run("wait 20s");
+    assert!(states(&lab, "verdict_no_services") && states(&lab, "verdict_completed_jobs"));
+    lab.run("docker service rm j");
+    lab.run("docker service create -d --name k --mode replicated-job --restart-condition none alpine false; wait 20s");
+    assert!(states(&lab, "verdict_no_services") && !states(&lab, "verdict_completed_jobs"));
+}
+
+#[test]
+fn a_database_without_replicas_is_down_only_if_a_service_is_set_up_to_use_it() {
+    let mut lab = WhyHarness::swarm(0, 1, 1);
+    lab.run("docker node update --availability drain m1; docker network create -d overlay app");
+    lab.run("docker service create -d --name spare --network app --replicas 0 redis");
+    lab.run("docker service create -q --name db --network name=app,alias=sql -e MYSQL_ROOT_PASSWORD=x mysql:8");
+    lab.run("docker service create -q --name blog --network app -p 80:80 -e WORDPRESS_DB_HOST=sql:3306 wordpress");
+    assert_eq!(state(&verdicts(&lab), &SERVICES), "serving");
+    lab.run("docker service scale -d db=0; wait 30s");
+    assert_eq!(state(&verdicts(&lab), &SERVICES), "partly_serving");
+    for question in ["why", "why blog", "why db"] {
+        let answer = lab.run(question);
+        assert!(answer.contains("docker service scale -d db=1"), "{answer}");
+    }
+    lab.run("kill m1; wait 1m");
+    assert_eq!(state(&verdicts(&lab), &SERVICES), "partly_serving");
+}
+
 #[test]
 fn both_verdicts_fit_eighty_columns_in_every_language() {
     use swarmlab::tui::{Lab, config::Config, export, messages::Messages};

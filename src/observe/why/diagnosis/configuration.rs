@@ -45,11 +45,11 @@ pub(super) fn without_tasks(cx: &Context<'_>, service: &Service) -> Option<Findi
     match service.spec.mode {
         Mode::Replicated { replicas: 0 } => {
             let command = cx.manager(&format!("docker service scale -d {}=1", service.name()));
-            Some(
-                Finding::note(t!(cause_scaled_to_zero, service = service.name()))
-                    .run(command)
-                    .setting(cx.inspect(service)),
-            )
+            let cause = t!(cause_scaled_to_zero, service = service.name());
+            if names::has_configured_client(cx.state?, service) {
+                return Some(Finding::warning(cause).run(command));
+            }
+            Some(Finding::note(cause).run(command).setting(cx.inspect(service)))
         }
         Mode::Global => placement::unsatisfiable(cx, service, constraints).or_else(|| {
             let satisfies = |node: &&Node| constraints.iter().all(|constraint| constraint.matches(node));

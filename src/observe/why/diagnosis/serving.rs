@@ -1,7 +1,7 @@
 //! Whether each service would answer a client now. The data path decides that, so it needs no leader and no traffic.
 
 use super::context::Context;
-use super::{overload, ports, service};
+use super::{names, overload, ports, service};
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::daemon::engine::Container;
@@ -55,14 +55,8 @@ type Containers<'a> = [(&'a Host, &'a Container)];
 
 /// The status of each selected service that is meant to run, or that publishes a port.
 pub(super) fn statuses(cx: &Context<'_>, selects: impl Fn(&Service) -> bool) -> Vec<ServiceStatus> {
-    let Some(state) = cx.state.or_else(|| last_committed(cx)) else { return Vec::new() };
-    let mut running: BTreeMap<Id, Vec<(&Host, &Container)>> = BTreeMap::new();
-    for host in cx.members() {
-        for container in host.engine.containers.values().filter(|container| container.runs()) {
-            let Some(task) = container.task() else { continue };
-            running.entry(task.service_id).or_default().push((host, container));
-        }
-    }
+    let Some(state) = known_state(cx) else { return Vec::new() };
+    let running = running_containers(cx);
     let listed: BTreeSet<HostId> = state.nodes.values().map(|node| node.host).collect();
     let entry_nodes = cx.members().filter(|host| listed.contains(&host.id) && takes_clients(cx, host)).collect();
     let mut survey = Survey { cx, state, entry_nodes, prober: Prober::new(cx.world) };
@@ -74,8 +68,52 @@ pub(super) fn statuses(cx: &Context<'_>, selects: impl Fn(&Service) -> bool) -> 
     statuses
 }
 
-/// The store as the last leader left it.
-fn last_committed<'a>(cx: &Context<'a>) -> Option<&'a State> {
+/// The names of the jobs that have a running container.
+pub(super) fn running_jobs<'a>(cx: &Context<'a>) -> Vec<&'a Arc<str>> {
+    let running = running_containers(cx);
+    let services = known_state(cx).into_iter().flat_map(|state| state.services.values());
+    services.filter(|job| job.spec.mode.is_job() && running.contains_key(&job.id)).map(|job| job.name()).collect()
+}
+
+/// The names of the jobs whose current iteration has completed.
+pub(super) fn completed_jobs<'a>(cx: &Context<'a>) -> Vec<&'a Arc<str>> {
+    let Some(state) = known_state(cx) else { return Vec::new() };
+    state.services.values().filter(|job| has_completed(state, job)).map(|job| job.name()).collect()
+}
+
+fn has_completed(state: &State, job: &Service) -> bool {
+    let Some(status) = job.job_status else { return false };
+    let mut completed = 0;
+    for task in state.tasks_of_service(job.key).filter(|task| task.job_iteration == Some(status.iteration)) {
+        if task.status.state == TaskState::Complete {
+            completed += 1;
+        } else if task.desired <= TaskState::Complete {
+            return false;
+        }
+    }
+    match job.spec.mode {
+        Mode::ReplicatedJob { total, .. } => completed >= total,
+        _ => completed > 0,
+    }
+}
+
+/// The running containers of each service, by the service's ID.
+fn running_containers<'a>(cx: &Context<'a>) -> BTreeMap<Id, Vec<(&'a Host, &'a Container)>> {
+    let mut running: BTreeMap<Id, Vec<_>> = BTreeMap::new();
+    for host in cx.members() {
+        for container in host.engine.containers.values().filter(|container| container.runs()) {
+            let Some(task) = container.task() else { continue };
+            running.entry(task.service_id).or_default().push((host, container));
+        }
+    }
+    running
+}
+
+/// The leader's store, or else the store as the last leader left it.
+fn known_state<'a>(cx: &Context<'a>) -> Option<&'a State> {
+    if cx.state.is_some() {
+        return cx.state;
+    }
     let joined = cx.members().filter_map(|host| Some(host.disk.node.as_ref()?.lineage));
     let logged = cx.members().filter_map(|host| Some(host.disk.raft.as_ref()?.lineage));
     cx.world.env.lineages.get(joined.chain(logged).max()?.0 as usize)?.latest()
@@ -239,13 +277,15 @@ impl Survey<'_> {
             && self.cx.health(container).is_none_or(|health| health.status() == HealthStatus::Healthy)
     }
 
-    /// Whether a service is scaled to zero, or has completed and is not restarted.
+    /// Whether a service has completed and is not restarted, or is scaled to zero while no other is set up to use it.
     fn is_idle(&self, service: &Service) -> bool {
+        if service.spec.mode == (Mode::Replicated { replicas: 0 }) {
+            return !names::has_configured_client(self.state, service);
+        }
         let tasks = || self.state.tasks_of_service(service.key);
         let has_completed =
             tasks().max_by_key(|task| task.key).is_some_and(|it| it.status.state == TaskState::Complete);
-        service.spec.mode == Mode::Replicated { replicas: 0 }
-            || (has_completed && tasks().all(|task| task.desired > TaskState::Running))
+        has_completed && tasks().all(|task| task.desired > TaskState::Running)
     }
 
     /// Whether no task of a service has run or failed yet, and one is on its way.

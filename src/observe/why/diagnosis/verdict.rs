@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::finding::some_of;
 use super::link;
-use super::serving::{ServiceStatus, Serving};
+use super::serving::{self, ServiceStatus, Serving};
 use crate::i18n::{Text, t};
 use crate::swarm::object::TaskState;
 use crate::swarm::world::quorum::Quorum;
@@ -51,7 +51,7 @@ impl Verdict {
     pub(super) fn of_services(cx: &Context<'_>, statuses: &[ServiceStatus]) -> Self {
         let verdict = |tone, state, details| Self { tone, subject: t!(verdict_services), state, details };
         let Some(worst) = statuses.iter().map(|status| status.serving).max() else {
-            return verdict(Tone::Neutral, t!(verdict_no_services), Vec::new());
+            return Self::of_jobs(cx);
         };
         let affected: Vec<&ServiceStatus> = statuses.iter().filter(|status| status.serving == worst).collect();
         let names = some_of(affected.iter().map(|status| &status.name));
@@ -92,6 +92,22 @@ impl Verdict {
             }
             Serving::Nothing => verdict(Tone::Bad, t!(verdict_not_running), vec![names]),
         }
+    }
+
+    /// The verdict on a swarm in which nothing but jobs is meant to run.
+    fn of_jobs(cx: &Context<'_>) -> Self {
+        let subject = t!(verdict_services);
+        let running = serving::running_jobs(cx);
+        if !running.is_empty() {
+            let details = vec![t!(verdict_running_jobs, count = running.len(), names = some_of(&running))];
+            return Self { tone: Tone::Good, subject, state: t!(verdict_running), details };
+        }
+        let completed = serving::completed_jobs(cx);
+        let mut details = Vec::new();
+        if !completed.is_empty() {
+            details.push(t!(verdict_completed_jobs, count = completed.len(), names = some_of(&completed)));
+        }
+        Self { tone: Tone::Neutral, subject, state: t!(verdict_no_services), details }
     }
 
     pub(super) fn of_control_plane(cx: &Context<'_>) -> Self {
