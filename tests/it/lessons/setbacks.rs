@@ -117,6 +117,17 @@ fn a_command_that_never_ends_shows_its_error_and_the_way_out() {
 }
 
 #[test]
+fn a_response_ends_when_its_command_is_undone() {
+    let mut lab = in_pane(Student::at("01-orchestration", "order"));
+    for (line, is_named) in [("docker swarm init", true), ("undo", false)] {
+        lab.enter(line);
+        lab.pass(Duration::from_secs(10));
+        let text = lab.lesson_text().unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(text.contains("second swarm"), is_named, "{text}");
+    }
+}
+
+#[test]
 fn an_extra_enter_keeps_the_instructions() {
     let mut lab = in_pane(Student::at("01-orchestration", "visit"));
     let instructions = lab.lesson_text().unwrap().to_owned();
