@@ -82,6 +82,8 @@ impl Opener<'_> {
         }
         if has_traffic {
             lab.start_first_minute();
+        } else {
+            lab.resume_first_minute();
         }
         if policies {
             // Otherwise binpack fills the managers, and the loss of a worker costs it nothing.

@@ -3,6 +3,7 @@
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::scenario::first_minute::{self, Suggestion};
+use crate::session::JournalItem;
 use crate::tui::lab::{Lab, TerminalAction};
 
 impl Lab {
@@ -28,6 +29,15 @@ impl Lab {
         let commands = first_minute::suggestions().map(|suggestion| format!("  {}", suggestion.command));
         self.console
             .print(&self.labels.render(&t!(first_minute_greeting, commands = Text::join(commands, "\n")).line()));
+    }
+
+    /// Suggests what to break again, if a reopened lab began with [`Self::start_first_minute`].
+    pub(crate) fn resume_first_minute(&mut self) {
+        let first = self.timeline.journal().find_map(|(_, item)| match item {
+            JournalItem::Typed(_, line) => Some(line.as_str()),
+            JournalItem::Printed(_) => None,
+        });
+        self.console.suggests_faults = first == Some(first_minute::CREATE);
     }
 
     /// What to break, if the lab began with [`Self::start_first_minute`].
