@@ -1,12 +1,15 @@
-// A student's way from the start page to a grade. The tests follow what the panel offers, not the text of a lesson.
+// A student's way from the start page to a grade.
 
-import type { Locator, Page } from "@playwright/test";
+import type { Page } from "@playwright/test";
+import { panel, press, study } from "./student";
 import {
   click,
   downloaded,
   expect,
   gradeOf,
   keepScreenshot,
+  LAPTOP,
+  PHONE,
   paused,
   prompt,
   run,
@@ -16,50 +19,7 @@ import {
   tool,
 } from "./support";
 
-const panel = (page: Page) => page.locator(".lesson");
-const phase = (page: Page) => panel(page).getAttribute("data-phase");
-const isOffered = (page: Page, name: string) => panel(page).getByRole("button", { name, exact: true }).isVisible();
-
-async function press(page: Page, control: Locator) {
-  await control.click();
-  await paused(page);
-}
 const act = (page: Page, name: string) => press(page, panel(page).getByRole("button", { name, exact: true }));
-
-/** Clicks the suggested commands. If they are not enough, or there are none, clicks those of the solution. */
-async function work(page: Page) {
-  const next = page.locator(".lesson-commands .next");
-  for (let clicks = 0; clicks < 20 && (await next.isVisible()); clicks++) await press(page, next);
-  if ((await phase(page)) === "task") await act(page, "Wait 10 s");
-  if ((await phase(page)) !== "task" || (await next.isVisible())) return;
-  while (await isOffered(page, "Hint")) await act(page, "Hint");
-  await act(page, "Solution");
-  for (const command of await page.locator(".callout .lesson-commands button").all()) {
-    if ((await phase(page)) === "task") await press(page, command);
-  }
-}
-
-/** Uses only the mouse, until `steps` steps are done or the lesson is over. */
-async function study(page: Page, steps = Number.POSITIVE_INFINITY) {
-  await paused(page);
-  await click(page, "Faster");
-  await click(page, "Faster");
-  for (let turns = 0; turns < 100; turns++) {
-    const current = await phase(page);
-    expect(current).not.toBe("failed");
-    expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth)).toBe(true);
-    if (current === "over" || Number(await panel(page).locator("progress").getAttribute("value")) >= steps) return;
-    if (current === "task") {
-      await work(page);
-    } else if (current === "question") {
-      await press(page, page.locator(".lesson-options button").first());
-      await act(page, "Fairly sure");
-    } else {
-      await press(page, page.locator(".lesson-actions .primary"));
-    }
-  }
-  throw new Error("the lesson does not end");
-}
 
 async function enrol(page: Page, student: string) {
   await page.getByRole("textbox", { name: "Student id" }).fill(student);
@@ -76,7 +36,7 @@ test("lesson 9 is finished by mouse, survives a reload, and passes natively", as
   const tile = page.locator("#lessons a").nth(8);
   await tile.click();
   await enrol(page, "иванова17");
-  await study(page, 3);
+  await study(page, { steps: 3 });
   const heading = await page.locator(".lesson-head").innerText();
   await page.reload();
   await expect(page.locator(".lesson-head")).toHaveText(heading, { useInnerText: true });
@@ -97,7 +57,7 @@ test("lesson 9 is finished by mouse, survives a reload, and passes natively", as
 test("a finished lesson survives a branch, a forgotten tab and a restart", async ({ page, context }) => {
   await page.goto("#lesson=1");
   await enrol(page, "s1");
-  await study(page, 1);
+  await study(page, { steps: 1 });
   const forgotten = await context.newPage();
   await forgotten.goto("#lesson=1");
   await paused(forgotten);
@@ -130,7 +90,7 @@ test("a finished lesson survives a branch, a forgotten tab and a restart", async
 });
 
 test.describe("on a phone", () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  test.use({ viewport: PHONE, hasTouch: true, isMobile: true });
 
   test("lesson 1 is finished, and passes natively", async ({ page }) => {
     await page.goto("#lesson=1");
@@ -143,7 +103,7 @@ test.describe("on a phone", () => {
 });
 
 test("at 200 % zoom, a lesson opens with its text above the prompt", async ({ page }) => {
-  await page.setViewportSize({ width: 683, height: 384 });
+  await page.setViewportSize({ width: LAPTOP.width / 2, height: LAPTOP.height / 2 });
   await page.goto("#lesson=6&seed=1");
   await expect(page.locator(".lesson-body p").first()).toBeInViewport();
   await paused(page);
@@ -203,4 +163,16 @@ test("an incident hides the cluster until it is submitted, and passes natively",
   await expect(page.locator(".callout.success")).toBeVisible();
   expect(await grade(page)).toMatchObject({ student: "s7", lesson: "incident-1", state: "passed" });
   await expect(page.locator("#notices")).toContainText(/: passed, \d+ of/);
+});
+
+test("a faded step shows its commands on request", async ({ page }) => {
+  await page.goto("#lesson=5&seed=1");
+  await act(page, "Start");
+  await press(page, page.locator(".lesson-options button").first());
+  await act(page, "Fairly sure");
+  const commands = page.locator(".lesson-commands button");
+  await expect(commands).toHaveCount(0);
+  await act(page, "Show the commands");
+  await expect(commands).toHaveCount(2);
+  await expect(commands.last()).toBeInViewport({ ratio: 1 });
 });

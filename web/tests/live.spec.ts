@@ -11,6 +11,7 @@ import {
   keepScreenshot,
   native,
   openSandbox,
+  PHONE,
   paused,
   run,
   shows,
@@ -32,11 +33,10 @@ test("requests fail after a broken update, recover after a rollback, and replay 
   await run(page, "wait 10s");
   await expect(reading(page, "failures")).toHaveText("0%");
   await expect(reading(page, "replicas")).toHaveText("5/5");
-  await expect(reading(page, "latency")).toHaveText(/\d ms/);
+  await expect(reading(page, "latency")).toHaveCount(0);
 
   await run(page, "docker service update --image redis:7 web");
   await expect(reading(page, "failures")).toHaveText("100%");
-  await expect(reading(page, "latency")).toHaveText("–");
   await keepScreenshot(page, "failing");
   await run(page, "docker service rollback web");
   await expect(reading(page, "failures")).toHaveText("0%");
@@ -88,6 +88,32 @@ test("the start page opens a swarm under traffic, with three things to break", a
   await click(page, "Legend");
   await keepScreenshot(page, "legend");
   await expectNoViolations(page);
+  await page.reload();
+  await shows(page, "boot w1");
+  await expect(page.getByRole("button", { name: /^(Break|Repair) / })).toHaveCount(6);
+});
+
+test("a lane appears when it has something to show, and in a lesson on request", async ({ page }) => {
+  await openSandbox(page);
+  await run(page, "image shop cpu=100ms; docker service create --name shop --limit-cpu 1 -p 80:80 shop");
+  await expect(page.locator(".span-leader, .chart-latency")).toHaveCount(0);
+  await run(page, "load http://m1/ rate=5/s for=5s");
+  await expect(reading(page, "latency")).toHaveText(/\d ms/);
+  await run(page, "load http://m1:81/ rate=5/s for=5s");
+  await expect(reading(page, "latency")).toHaveText("–");
+
+  await page.goto("#lesson=6&seed=1");
+  await click(page, "Start");
+  await expect(slider(page)).toHaveCount(0);
+  await click(page, "Timeline");
+  await expect(slider(page)).toBeVisible();
+  await expect(page.locator(".span-leader")).toHaveCount(0);
+});
+
+test("a count that Docker has wrong follows the actual one", async ({ page }) => {
+  await openSandbox(page, "#traffic");
+  await run(page, "kill w1; wait 40s");
+  await expect(part(page, /^web 6 running, Docker reports 8\/6/)).toBeVisible();
 });
 
 test("the speed that is shown is in use, and a chosen one applies to commands", async ({ page }) => {
@@ -148,7 +174,7 @@ for (const address of ["#traffic", "#policies"]) {
 }
 
 test("the console marks only typed commands, and repeats an error that it clips", async ({ page }) => {
-  await page.setViewportSize({ width: 1000, height: 768 });
+  await page.setViewportSize(PHONE);
   await openSandbox(page);
   await run(page, "echo 'm1 5s$ x'");
   await expect(page.locator(".console-command")).toHaveCount(1);
@@ -161,7 +187,7 @@ test("the console marks only typed commands, and repeats an error that it clips"
 });
 
 test("on a phone, progress stays on one line, and a lesson shows its hosts above the prompt", async ({ page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize(PHONE);
   await openSandbox(page);
   await run(page, "docker service create --name web --replicas 3 nginx");
   await shows(page, "converged");
@@ -174,4 +200,22 @@ test("on a phone, progress stays on one line, and a lesson shows its hosts above
   await expect(page.locator(".host-standalone .host-state").first()).toHaveText(/swarm/);
   await expect(page.locator(".host-standalone").first()).toBeInViewport({ ratio: 1 });
   await expect(page.locator("#prompt")).toBeInViewport();
+});
+
+test("a wide table keeps its text, and its rows wrap before the same column", async ({ page }) => {
+  await openSandbox(page);
+  await run(page, "docker run -d --name one nginx; docker run -d --name two -p 80:80 nginx; docker stop one; wait 1m");
+  await run(page, "clear; docker ps --all");
+  const rows = page.locator(".table-row");
+  await expect(rows).toHaveCount(3);
+  const printed = await rows.allTextContents();
+  expect(new Set(printed.map((row) => row.search(/(NAMES|one|two) *$/))).size).toBe(1);
+  const names = await rows.evaluateAll((rows) =>
+    rows.map((row) => {
+      const name = row.querySelector("span:last-of-type")?.getBoundingClientRect() ?? new DOMRect();
+      return { x: Math.round(name.x), y: Math.round(name.y - row.getBoundingClientRect().y) };
+    }),
+  );
+  expect(names[0]?.y).toBeGreaterThan(0);
+  expect(names).toEqual(Array(3).fill(names[0]));
 });

@@ -132,12 +132,7 @@ impl LessonPresenter {
                 let advice = Block::Paragraph(spans(&self.text(t!(panel_inspect_first))));
                 ("ready", vec![event, advice], vec![Action::enter("trigger")])
             }
-            Phase::Works => {
-                let has_hint = self.opened_hint_count() < self.step().map_or(0, |step| step.hints.len());
-                let help = Action::command(if has_hint { "hint" } else { "solution" });
-                let actions = vec![Action::enter("wait").primary(false), help, Action::command("again")];
-                ("task", self.task_blocks(timeline), actions)
-            }
+            Phase::Works => ("task", self.task_blocks(timeline), self.task_actions()),
             Phase::Broken => {
                 let failure = Block::note(Tone::Failure, String::new(), parse(&self.violation_text(timeline)));
                 ("failed", vec![failure], vec![Action::command("again").primary(true), Action::command("undo")])
@@ -201,12 +196,30 @@ impl LessonPresenter {
         self.guide.flow.record().map_or(0, |record| record.hints + record.late)
     }
 
+    /// The label of a button says what it reveals. The commands of a faded step are offered before its hints are used up.
+    fn task_actions(&self) -> Vec<Action> {
+        let mut actions = vec![Action::enter("wait").primary(false)];
+        let has_hint = self.opened_hint_count() < self.step().map_or(0, |step| step.hints.len());
+        if self.hint_warning().is_some() {
+            actions.push(Action { kind: "answer", ..Action::command("hint") });
+        } else if has_hint {
+            actions.push(Action::command("hint"));
+        }
+        if self.is_faded() {
+            actions.push(Action { kind: "commands", ..Action::command("solution") });
+        } else if !has_hint {
+            actions.push(Action::command("solution"));
+        }
+        actions.push(Action::command("again"));
+        actions
+    }
+
     fn task_blocks(&self, timeline: &Timeline) -> Vec<Block> {
         let (Some(step), Some(text)) = (self.guide.flow.step(), self.step()) else { return Vec::new() };
         let mut blocks = self.prose(&self.interpolate(timeline, &text.text));
-        if let Some(remark) = self.remark_on_help() {
-            blocks.extend(self.prose(&self.text(remark)));
-        } else if !step.suggested.is_empty() {
+        if step.challenge {
+            blocks.extend(self.remark_on_help().into_iter().flat_map(|remark| self.prose(&self.text(remark))));
+        } else if !self.is_faded() && !step.suggested.is_empty() {
             let Suggestions { lines, next } = Suggestions::of(&self.guide, timeline);
             let commands = lines.into_iter().enumerate().map(|(at, line)| Command { next: next == Some(at), line });
             blocks.push(Block::Commands(commands.collect()));

@@ -17,7 +17,7 @@ impl LessonPresenter {
     }
 
     /// A warning if the next hint is the first to show the answer to a challenge.
-    fn hint_warning(&self) -> Option<Text> {
+    pub(super) fn hint_warning(&self) -> Option<Text> {
         let flow = &self.guide.flow;
         let hint = self.step()?.hints.get(flow.record()?.hints)?;
         let is_first = !flow.was_answer_shown(flow.step_index()?);
