@@ -97,7 +97,7 @@ function Output({ lab }: { lab: Lab }) {
       {lines.map(([text, isTable, prompt, clippedError], index) => (
         <div
           key={index}
-          class={prompt ? "console-command" : isTable ? "console-table" : undefined}
+          class={prompt ? "console-command" : isTable ? "table-row" : undefined}
           data-evidence={marked.includes(index) || undefined}
         >
           {prompt && <span>{prompt}</span>}

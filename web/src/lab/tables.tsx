@@ -1,7 +1,6 @@
 // Docker's tables in a console that is narrower than they are. All rows of a table wrap before the same column.
 
 import { Fragment } from "preact";
-import type { OutputLine } from "../generated";
 
 /** The offsets of a column's first character and of the one after its last. */
 type Column = [start: number, end: number];
@@ -18,7 +17,7 @@ function columnsOf(rows: string[]): Column[] {
 }
 
 /** For each line, the columns of its table, if it belongs to one. */
-export function tableColumns(lines: OutputLine[]): (Column[] | undefined)[] {
+export function tableColumns(lines: [text: string, isTable: boolean, ...unknown[]][]): (Column[] | undefined)[] {
   const result: (Column[] | undefined)[] = [];
   while (result.length < lines.length) {
     const start = result.length;

@@ -2,8 +2,9 @@
 
 import { Fragment } from "preact";
 import { Sign } from "../diagram/glyphs";
-import type { SlideView } from "../generated";
+import type { SlideCommand, SlideView } from "../generated";
 import type { Lab } from "../lab/lab";
+import { Cells, tableColumns } from "../lab/tables";
 import { t } from "../messages";
 import { Command } from "../ui/Command";
 import { Prose } from "../ui/Prose";
@@ -48,14 +49,19 @@ export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
               <span>{prompt}</span>
               <Command line={command} />
             </div>
-            {output.map(([line, isError], row) => (
-              <div key={row} class={isError ? "slide-error" : COLUMNS.test(line) ? "slide-table" : undefined}>
-                {line}
-              </div>
-            ))}
+            <Output lines={output} />
           </Fragment>
         ))}
       </div>
     </section>
   );
+}
+
+function Output({ lines }: { lines: SlideCommand["output"] }) {
+  const tables = tableColumns(lines.map(([line, isError]) => [line, !isError && COLUMNS.test(line)]));
+  return lines.map(([line, isError], row) => (
+    <div key={row} class={isError ? "slide-error" : tables[row] && "table-row"}>
+      <Cells row={line} columns={tables[row]} />
+    </div>
+  ));
 }
