@@ -1,5 +1,6 @@
 //! Aggregates the runs of a drill. Its submodules render the results.
 
+mod assumptions;
 pub(super) mod bundle;
 mod caveats;
 mod documents;

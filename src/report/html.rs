@@ -33,11 +33,7 @@ pub fn html(summaries: &[Summary], plans: &[Plan]) -> String {
         "overview": table(&["result", "scenario", "runs"], overview.collect()),
         "scenarios": sections.collect::<Value>(),
     });
-    let templates = [
-        ("body", include_str!("html/report.html")),
-        ("chart", include_str!("html/chart.html")),
-        ("prose", include_str!("html/prose.html")),
-    ];
+    let templates = [("body", include_str!("html/report.html")), ("chart", include_str!("html/chart.html"))];
     markup::page_of("swarmlab test report", Locale::ENGLISH, &templates, &context)
 }
 

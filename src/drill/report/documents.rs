@@ -116,6 +116,7 @@ impl Report<'_> {
         let mut context = self.to_json();
         context["scope"] = self.scope().into();
         context["verdict"] = self.verdict().into();
+        context["assumptions"] = json!(self.merged_assumptions());
         context["groups"] = json!(self.finding_groups());
         context["revealed"] = self.revealed_note().into();
         context["change_table"] = table(head, self.changes.iter().map(change).collect());

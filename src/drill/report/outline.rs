@@ -163,7 +163,7 @@ impl Report<'_> {
             revealed: self.revealed_note(),
             ignored: ignored.collect(),
             tables: self.tables(),
-            assumptions: self.assumptions(),
+            assumptions: self.merged_assumptions(),
             fixed: drafts.first().filter(|draft| draft.is_changed()).map(|draft| draft.text().to_owned()),
             prerequisites: self.patch_prerequisites(),
         }

@@ -250,7 +250,7 @@ impl Report<'_> {
         if self.passed() && !ranked.is_empty() {
             footer.push("--fail-on data,outage would fail this drill.".into());
         }
-        let (patched, assumptions) = (self.patched().len(), counted(self.assumptions().len(), "assumption"));
+        let (patched, assumptions) = (self.patched().len(), counted(self.merged_assumptions().len(), "assumption"));
         if patched > 0 {
             footer
                 .push(format!("--patch FILE writes the verified fixes for {} as a diff.", counted(patched, "finding")));
@@ -303,7 +303,7 @@ impl Report<'_> {
         for (title, cells) in self.tables() {
             section(&title, aligned(&cells).lines().map(String::from).collect());
         }
-        section("Assumptions", self.assumptions().iter().map(|assumption| format!("- {assumption}")).collect());
+        section("Assumptions", self.merged_assumptions().iter().map(|assumption| format!("- {assumption}")).collect());
         text.trim_end().to_owned() + "\n"
     }
 }

@@ -114,7 +114,7 @@ impl<'a> Report<'a> {
                 attempt.number.to_string(),
                 self.text(&state(attempt)),
                 format!("{}/{}", grade.points, grade.most),
-                self.remarks(attempt),
+                {"prose": self.remarks(attempt)},
                 attempt.path,
             ])
         });
@@ -188,7 +188,7 @@ impl<'a> Report<'a> {
         let rows = chosen.into_iter().map(|(name, students)| {
             let (total, certain) = (students.len(), students.values().filter(|certain| **certain).count());
             let belief = self.course.belief(name, self.locale);
-            json!([belief.unwrap_or(name), total, certain])
+            json!([{"prose": belief.unwrap_or(name)}, total, certain])
         });
         self.table(&[t!(grade_misconception), t!(grade_chosen), t!(grade_certain)], rows)
     }

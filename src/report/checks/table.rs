@@ -158,8 +158,12 @@ impl Summary {
         let columns = used_columns(&lines);
         let render = |line: &Line<'_>| {
             let mut cells = match line.check.map(|check| &check.result) {
-                Some(result) if result.status == Status::Passed => vec![check_verdict(result), json!(line.label)],
-                Some(result) => vec![check_verdict(result), json!(format!("{}: {}", line.label, result.message))],
+                Some(result) if result.status == Status::Passed => {
+                    vec![check_verdict(result), json!({"prose": line.label})]
+                }
+                Some(result) => {
+                    vec![check_verdict(result), json!({"prose": format!("{}: {}", line.label, result.message)})]
+                }
                 None => vec![json!(""), json!({"class": "part", "text": line.label})],
             };
             cells.extend(columns.iter().map(|column| json!(line.cells[*column])));
