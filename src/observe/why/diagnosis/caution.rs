@@ -4,7 +4,8 @@ use super::context::Context;
 use super::finding::some_of;
 use super::stack;
 use crate::i18n::{Text, t};
-use crate::swarm::api::MountRequest;
+use crate::swarm::api::{ContainerSpec, MountRequest};
+use crate::swarm::daemon::engine::filesystem::volume_path;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::Service;
 use crate::swarm::world::Host;
@@ -15,7 +16,7 @@ const IN_PLACE: [&str; 5] = ["-d", "--label-add", "--label-rm", "--replicas", "-
 /// Where a service's running tasks write, and what becomes of it when they are replaced.
 enum Data<'a> {
     /// Each task gets a new volume at this path.
-    PerTask(&'a str),
+    PerTask { path: &'a str, has_files: bool },
     /// This volume or directory stays on its node.
     PerNode(&'a str),
 }
@@ -41,15 +42,13 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
     };
     let host = cx.world.host(host);
     let docker = words.iter().position(|word| *word == "docker").map_or(&[][..], |at| &words[at + 1..]);
-    let replaces = |name: &str, may_move| Vec::from_iter(cx.service(name).and_then(|own| replacing(cx, own, may_move)));
     match docker {
         ["swarm", "init", "--force-new-cluster"] => vec![t!(caution_force_new_cluster, node = host.name)],
         ["swarm", "leave", ..] if host.disk.raft.is_some() => vec![t!(caution_manager_leaves, node = host.name)],
         ["swarm", "leave", ..] => vec![t!(caution_worker_leaves, node = host.name)],
-        ["service", "rollback", .., name] => replaces(name, cx.service(name).is_some_and(had_other_constraints)),
+        ["service", "rollback", .., name] => Vec::from_iter(cx.service(name).and_then(|own| rolling_back(cx, own))),
         ["service", "update", flags @ .., name] => {
-            let is_in_place = flags.iter().all(|word| !word.starts_with('-') || IN_PLACE.contains(word));
-            if is_in_place { Vec::new() } else { replaces(name, flags.contains(&"--constraint-rm")) }
+            Vec::from_iter(cx.service(name).and_then(|own| updating(cx, own, flags)))
         }
         ["stack", "deploy", rest @ ..] => {
             let services = cx.services().filter(|service| stack::of(service).is_some_and(|own| rest.contains(&own)));
@@ -60,6 +59,36 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
         }
         _ => Vec::new(),
     }
+}
+
+fn rolling_back(cx: &Context<'_>, service: &Service) -> Option<Text> {
+    let previous = service.previous_spec.as_ref().map(|previous| &previous.task.api.container_spec);
+    let discards = previous.and_then(|previous| discarding(cx, service, previous, &previous.image));
+    discards.or_else(|| replacing(cx, service, had_other_constraints(service)))
+}
+
+fn updating(cx: &Context<'_>, service: &Service, flags: &[&str]) -> Option<Text> {
+    if flags.iter().all(|word| !word.starts_with('-') || IN_PLACE.contains(word)) {
+        return None;
+    }
+    let image = flags.iter().skip_while(|word| **word != "--image").nth(1);
+    let discards = image.and_then(|image| discarding(cx, service, &service.spec.task.api.container_spec, image));
+    discards.or_else(|| replacing(cx, service, flags.contains(&"--constraint-rm")))
+}
+
+/// The warning for a return to `spec` and `image`, if they use none of the service's volumes and those have no files.
+/// Such a volume came with a wrong image, so it is not worth copying.
+fn discarding(cx: &Context<'_>, service: &Service, spec: &ContainerSpec, image: &str) -> Option<Text> {
+    let contents = cx.world.env.catalogue.contents(image);
+    let mut first = None;
+    for place in data(cx, service) {
+        let Data::PerTask { path, has_files: false } = place else { return None };
+        if spec.mounts.iter().map(|mount| &mount.target).chain(&contents.volumes).any(|target| target == path) {
+            return None;
+        }
+        first.get_or_insert(path);
+    }
+    Some(t!(caution_added_volume, path = first?))
 }
 
 fn had_other_constraints(service: &Service) -> bool {
@@ -79,9 +108,15 @@ fn replacing(cx: &Context<'_>, service: &Service, is_freed: bool) -> Option<Text
     let mut data = data(cx, service);
     data.sort_by_key(|place| matches!(place, Data::PerNode(_)));
     match data.first()? {
-        Data::PerTask(path) => Some(t!(caution_new_volume, service = name, path)),
+        Data::PerTask { path, .. } => Some(t!(caution_new_volume, service = name, path)),
         Data::PerNode(source) => may_move.then(|| t!(caution_data_stays, service = name, source)),
     }
+}
+
+/// Whether a volume on a host holds any file.
+pub(super) fn has_files(host: &Host, volume: &str) -> bool {
+    let tree = host.engine.paths.written();
+    tree.within(&volume_path(volume)).any(|(path, _)| tree.file(path).is_some())
 }
 
 /// The places where the tasks write that run now or have run.
@@ -97,7 +132,9 @@ fn data<'a>(cx: &Context<'a>, service: &Service) -> Vec<Data<'a>> {
         match &*mount.kind {
             _ if mount.read_only => None,
             // The volume of a task that has ended is already left behind.
-            "volume" if is_per_task(mount) => runs.then_some(Data::PerTask(&mount.target)),
+            "volume" if is_per_task(mount) => {
+                runs.then(|| Data::PerTask { path: &mount.target, has_files: has_files(host, &mount.source) })
+            }
             "volume" => is_local.then_some(Data::PerNode(&mount.source)),
             "bind" => (!mount.source.ends_with(".sock")).then_some(Data::PerNode(&mount.source)),
             _ => None,

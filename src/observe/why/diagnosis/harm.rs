@@ -1,5 +1,6 @@
 //! What a trial is judged by: the two verdicts, the services' tasks, the user's requests and the data in volumes.
 
+use super::caution::has_files;
 use super::context::Context;
 use super::finding::Severity;
 use super::serving::{self, ServiceStatus, Serving};
@@ -7,7 +8,6 @@ use super::verdict::accepts_writes;
 use super::{command, proxy, replicas, service};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::swarm::daemon::engine::filesystem::volume_path;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, UpdateState};
@@ -116,9 +116,7 @@ impl Expected {
                 for mount in container.mounts.iter().filter(|mount| mount.kind == "volume" && !mount.read_only) {
                     let volume = &mount.source;
                     let is_in_reach = container.runs() || !is_anonymous_name(volume);
-                    let tree = host.engine.paths.written();
-                    let has_files = tree.within(&volume_path(volume)).any(|(path, _)| tree.file(path).is_some());
-                    if is_in_reach && has_files && !host.engine.volumes.is_remote(volume) {
+                    if is_in_reach && has_files(host, volume) && !host.engine.volumes.is_remote(volume) {
                         expected.volumes.entry(name.clone()).or_default().insert((host.id, volume.clone()));
                     }
                 }
