@@ -115,6 +115,7 @@ entry_cluster = cluster settings
 entry_node = node { $name } { $state }
 entry_remove_node = remove node
 entry_service = service { $name }
+entry_service_scaled = service { $name } scaled to { $replicas }
 entry_remove_service = remove service
 entry_task = task { $name } { $state }
 entry_remove_task = remove task

@@ -123,6 +123,7 @@ entry_cluster = настройки кластера
 entry_node = узел { $name } { $state }
 entry_remove_node = удаление узла
 entry_service = сервис { $name }
+entry_service_scaled = масштабирование сервиса { $name } до { $replicas }
 entry_remove_service = удаление сервиса
 entry_task = задача { $name } { $state }
 entry_remove_task = удаление задачи

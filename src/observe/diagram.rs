@@ -6,7 +6,9 @@
 mod cpu;
 mod failures;
 mod hosts;
+mod overlays;
 mod raft;
+pub(crate) mod request;
 mod rollout;
 mod services;
 mod swarms;
@@ -26,6 +28,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 pub(crate) use hosts::{Role, SLOW_DISK, capitalised};
+pub(crate) use overlays::{OverlayDetail, Overlays};
 pub(crate) use raft::VOTES_SHOWN;
 pub(crate) use rollout::tag;
 pub(crate) use services::{ProblemKind, ServiceSummary};

@@ -6,7 +6,8 @@
 pub use self::{EntryState as Held, details_in_english as told, entry_state as held, summary_in_english as words};
 use crate::i18n::{Text, t};
 use crate::raft::{ConfChangeKind, Entry, EntryKind, Index, Log, Message, MessageKind, Term};
-use crate::swarm::store::{Change, Proposal, ProposalKind};
+use crate::swarm::object::{Mode, Service};
+use crate::swarm::store::{Change, ChangeReason, Proposal, ProposalKind};
 use crate::swarm::world::{Host, World};
 use std::sync::Arc;
 
@@ -53,12 +54,22 @@ pub fn entry_state(host: &Host, index: Index) -> Option<(Term, EntryState)> {
     log.term(index).map(|term| (term, state))
 }
 
-fn change(world: &World, change: &Change) -> Text {
+/// The number of replicas that the last update of a service set, if it changed that number and not the tasks.
+fn scaled_to(service: &Service) -> Option<u32> {
+    let (spec, previous) = (&service.spec, service.previous_spec.as_ref()?);
+    let Mode::Replicated { replicas } = spec.mode else { return None };
+    (previous.mode != spec.mode && previous.api.task_template == spec.api.task_template).then_some(replicas)
+}
+
+fn change(world: &World, change: &Change, reason: ChangeReason) -> Text {
     match change {
         Change::Cluster(_) => t!(entry_cluster),
         Change::Node(node) => t!(entry_node, name = world.env.name(node.host), state = node.status.state.as_str()),
         Change::RemoveNode(_) => t!(entry_remove_node),
-        Change::Service(service) => t!(entry_service, name = service.name()),
+        Change::Service(service) => match (reason, scaled_to(service)) {
+            (ChangeReason::Request, Some(replicas)) => t!(entry_service_scaled, name = service.name(), replicas),
+            _ => t!(entry_service, name = service.name()),
+        },
         Change::RemoveService(_) => t!(entry_remove_service),
         Change::Task(task) => t!(entry_task, name = task.name(), state = task.status.state.as_str()),
         Change::RemoveTask(_) => t!(entry_remove_task),
@@ -81,7 +92,7 @@ fn changes(world: &World, entry: &Entry<Arc<Proposal>>, limit: usize) -> Vec<Tex
         EntryKind::Normal(proposal) => {
             let ProposalKind::Changes(changes) = &proposal.kind;
             let rest = (changes.len() > limit).then(|| t!(entry_more, count = changes.len() - limit));
-            changes.iter().take(limit).map(|(item, _)| change(world, item)).chain(rest).collect()
+            changes.iter().take(limit).map(|(item, reason)| change(world, item, *reason)).chain(rest).collect()
         }
     }
 }

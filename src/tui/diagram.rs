@@ -11,7 +11,8 @@ use super::lab::teaching::Poll;
 use super::pane::slide::SlideView;
 use super::view::{RaftLogs, election_summary};
 use crate::engine::{Duration, Time};
-use crate::observe::diagram::Diagram;
+use crate::lesson::{LessonPresenter, Phase};
+use crate::observe::diagram::{Diagram, Inventory, OverlayDetail, Overlays};
 use crate::scenario::first_minute::Suggestion;
 use crate::scenario::presentation::Tab;
 use crate::session::TrafficSwitch;
@@ -85,9 +86,13 @@ pub(crate) struct Picture {
     /// The latest event.
     event: Option<String>,
     poll: Option<Poll>,
+    /// The votes on the questions of the current step, once all are answered.
+    closed_polls: Vec<Poll>,
     slide: Option<SlideView>,
     /// Set while a step names the Raft view.
     logs: Option<RaftLogs>,
+    /// Set while a step names the Network view, and in the other steps of its lesson that name no view.
+    overlays: Option<Overlays>,
     /// Empty unless a step names the Scheduler view.
     reservations: Vec<Reservation>,
     comparison: Option<ComparisonView>,
@@ -115,6 +120,20 @@ struct SuggestionView {
     repair: &'static str,
 }
 
+/// How much to show of the overlay networks. A lesson shows only their members until its first step with the Network
+/// view, and during a prediction. Its later steps without a view leave out the requests of earlier steps.
+fn overlay_detail(view: Option<Tab>, lesson: Option<&LessonPresenter>) -> Option<OverlayDetail> {
+    if let Some(view) = view {
+        return (view == Tab::Network).then_some(OverlayDetail::Routes(Time::ZERO));
+    }
+    let first = lesson?.first_step_with(Tab::Network)?;
+    let flow = &lesson?.guide.flow;
+    if matches!(flow.phase(), Phase::Intro | Phase::Asks(_)) || flow.step_index().is_some_and(|step| step < first) {
+        return Some(OverlayDetail::Members);
+    }
+    Some(OverlayDetail::Routes(flow.record().and_then(|record| record.reached).unwrap_or(Time::MAX)))
+}
+
 impl Lab {
     /// The cluster at the viewed time, and the timeline of the whole run. Null while the session is restricted.
     pub fn diagram(&mut self) -> impl Serialize + use<> {
@@ -134,7 +153,9 @@ impl Lab {
         };
         let cx = self.view_context();
         let (about, step) = self.captions().unwrap_or_default();
-        let mut cluster = Diagram::of(cx.world, cx.diagram_options(&cx.assessments()));
+        let assessments = cx.assessments();
+        let options = cx.diagram_options(&assessments);
+        let mut cluster = Diagram::of(cx.world, options);
         if self.hides_cause() {
             cluster.hide_causes();
         }
@@ -155,8 +176,11 @@ impl Lab {
             finding: self.finding().map(str::to_owned),
             event: timeline::latest_event(&cx),
             poll: self.poll(),
+            closed_polls: self.closed_polls(),
             slide,
             logs: (view == Some(Tab::Raft)).then(|| RaftLogs::of(&cx)),
+            overlays: overlay_detail(view, self.lesson())
+                .map(|detail| Inventory::of(cx.world, options).overlays(detail)),
             reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world) } else { Vec::new() },
             comparison,
             suggestions: self.suggestions().map(suggestion).collect(),

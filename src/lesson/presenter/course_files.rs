@@ -61,6 +61,12 @@ impl LessonPresenter {
         }
     }
 
+    /// The index of the first step that names a view.
+    pub(crate) fn first_step_with(&self, view: Tab) -> Option<usize> {
+        let mut steps = self.guide.flow.lesson.steps.iter();
+        steps.position(|step| self.extras.options.get(&step.id).is_some_and(|options| options.view == Some(view)))
+    }
+
     /// Whether any step declares evidence.
     #[cfg(feature = "native")]
     pub(crate) fn has_evidence(&self) -> bool {

@@ -4,7 +4,7 @@ use super::{LessonPresenter, letter};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::personal_seed;
 use crate::lesson::input::option_index;
-use crate::lesson::{OptionText, Prediction, PredictionText};
+use crate::lesson::{OptionText, Phase, Prediction, PredictionText};
 use crate::session::Timeline;
 
 impl LessonPresenter {
@@ -29,6 +29,17 @@ impl LessonPresenter {
         let follows_screen = self.live || self.interactive;
         let label = |(position, index)| (letter(if follows_screen { position } else { index }), index);
         order.into_iter().enumerate().map(label).collect()
+    }
+
+    /// The correct option of one of the step's predictions. `None` until the step is done, and if the experiment did not
+    /// take place.
+    pub(crate) fn correct_option(&self, index: usize) -> Option<usize> {
+        let flow = &self.guide.flow;
+        if flow.phase() != Phase::Done {
+            return None;
+        }
+        let outcome = flow.evaluator()?.resolved.get(index)?.as_ref()?;
+        flow.step()?.predictions.get(index)?.took_place(outcome).then(|| outcome.right[0])
     }
 
     /// Handles an option letter or a confidence level. Returns `None` for any other input.

@@ -17,7 +17,7 @@ use crate::tui::layout::Rows;
 use pages::Pages;
 use ratatui::layout::Rect;
 use std::sync::Arc;
-use votes::Vote;
+use votes::{ClosedPoll, Vote};
 
 /// The text width until the screen size is known.
 const INITIAL_WIDTH: usize = 34;
@@ -54,8 +54,7 @@ pub(in crate::tui) struct LessonPane {
     wait_tried: usize,
     /// When presenting, the votes on the open question.
     votes: Option<Vec<Vote>>,
-    /// The vote counts of the questions answered in this step.
-    polls: Vec<Vec<usize>>,
+    polls: Vec<ClosedPoll>,
     /// Quit was pressed once, and a second press confirms it.
     quit_requested: bool,
 }

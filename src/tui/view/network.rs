@@ -5,10 +5,11 @@ use super::ViewContext;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::net::HostId;
+use crate::observe::diagram::request::{last_hops, succeeded, target};
 use crate::observe::look::quality_text;
 use crate::observe::{Container, Text, reach};
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::world::{RequestTrace, Target};
+use crate::swarm::world::RequestTrace;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::table::{Columns, below, indented};
 use crate::tui::text::round;
@@ -123,17 +124,6 @@ fn stack(canvas: &mut Canvas<'_>, mut area: Rect, sections: Vec<Option<Section<'
     below(area, 1)
 }
 
-fn succeeded(trace: &RequestTrace) -> bool {
-    matches!(&trace.outcome, Some(Outcome::Answered(response)) if response.status < 500)
-}
-
-/// A request's target, with a host's name in place of its address.
-fn target(cx: &ViewContext<'_>, trace: &RequestTrace) -> String {
-    let Target::Address(address, port) = &trace.to else { return trace.to.to_string() };
-    let host = cx.world.hosts().iter().find(|host| host.interface == *address);
-    host.map_or_else(|| trace.to.to_string(), |host| format!("{}:{port}", host.name))
-}
-
 /// Draws the recent requests, newest first.
 fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, traces: &[&Arc<RequestTrace>]) {
     let (labels, glyphs, world) = (cx.words, canvas.theme.glyphs, cx.world);
@@ -151,7 +141,7 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
             let glyph = if succeeded(trace) { glyphs.done } else { glyphs.down };
             vec![
                 format!("{glyph} #{}", trace.number),
-                target(cx, trace),
+                target(world, trace),
                 responder,
                 round(trace.took),
                 labels.render(&reach::place_text(world, trace.from)),
@@ -181,7 +171,7 @@ fn draw_path(
     rows: &[(String, String)],
 ) {
     let (labels, world) = (cx.words, cx.world);
-    let (from, to) = (labels.render(&reach::place_text(world, trace.from)), target(cx, trace));
+    let (from, to) = (labels.render(&reach::place_text(world, trace.from)), target(world, trace));
     let title = format!("#{} {from} {} {to}  ", trace.number, canvas.theme.glyphs.arrows[0]);
     let outcome = trace.outcome.as_ref().map_or_else(|| t!(ui_request_pending), reach::outcome_text);
     let end = format!("{}, {}", labels.render(&outcome), round(trace.took));
@@ -196,15 +186,10 @@ fn draw_path(
     }
 }
 
-/// The hops of a request's last attempt, as (location, description).
-fn last_path(cx: &ViewContext<'_>, trace: &RequestTrace) -> Vec<(String, String)> {
-    let steps = cx.world.env.requests().paths(trace.number).last().into_iter().flatten();
-    steps.map(|step| (cx.words.render(&step.location), cx.words.render(&step.description))).collect()
-}
-
 /// Lays out the last attempt's hops in two wrapped columns: the location and the action.
 fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(String, String)> {
-    let hops = last_path(cx, trace);
+    let hops = last_hops(cx.world, trace).iter();
+    let hops: Vec<_> = hops.map(|step| (cx.words.render(&step.location), cx.words.render(&step.description))).collect();
     if width < NARROW {
         return (1..).zip(hops).map(|(number, (location, _))| (format!("{number} "), location)).collect();
     }

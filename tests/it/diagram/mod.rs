@@ -1,6 +1,7 @@
 //! The data behind the web page's diagram, timeline and menus.
 
 mod menus;
+mod subjects;
 mod truth;
 
 use serde_json::{Value, json};

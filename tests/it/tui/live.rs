@@ -14,7 +14,7 @@ fn files_in(path: &Path) -> Vec<PathBuf> {
 }
 
 /// The terminal UI and the page's panes, driven through the requests of the web lab.
-pub(super) struct Ui(Browser);
+pub(crate) struct Ui(Browser);
 
 impl Ui {
     pub fn open(source: Value, locale: &str, size: (u16, u16)) -> Self {

@@ -4,7 +4,7 @@ mod classroom;
 mod editor;
 mod lesson_panel;
 mod lesson_screens;
-mod live;
+pub(crate) mod live;
 mod panes;
 mod random;
 mod reading;

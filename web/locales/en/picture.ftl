@@ -121,6 +121,9 @@ votes_total = { $total ->
         [one] { $total } vote
        *[other] { $total } votes
     }
+votes_correct = Correct votes: { $votes } of { $total }
+votes_option_correct = Correct
+votes_option_incorrect = Incorrect
 votes_result = Result of the vote
 slide = Slide
 slide_controls = Slides
@@ -161,8 +164,29 @@ key_share = The share of failed requests, where the counts do not fit
 key_cpu = The highest use of a CPU limit on the host: a container's own, or the host's cores
 key_update = A task that the current update has replaced
 key_volume = A named volume. It is red if its data was left behind.
+overlays = Overlay networks
+overlay_network = overlay network
+overlay_ingress = overlay network of the routing mesh
+overlay_empty = No container is attached.
+overlay_no_tasks = no running task
+overlay_vip = VIP { $vip }
+overlay_dnsrr = no VIP (dnsrr)
+overlay_on = on { $host }
+overlay_detached = On no overlay network:
+overlay_host_ports = { $ports } in host mode
+request_at = Request at { $time }:
+request_stop_name = DNS name
+request_stop_node = node
+request_stop_address = IP address
+request_stop_virtualIp = VIP, balanced on { $host }
+request_stop_mesh = load balancer on { $host }
+
 logs = Raft log
 log_term = term { $term }
 log_uncommitted = term { $term }, uncommitted
+log_entry = Entry { $index }, term { $term }:
+log_entry_committed = Committed. Stored on { $holders } of { $total } managers.
+log_entry_uncommitted = Uncommitted. Stored on { $holders } of { $total } managers, { $needed } needed.
+log_key = Each cell shows the term of its entry.
 log_snapshot = snapshot
 log_ends_earlier = log ends at entry { $index }

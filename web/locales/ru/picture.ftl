@@ -123,6 +123,9 @@ votes_total = { $total ->
         [few] { $total } голоса
        *[other] { $total } голосов
     }
+votes_correct = Верных голосов: { $votes } из { $total }
+votes_option_correct = Верно
+votes_option_incorrect = Неверно
 votes_result = Результат голосования
 slide = Слайд
 slide_controls = Слайды
@@ -163,8 +166,29 @@ key_share = Доля неудачных запросов, если числа н
 key_cpu = Наибольшее использование лимита CPU на хосте: лимита контейнера или всех ядер
 key_update = Задача, которую заменило текущее обновление
 key_volume = Именованный том. Он красный, если его данные остались на прежнем узле.
+overlays = Overlay-сети
+overlay_network = overlay-сеть
+overlay_ingress = overlay-сеть для routing mesh
+overlay_empty = Подключённых контейнеров нет.
+overlay_no_tasks = нет работающих задач
+overlay_vip = VIP { $vip }
+overlay_dnsrr = без VIP (dnsrr)
+overlay_on = на { $host }
+overlay_detached = Вне overlay-сетей:
+overlay_host_ports = { $ports } в режиме host
+request_at = Запрос в { $time }:
+request_stop_name = имя DNS
+request_stop_node = узел
+request_stop_address = IP-адрес
+request_stop_virtualIp = VIP, балансировка на { $host }
+request_stop_mesh = балансировщик на { $host }
+
 logs = Журнал Raft
 log_term = терм { $term }
 log_uncommitted = терм { $term }, не зафиксирована
+log_entry = Запись { $index }, терм { $term }:
+log_entry_committed = Зафиксирована. Есть у { $holders } из { $total } менеджеров.
+log_entry_uncommitted = Не зафиксирована. Есть у { $holders } из { $total } менеджеров, нужно { $needed }.
+log_key = Число в ячейке — терм записи.
 log_snapshot = снимок
 log_ends_earlier = журнал кончается на записи { $index }

@@ -1,19 +1,21 @@
-// The same entries of each manager's Raft log.
+// The same entries of each manager's Raft log, as cells that show their term, and the content of one entry.
 
-import type { RaftLogs } from "../generated";
+import type { NamedEntry, RaftLogs } from "../generated";
 import { t } from "../messages";
 import "./logs.css";
 
-export function Logs({ logs: { indexes, managers } }: { logs: RaftLogs }) {
+/** The number of `term-N` classes. */
+const TERM_COLOURS = 5;
+
+export function Logs({ logs: { indexes, managers, named } }: { logs: RaftLogs }) {
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
-    <section class="raft-logs" aria-label={t("logs")} tabIndex={0}>
+    <section class="raft-logs" aria-label={t("logs")}>
       <table>
         <thead>
           <tr>
             <th scope="col">{t("logs")}</th>
             {indexes.map((index) => (
-              <th key={index} scope="col">
+              <th key={index} scope="col" class={index === named?.index ? "log-named" : undefined}>
                 {index}
               </th>
             ))}
@@ -24,7 +26,7 @@ export function Logs({ logs: { indexes, managers } }: { logs: RaftLogs }) {
             <tr key={row}>
               <th scope="row">{name}</th>
               {end === null ? (
-                entries.map((entry, column) => <Entry key={indexes[column]} entry={entry} />)
+                entries.map((entry, column) => <td key={indexes[column]}>{entry && <Entry entry={entry} />}</td>)
               ) : (
                 <td class="log-end" colSpan={indexes.length}>
                   {t("log_ends_earlier", { index: String(end) })}
@@ -34,13 +36,30 @@ export function Logs({ logs: { indexes, managers } }: { logs: RaftLogs }) {
           ))}
         </tbody>
       </table>
+      {named && <Named entry={named} total={managers.length} />}
     </section>
   );
 }
 
-function Entry({ entry }: { entry: [number, boolean] | null }) {
-  if (!entry) return <td />;
-  const [term, isCommitted] = entry;
-  if (!isCommitted) return <td class="entry-uncommitted">{t("log_uncommitted", { term })}</td>;
-  return <td class="entry-committed">{term ? t("log_term", { term }) : t("log_snapshot")}</td>;
+function Entry({ entry: [term, isCommitted] }: { entry: [number, boolean] }) {
+  const label = t(!term ? "log_snapshot" : isCommitted ? "log_term" : "log_uncommitted", { term });
+  const colour = term ? `term-${term % TERM_COLOURS}` : "";
+  return (
+    <span class={`entry entry-${isCommitted ? "committed" : "uncommitted"} ${colour}`} role="img" title={label}>
+      {term || "·"}
+    </span>
+  );
+}
+
+function Named({ entry, total }: { entry: NamedEntry; total: number }) {
+  const { index, term, content, committed, holders, needed } = entry;
+  return (
+    <div class={`log-note term-${term % TERM_COLOURS} log-note-${committed ? "committed" : "uncommitted"}`}>
+      <p>
+        {t("log_entry", { index: String(index), term })} <b>{content}</b>
+      </p>
+      <p>{t(committed ? "log_entry_committed" : "log_entry_uncommitted", { holders, total, needed })}</p>
+      <p class="log-key">{t("log_key")}</p>
+    </div>
+  );
 }

@@ -1,11 +1,12 @@
 // The audience's votes on a prediction. The presenter counts the hands.
 
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { Sign } from "../diagram/glyphs";
 import type { Poll } from "../generated";
 import type { Lab } from "../lab/lab";
 import { t } from "../messages";
 import { Prose } from "../ui/Prose";
+import "./results.css";
 
 export function Votes({ lab, poll }: { lab: Lab; poll: Poll }) {
   // While a count is being typed, a reply to an earlier digit must not replace it.
@@ -66,25 +67,42 @@ export function Votes({ lab, poll }: { lab: Lab; poll: Poll }) {
   );
 }
 
-/** The votes of the last poll, for as long as the lesson stays on its step. */
+/** The votes on the questions of the current step. */
 export function PollResult({ lab }: { lab: Lab }) {
-  const [poll, position] = [lab.picture.value?.poll, lab.lessonView.value?.position];
-  const last = useRef<{ poll: Poll; position?: string }>(undefined);
-  if (poll) last.current = { poll, position };
-  const options = last.current?.poll.options ?? [];
-  const most = Math.max(...options.map((option) => option.votes), 0);
-  if (poll || !most || last.current?.position !== position) return null;
+  const polls = lab.picture.value?.closedPolls ?? [];
+  if (!polls.length) return null;
   return (
-    <section class="poll-result" aria-label={t("votes_result")}>
-      {options.map(({ letter, votes }) => (
-        <div key={letter} class="vote-count">
-          <b>{letter}</b>
-          <span class="vote-bar">
-            <i style={{ width: `${(100 * votes) / most}%` }} />
-          </span>
-          <span>{votes}</span>
-        </div>
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
+    <section class="poll-result" aria-label={t("votes_result")} tabIndex={0}>
+      {polls.map((poll) => (
+        <Result key={poll.question} poll={poll} />
       ))}
     </section>
+  );
+}
+
+function Result({ poll: { options, correct } }: { poll: Poll }) {
+  const total = options.reduce((sum, option) => sum + option.votes, 0);
+  const right = correct === null ? undefined : options[correct];
+  const verdict = right && (2 * right.votes > total ? "right" : "wrong");
+  const markOf = (index: number) => (!right ? "open" : index === correct ? "correct" : "incorrect");
+  return (
+    <div class={`poll poll-${verdict ?? "open"}`}>
+      <h2>{right ? t("votes_correct", { votes: right.votes, total }) : t("votes_total", { total })}</h2>
+      {options.map(({ letter, text, votes }, index) => (
+        <div key={letter} class={`poll-option poll-${markOf(index)}`} style={{ "--share": `${(100 * votes) / total}%` }}>
+          <b>{letter}</b>
+          <p>
+            <Prose text={text} />
+          </p>
+          {right && (
+            <span role="img" aria-label={t(`votes_option_${markOf(index)}`)}>
+              <Sign name={index === correct ? "check" : "cross"} />
+            </span>
+          )}
+          <b>{votes}</b>
+        </div>
+      ))}
+    </div>
   );
 }

@@ -1,9 +1,7 @@
 //! Keeps the lesson and its text in step with the typed lines and with virtual time.
 
 use super::LessonPane;
-use super::votes::histogram;
 use crate::engine::{Duration, Time};
-use crate::i18n::t;
 use crate::lesson::{IDLE_ADVANCE, InputResult, Phase};
 use crate::session::{Stop, Timeline};
 
@@ -123,8 +121,8 @@ impl LessonPane {
     fn show_feedback(&mut self, feedback: &str) {
         let mut text = String::new();
         if self.presenter.guide.flow.phase() == Phase::Done {
-            for counts in std::mem::take(&mut self.polls) {
-                text += &t!(lesson_votes, tally = histogram(&counts)).line().render(self.presenter.locale());
+            for line in self.poll_lines() {
+                text += &line.line().render(self.presenter.locale());
             }
         }
         self.pages.set_text(text + feedback);

@@ -23,6 +23,19 @@ pub(super) enum Vote {
     Total(usize, usize),
 }
 
+/// The final votes on a prediction, with the indexes of its step and of the prediction.
+#[derive(Debug)]
+pub(super) struct ClosedPoll {
+    step: usize,
+    prediction: usize,
+    counts: Vec<usize>,
+}
+
+/// The first of the options that have the most votes. `None` without votes.
+fn winner(counts: &[usize]) -> Option<usize> {
+    counts.iter().position(|count| *count > 0 && Some(count) == counts.iter().max())
+}
+
 /// The number of votes for each option.
 fn tally(votes: &[Vote], options: usize) -> Vec<usize> {
     let (mut counts, mut option, mut total) = (vec![0; options], 0, 0);
@@ -40,7 +53,7 @@ fn tally(votes: &[Vote], options: usize) -> Vec<usize> {
 }
 
 /// Formats a tally as `a 3   b 12   c 1`.
-pub(super) fn histogram(counts: &[usize]) -> String {
+fn histogram(counts: &[usize]) -> String {
     let parts = counts.iter().enumerate().map(|(index, count)| format!("{} {count}", letter(index)));
     parts.collect::<Vec<_>>().join("   ")
 }
@@ -94,21 +107,37 @@ impl LessonPane {
     /// Answers with the first of the options that have the most votes. Does nothing without votes.
     pub fn close_poll(&mut self, timeline: &mut Timeline) {
         let counts = self.vote_counts().unwrap_or_default();
-        let winner = counts.iter().position(|count| *count > 0 && Some(count) == counts.iter().max());
-        if let Some(winner) = winner
+        let flow = &self.presenter.guide.flow;
+        if let (Some(step), Phase::Asks(prediction)) = (flow.step_index(), flow.phase())
+            && let Some(winner) = winner(&counts)
             && !timeline.is_past()
         {
             self.answer(timeline, winner);
             self.votes = Some(Vec::new());
-            self.polls.push(counts);
+            self.polls.retain(|poll| (poll.step, poll.prediction) != (step, prediction));
+            self.polls.push(ClosedPoll { step, prediction, counts });
         }
+    }
+
+    /// The indexes of the current step's predictions whose answer is that of their vote, with the votes for each option.
+    pub fn closed_polls(&self) -> impl Iterator<Item = (usize, &[usize])> {
+        let flow = &self.presenter.guide.flow;
+        self.polls.iter().filter_map(|poll| {
+            let answer = flow.record()?.answers.get(poll.prediction)?.as_ref()?;
+            let stands = flow.step_index() == Some(poll.step) && winner(&poll.counts) == Some(answer.option);
+            stands.then_some((poll.prediction, poll.counts.as_slice()))
+        })
+    }
+
+    /// A line for each closed poll of the current step.
+    pub(super) fn poll_lines(&self) -> Vec<Text> {
+        self.closed_polls().map(|(_, counts)| t!(lesson_votes, tally = histogram(counts))).collect()
     }
 
     /// The presenter's notes with the current votes; `None` unless the lesson is being presented.
     pub fn note(&self) -> Option<String> {
         self.votes.as_ref()?;
-        let mut lines: Vec<Text> =
-            self.polls.iter().map(|counts| t!(lesson_votes, tally = histogram(counts))).collect();
+        let mut lines = self.poll_lines();
         if let Some(counts) = self.vote_counts() {
             lines.extend([t!(lesson_votes, tally = histogram(&counts)), t!(lesson_vote_help)]);
         }

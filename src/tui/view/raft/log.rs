@@ -3,13 +3,15 @@
 use super::{MemberRow, ViewContext};
 use crate::i18n::t;
 use crate::observe::entries::{self, EntryState, entry_state};
-use crate::raft::Log;
+use crate::raft::{Entry, Log};
+use crate::swarm::store::Proposal;
 use crate::swarm::world::Host;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 use serde::Serialize;
+use std::sync::Arc;
 
 /// Width of the `matchIndex` and `nextIndex` columns.
 const PROGRESS_WIDTH: u16 = 13;
@@ -46,6 +48,13 @@ fn shown_entry(members: &[MemberRow<'_>], member: &MemberRow<'_>, index: u64) ->
     Some((term, if is_committed { EntryState::Committed } else { state }))
 }
 
+/// The entry at an index. Where the logs differ, it is taken from the one that has the stranded entry.
+fn entry_at<'a>(members: &[MemberRow<'a>], index: u64) -> Option<&'a Entry<Arc<Proposal>>> {
+    let stranded = stranded_entry(members).map(|(_, host)| host);
+    let mut hosts = stranded.into_iter().chain(members.iter().filter_map(MemberRow::log_holder));
+    hosts.find_map(|host| entries::log(host)?.entry(index))
+}
+
 /// The entries that a graphical front end shows of each log.
 const SHOWN_ENTRIES: u64 = 8;
 
@@ -55,6 +64,35 @@ const SHOWN_ENTRIES: u64 = 8;
 pub(in crate::tui) struct RaftLogs {
     indexes: Vec<u64>,
     managers: Vec<ManagerLog>,
+    /// The first entry that only a minority has and has not committed, or else the last one.
+    named: Option<NamedEntry>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct NamedEntry {
+    index: u64,
+    term: u64,
+    content: String,
+    committed: bool,
+    /// The number of managers that have it, and the number that a commit needs.
+    holders: usize,
+    needed: usize,
+}
+
+impl NamedEntry {
+    fn of(cx: &ViewContext<'_>, members: &[MemberRow<'_>], index: u64) -> Option<Self> {
+        let entry = entry_at(members, index)?;
+        let mut copies = members.iter().filter_map(|member| entry_state(member.log_holder()?, index));
+        Some(Self {
+            index,
+            term: entry.term,
+            content: cx.words.render(&entries::summary(cx.world, entry)),
+            committed: copies.any(|(term, state)| term == entry.term && state != EntryState::Written),
+            holders: holders(members, index, Some(entry.term)),
+            needed: members.len() / 2 + 1,
+        })
+    }
 }
 
 #[derive(Serialize)]
@@ -72,7 +110,8 @@ impl RaftLogs {
         let members = super::member_rows(cx);
         let logs = members.iter().filter_map(|member| entries::log(member.log_holder()?));
         let last = logs.map(Log::last_index).max().unwrap_or(0);
-        let end = stranded_entry(&members).map_or(last, |(index, _)| last.min(index + SHOWN_ENTRIES / 2));
+        let named = stranded_entry(&members).map_or(last, |(index, _)| index);
+        let end = last.min(named + SHOWN_ENTRIES / 2);
         let indexes: Vec<u64> = (end.saturating_sub(SHOWN_ENTRIES) + 1..=end).collect();
         let log = |member: &MemberRow<'_>| {
             let entry = |index: &u64| {
@@ -82,7 +121,7 @@ impl RaftLogs {
             let end = indexes.first().and_then(|first| end_before(member, *first));
             ManagerLog { name: member.name.to_string(), entries: indexes.iter().map(entry).collect(), end }
         };
-        Self { managers: members.iter().map(log).collect(), indexes }
+        Self { managers: members.iter().map(log).collect(), indexes, named: NamedEntry::of(cx, &members, named) }
     }
 }
 
@@ -185,9 +224,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         canvas.subject(rect, Subject::Entry(index));
     }
     let described = centre.unwrap_or(last);
-    let mut hosts = stranded.map(|(_, host)| host).into_iter().chain(members.iter().filter_map(MemberRow::log_holder));
-    let entry = hosts.find_map(|host| entries::log(host)?.entry(described));
-    if let Some(entry) = entry.filter(|_| inside.height > 1) {
+    if let Some(entry) = entry_at(members, described).filter(|_| inside.height > 1) {
         let content = entries::summary(cx.world, entry);
         let line = labels.render(&t!(
             ui_log_entry,
