@@ -6,6 +6,7 @@ import { t } from "../messages";
 import { Canvas } from "./Canvas";
 import { useMenu } from "./FaultMenu";
 import { Logs } from "./Logs";
+import { OverlaysView } from "./Overlays";
 import { Legend, Status } from "./Summary";
 import { Starter, TrafficSwitches } from "./Switches";
 import "./diagram.css";
@@ -34,6 +35,7 @@ export function DiagramView({ lab, picture, onOutput }: Props) {
         reservations={picture.reservations}
       />
       {picture.logs && <Logs logs={picture.logs} />}
+      {picture.overlays && <OverlaysView overlays={picture.overlays} cluster={cluster} />}
       <Legend cluster={cluster}>
         {isFree && <TrafficSwitches lab={lab} switches={picture.switches} />}
         {isFree && cluster.swarms.length > 0 && !cluster.services.length && <Starter lab={lab} />}

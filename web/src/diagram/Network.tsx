@@ -1,6 +1,6 @@
 // What lies between the hosts: the network, partitions, Raft messages, faulty links and the routes of requests.
 
-import type { Diagram, Group, RaftLink } from "../generated";
+import type { Diagram, Group, RaftLink, ServiceSummary } from "../generated";
 import { t } from "../messages";
 import { fitting, Glyph, type GlyphName, textWidth } from "./glyphs";
 import { type Area, centre, clamp, type Layout, type Point } from "./layout";
@@ -66,9 +66,12 @@ export function Walls({ cluster, layout }: Props) {
   });
 }
 
+/** Without a leader, the ports of a service are unknown. */
+const mayUseMesh = ({ ports, replicas }: ServiceSummary) => ports.length > 0 || replicas === null;
+
 /** Each swarm's routing mesh, and the plain network of the hosts outside. */
 export function Bands({ cluster, layout, routes }: Props & { routes: Route[] }) {
-  const names = [cluster.swarms.length ? "diagram_mesh" : "diagram_network"];
+  const names = [cluster.services.some(mayUseMesh) ? "diagram_mesh" : "diagram_network"];
   if (cluster.sides.length) names.push("diagram_partitioned");
   return (
     <g class="bands" {...target("network")}>
@@ -84,8 +87,9 @@ export function Bands({ cluster, layout, routes }: Props & { routes: Route[] }) 
 function Band({ cluster, layout, routes, area, index }: Props & { routes: Route[]; area: Area; index: number }) {
   const { swarm } = area.group;
   const isMesh = swarm !== null;
-  const name = t(isMesh ? "diagram_mesh" : "diagram_network");
-  const ports = cluster.services.flatMap((service) => (service.swarm === swarm ? service.ports : []));
+  const services = cluster.services.filter((service) => service.swarm === swarm);
+  const name = t(isMesh && services.some(mayUseMesh) ? "diagram_mesh" : "diagram_network");
+  const ports = services.flatMap((service) => service.ports);
   const cards = [...layout.cards.values()].filter((card) => card.host.group === index);
   const wires = cards.map((card) => polyline([port(card), { x: centre(card).x, y: card.band }]));
   const [first = 0, last = first] = [area.bands[0], area.bands.at(-1)];
