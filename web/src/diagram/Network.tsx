@@ -110,7 +110,8 @@ function Band({ cluster, layout, routes, area, index }: Props & { routes: Route[
     .filter(({ left, right }) => !used.some((xs) => Math.min(...xs) < right && Math.max(...xs) > left))
     .sort((a, b) => Math.round(b.right - b.left) - Math.round(a.right - a.left) || b.left - a.left);
   const [thickness, trunk] = isMesh ? [layout.band, layout.band * 0.6] : [CABLE, CABLE];
-  const labels = [[name, ...ports.map((port) => `:${port}`)].join(" "), name, ...ports.map((port) => `:${port}`)];
+  const published = ports.map((port) => `:${port}`);
+  const labels = [[name, ...published].join(" "), name, published.join(" ")];
   return (
     <g class={isMesh ? "mesh" : "cable"}>
       <path class="wires" d={wires.join("")} />
