@@ -5,6 +5,7 @@ mod chart;
 mod sequence;
 mod timeline;
 
+use super::story::{Tone, tones};
 use super::summary::{CheckResult, Summary, label};
 use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, MOMENT_COLUMNS, number};
 use super::synopsis::Synopsis;
@@ -131,10 +132,13 @@ fn event_log(summary: &Summary, run: &Run, failure: Option<Time>) -> Value {
     summary.adapt_log(run.seed, &mut entries);
     let before = failure.map_or(0, |at| entries.partition_point(|entry| entry.at <= at));
     let end = (before + LOG_ENTRIES / 10).max(LOG_ENTRIES).min(entries.len());
-    let shown = &entries[end.saturating_sub(LOG_ENTRIES)..end];
-    let lines = shown.iter().map(|entry| {
+    let shown = end.saturating_sub(LOG_ENTRIES)..end;
+    let tones = tones(run);
+    let lines = entries[shown.clone()].iter().zip(&tones[shown.clone()]).map(|(entry, tone)| {
         let cause = entry.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
-        hanging_indent(&format!("{:>10}  ", entry.at.to_string()), &format!("{}{cause}", entry.text))
+        let text = hanging_indent(&format!("{:>10}  ", entry.at.to_string()), &format!("{}{cause}", entry.text));
+        // The backticks of a command are shell syntax.
+        json!({"text": text, "is_command": *tone == Tone::Command})
     });
-    json!({"text": lines.collect::<String>(), "shown": shown.len(), "total": entries.len()})
+    json!({"lines": lines.collect::<Value>(), "shown": shown.len(), "total": entries.len()})
 }

@@ -212,3 +212,16 @@ fn a_rejected_stack_points_at_the_unset_variables_that_shape_the_service() {
         assert!(fix.contains("TYPE (stack.yml:6)") && !fix.contains("GREETING"), "{fix}");
     });
 }
+
+#[test]
+fn the_html_report_shows_code_as_code_and_an_assumption_once() {
+    let service = |name: &str| format!("  {name}:\n    image: a/{name}\n    restart: always\n    ports: ['80']\n");
+    let stack = format!("services:\n{}{}", service("one"), service("two"));
+    drill(&options(&["stack.yml"]), &[("stack.yml", &stack)], "deploy", false, |report| {
+        let repeated = "has no health check in its image";
+        assert_eq!(report.to_json()["assumptions"].to_string().matches(repeated).count(), 2);
+        let page = report.to_html();
+        assert_eq!([&page, &report.to_text()].map(|text| text.matches(repeated).count()), [1, 1], "{page}");
+        assert!(page.contains("<code>restart</code>") && !page.contains('`'), "{page}");
+    });
+}

@@ -144,7 +144,8 @@ fn every_format_counts_each_student_once() {
         assert_eq!(sandbox.read("g.xml").matches("<skipped").count(), 3);
         let page = sandbox.read("pages/class.html");
         assert!(page.contains("<td>2</td><td>2</td></tr>"), "two students hold the misconception: {page}");
-        assert!(sandbox.read("pages/student-s1-own-scale.html").contains("docker service rm web"));
+        let own = sandbox.read("pages/student-s1-own-scale.html");
+        assert!(own.contains("docker service rm web") && !(page + &own).contains('`'), "{own}");
     }
 }
 

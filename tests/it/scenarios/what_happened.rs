@@ -42,8 +42,24 @@ expect = [{ always = 'nodes["w2"].status == "ready"' }]"#;
     sandbox.write("long.toml", file);
     let report = sandbox.run("run long.toml --report r.html", "").stdout;
     assert_in_order(summary(&report), &[" earlier)", "kill w2 at 10m10s", " later)"]);
-    let parts = ["<code>&lt;b&gt;</code>", "What happened", "kill w2 at 10m10s", "Timeline of", "<h3>Checks"];
+    let parts = ["<code>&lt;b&gt;</code>", "Timeline of", "What happened", "kill w2 at 10m10s", "<h3>Checks"];
     assert_in_order(&sandbox.read("r.html"), &parts);
+}
+
+#[test]
+fn the_html_report_has_backticks_only_in_commands() {
+    let sandbox = Sandbox::empty("summary-backticks");
+    let file = r#"format = 1
+name = "quotes"
+duration = "10s"
+cluster = { managers = 1, workers = 0 }
+step = [{ at = "0s", run = "echo `hostname`; load http://m1:80/ rate=1/s for=2s" }]
+expect = [{ name = "has `web`", at = "5s", check = 'services["web"].running == 1' }]"#;
+    sandbox.write("quotes.toml", file);
+    sandbox.run("run quotes.toml --report r.html", "");
+    let page = sandbox.read("r.html");
+    assert_in_order(&page, &["has <code>web</code>", "echo `hostname`", "<code>swarmlab why"]);
+    assert!(!page.replace("`hostname`", "").contains('`'), "{page}");
 }
 
 #[test]
