@@ -49,7 +49,7 @@ test("the audience's votes answer a prediction", async ({ page }) => {
   const question = await votes.locator("h2").innerText();
   await answer.click();
   await expect(page.getByRole("heading", { name: question })).toHaveCount(0);
-  await expect(page.getByRole("region", { name: "Result of the vote" })).toContainText(/a1b12/);
+  await expect(page.getByRole("region", { name: "Result of the vote" })).toContainText(/a\D+1b\D+12/);
   await keepScreenshot(page, "result");
   const recording = await page.evaluate(() => Object.values(localStorage).join());
   expect(recording).toContain("answer the-page until-asked");

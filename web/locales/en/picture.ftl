@@ -187,6 +187,5 @@ log_uncommitted = term { $term }, uncommitted
 log_entry = Entry { $index }, term { $term }:
 log_entry_committed = Committed. Stored on { $holders } of { $total } managers.
 log_entry_uncommitted = Uncommitted. Stored on { $holders } of { $total } managers, { $needed } needed.
-log_key = Each cell shows the term of its entry.
 log_snapshot = snapshot
 log_ends_earlier = log ends at entry { $index }

@@ -59,7 +59,6 @@ function Named({ entry, total }: { entry: NamedEntry; total: number }) {
         {t("log_entry", { index: String(index), term })} <b>{content}</b>
       </p>
       <p>{t(committed ? "log_entry_committed" : "log_entry_uncommitted", { holders, total, needed })}</p>
-      <p class="log-key">{t("log_key")}</p>
     </div>
   );
 }
