@@ -79,6 +79,11 @@ export type DiagramInput = { "seek": number } | "previousEvent" | "nextEvent" | 
  */
 export type DiagramSubject = { "host": string } | { "task": string } | { "service": string } | { "link": [string, string] } | "quorum" | "network" | "requests" | "assessment";
 
+/**
+ * What the name of a service resolves to.
+ */
+export type Discovery = { "vip": string } | "dnsrr";
+
 export type DrillRequest = {
 /**
  * The stack file, among `files`.
@@ -305,6 +310,12 @@ export type Meter = { percent: number, saturated: boolean,
  */
 text: string, };
 
+export type NamedEntry = { index: number, term: number, content: string, committed: boolean,
+/**
+ * The number of managers that have it, and the number that a commit needs.
+ */
+holders: number, needed: number, };
+
 export type Note = { kind: NoteKind, text: string,
 /**
  * The essential word of `text`, for a small card.
@@ -344,6 +355,37 @@ prerequisites: Array<string>, };
  */
 export type OutputLine = [string, boolean, string | null, string | null];
 
+export type Overlay = { name: string, subnets: Array<string>, ingress: boolean, members: Array<OverlayMember>, };
+
+export type OverlayContainer = { id: string, name: string, host: string, address: string | null, };
+
+/**
+ * A service, or all standalone containers.
+ */
+export type OverlayMember = {
+/**
+ * Empty for standalone containers.
+ */
+service: string,
+/**
+ * `None` while it is concealed, and without a network or a service.
+ */
+discovery: Discovery | null,
+/**
+ * On the ingress network, the ports of the routing mesh. Without a network, those published in host mode.
+ */
+ports: Array<number>, containers: Array<OverlayContainer>, };
+
+export type Overlays = {
+/**
+ * By name. An unused ingress network is left out.
+ */
+networks: Array<Overlay>,
+/**
+ * The services whose tasks are on no overlay network.
+ */
+detached: Array<OverlayMember>, request: RequestPath | null, };
+
 /**
  * An input from the console, the lesson panel or the editor. It has the effect of the equivalent keys in the terminal
  * UI, and is recorded in the same way.
@@ -380,11 +422,19 @@ finding: string | null,
 /**
  * The latest event.
  */
-event: string | null, poll: Poll | null, slide: SlideView | null,
+event: string | null, poll: Poll | null,
+/**
+ * The votes on the questions of the current step, once all are answered.
+ */
+closedPolls: Array<Poll>, slide: SlideView | null,
 /**
  * Set while a step names the Raft view.
  */
 logs: RaftLogs | null,
+/**
+ * Set while a step names the Network view, and in the other steps of its lesson that name no view.
+ */
+overlays: Overlays | null,
 /**
  * Empty unless a step names the Scheduler view.
  */
@@ -405,9 +455,13 @@ export type Place = { host: string,
 task: string | null, };
 
 /**
- * The open question of a lesson that is being presented.
+ * A question of a lesson that is being presented, with its votes.
  */
-export type Poll = { question: string, options: Array<PollOption>, };
+export type Poll = { question: string, options: Array<PollOption>,
+/**
+ * The index of the correct option, once the step is done.
+ */
+correct: number | null, };
 
 export type PollOption = { letter: string, text: string, votes: number, };
 
@@ -439,7 +493,11 @@ from: string, to: string, message: Message, };
 /**
  * The same entries of each manager's log: the last ones, or those around an uncommitted one.
  */
-export type RaftLogs = { indexes: Array<number>, managers: Array<ManagerLog>, };
+export type RaftLogs = { indexes: Array<number>, managers: Array<ManagerLog>,
+/**
+ * The first entry that only a minority has and has not committed, or else the last one.
+ */
+named: NamedEntry | null, };
 
 export type RaftRole = "leader" | "candidate" | "follower";
 
@@ -465,7 +523,38 @@ export type Reply = { "locale": null } | { "course": string } | { "catalogue": C
 
 export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, history: Array<string>, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "savedWork": { [key in string]: string } } | { "handIn": { items: { [key in string]: string }, name: string | null, } } | { "handInSaved": { items: { [key in string]: string }, id: string, } } | { "examine": Dropped } | { "confidential": string } | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
 
+/**
+ * A finished request.
+ */
+export type RequestPath = {
+/**
+ * When it began, in milliseconds.
+ */
+at: number,
+/**
+ * From the client to where the request ended.
+ */
+stops: Array<RequestStop>, succeeded: boolean, outcome: string,
+/**
+ * What happened at the last hop, if no server responded.
+ */
+reason: string | null, };
+
 export type RequestSpan = { served: number, failed: number, from: number, to: number, label: boolean, };
+
+export type RequestStop = { kind: StopKind,
+/**
+ * A container, a node with its port, an address, or the network of a load balancer.
+ */
+name: string,
+/**
+ * The node on which a container or a load balancer runs.
+ */
+host: string | null,
+/**
+ * The ID of a task or container, if its host still has it.
+ */
+task: string | null, };
 
 /**
  * The reserved shares of a node, in percent.
@@ -643,6 +732,8 @@ resume: boolean, } } | { "scenario": { name: string, files?: { [key in string]: 
 export type SourceError = { line: number, message: string, };
 
 export type Span = { "text": string } | { "code": string } | { "command": string } | { "link": string } | { "lesson": string };
+
+export type StopKind = "client" | "name" | "node" | "address" | "virtualIp" | "mesh" | "backend";
 
 /**
  * What the store needs from the page.

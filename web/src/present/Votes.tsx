@@ -90,7 +90,11 @@ function Result({ poll: { options, correct } }: { poll: Poll }) {
     <div class={`poll poll-${verdict ?? "open"}`}>
       <h2>{right ? t("votes_correct", { votes: right.votes, total }) : t("votes_total", { total })}</h2>
       {options.map(({ letter, text, votes }, index) => (
-        <div key={letter} class={`poll-option poll-${markOf(index)}`} style={{ "--share": `${(100 * votes) / total}%` }}>
+        <div
+          key={letter}
+          class={`poll-option poll-${markOf(index)}`}
+          style={{ "--share": `${(100 * votes) / total}%` }}
+        >
           <b>{letter}</b>
           <p>
             <Prose text={text} />
