@@ -116,3 +116,12 @@ for (const [height, letter, verdict] of [
     await expectNoViolations(page);
   });
 }
+
+test("a presented lesson has room for both its hosts and its networks", async ({ page }) => {
+  await page.goto("#lesson=13&seed=1&present");
+  await advanceUntil(page, () => page.locator(".votes").isVisible());
+  await click(page, "Add a vote for a");
+  await click(page, "Answer with the most votes");
+  await advanceUntil(page, () => page.locator(".request-path").isVisible());
+  for (const box of await page.locator(".host-frame, .overlays > *").all()) await expect(box).toBeInViewport(WHOLE);
+});
