@@ -14,7 +14,7 @@ use crossterm::{cursor, execute};
 use ratatui::Terminal;
 use ratatui::backend::CrosstermBackend;
 use ratatui::layout::Rect;
-use std::io::{Stdout, stdout};
+use std::io::{Stdout, Write, stdout};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration as RealDuration, Instant};
@@ -76,8 +76,17 @@ fn enter() -> std::io::Result<()> {
 
 /// Restores the terminal.
 fn restore() {
-    let _ = execute!(stdout(), DisableMouseCapture, DisableBracketedPaste, LeaveAlternateScreen, cursor::Show);
+    leave_screen(&mut stdout());
     let _ = disable_raw_mode();
+}
+
+/// Sends each command separately, because `execute!` stops at the first error. On Windows, disabling the mouse fails
+/// unless it was enabled.
+fn leave_screen(out: &mut impl Write) {
+    let _ = execute!(out, DisableMouseCapture);
+    let _ = execute!(out, DisableBracketedPaste);
+    let _ = execute!(out, LeaveAlternateScreen);
+    let _ = execute!(out, cursor::Show);
 }
 
 /// Exits from a separate thread on SIGHUP. When the terminal closes, crossterm mistakes EOF for "no input yet" and
@@ -249,5 +258,44 @@ impl Screen {
     fn clear(&mut self) -> std::io::Result<()> {
         let size = self.terminal.size()?;
         self.terminal.resize(Rect::from(size))
+    }
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    /// A terminal that refuses one escape sequence.
+    struct Refusing {
+        refused: &'static str,
+        written: String,
+    }
+
+    impl Write for Refusing {
+        fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+            let text = String::from_utf8_lossy(bytes);
+            if text.contains(self.refused) {
+                return Err(std::io::ErrorKind::Unsupported.into());
+            }
+            self.written += &text;
+            Ok(bytes.len())
+        }
+
+        fn flush(&mut self) -> std::io::Result<()> {
+            Ok(())
+        }
+    }
+
+    #[test]
+    fn a_failing_command_does_not_stop_the_restoration() {
+        // The mouse, bracketed paste, the alternate screen and the cursor.
+        let sequences = ["\x1b[?1000l", "\x1b[?2004l", "\x1b[?1049l", "\x1b[?25h"];
+        for refused in sequences {
+            let mut terminal = Refusing { refused, written: String::new() };
+            leave_screen(&mut terminal);
+            for sequence in sequences {
+                assert_eq!(terminal.written.contains(sequence), sequence != refused, "{refused:?}, {sequence:?}");
+            }
+        }
     }
 }
