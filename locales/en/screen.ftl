@@ -4,11 +4,16 @@ screen_hidden = Hidden: { $names } ({ $keys })
 screen_press = press { $key }
 screen_press_two = { $first }, then { $key }
 screen_scroll_or_enlarge = scroll, or enlarge the window
+screen_lines_left_out = { $count } { $count ->
+        [one] line
+       *[other] lines
+    } left out
 screen_lines_above = { $count } earlier { $count ->
         [one] line
        *[other] lines
     }
 screen_earlier_events = { $count } earlier in the Time view
+screen_log_ends_short = ends at { $index }
 screen_log_ends_earlier = log ends at entry { $index }
 screen_ask_why = Type `why` to see the cause.
 screen_more_services = Other services: { $count }
@@ -62,5 +67,6 @@ footer_suggestions = faults and repairs
 footer_more = read on
 footer_continue = continue
 footer_answer = after your answer
+footer_commands = show the commands
 footer_wait = wait
 footer_waiting = Waiting for the cluster

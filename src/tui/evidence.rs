@@ -1,5 +1,8 @@
 //! Plays a lesson in the terminal UI, and checks that each step's evidence is on the screen when the step is done.
 
+#[cfg(test)]
+mod tests;
+
 use super::config::Config;
 use super::messages::Messages;
 use super::{Lab, export};
@@ -27,7 +30,7 @@ pub(crate) fn check(timeline: Timeline, presenter: LessonPresenter, (width, heig
     lab.resize(width, height);
     let mut problems = Vec::new();
     for step in &lesson.steps {
-        let is_done = play(&mut lab, step);
+        let is_done = play(&mut lab, step, &mut |_| {});
         let mut buffer = Buffer::empty(lab.size);
         lab.show(&mut buffer);
         let problem = |fault: String| {
@@ -53,9 +56,10 @@ fn phase(lab: &Lab) -> Option<Phase> {
 }
 
 /// Enters the next step and types its suggestions, and then its solution if they do not suffice. Returns whether the
-/// step is done.
-fn play(lab: &mut Lab, step: &Step) -> bool {
+/// step is done. `watch` is called whenever a student would read the screen before that.
+fn play(lab: &mut Lab, step: &Step, watch: &mut dyn FnMut(&mut Lab)) -> bool {
     lab.enter("next");
+    watch(lab);
     while let Some(Phase::Asks(_)) = phase(lab)
         && let Some(lesson) = &mut lab.lesson
     {
@@ -69,8 +73,10 @@ fn play(lab: &mut Lab, step: &Step) -> bool {
             let text = lab.lesson().map(|presenter| presenter.guide.text(&lab.timeline, line)).unwrap_or_default();
             // A student stops typing once the lesson says that the step is done.
             if phase(lab) == Some(Phase::Works) || lab.wants_line() {
+                watch(lab);
                 lab.enter(&text);
                 wait(lab, COMMAND_TIMEOUT, |lab| lab.is_command_running() && !lab.wants_line());
+                watch(lab);
             }
         }
         wait(lab, step.within, |lab| phase(lab) == Some(Phase::Works));
@@ -96,7 +102,7 @@ fn hidden_evidence(lab: &Lab, buffer: &Buffer) -> Vec<String> {
     let content = |area: Rect| letters(&area.positions().map(|position| buffer[position].symbol()).collect::<String>());
     let mut evidence = lab.lesson().map(LessonPresenter::evidence).unwrap_or_default();
     evidence.retain(|text| {
-        let pane = if lab.console.evidence.contains(text) { layout.console } else { layout.view };
+        let pane = if lab.console.evidence().contains(text) { layout.console } else { layout.view };
         text.trim().is_empty() || !content(pane).contains(&letters(text))
     });
     evidence

@@ -1,7 +1,8 @@
 //! Divides the screen among the panes.
 //!
-//! Every pane first gets its least size. The remaining rows go to the instruction, the last output, the view and the
-//! timeline, in that order.
+//! A lesson and a presentation divide a screen of one size in one way, so that nothing moves between their steps.
+//! Elsewhere, every pane first gets its least size. The remaining rows go to an incident's report, the last output, the
+//! view and the timeline, in that order.
 
 use super::lab::Focus;
 use super::pane::timeline::RULER;
@@ -24,14 +25,23 @@ const DOUBLE_WIDTH: u16 = 200;
 /// From this width, a tall screen keeps room for a box for each host of a small cluster.
 const BOXES_WIDTH: u16 = 100;
 
-/// The rows that an instruction gets before the last output, even if that is more than its share.
+/// The rows of one page of a lesson's text.
 const INSTRUCTION_ROWS: u16 = PAGE.1 as u16 + 2;
 
-/// The rows that a lesson's console gets before the view, for a progress display or the step's earlier commands.
-const STEP_OUTPUT_ROWS: u16 = 10;
+/// The rows of a view that stands above that page.
+const STACKED_VIEW_ROWS: u16 = 8;
 
-/// [`INSTRUCTION_ROWS`] for an incident's report, which has the whole width.
+/// The rows that an incident's report gets before the last output, even if that is more than its share.
 const REPORT_ROWS: u16 = 9;
+
+/// The rows of the tabs, the banner's verdicts and the footer.
+const CHROME_ROWS: u16 = 3;
+
+/// The most rows that the banner adds to its first on a tall screen.
+const CAUSE_ROWS: u16 = 2;
+
+/// The rows that a long caption leaves to the view on a tiny screen.
+const MIN_UPPER_ROWS: u16 = 5;
 
 /// From this height, the prompt's size does not depend on the focus.
 pub(super) const TALL_HEIGHT: u16 = 30;
@@ -92,7 +102,7 @@ pub(super) enum Content {
     /// The view, above a slide in the console's place.
     Slide,
     /// The view and an instruction.
-    Lesson(Rows),
+    Lesson,
     /// An incident's report, without the view.
     Report(Rows),
 }
@@ -177,42 +187,63 @@ impl Budget {
     }
 }
 
-/// The heights of the view with the instruction, of the console and of the timeline.
+/// The heights of the view or the report, of the console and of the timeline.
 fn heights(screen: Rect, total: u16, needs: &Needs) -> [u16; 3] {
     let is_short = screen.height < TALL_HEIGHT;
     let hides_view = needs.console.preferred > needs.console.least.max(total.saturating_sub(needs.view.least));
-    let (instruction, share) = match needs.content {
-        Content::View if is_short && hides_view => return [0, total, 0],
-        Content::View | Content::Slide => (Rows::default(), 0),
-        Content::Lesson(rows) => (rows, INSTRUCTION_ROWS.max(total / 2)),
-        Content::Report(rows) => (rows, REPORT_ROWS.max(total / 5 * 2)),
+    let report = match needs.content {
+        Content::Report(rows) => Some(rows),
+        _ if is_short && hides_view => return [0, total, 0],
+        _ => None,
     };
-    let stacked = if screen.width < NARROW_WIDTH { instruction.preferred } else { 0 };
     let mut budget = Budget(total);
     let [mut upper, mut console, mut timeline] = [0; 3];
 
-    budget.grow(&mut console, needs.console.least.min(least_console_rows(screen, needs.focus)));
-    budget.grow(&mut upper, instruction.least.max(needs.view.least));
     budget.grow(&mut console, needs.console.least);
-
-    budget.grow(&mut upper, instruction.preferred.min(share));
+    budget.grow(&mut upper, report.unwrap_or(needs.view).least);
+    if let Some(report) = report {
+        budget.grow(&mut upper, report.preferred.min(REPORT_ROWS.max(total / 5 * 2)));
+        budget.grow(&mut console, needs.console.preferred);
+        if screen.width < NARROW_WIDTH {
+            budget.grow(&mut upper, report.preferred);
+        }
+        return [upper, console + budget.0, 0];
+    }
     budget.grow(&mut console, needs.console.preferred);
-    if !matches!(needs.content, Content::Report(_)) {
-        budget.grow(&mut upper, instruction.preferred);
-    }
     budget.grow_fully(&mut timeline, needs.timeline.least);
-    if matches!(needs.content, Content::Lesson(_)) && needs.focus == Focus::Prompt {
-        budget.grow(&mut console, STEP_OUTPUT_ROWS.max(total / 5 * 2));
-    }
-    budget.grow(&mut upper, needs.view.preferred.saturating_add(stacked));
+    budget.grow(&mut upper, needs.view.preferred);
     budget.grow_fully(&mut timeline, needs.timeline.preferred);
-
-    match needs.content {
-        Content::View if needs.focus == Focus::Prompt || !is_short => budget.grow(&mut console, total / 3),
-        Content::View | Content::Slide => {}
-        Content::Lesson(_) | Content::Report(_) => budget.grow(&mut console, total),
+    if needs.focus == Focus::Prompt || !is_short {
+        budget.grow(&mut console, total / 3);
     }
     [upper + budget.0, console, timeline]
+}
+
+/// The height of the view in a lesson or a presentation, below a banner of one row.
+fn steady_upper_rows(screen: Rect) -> u16 {
+    let total = screen.height.saturating_sub(CHROME_ROWS);
+    let share = total - (u32::from(total) * 9 / 20) as u16;
+    let stacked = if screen.width < NARROW_WIDTH { STACKED_VIEW_ROWS } else { 0 };
+    share.max(INSTRUCTION_ROWS + stacked).min(total.saturating_sub(least_console_rows(screen, Focus::Prompt)))
+}
+
+/// The rows that the view has throughout a lesson or a presentation, whatever the banner says.
+pub(super) fn steady_view_rows(screen: Rect) -> u16 {
+    steady_upper_rows(screen) - if screen.height >= TALL_HEIGHT { CAUSE_ROWS } else { 0 }
+}
+
+/// The height of a lesson's console or of a slide. Only a tiny screen lets the focus or the caption change it.
+fn steady_console_rows(screen: Rect, body_rows: u16, needs: &Needs) -> u16 {
+    if screen.height < SHORT_HEIGHT {
+        return needs.console.least.min(body_rows - MIN_UPPER_ROWS);
+    }
+    let total = screen.height - CHROME_ROWS;
+    let rows = match needs.content {
+        // The banner gives no cause above a slide, and the slide asks for the rows of its tallest stop.
+        Content::Slide => needs.console.preferred.min(total - steady_view_rows(screen)),
+        _ => total - steady_upper_rows(screen),
+    };
+    rows.max(needs.console.least).min(body_rows - MIN_UPPER_ROWS)
 }
 
 /// Splits an area into the view and the instruction. If only one fits, the focus decides.
@@ -221,17 +252,29 @@ fn split_upper(screen: Rect, area: Rect, needs: &Needs) -> (Rect, Rect) {
     match needs.content {
         Content::Report(_) => (none, area),
         Content::View | Content::Slide => (area, none),
-        Content::Lesson(_) if needs.zoomed => (area, none),
-        Content::Lesson(rows) if screen.width < NARROW_WIDTH => match area.height.saturating_sub(rows.preferred) {
+        Content::Lesson if needs.zoomed => (area, none),
+        Content::Lesson if screen.width < NARROW_WIDTH => match area.height.saturating_sub(INSTRUCTION_ROWS) {
             height if height >= needs.view.least => (Rect { height, ..area }, below(area, height)),
             _ if needs.focus == Focus::View => (area, none),
             _ => (none, area),
         },
-        Content::Lesson(_) => {
+        Content::Lesson => {
             let width = instruction_width(screen);
             (Rect { width: area.width - width, ..area }, Rect { x: area.right() - width, width, ..area })
         }
     }
+}
+
+/// Splits an area into the view and the timeline, which gets only rows that the view can spare.
+fn split_view(area: Rect, needs: &Needs) -> (Rect, Rect) {
+    let mut budget = Budget(area.height);
+    let [mut view, mut timeline] = [0; 2];
+    budget.grow(&mut view, needs.view.least);
+    budget.grow_fully(&mut timeline, needs.timeline.least);
+    budget.grow(&mut view, needs.view.preferred);
+    budget.grow_fully(&mut timeline, needs.timeline.preferred);
+    let height = area.height - timeline;
+    (Rect { height, ..area }, below(area, height))
 }
 
 /// Divides the screen, or returns `None` if it is too small.
@@ -243,10 +286,15 @@ pub(super) fn divide(screen: Rect, needs: &Needs) -> Option<Layout> {
     let footer = below(screen, screen.height - 1);
     let body = Rect { y: header.bottom(), height: footer.y - header.bottom(), ..screen };
     let is_beside = has_two_columns(screen) && !needs.zoomed && !matches!(needs.content, Content::Slide);
+    let is_steady = matches!(needs.content, Content::Lesson | Content::Slide) && !needs.zoomed && !is_beside;
     let [upper_rows, console_rows, timeline_rows] = match needs.focus {
         Focus::View if needs.zoomed => [body.height, 0, 0],
         Focus::Prompt if needs.zoomed => [0, body.height, 0],
         _ if is_beside => [body.height - needs.timeline.preferred, 0, needs.timeline.preferred],
+        _ if is_steady => {
+            let console = steady_console_rows(screen, body.height, needs);
+            [body.height - console, console, 0]
+        }
         _ => heights(screen, body.height, needs),
     };
     let mut upper = Rect { height: upper_rows, ..body };
@@ -257,6 +305,7 @@ pub(super) fn divide(screen: Rect, needs: &Needs) -> Option<Layout> {
         console = Rect { x: upper.right(), width: column_width(screen), ..upper };
     }
     let (view, instruction) = split_upper(screen, upper, needs);
+    let (view, timeline) = if is_steady { split_view(view, needs) } else { (view, timeline) };
     Some(Layout { header, view, instruction, console, timeline, footer })
 }
 
@@ -279,7 +328,7 @@ mod tests {
     #[test]
     fn the_panes_cover_the_screen_without_overlap() {
         let text = Rows::new(5, 30);
-        let contents = [Content::View, Content::Slide, Content::Lesson(text), Content::Report(text)];
+        let contents = [Content::View, Content::Slide, Content::Lesson, Content::Report(text)];
         let modes = [(Focus::View, false), (Focus::Prompt, false), (Focus::View, true), (Focus::Prompt, true)];
         for (width, height) in [(40, 12), (59, 50), (60, 18), (80, 24), (120, 40), (201, 30), (1_000, 1_000)] {
             for (content, output) in contents.into_iter().flat_map(|content| [(content, 0), (content, 100_000)]) {
@@ -296,8 +345,28 @@ mod tests {
     }
 
     #[test]
-    fn output_takes_rows_from_the_timeline_and_then_the_view_but_not_the_instruction() {
-        let rows = |output| heights(Rect::new(0, 0, 120, 38), 34, &needs(Content::Lesson(Rows::new(5, 10)), output));
-        assert_eq!([10, 15, 21, 100].map(rows), [[16, 13, 5], [16, 18, 0], [13, 21, 0], [10, 24, 0]]);
+    fn output_takes_rows_from_the_timeline_and_then_the_view() {
+        let rows = |output| heights(Rect::new(0, 0, 120, 38), 34, &needs(Content::View, output));
+        assert_eq!([12, 15, 21, 100].map(rows), [[17, 12, 5], [19, 15, 0], [13, 21, 0], [6, 28, 0]]);
+    }
+
+    #[test]
+    fn nothing_but_the_screen_moves_the_console_of_a_lesson_or_a_slide() {
+        for (width, height) in [(50, 40), (60, 18), (80, 24), (100, 30), (120, 35), (199, 60)] {
+            for content in [Content::Lesson, Content::Slide] {
+                let screen = Rect { x: 0, y: 0, width, height };
+                let usual = needs(content, 30);
+                let others = [
+                    needs(content, 500),
+                    Needs { header: 1, ..usual },
+                    Needs { view: Rows::new(12, 40), ..usual },
+                    Needs { timeline: Rows::new(1, 3), ..usual },
+                    Needs { focus: Focus::View, console: Rows::new(5, 30), ..usual },
+                ];
+                for other in others {
+                    assert_eq!(divide(screen, &other).unwrap().console, divide(screen, &usual).unwrap().console);
+                }
+            }
+        }
     }
 }

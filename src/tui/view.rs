@@ -1,6 +1,6 @@
 //! The views. Each has its own module and an entry in [`VIEWS`].
 
-mod cluster;
+pub(super) mod cluster;
 pub mod compare;
 mod latency;
 mod network;
@@ -103,11 +103,11 @@ pub(super) const SCHEDULER: usize = 4;
 const LEAST_ROWS: usize = 7;
 
 /// The rows that a view of this width asks for. The estimate reads only the snapshot, because keys need it too.
-pub(super) fn rows(cx: &ViewContext<'_>, view: usize, width: u16, screen: Rect) -> Rows {
+pub(super) fn rows(cx: &ViewContext<'_>, view: usize, width: u16, screen: Rect, steady_rows: Option<u16>) -> Rows {
     let half = Rows::new(LEAST_ROWS, (screen.height / 2).into());
     match view {
         _ if cx.other.is_some() => half,
-        CLUSTER => cluster::rows(cx, width, layout::has_room_for_boxes(screen)).unwrap_or(half),
+        CLUSTER => cluster::rows(cx, width, layout::has_room_for_boxes(screen), steady_rows).unwrap_or(half),
         RAFT => raft::rows(cx),
         _ => half,
     }

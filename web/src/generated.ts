@@ -350,10 +350,10 @@ fixed: string | null,
 prerequisites: Array<string>, };
 
 /**
- * The text, whether it belongs to a table, the prompt that it starts with if it is a command, and its cell under ERROR
- * if the console is too narrow to show that.
+ * The text, whether it belongs to a table, the prompt that it starts with if it is a command, its cell under ERROR if
+ * the console is too narrow to show that, and whether a completed step points at it.
  */
-export type OutputLine = [string, boolean, string | null, string | null];
+export type OutputLine = [string, boolean, string | null, string | null, boolean];
 
 export type Overlay = { name: string, subnets: Array<string>, ingress: boolean, members: Array<OverlayMember>, };
 
@@ -476,11 +476,7 @@ source: SourceError | null, };
 
 export type ProblemKind = "failed" | "pending" | "volume";
 
-export type PromptView = { label: string, draft: [string, string], suggestion: string | null, menu: MenuView | null, busy: boolean, queued: Array<string>, status: string | null, fork: string | null,
-/**
- * The texts in the output that a completed step points at.
- */
-evidence: Array<string>, };
+export type PromptView = { label: string, draft: [string, string], suggestion: string | null, menu: MenuView | null, busy: boolean, queued: Array<string>, status: string | null, fork: string | null, };
 
 export type QuorumStatus = { reachable: number, total: number, needed: number, text: string, };
 

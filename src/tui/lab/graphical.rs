@@ -89,11 +89,11 @@ pub(crate) struct Panes<'a> {
     editor: Option<EditorView<'a>>,
 }
 
-/// The text, whether it belongs to a table, the prompt that it starts with if it is a command, and its cell under ERROR
-/// if the console is too narrow to show that.
+/// The text, whether it belongs to a table, the prompt that it starts with if it is a command, its cell under ERROR if
+/// the console is too narrow to show that, and whether a completed step points at it.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct OutputLine<'a>(&'a str, bool, Option<&'a str>, Option<&'a str>);
+struct OutputLine<'a>(&'a str, bool, Option<&'a str>, Option<&'a str>, bool);
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -106,8 +106,6 @@ struct PromptView<'a> {
     queued: &'a [String],
     status: Option<&'a str>,
     fork: Option<&'a str>,
-    /// The texts in the output that a completed step points at.
-    evidence: &'a [String],
 }
 
 #[derive(Serialize)]
@@ -161,14 +159,15 @@ impl Lab {
             queued: &console.type_ahead,
             status: self.footer.message.as_deref(),
             fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
-            evidence: &console.evidence,
         };
         let editor =
             self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.footer.save_warning.is_none()));
         let columns = usize::from(self.size.width.saturating_sub(2));
-        let output = console.scrollback().lines.iter().map(|line| {
+        let marks = console.marks(console.scrollback());
+        let output = console.scrollback().lines.iter().enumerate().map(|(index, line)| {
             let clipped = line.error.as_ref().filter(|(_, end)| *end > columns).map(|(error, _)| error.as_str());
-            OutputLine(&line.text, line.is_table, console.prompt_of(&line.text), clipped)
+            let is_evidence = marks.iter().any(|mark| mark.line == index);
+            OutputLine(&line.text, line.is_table, console.prompt_of(&line.text), clipped, is_evidence)
         });
         let lesson = self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline));
         Panes { output: output.collect(), prompt, lesson, editor }

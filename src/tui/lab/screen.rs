@@ -39,8 +39,9 @@ impl Lab {
         let banner = || Banner {
             labels: self.labels,
             assessments: self.view_context().assessments(),
-            is_crowded: self.lesson.is_some() || self.views.scheduling.comparison.is_some(),
-            hides_cause: self.hides_cause(),
+            is_crowded: self.lesson.is_some() || self.shows_slide() || self.views.scheduling.comparison.is_some(),
+            // A slide's caption takes its place.
+            hides_cause: self.hides_cause() || self.shows_slide(),
         };
         Header {
             labels: self.labels,
@@ -62,12 +63,18 @@ impl Lab {
         let slide = self.shown_slide();
         let content = match &self.lesson {
             Some(lesson) if self.is_restricted() => Content::Report(lesson.rows()),
-            Some(lesson) => Content::Lesson(lesson.rows()),
+            Some(_) => Content::Lesson,
             None if slide.is_some() => Content::Slide,
             None => Content::View,
         };
         let console = match slide {
-            Some(slide) => slide.rows(screen.width),
+            Some(slide) => {
+                let slides = self.narration.slides(&self.timeline);
+                Rows {
+                    preferred: SlideView::tallest(slides, self.labels.locale(), screen.width),
+                    ..slide.rows(screen.width)
+                }
+            }
             None => self.console.rows(self.console_context(), layout::least_console_rows(screen, self.focus)),
         };
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
@@ -84,6 +91,13 @@ impl Lab {
         layout::divide(screen, &needs)
     }
 
+    /// The rows from which the cluster's form is chosen, if it has to keep that form.
+    fn steady_rows(&self, screen: Rect) -> Option<u16> {
+        let is_beside_lesson = self.lesson.is_some() && screen.width >= layout::NARROW_WIDTH;
+        let is_steady = (is_beside_lesson || self.shows_slide()) && !self.zoomed;
+        is_steady.then(|| layout::steady_view_rows(screen))
+    }
+
     fn view_rows(&self, screen: Rect) -> Rows {
         if self.is_restricted() {
             return Rows::default();
@@ -92,7 +106,7 @@ impl Lab {
         if self.lesson.is_some() && width >= layout::NARROW_WIDTH {
             width -= layout::instruction_width(screen);
         }
-        let mut rows = view::rows(&self.view_context(), self.views.current, width, screen);
+        let mut rows = view::rows(&self.view_context(), self.views.current, width, screen, self.steady_rows(screen));
         if self.narration.is_on() && !self.shows_slide() {
             rows.least += captions::USUAL_ROWS;
             rows.preferred = rows.preferred.saturating_add(captions::USUAL_ROWS);
@@ -145,7 +159,7 @@ impl Lab {
                 self.footer.above_warning(self.labels.locale(), screen),
                 layout.header.height,
             ),
-            None => self.draw_panes(&mut canvas, &layout),
+            None => self.draw_panes(&mut canvas, screen, &layout),
         }
         self.footer.draw_warning(&mut canvas, screen);
         if let Some(popup) = &self.popup {
@@ -168,7 +182,8 @@ impl Lab {
         open.draw(self.footer.save_warning.is_none(), canvas, area);
     }
 
-    fn draw_panes(&self, canvas: &mut Canvas<'_>, layout: &Layout) {
+    fn draw_panes(&self, canvas: &mut Canvas<'_>, screen: Rect, layout: &Layout) {
+        let steady_rows = self.steady_rows(self.footer.above_warning(canvas.locale, screen));
         let cx = self.view_context();
         if let Some(lesson) = &self.lesson
             && !layout.instruction.is_empty()
@@ -180,7 +195,7 @@ impl Lab {
             let captions =
                 if self.shows_slide() { None } else { self.narration.captions(&self.timeline, canvas.locale) };
             let area = captions.map_or(layout.view, |pane| pane.draw(canvas, layout.view));
-            self.views.draw(&cx, canvas, area);
+            self.views.draw(&cx, steady_rows, canvas, area);
         }
         match self.shown_slide() {
             _ if layout.console.is_empty() => {}

@@ -141,7 +141,7 @@ impl Lab {
         let width = if presenter.has_panel() { PANEL_WIDTH } else { columns.saturating_sub(2).into() };
         let is_idle = self.speed() == 0 && !self.is_command_running();
         if let Some(lesson) = &mut self.lesson {
-            self.console.evidence = lesson.update(&mut self.timeline, width, is_idle);
+            self.console.set_evidence(lesson.update(&mut self.timeline, width, is_idle));
         }
     }
 }

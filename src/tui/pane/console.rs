@@ -4,6 +4,7 @@
 
 mod completion;
 mod draw;
+mod evidence;
 mod journal;
 mod pager;
 pub(super) mod scrollback;
@@ -19,7 +20,7 @@ use crate::tui::line::LineBuffer;
 use crate::tui::messages::Messages;
 use pager::Pager;
 use scrollback::Scrollback;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU16;
 use std::sync::OnceLock;
 
@@ -81,21 +82,31 @@ pub struct Context {
     pub in_lesson: bool,
 }
 
+/// A typed command in the output.
+struct Echo {
+    prompt: String,
+    /// The words of its lines after the first.
+    other_lines: Vec<String>,
+}
+
 /// The console's output and line editor.
 pub struct Console {
     screen: vt100::Parser,
     /// The raw output, replayed after a resize.
     printed: String,
-    /// The prompt of each echoed command, by the words of its first line. The screen does not keep tabs.
-    echoes: BTreeMap<String, String>,
+    /// Each echoed command, by the words of its first line. The screen does not keep tabs.
+    echoes: BTreeMap<String, Echo>,
+    /// The words of the first line of each output whose command is not shown, such as a lesson's.
+    unprompted: BTreeSet<String>,
     /// The layout of `screen`, computed on demand.
     scrollback: OnceLock<Scrollback>,
     /// The last command and its output, until it is dismissed.
     pager: Option<Pager>,
     /// Columns by which wide tables are scrolled to the right; `None` while they are fitted to the pane.
     panned: Option<usize>,
-    /// The texts that a lesson points at. They are highlighted and kept in view.
-    pub evidence: Vec<String>,
+    evidence: Vec<String>,
+    /// No command has been started since the evidence was set.
+    follows_evidence: bool,
     /// Number of journal entries printed.
     journal_printed: usize,
     /// Output from other terminals, deferred until the current command finishes.
@@ -103,8 +114,8 @@ pub struct Console {
     /// The line being edited.
     pub line: LineBuffer,
     history: Vec<String>,
-    /// Rows scrolled up from the end.
-    scrolled: usize,
+    /// The rows by which the user has scrolled up from the end.
+    scrolled: Option<usize>,
     /// Lines queued while a command was running.
     pub type_ahead: Vec<String>,
     /// New history entries that have not been saved.
@@ -139,9 +150,11 @@ impl Console {
             pager: None,
             panned: None,
             evidence: Vec::new(),
+            follows_evidence: false,
+            unprompted: BTreeSet::new(),
             journal_printed: 0,
             deferred_output: String::new(),
-            scrolled: 0,
+            scrolled: None,
             type_ahead: Vec::new(),
             new_history: Vec::new(),
             history_offset: 0,
@@ -236,7 +249,7 @@ impl Console {
         let width = usize::from(self.screen.screen().size().1.get());
         let text = scrollback::clip_progress(&lines.collect::<String>(), width);
         self.invalidate();
-        self.scrolled = 0;
+        self.scrolled = None;
         self.screen.process(text.as_bytes());
         self.printed += &text;
         if self.printed.len() > 2 * MAX_OUTPUT_BYTES {
@@ -254,13 +267,19 @@ impl Console {
     /// Returns the text that echoes a typed command, and remembers it for [`Self::prompt_of`].
     pub(in crate::tui) fn echo(&mut self, prompt: String, command: &str) -> String {
         let echo = format!("{prompt}{command}\n");
-        self.echoes.insert(words(echo.lines().next().unwrap_or_default()), prompt);
+        let mut lines = echo.lines().map(words);
+        let first = lines.next().unwrap_or_default();
+        self.echoes.insert(first, Echo { prompt, other_lines: lines.collect() });
         echo
     }
 
     /// The prompt with which a line of the output starts, if that line echoes a command.
     pub(in crate::tui) fn prompt_of(&self, line: &str) -> Option<&str> {
-        line.contains('$').then(|| self.echoes.get(&words(line)))?.map(String::as_str)
+        self.echo_of(line).map(|echo| echo.prompt.as_str())
+    }
+
+    fn echo_of(&self, line: &str) -> Option<&Echo> {
+        if line.contains('$') { self.echoes.get(&words(line)) } else { None }
     }
 
     fn invalidate(&mut self) {

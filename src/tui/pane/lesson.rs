@@ -161,6 +161,10 @@ impl LessonPane {
             _ if self.pages.has_more(area) => vec![Hint::new("Enter", t!(footer_more))],
             Phase::Intro | Phase::Ready | Phase::Done => vec![Hint::new("Enter", t!(footer_continue))],
             Phase::Asks(_) => vec![Hint::new("Enter", t!(footer_answer))],
+            // The student is meant to recall the commands, so Tab is not advertised.
+            Phase::Works if self.presenter.is_faded() && self.presenter.offer(timeline).is_some() => {
+                vec![Hint::new("solution", t!(footer_commands))]
+            }
             Phase::Works if self.presenter.offer(timeline).is_some() => vec![Hint::new("Tab", t!(screen_help_tab))],
             Phase::Works if self.is_waiting(timeline) => Vec::new(),
             Phase::Works => vec![Hint::new("hint", t!(screen_help_hint)), Hint::new("Enter", t!(footer_wait))],

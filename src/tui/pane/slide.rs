@@ -45,14 +45,26 @@ struct SlideCommand {
 impl SlideView {
     /// The slide with this index as of a session's moment. Before the first command, it shows `about`.
     pub fn new(slides: &[Slide], index: usize, about: &str, session: &Session, locale: Locale) -> Self {
+        let is_start = session.world().now() == Time::ZERO;
+        Self::at(slides, index, is_start.then_some(about), session.position(), locale)
+    }
+
+    /// The rows of the tallest stop, which every stop is given.
+    pub fn tallest(slides: &[Slide], locale: Locale, width: u16) -> u16 {
+        let stop = |(index, slide): (usize, &Slide)| Self::at(slides, index, None, slide.position, locale);
+        slides.iter().enumerate().map(stop).map(|view| view.rows(width).preferred).max().unwrap_or(0)
+    }
+
+    fn at(slides: &[Slide], index: usize, about: Option<&str>, position: u64, locale: Locale) -> Self {
         let slide = &slides[index];
-        let position = session.position();
         let is_stop = position >= slide.position;
         let mut view =
             Self { number: index + 1, total: slides.len(), is_stop, caption: String::new(), transcript: Vec::new() };
         if is_stop {
             view.caption = slide.caption.render(locale);
-        } else if session.world().now() == Time::ZERO && index == 0 {
+        } else if let Some(about) = about
+            && index == 0
+        {
             return Self { caption: about.to_owned(), ..view };
         }
         for command in slide.commands.iter().take_while(|command| command.started <= position) {

@@ -15,7 +15,7 @@ use crate::tui::history::EventHistory;
 use crate::tui::messages::Messages;
 use crate::tui::scheduling::Scheduling;
 use crate::tui::snapshot::ClusterSnapshot;
-use crate::tui::view::{CLUSTER, SCHEDULER, TIME, VIEWS, ViewContext, compare, scheduler};
+use crate::tui::view::{CLUSTER, SCHEDULER, TIME, VIEWS, ViewContext, cluster, compare, scheduler};
 use ratatui::layout::Rect;
 
 pub(in crate::tui) use actions::{Context, Request};
@@ -177,9 +177,11 @@ impl ViewPane {
         }
     }
 
-    pub fn draw(&self, cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    /// With `steady_rows`, the cluster has the form that suits that height.
+    pub fn draw(&self, cx: &ViewContext<'_>, steady_rows: Option<u16>, canvas: &mut Canvas<'_>, area: Rect) {
         match &self.compared {
             Some(other) if self.current != TIME => compare::draw(cx, other, self.current, canvas, area),
+            _ if self.current == CLUSTER => cluster::draw_with(cx, steady_rows, canvas, area),
             _ if self.current == SCHEDULER => scheduler::draw_with(cx, &self.scheduling, canvas, area),
             _ => (VIEWS[self.current].draw)(cx, canvas, area),
         }

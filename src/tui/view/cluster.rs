@@ -6,6 +6,7 @@
 mod boxes;
 mod cell;
 mod compact;
+mod form;
 mod overlay;
 mod services;
 
@@ -18,6 +19,7 @@ use crate::tui::canvas::Canvas;
 use crate::tui::layout::Rows;
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
+use form::Form;
 use overlay::draw_spans;
 use ratatui::layout::Rect;
 use std::collections::BTreeMap;
@@ -99,19 +101,20 @@ fn shown_hosts<'a>(cx: &ViewContext<'a>, inventory: &Inventory<'_>) -> Vec<Shown
     hosts
 }
 
-/// The columns for the event list.
-fn events_width(cx: &ViewContext<'_>, width: u16) -> u16 {
-    if width >= WIDE && super::time::has_recent_events(cx) { width / 3 } else { 0 }
+/// The columns for the event list. A presentation keeps them free while there are no events.
+fn events_width(cx: &ViewContext<'_>, width: u16, is_steady: bool) -> u16 {
+    let has_events = super::time::has_recent_events(cx) || (is_steady && !cx.timeline.is_in_lesson());
+    if width >= WIDE && has_events { width / 3 } else { 0 }
 }
 
 /// The rows of a small cluster: at least its hosts and a service, and preferably a line for each task in a box.
-pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool) -> Option<Rows> {
+pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool, steady_rows: Option<u16>) -> Option<Rows> {
     let snapshot = cx.picture;
     let hosts = snapshot.hosts.len();
     if hosts > FEW_HOSTS {
-        return None;
+        return steady_rows.map(Rows::exactly);
     }
-    let width = width - events_width(cx, width);
+    let width = width - events_width(cx, width, steady_rows.is_some());
     let services = snapshot.services.as_ref().map_or(1, |services| services.len());
     let has_requests = cx.world.env.requests().traffic.activity.is_current(cx.world.now());
     let is_converging = snapshot.services.iter().flat_map(|all| all.iter()).any(|it| it.running != it.desired);
@@ -122,9 +125,10 @@ pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool) -> Optio
     let tasks = snapshot.hosts.iter().map(containers).max().unwrap_or(0).clamp(2, 6);
     let lines = boxes::lines(hosts, width);
     let box_rows = usize::from(boxes::MIN_HEIGHT);
-    let least = match keeps_boxes && hosts <= FEW_HOSTS / 2 {
-        true => notices + lines * box_rows + 1 + services.min(2),
-        false => (hosts.div_ceil((width / compact::USUAL_LINE_WIDTH).max(1).into()) + 2).clamp(6, 8),
+    let least = match steady_rows {
+        Some(rows) => notices + usize::from(Form::choose(hosts, width, rows).rows()) + 1 + services,
+        None if keeps_boxes && hosts <= FEW_HOSTS / 2 => notices + lines * box_rows + 1 + services.min(2),
+        None => (hosts.div_ceil((width / compact::USUAL_LINE_WIDTH).max(1).into()) + 2).clamp(6, 8),
     };
     let has_tasks = |(host, placed): (&observe::Host, &Vec<usize>)| !placed.is_empty() || containers(host) > 0;
     let in_use: Vec<bool> = snapshot.hosts.iter().zip(snapshot.placed.iter()).map(has_tasks).collect();
@@ -134,9 +138,20 @@ pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool) -> Optio
 
 /// Draws the Cluster view.
 pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+    draw_with(cx, None, canvas, area);
+}
+
+/// With `steady_rows`, the hosts have the [`Form`] that suits that height. Otherwise they adapt to the area.
+pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, steady_rows: Option<u16>, canvas: &mut Canvas<'_>, area: Rect) {
     let assessments = cx.assessments();
     let inventory = Inventory::of(cx.world, cx.diagram_options(&assessments));
-    let (hosts, mut services) = (shown_hosts(cx, &inventory), inventory.services());
+    let mut hosts = shown_hosts(cx, &inventory);
+    let form = steady_rows.map(|rows| Form::choose(hosts.len(), area.width - events_width(cx, area.width, true), rows));
+    if let Some(Form::Boxes(_)) = form {
+        // A box stays in its place when its host joins or leaves a swarm.
+        hosts.sort_by_key(|host| host.actual.id);
+    }
+    let mut services = inventory.services();
     if let Some(kept) = cx.picture.services.as_ref().filter(|_| cx.filter.is_some()) {
         services.retain(|service| kept.iter().any(|kept| kept.name == service.name));
     }
@@ -153,13 +168,17 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         |group: &&[Shown<'_>]| usize::from(if group[0].swarm.is_some() { MIN_OUTLINE.0 } else { OUTSIDE_WIDTH });
     let needed: usize = groups.iter().map(needed).sum();
 
-    let events_width = if needed <= usize::from(area.width * 2 / 3) { events_width(cx, area.width) } else { 0 };
+    let has_room = steady_rows.is_some() || needed <= usize::from(area.width * 2 / 3);
+    let events_width = if has_room { events_width(cx, area.width, steady_rows.is_some()) } else { 0 };
     let has_events = events_width > 0;
     let area = Rect { width: area.width - events_width, ..area };
     let mut events = Rect { x: area.right(), width: events_width, ..area };
     let mut notices = overlay::notices(&all, canvas.theme, area);
     let host_rows = hosts.len().div_ceil((area.width / compact::USUAL_LINE_WIDTH).max(1).into());
-    let room = usize::from(area.height).saturating_sub(MIN_BODY_ROWS.min(host_rows + 1 + services.len().max(1)));
+    let room = match form {
+        Some(form) => area.height.saturating_sub(form.rows() + services::rows(&all).least).max(1).into(),
+        None => usize::from(area.height).saturating_sub(MIN_BODY_ROWS.min(host_rows + 1 + services.len().max(1))),
+    };
     if notices.len() > room {
         notices.truncate(room);
         if let [_, .., last] = &mut notices[..] {
@@ -171,7 +190,8 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         draw_spans(canvas, line.x, line, notice);
     }
     let area = below(area, notices.len() as u16);
-    let has_outlines = groups.len() > 1 && needed <= usize::from(area.width) && area.height >= MIN_OUTLINE.1;
+    let has_outlines =
+        form.is_none() && groups.len() > 1 && needed <= usize::from(area.width) && area.height >= MIN_OUTLINE.1;
     // The box of a host says that it is in no swarm, so a single swarm gives up its outline before its boxes.
     let outlined_lines = || boxes::lines(groups[0].len(), area.width - OUTSIDE_WIDTH - 2);
     let fit =
@@ -179,7 +199,7 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     if has_outlines && (all.is_mixed() || fit(outlined_lines(), 4) || !fit(boxes::lines(hosts.len(), area.width), 2)) {
         draw_outlines(&all, &groups, canvas, area);
     } else {
-        let spare = draw_panel(&all, canvas, area);
+        let spare = draw_panel(&all, form, canvas, area);
         events = if has_events { events } else { spare };
     }
     super::time::draw_recent_events(cx, canvas, events);
@@ -195,28 +215,37 @@ fn draw_outlines(all: &Panel<'_>, groups: &[&[Shown<'_>]], canvas: &mut Canvas<'
         let Some(index) = hosts[0].swarm else {
             let rect = Rect { x, width: area.right() - x, ..area };
             canvas.row(indented(rect), 0, &[(&all.words.render(&t!(picture_no_swarm)), StyleRole::Strong)]);
-            draw_panel(&Panel { hosts, services: None, ..*all }, canvas, below(rect, 1));
+            draw_panel(&Panel { hosts, services: None, ..*all }, None, canvas, below(rect, 1));
             continue;
         };
         let title = all.words.render(&all.inventory.swarms[index].assessment.name);
         let inside = canvas.pane(Rect { x, width, ..area }, &[(&title, StyleRole::Strong)], all.focused);
         let own = all.services.iter().flatten().copied().filter(|service| service.swarm == Some(index));
-        draw_panel(&Panel { hosts, services: Some(own.collect()), ..*all }, canvas, inside);
+        draw_panel(&Panel { hosts, services: Some(own.collect()), ..*all }, None, canvas, inside);
         x += width;
     }
 }
 
 /// Draws the hosts above their services. Returns the rows that the event list can have.
-fn draw_panel(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
+fn draw_panel(cx: &Panel<'_>, form: Option<Form>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
     let table = services::rows(cx);
     // The table's border goes first, and then its rows beyond a third of the view.
     let table_rows = table.least.min((area.height / 3).max(3)).min(area.height);
-    let available = area.height - table_rows;
-    // Only lines have a bracket for each swarm.
-    let grid = if cx.is_mixed() { None } else { boxes::Grid::fit(cx, Rect { height: available, ..area }) };
+    let available = (area.height - table_rows).max(form.map_or(0, Form::rows)).min(area.height);
+    let box_area = Rect { height: available, ..area };
+    let grid = match form {
+        Some(Form::Boxes(lines)) => boxes::Grid::fit(cx, box_area, lines.into()),
+        // Lines have a bracket for each swarm, which is clearer than a name on each box.
+        None if !cx.is_mixed() => boxes::Grid::fit(cx, box_area, boxes::lines(cx.hosts.len(), area.width)),
+        _ => None,
+    };
     let count = u16::try_from(cx.hosts.len()).unwrap_or(u16::MAX);
-    // A line for each host matters more than the table's second service.
-    let lines = if count <= area.height.saturating_sub(2) { count } else { count.min(available) };
+    let lines = match form {
+        Some(Form::Lines(rows)) => rows.min(available),
+        // A line for each host matters more than the table's second service.
+        _ if count <= area.height.saturating_sub(2) => count,
+        _ => count.min(available),
+    };
     let hosts = Rect { height: grid.as_ref().map_or(lines, boxes::Grid::height), ..area };
     match grid {
         Some(grid) => grid.draw(cx, canvas, hosts),

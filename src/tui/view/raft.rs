@@ -7,7 +7,8 @@ mod log;
 use super::ViewContext;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
-use crate::raft::{MemberId, NONE, Role};
+use crate::observe::entries;
+use crate::raft::{Log, MemberId, NONE, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::RaftMember;
@@ -149,23 +150,37 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let waiting = cx.world.blocking_backoffs().first().map(|wait| {
         (t!(ui_tcp_backoff, from = wait.from.name, to = wait.to.name, seconds = wait.seconds), StyleRole::Waiting)
     });
+    // The log of a manager that has missed entries matters more than the text.
+    let kept_for_log =
+        if has_stale_log(&members) && rest.height >= log::rows(&members) { log::rows(&members) } else { 0 };
     for (text, style) in broken.into_iter().chain(waiting).chain([(summary(cx, &members), StyleRole::Strong)]) {
+        let rows = rest.height - kept_for_log;
+        if rows == 0 {
+            break;
+        }
         let mut lines = wrap_line(&cx.words.render(&text), usize::from(area.width.saturating_sub(2)));
         // The last row takes all remaining text, so that it ends in an ellipsis.
-        let tail = lines.split_off(lines.len().min(usize::from(rest.height)).saturating_sub(1)).join(" ");
+        let tail = lines.split_off(lines.len().min(rows.into()).saturating_sub(1)).join(" ");
         for line in lines.iter().chain([&tail]) {
-            let end = canvas.row(indented(rest), 0, &[(line, style)]);
+            let mut text_area = indented(rest);
             if rest.height == 1 {
                 // No row is left for the log, or for a note about it.
-                let note = canvas.hidden_note(cx.words.log, area.width);
-                if end + 2 + columns(&note) < rest.right() {
-                    canvas.text_right(rest.right() - 1, rest.y, end, &note, StyleRole::Quiet);
-                }
+                let note = canvas.hidden_note(cx.words.log, text_area.width.saturating_sub(columns(line) + 3));
+                let start = canvas.text_right(rest.right() - 1, rest.y, rest.x, &note, StyleRole::Quiet);
+                text_area.width = start.saturating_sub(text_area.x + 1);
             }
+            canvas.row(text_area, 0, &[(line, style)]);
             rest = below(rest, 1);
         }
     }
     draw_panes(cx, canvas, rest, &members);
+}
+
+/// Whether a manager that is not running lacks entries that another one has.
+fn has_stale_log(members: &[MemberRow<'_>]) -> bool {
+    let last_index = |member: &MemberRow<'_>| entries::log(member.log_holder()?).map(Log::last_index);
+    let newest = members.iter().filter_map(last_index).max();
+    members.iter().filter(|member| !member.up).filter_map(last_index).any(|last| Some(last) < newest)
 }
 
 /// Fills the space below the diagram with the log, the messages in flight and the events, as far as they fit.

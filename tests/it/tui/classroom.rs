@@ -136,10 +136,9 @@ fn check_fails_unless_the_evidence_is_visible() {
     let skeleton = std::fs::read_to_string(&path).unwrap();
     let long = skeleton.replace("do = [\"docker node ls\"]", "do = [\"docker node ls; seq 1001 1100\"]");
     assert_ne!(long, skeleton);
-    // The last two are in the lesson's own text and on no screen.
-    for (evidence, status) in
-        [("'1050', '1052'", 0), ("'1030', '1050'", 1), ("'Explain the result'", 1), ("'tiger'", 1)]
-    {
+    // Seven lines do not fit at 80x24. The last two are in the lesson's own text and on no screen.
+    let seven = "'1010', '1020', '1030', '1040', '1050', '1060', '1070'";
+    for (evidence, status) in [("'1030', '1050'", 0), (seven, 1), ("'Explain the result'", 1), ("'tiger'", 1)] {
         std::fs::write(&path, format!("{long}evidence = [{evidence}]\n")).unwrap();
         let output = program(&["check", "lessons"]).current_dir(&folder).output().unwrap();
         assert_eq!(output.status.code(), Some(status), "{evidence}: {}", String::from_utf8_lossy(&output.stderr));

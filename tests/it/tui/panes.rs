@@ -129,7 +129,7 @@ fn text_past_the_limit_is_not_saved_and_the_editor_stays_open() {
 fn only_a_typed_command_is_marked_as_one() {
     let panes = send(&mut graphical(sandbox()), json!({ "run": "echo 'm1 5s$ x'" }));
     let marked: Vec<&Value> = panes["output"].as_array().unwrap().iter().filter(|line| !line[2].is_null()).collect();
-    assert_eq!(marked, [&json!(["m1 0s$ echo 'm1 5s$ x'", false, "m1 0s$ ", null])]);
+    assert_eq!(marked, [&json!(["m1 0s$ echo 'm1 5s$ x'", false, "m1 0s$ ", null, false])]);
     assert_eq!(output(&panes).last(), Some(&"m1 5s$ x"));
 }
 

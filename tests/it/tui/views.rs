@@ -272,7 +272,7 @@ fn events_put_the_state_first_and_name_their_subject() {
 }
 
 #[test]
-fn a_lesson_gives_its_unused_rows_to_a_long_table() {
+fn a_lesson_pages_a_long_table_without_moving_the_prompt() {
     let files = [
         "course.toml",
         "glossary.toml",
@@ -293,8 +293,11 @@ fn a_lesson_gives_its_unused_rows_to_a_long_table() {
     let before = prompt_row(&mut lab);
     run(&mut lab, "docker service scale -d web=8", 15);
     run(&mut lab, "docker service ps web", 1);
-    assert_eq!(shows(&mut lab, NORMAL, &["CURRENT STATE"]).matches("seconds ago").count(), 8);
-    assert_eq!(prompt_row(&mut lab), before - 6, "the command, the header and eight tasks");
+    assert_eq!(shows(&mut lab, NORMAL, &["CURRENT STATE"]).matches("seconds ago").count(), 4);
+    assert_eq!(prompt_row(&mut lab), before);
+    press(&mut lab, "pagedown");
+    let screen = shows(&mut lab, NORMAL, &[]);
+    assert!(screen.lines().any(|row| row.contains("web.8") && row.contains("seconds ago")), "{screen}");
     // On a narrow screen, the view, the lesson and the prompt are stacked.
     lab.enter("clear");
     let buffer = render(&mut lab, (59, 30));

@@ -55,11 +55,6 @@ function Output({ lab }: { lab: Lab }) {
   const lines = lab.output.value;
   const tables = useMemo(() => tableColumns(lines), [lines]);
   const busy = useComputed(() => lab.prompt.value?.busy).value;
-  // One string, so that typing at the prompt does not draw the output again.
-  const evidence = useComputed(() => lab.prompt.value?.evidence.join("\n")).value;
-  const marked = evidence
-    ? evidence.split("\n").map((part) => lines.findLastIndex(([text]) => text.includes(part)))
-    : [];
 
   const scroll = () => {
     if (!log.current) return;
@@ -67,7 +62,7 @@ function Output({ lab }: { lab: Lab }) {
     log.current.style.setProperty("--evidence-height", `${span ? span.bottom - span.top : 0}px`);
     log.current.scrollTo(0, lab.prompt.peek()?.busy ? log.current.scrollHeight : restingTop(log.current));
   };
-  useLayoutEffect(scroll, [lines, busy, evidence]);
+  useLayoutEffect(scroll, [lines, busy]);
 
   useEffect(() => {
     let reported = 0;
@@ -94,11 +89,11 @@ function Output({ lab }: { lab: Lab }) {
           ))}
         </div>
       )}
-      {lines.map(([text, isTable, prompt, clippedError], index) => (
+      {lines.map(([text, isTable, prompt, clippedError, isEvidence], index) => (
         <div
           key={index}
           class={prompt ? "console-command" : isTable ? "table-row" : undefined}
-          data-evidence={marked.includes(index) || undefined}
+          data-evidence={isEvidence || undefined}
         >
           {prompt && <span>{prompt}</span>}
           {prompt ? <Command line={text.slice(prompt.length)} /> : <Cells row={text} columns={tables[index]} />}

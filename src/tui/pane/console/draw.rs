@@ -1,5 +1,6 @@
 //! Draws the console: the output, what is hidden of it, and the input line.
 
+use super::evidence::Shown;
 use super::pager::Window;
 use super::scrollback::{Row, wrapped};
 use super::{Console, Context, Menu};
@@ -10,6 +11,7 @@ use crate::tui::search::matches;
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
+use std::ops::Range;
 use unicode_width::UnicodeWidthStr;
 
 impl Row {
@@ -38,13 +40,13 @@ impl Console {
         let input = wrapped(&format!("{before}{}", self.line.text()), inside.width);
         let page = usize::from(inside.height).saturating_sub(input.len());
         let window = self.window(cx, page);
-        let output = Rect { height: page.min(window.output.rows.len()) as u16, ..inside };
+        let output = Rect { height: window.rows.len() as u16, ..inside };
         if area.height > 2 {
             if let Some(note) = self.draw_output(cx, &window, canvas, output) {
                 canvas.footnote(area, &note);
             }
             let start = area.x + columns(cx.labels.prompt) + columns(&prompt.host) + 6;
-            let position = position(cx, &window, page, area.right().saturating_sub(start + 2));
+            let position = position(cx, &window, area.right().saturating_sub(start + 2));
             let style = if window.pager.is_some() { StyleRole::Key } else { StyleRole::Quiet };
             canvas.text_right(area.right() - 2, area.y, start, &position, style);
         }
@@ -55,10 +57,19 @@ impl Console {
     fn draw_output(&self, cx: Context, window: &Window<'_>, canvas: &mut Canvas<'_>, area: Rect) -> Option<String> {
         let rows = &window.output.rows;
         let query = window.pager.map_or("", |pager| pager.query(self.line.text()));
-        let evidence = window.output.span_of(&self.evidence).unwrap_or_default();
+        let marks = self.marks(window.output);
         let mut hidden = Vec::new();
         let mut is_cut = false;
-        for (number, index) in (0..area.height).zip(window.first..rows.len()) {
+        for (number, shown) in (0..area.height).zip(&window.rows) {
+            let index = match *shown {
+                Shown::Row(index) => index,
+                Shown::Gap(count) => {
+                    let note =
+                        format!("{} {}", canvas.theme.glyphs.more, cx.labels.render(&t!(screen_lines_left_out, count)));
+                    canvas.row(area, number, &[(&note, StyleRole::Quiet)]);
+                    continue;
+                }
+            };
             let text = match self.panned {
                 Some(panned) if rows[index].table.is_some() => rows[index].text.chars().skip(panned).collect(),
                 _ => rows[index].fitted(area.width, &self.evidence, &mut hidden),
@@ -73,8 +84,8 @@ impl Console {
                 let before: String = text.chars().take(at.start).collect();
                 canvas.restyle(cells(&before, query), Theme::selected());
             }
-            if evidence.contains(&index) {
-                for (at, part) in self.evidence.iter().flat_map(|part| text.match_indices(part)) {
+            for mark in marks.iter().filter(|mark| mark.line == rows[index].line) {
+                for (at, part) in text.match_indices(mark.text) {
                     canvas.restyle(cells(&text[..at], part), canvas.theme.style(StyleRole::Key));
                 }
             }
@@ -113,20 +124,24 @@ impl Console {
 }
 
 /// Says which rows are out of view and how to reach them, in at most `room` columns.
-fn position(cx: Context, window: &Window<'_>, page: usize, room: u16) -> String {
+fn position(cx: Context, window: &Window<'_>, room: u16) -> String {
     let total = window.output.rows.len();
-    let last = (window.first + page).min(total);
+    let Range { start: first, end: last } = window.span();
+    if let count @ 1.. = window.folded() {
+        let left_out = cx.labels.render(&t!(screen_lines_left_out, count));
+        return fitting([format!(" {left_out}: PgUp "), format!(" {left_out} ")], room);
+    }
     let keys = match window.pager {
         Some(pager) if last < total => vec![pager.keys(cx), t!(pager_keys_short)],
         None if last < total => vec!["PgUp PgDn".into()],
-        _ if window.first == 0 => return String::new(),
+        _ if first == 0 => return String::new(),
         _ => {
             let key = if cx.is_focused { ": PgUp" } else { "" };
-            let above = cx.labels.render(&t!(screen_lines_above, count = window.first));
+            let above = cx.labels.render(&t!(screen_lines_above, count = first));
             return fitting([format!(" {above}{key} "), format!(" {above} ")], room);
         }
     };
-    let position = cx.labels.render(&t!(pager_position, first = window.first + 1, last, total));
+    let position = cx.labels.render(&t!(pager_position, first = first + 1, last, total));
     let variants = keys.iter().map(|keys| format!(" {position}  {} ", cx.labels.render(keys)));
     fitting(variants.chain([format!(" {position} ")]), room)
 }

@@ -1,6 +1,6 @@
 //! Prints the session's journal: the typed lines and the output of every terminal.
 
-use super::Console;
+use super::{Console, words};
 use crate::lesson::is_hidden_output;
 use crate::session::{Directive, JournalItem, TerminalId, Timeline};
 
@@ -24,16 +24,21 @@ impl Console {
             };
             match entry {
                 _ if terminal != own => self.deferred_output += &line,
-                JournalItem::Typed(..) => text += &(std::mem::take(&mut self.deferred_output) + &line),
+                JournalItem::Typed(..) => text += &(self.take_deferred() + &line),
                 JournalItem::Printed(_) => text += &line,
             }
         }
         if !is_busy {
-            text += &std::mem::take(&mut self.deferred_output);
+            text += &self.take_deferred();
         }
         if !text.is_empty() {
             self.print(&text);
         }
+    }
+
+    fn take_deferred(&mut self) -> String {
+        self.unprompted.extend(self.deferred_output.lines().map(words).find(|line| !line.is_empty()));
+        std::mem::take(&mut self.deferred_output)
     }
 
     /// Clears the output, so that [`Self::print_journal`] prints the end of the journal again.

@@ -2,12 +2,14 @@
 //!
 //! The pager is not a mode: the prompt stays active, so the next command can be typed at once.
 
+use super::evidence::{Shown, rows_with};
 use super::scrollback::Scrollback;
 use super::{Console, Context, Request, Response};
 use crate::i18n::{Text, t};
 use crate::tui::input::{KeyCode, KeyEvent};
 use crate::tui::layout::Rows;
 use crate::tui::search::matches;
+use std::ops::Range;
 use std::sync::OnceLock;
 
 /// Longer output is not paged, and the pane shows its end.
@@ -63,9 +65,29 @@ fn search_in(line: &str) -> Option<&str> {
 /// The part of the output that the pane shows.
 pub(super) struct Window<'a> {
     pub output: &'a Scrollback,
-    pub first: usize,
+    pub rows: Vec<Shown>,
     /// Set if `output` is that of the last command alone.
     pub pager: Option<&'a Pager>,
+}
+
+impl<'a> Window<'a> {
+    fn from_row(output: &'a Scrollback, first: usize, page: usize, pager: Option<&'a Pager>) -> Self {
+        Self { output, rows: (first..output.rows.len()).take(page).map(Shown::Row).collect(), pager }
+    }
+
+    fn indices(&self) -> impl DoubleEndedIterator<Item = usize> {
+        self.rows.iter().filter_map(|shown| if let Shown::Row(index) = shown { Some(*index) } else { None })
+    }
+
+    /// The rows of the output from the first to the last that is shown.
+    pub fn span(&self) -> Range<usize> {
+        self.indices().next().unwrap_or(0)..self.indices().next_back().map_or(0, |last| last + 1)
+    }
+
+    /// The number of rows that are left out between those of the evidence.
+    pub fn folded(&self) -> usize {
+        self.span().len() - self.indices().count()
+    }
 }
 
 impl Pager {
@@ -92,37 +114,47 @@ impl Console {
         (cx.is_focused && !cx.is_busy).then(|| pager.layout(self.width()))
     }
 
-    /// At least `idle` rows and room for the evidence, and preferably the whole of the last output.
+    /// At least `idle` rows, and preferably the whole of the last output.
     pub fn rows(&self, cx: Context, idle: u16) -> Rows {
-        let last = self.last_output(cx).map_or(0, |output| output.rows.len() + CHROME_ROWS);
-        let all = self.scrollback();
-        match all.span_of(&self.evidence) {
-            Some(span) if cx.is_focused => {
-                let since_evidence = all.rows.len() - span.start + CHROME_ROWS;
-                Rows::new((span.len() + CHROME_ROWS).max(idle.into()), last.max(since_evidence))
-            }
-            _ => Rows::new(idle.into(), last),
-        }
+        Rows::new(idle.into(), self.last_output(cx).map_or(0, |output| output.rows.len() + CHROME_ROWS))
     }
 
-    /// What is shown in `page` rows: the end of the output, or the last command's from its start or its evidence.
+    /// What is shown in `page` rows: the evidence, the last command's long output from its start, or the end of all.
     pub(super) fn window(&self, cx: Context, page: usize) -> Window<'_> {
-        let Some(output) = self.last_output(cx).filter(|output| output.rows.len() > page) else {
-            let output = self.scrollback();
-            return Window { output, first: output.rows.len().saturating_sub(page + self.scrolled), pager: None };
-        };
-        let pager = self.pager.as_ref();
-        let at_evidence = || match output.span_of(&self.evidence) {
-            Some(span) if span.end > page => span.start.saturating_sub(page.saturating_sub(span.len()) / 2),
-            _ => 0,
-        };
-        let first = pager.and_then(|pager| pager.first).unwrap_or_else(at_evidence);
-        Window { output, first: first.min(output.rows.len() - page), pager }
+        let all = self.scrollback();
+        let last_page = all.rows.len().saturating_sub(page);
+        let long_output = self.last_output(cx).filter(|output| output.rows.len() > page);
+        let pager = long_output.and(self.pager.as_ref());
+        let has_scrolled = pager.map_or(self.scrolled, |pager| pager.first).is_some();
+        if self.follows_evidence && !has_scrolled && !cx.is_busy {
+            // The pager has only the last output, and the evidence may begin before it.
+            let window = match long_output {
+                Some(output) if self.marks(output).len() == self.evidence.len() => {
+                    rows_with(&self.marks(output), output, page, 0).map(|rows| Window { output, rows, pager })
+                }
+                _ => rows_with(&self.marks(all), all, page, last_page).map(|rows| Window {
+                    output: all,
+                    rows,
+                    pager: None,
+                }),
+            };
+            if let Some(window) = window {
+                return window;
+            }
+        }
+        match long_output {
+            Some(output) => {
+                let first = pager.and_then(|pager| pager.first).unwrap_or(0);
+                Window::from_row(output, first.min(output.rows.len() - page), page, pager)
+            }
+            None => Window::from_row(all, last_page.saturating_sub(self.scrolled.unwrap_or(0)), page, None),
+        }
     }
 
     /// Pages the output of a command that is about to start.
     pub fn open_pager(&mut self, command: &str) {
         self.pager = Some(Pager::new(command));
+        self.follows_evidence = false;
     }
 
     /// Shows the end of the output again.
@@ -133,8 +165,13 @@ impl Console {
     /// Scrolls or searches the output in a pane of this height.
     pub(super) fn scroll(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Response<Request> {
         let page = usize::from(height).saturating_sub(CHROME_ROWS).max(1);
-        let Window { output, first, pager } = self.window(cx, page);
+        let window = self.window(cx, page);
+        let Window { output, pager, .. } = window;
+        let first = window.span().start;
         let total = output.rows.len();
+        // PgUp first shows the rows that were left out.
+        let page_up = if window.folded() > 0 { first } else { first.saturating_sub(page) };
+        let is_at_top = first == 0 && window.folded() == 0;
         let width = usize::from(self.width());
         let panned = self.panned.unwrap_or(0);
         let is_empty = self.line.is_empty();
@@ -143,10 +180,8 @@ impl Console {
             KeyCode::Right if is_empty => {
                 self.panned = Some((panned + width / 2).min(output.table_width().saturating_sub(width)));
             }
-            KeyCode::PageUp if pager.is_none() => {
-                self.scrolled = (self.scrolled + page).min(total.saturating_sub(page))
-            }
-            KeyCode::PageDown if pager.is_none() => self.scrolled = self.scrolled.saturating_sub(page),
+            KeyCode::PageUp if pager.is_none() => self.scroll_to(cx, page_up, page),
+            KeyCode::PageDown if pager.is_none() => self.scroll_to(cx, first + page, page),
             _ if pager.is_none() => return Response::Ignored,
             KeyCode::Enter if self.line.text() == "q" => {
                 self.line.clear();
@@ -154,11 +189,11 @@ impl Console {
             }
             KeyCode::Enter => return self.search(cx, first, page),
             // Above the command is the earlier output.
-            KeyCode::PageUp if first == 0 => {
-                self.scrolled = total.min(self.scrollback().rows.len().saturating_sub(page));
+            KeyCode::PageUp if is_at_top => {
+                self.scrolled = Some(total.min(self.scrollback().rows.len().saturating_sub(page)));
                 self.pager = None;
             }
-            KeyCode::PageUp => self.page_to(first.saturating_sub(page)),
+            KeyCode::PageUp => self.page_to(page_up),
             KeyCode::PageDown => self.page_to(first + page),
             // On the first line, Up recalls the command as usual.
             KeyCode::Up if is_empty && first > 0 => self.page_to(first - 1),
@@ -168,6 +203,14 @@ impl Console {
             _ => return Response::Ignored,
         }
         Response::Handled
+    }
+
+    /// Scrolls through all the output. A finished command is no longer paged then.
+    fn scroll_to(&mut self, cx: Context, first: usize, page: usize) {
+        self.scrolled = Some(self.scrollback().rows.len().saturating_sub(first + page));
+        if !cx.is_busy {
+            self.pager = None;
+        }
     }
 
     fn page_to(&mut self, first: usize) {

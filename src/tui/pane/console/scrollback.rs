@@ -123,13 +123,9 @@ impl Scrollback {
         self.rows.iter().filter_map(|row| row.table.as_deref()).map(WideTable::width).max().unwrap_or(0)
     }
 
-    /// The rows that span the last occurrence of each text, if any occurs.
-    pub fn span_of(&self, texts: &[String]) -> Option<std::ops::Range<usize>> {
-        let last_line = |text: &String| self.lines.iter().rposition(|line| line.text.contains(text));
-        let lines: Vec<usize> = texts.iter().filter_map(last_line).collect();
-        let first = lines.iter().min()?;
-        let last = lines.iter().max()?;
-        Some(self.rows.partition_point(|row| row.line < *first)..self.rows.partition_point(|row| row.line <= *last))
+    /// The rows of a printed line.
+    pub fn rows_of(&self, line: usize) -> std::ops::Range<usize> {
+        self.rows.partition_point(|row| row.line < line)..self.rows.partition_point(|row| row.line <= line)
     }
 }
 

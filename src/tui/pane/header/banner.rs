@@ -12,7 +12,7 @@ use ratatui::layout::Rect;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-/// From this height of the terminal, the banner may have several rows unless a lesson or a rerun needs them.
+/// From this height of the terminal, the banner may have several rows unless it is crowded.
 const NORMAL_HEIGHT: u16 = 24;
 
 /// Maximum number of swarms that get a row. The worst are chosen.
@@ -83,7 +83,7 @@ pub(in crate::tui) fn swarm_count(labels: &Messages, assessments: &[Assessment])
 pub(in crate::tui) struct Banner {
     pub labels: &'static Messages,
     pub assessments: Arc<[Assessment]>,
-    /// A lesson or a rerun needs the rows of a short screen.
+    /// A lesson, a slide or a rerun needs the rows of a short screen.
     pub is_crowded: bool,
     pub hides_cause: bool,
 }

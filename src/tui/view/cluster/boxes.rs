@@ -15,7 +15,7 @@ use ratatui::layout::Rect;
 /// The width of a box with room for a task's name, state and requests, including its border.
 pub(super) const USUAL_WIDTH: u16 = 25;
 /// The width to which boxes shrink so that three stand side by side.
-const MIN_WIDTH: u16 = 18;
+pub(super) const MIN_WIDTH: u16 = 18;
 /// The height of a box with the status line and one task.
 pub(super) const MIN_HEIGHT: u16 = 4;
 /// A box stops growing at this many tasks and volumes.
@@ -37,9 +37,8 @@ pub(super) struct Grid {
 }
 
 impl Grid {
-    /// Gives each row the height of its fullest box, as far as the area allows. `None` if boxes do not fit.
-    pub fn fit(cx: &Panel<'_>, area: Rect) -> Option<Self> {
-        let lines = lines(cx.hosts.len(), area.width);
+    /// Gives each of `lines` rows the height of its fullest box, as far as the area allows. `None` if boxes do not fit.
+    pub fn fit(cx: &Panel<'_>, area: Rect, lines: usize) -> Option<Self> {
         if lines * usize::from(MIN_HEIGHT - 1) > area.height.into() {
             return None;
         }
@@ -103,7 +102,13 @@ fn draw_box(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_
     let border = Rect { y: inside.bottom(), height: 1, ..inside };
     let badge = overlay::badge(cx, canvas.theme, host.actual.id);
     let badge = if badge.is_empty() { badge } else { format!(" {badge} ") };
-    let x = canvas.text(border.x, border.y, border.right(), &badge, StyleRole::Bad);
+    let mut x = canvas.text(border.x, border.y, border.right(), &badge, StyleRole::Bad);
+    if let Some(swarm) = host.swarm
+        && cx.is_mixed()
+    {
+        let name = cx.words.render(&cx.inventory.swarms[swarm].assessment.name);
+        x = canvas.text(x, border.y, border.right(), &format!(" {name} "), StyleRole::Strong);
+    }
 
     let volumes = cx.inventory.volumes(host.actual);
     let mut status = status(cx, host, inside.width);

@@ -106,7 +106,10 @@ fn cells(cx: &Panel<'_>, service: &ServiceSummary) -> [String; 7] {
 fn column_widths(headers: &[&str; 7], rows: &[[String; 7]], width: u16) -> [u16; 7] {
     let mut widths = [0; 7];
     let mut free = width;
-    for column in [NAME, REPLICAS, ACTUAL, IMAGE, UPDATE, PORTS, MODE] {
+    // The image matters most once it may have changed.
+    let is_updated = rows.iter().any(|row| !row[UPDATE].is_empty());
+    let details = if is_updated { [IMAGE, UPDATE, PORTS] } else { [PORTS, IMAGE, UPDATE] };
+    for column in [NAME, REPLICAS, ACTUAL].into_iter().chain(details).chain([MODE]) {
         let content = rows.iter().map(|row| columns(&row[column])).max().unwrap_or(0);
         let wanted = content.max(columns(headers[column]));
         // A shortened number would mislead.

@@ -6,7 +6,7 @@ use crate::observe::entries::{self, EntryState, entry_state};
 use crate::raft::{Entry, Log};
 use crate::swarm::store::Proposal;
 use crate::swarm::world::Host;
-use crate::tui::canvas::{Canvas, Subject};
+use crate::tui::canvas::{Canvas, Subject, fitting};
 use crate::tui::table::{below, indented, row};
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
@@ -197,7 +197,9 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         let x = canvas.text(rect.x, rect.y, rect.x + indent, mark, style);
         canvas.text(x + 1, rect.y, rect.x + indent, &member.name, StyleRole::Plain);
         if let Some(index) = end_before(member, first) {
-            let note = labels.render(&t!(screen_log_ends_earlier, index));
+            let notes = [t!(screen_log_ends_earlier, index), t!(screen_log_ends_short, index)];
+            let room = (rect.right() - progress_width).saturating_sub(column(first));
+            let note = fitting(notes.iter().map(|note| labels.render(note)), room);
             canvas.text(column(first), rect.y, rect.right() - progress_width, &note, StyleRole::Quiet);
         }
         for index in first..=end {
