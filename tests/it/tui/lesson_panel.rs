@@ -53,8 +53,12 @@ two = { text = "Two", why = "Nobody asked for two." }
 "#;
 
 fn lesson(student: Option<&str>) -> Lab {
+    lesson_of(LESSON, TEXT, student)
+}
+
+fn lesson_of(lesson: &str, text: &str, student: Option<&str>) -> Lab {
     let course = "format = 1\n[points]\nstep = 10\nassisted = 5\nprediction = 2\n[[lesson]]\nid = \"panel\"\n";
-    let files = [("course.toml", course), ("01-panel/lesson.toml", LESSON), ("01-panel/en.toml", TEXT)];
+    let files = [("course.toml", course), ("01-panel/lesson.toml", lesson), ("01-panel/en.toml", text)];
     let (course, errors) = TranslatedCourse::read(".", &files.map(|(path, text)| (path.into(), text.into())).into());
     let entry = &course.lessons[0];
     let words = course.words(entry, Locale::ENGLISH).unwrap_or_else(|| panic!("{errors:?}"));
@@ -111,6 +115,17 @@ fn goals_are_ticked_only_while_they_hold_and_help_stays_in_view() {
     assert_eq!(all(&panel, "tone"), ["hint", "hint"], "the hint and the solution, and no repetition of either");
     let panel = send(&mut lab, json!({ "run": "docker service scale web=0" }))["lesson"].take();
     assert_eq!(all(&panel, "met"), [false, false]);
+}
+
+#[test]
+fn the_button_of_a_hint_says_if_it_shows_the_answer_to_a_challenge() {
+    let challenge = LESSON.replace("do = [", "challenge = true\npar = 2\nsolution = [");
+    let challenge = challenge.replace(r#" && ran("docker service ls")"#, "");
+    let text = TEXT.replace("Second hint.", "Run `docker service create --name web --label 'a=two  spaces' nginx`.");
+    let mut lab = lesson_of(&challenge, &text, None);
+    assert_eq!(all(&predict(&mut lab, "One"), "kind"), ["wait", "hint", "again"]);
+    assert_eq!(all(&answer(&mut lab, "hint"), "kind"), ["wait", "answer", "again"]);
+    assert_eq!(all(&answer(&mut lab, "hint"), "kind"), ["wait", "solution", "again"]);
 }
 
 #[test]
