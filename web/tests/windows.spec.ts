@@ -85,7 +85,7 @@ async function settle(page: Page) {
 async function checkWindow(page: Page, moment: string) {
   await settle(page);
   expect(await page.locator(".host-frame").count()).toBeGreaterThan(0);
-  const cutOff = await page.evaluate(findCutOff, `.host-frame, .raft-logs, ${EVIDENCE}`);
+  const cutOff = await page.evaluate(findCutOff, `.host-frame, .raft-logs, .overlays, ${EVIDENCE}`);
   const unreadable = await page.evaluate(findUnreadable);
   expect.soft([...cutOff, ...unreadable], `${moment} at width ${page.viewportSize()?.width}`).toEqual([]);
 }
