@@ -218,7 +218,7 @@ pub struct NewArgs {
     /// Name of the new scenario, which is written to NAME.toml.
     #[arg(required_unless_present = "list")]
     pub name: Option<String>,
-    /// Start from a built-in scenario or a scenario file.
+    /// Start from a built-in scenario, a scenario file or a recording.
     #[arg(long, value_name = "SCENARIO")]
     pub from: Option<PathBuf>,
     /// List the built-in scenarios.

@@ -16,8 +16,9 @@
 //!   timeline, the footer and the popups. Each owns its state and handles its events. [`layout`] divides the screen.
 //! - `lab` holds the session: it routes events to the panes, carries out their requests, and asks each for its size.
 //!   `evidence` plays a lesson in it for `swarmlab check`.
-//! - `scheduling`: the scores that the Scheduler view shows. `comparison`: two policies side by side. `series`: the
-//!   charts' data. `search`: text matching. `text`: wrapping.
+//! - `scheduling`: the scores that the Scheduler view shows. `comparison`: two policies side by side.
+//!   `experiment`: the same over many seeds. `questions`: the Policy lab's scenarios.
+//! - `series`: the charts' data. `search`: text matching. `text`: wrapping.
 //! - `diagram`: the same state as data, for the web page's diagram, timeline and menus.
 //! - [`input`]: key and mouse events. `line`: the text being edited.
 //! - [`export`]: text, ANSI, SVG and asciinema output. [`terminal`]: the only user of the real terminal and clock.
@@ -30,6 +31,7 @@ mod diagram;
 pub mod events;
 #[cfg(feature = "native")]
 pub(crate) mod evidence;
+mod experiment;
 pub mod export;
 pub mod filter;
 pub mod history;
@@ -42,6 +44,7 @@ mod line;
 pub mod messages;
 mod outcomes;
 mod pane;
+mod questions;
 mod sandbox;
 mod scheduling;
 mod search;

@@ -33,4 +33,4 @@ slide_title = { $number } of { $total }
 slide_start = Presentation
 comparison_as_typed = (the session as you typed it)
 comparison_as_typed_about = Follows your own `policy`, `queue` and `rebalance` commands.
-comparison_tasks_title = Tasks under { $policy }
+comparison_tasks_title = Node of each task

@@ -27,3 +27,4 @@ metric_unfinished_jobs = Unfinished jobs
 metric_replica_hours = Replica-hours
 metric_generic_allocation = Generic resources reserved, %
 metric_final_generic_allocation = Generic resources at the end, %
+metric_failed_tasks = Failed tasks

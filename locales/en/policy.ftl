@@ -18,6 +18,7 @@ policy_help_details =
       node.cpu, node.memory                    capacity, in millicores and MiB
       node.cpu_reserved, node.memory_reserved  reserved before this task
       node.cpu_used                            millicores used in the last second
+      node.memory_used                         MiB in use at the end of that second
       node.generic.KIND, task.generic.KIND     units of a resource, such as gpu
       node.generic_reserved.KIND               reserved before this task
       node.tasks                               tasks of all services

@@ -20,4 +20,73 @@ scheduler_metric_details = This value covers one seed, from the start of the run
 scheduler_picker_title = Run { $side } with (Tab: choose for { $other })
 scheduler_picker_score = Write your own CEL score as `policy NAME = SCORE`; the highest wins. `help policy` lists the fields. Use `;` to add a `rebalance` command.
 scheduler_picker_keys = Up/Down choose  type to edit  Enter rerun  Esc cancel
-scheduler_rerun_started = Commands and faults now apply to both runs. Esc closes the comparison.
+scheduler_rerun_started = Commands and faults now apply to both runs. { $key } runs 30 seeds, and Esc closes.
+scheduler_column_cpu_reserved_short = CPU res.
+scheduler_column_cpu_used_short = CPU used
+scheduler_column_memory_reserved = MEM reserved
+scheduler_column_memory_reserved_short = MEM res.
+scheduler_column_memory_used = MEM used
+scheduler_column_memory_used_short = MEM used
+
+## The parts of a score, and how a node was chosen among equals
+
+score_rules = Score: { $rules }
+score_part = { $name }: { $value }
+score_highest = highest { $name }
+score_lowest = lowest { $name }
+score_failures = failures
+score_fewest_failures = fewest failures
+score_replicas = replicas
+score_fewest_replicas = fewest replicas
+score_zone_replicas = in zone
+score_fewest_zone_replicas = fewest replicas in the zone
+score_tasks = tasks
+score_fewest_tasks = fewest tasks
+score_most_tasks = most tasks
+score_reserved = CPU+MEM %
+score_free = free %
+score_allocated = reserved %
+score_balance = balance
+score_tie_random = Tie of { $count } nodes, broken at random
+score_tie_by_name = Tie of { $count } nodes, broken by name
+score_round_robin = Chosen in turn, with other replicas
+score_drawn = Nodes are drawn at random
+score_by_preference = A placement preference came first
+score_by_rebalancer = Chosen by the rebalancer
+
+## The questions of the Policy lab. A setting should fit in 78 columns.
+
+question_group = Questions
+question_about = Each question plays one run with Docker Swarm's scheduler (A) beside a policy that Swarm lacks (B). Press { $key } there to repeat it with { $count } seeds and get confidence intervals.
+question_keys = Enter: open  Esc: back  q: quit
+question_hint_close = close
+question_packing = Spread or pack: what does a node failure cost?
+question_packing_setting = Clients use the 4 replicas of web. At 12s, the node of web.1 loses power.
+question_packing_sides = Swarm spreads the replicas of a service over the nodes. The policy binpack puts them on as few nodes as possible.
+question_hosts = Unequal hosts: should placement follow the memory in use?
+question_hosts_setting = Tasks that use 1.2 GiB and reserve nothing arrive on hosts of 2, 8 and 16 GiB.
+question_hosts_sides = Swarm counts tasks, whatever the size of a host. The score most-free chooses the host with the most unused memory.
+question_queue = A full cluster: who goes next?
+question_queue_setting = Narrow jobs need 1 CPU of the node, and wide jobs need all 4.
+question_queue_sides = In Swarm, any task that fits goes next. In a blocking queue, no task passes an older one.
+question_apart = Two services: does keeping them apart help?
+question_apart_setting = Clients use web, while batch takes all the CPU that it can get.
+question_apart_sides = Swarm has no anti-affinity between services. The score apart avoids the nodes that run web.
+
+## Two policies over many seeds
+
+seeds_key = run the two policies of the Scheduler view over 30 seeds
+seeds_keys_help = compare / run 30 seeds
+seeds_hint = run { $count } seeds
+seeds_note = One seed. { $key } runs { $count }.
+seeds_title = Comparison over { $count } seeds
+seeds_progress = Finished { $finished } of { $count } seeds
+seeds_legend = A row has the mean of A → that of B, then the difference with its 95 % confidence interval (±). Without ±, every seed had the same difference.
+seeds_repeat = This command gives the same figures, and the full report:
+seeds_repeat_session = Every seed repeats the commands of this session at the same times. Press { $key } to save them as { $file }. This command then gives the same figures, and the full report:
+seeds_keys_running = Esc cancel
+seeds_keys = { $key } copy the command  Esc close
+seeds_no_comparison = Choose a second policy first: press { $view } and then { $key }.
+seeds_policy_changes = The scheduling of { $side } changes during the run, so it is not one policy. Set the changed settings for both sides in the policy dialog.
+seeds_no_scenario = This session cannot be run with other seeds: { $reason }
+seeds_overridden = A script changes the scheduling of { $policy } during the run, so the results would not describe it.

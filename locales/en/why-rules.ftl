@@ -183,6 +183,7 @@ cause_amount_cpu = { $count } CPU
 cause_amount_memory = { $count } MiB of memory
 cause_amount_generic = { $count } { $kind }
 cause_pending_too_large = { $task } is Pending because it reserves { $amount }, which is more than any eligible node has.
+cause_pending_blocked = { $task } is Pending because the queue order is blocking, and { $service } is ahead of it without a node.
 cause_pending_reserved = { $task } is Pending because it reserves { $amount }, and no eligible node has that much left. Reservations by { $services } count even if they are unused.
 cause_pending_no_node = Every node that { $service } could use is down, drained or paused.
 cause_pending_pinned = The constraints of { $service } allow only { $nodes }.
@@ -200,6 +201,7 @@ next_raise_max_replicas = Add a node, scale down, or raise the limit:
 next_ingress_or_global = Publish the port through the routing mesh, or run one task on each node with --mode global.
 next_build_for_platform = Use an image that is built for the nodes' platform.
 next_install_plugin = Check the driver's name, or run `docker plugin install` on each node.
+next_unblock_queue = Make room for the first task of the queue, or choose an order without `blocking`.
 next_lower_reservation = Lower the reservation, free some capacity, or add a node.
 
 ## Ports

@@ -33,4 +33,4 @@ slide_title = { $number } из { $total }
 slide_start = Презентация
 comparison_as_typed = (сеанс в том виде, как он введён)
 comparison_as_typed_about = Следует вашим командам `policy`, `queue` и `rebalance`.
-comparison_tasks_title = Задачи при { $policy }
+comparison_tasks_title = Узел каждой задачи

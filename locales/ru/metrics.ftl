@@ -27,3 +27,4 @@ metric_unfinished_jobs = Незавершённые задания
 metric_replica_hours = Реплико-часы
 metric_generic_allocation = Резерв generic-ресурсов, %
 metric_final_generic_allocation = Generic-ресурсы в конце, %
+metric_failed_tasks = Задачи со сбоем

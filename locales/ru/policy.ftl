@@ -18,6 +18,7 @@ policy_help_details =
       node.cpu, node.memory                    ёмкость в миллиядрах и МиБ
       node.cpu_reserved, node.memory_reserved  зарезервировано до этой задачи
       node.cpu_used                            занято миллиядер за последнюю секунду
+      node.memory_used                         занято МиБ в конце этой секунды
       node.generic.KIND, task.generic.KIND     единицы ресурса, например gpu
       node.generic_reserved.KIND               зарезервировано до этой задачи
       node.tasks                               задачи всех сервисов

@@ -20,4 +20,73 @@ scheduler_metric_details = Значение получено для одного
 scheduler_picker_title = Политика прогона { $side } (Tab: выбрать для { $other })
 scheduler_picker_score = Своя оценка на CEL: `policy ИМЯ = ОЦЕНКА`, выбирается наибольшая. Поля перечислены в `help policy`. Через `;` можно добавить `rebalance`.
 scheduler_picker_keys = Стрелки: выбор  ввод: правка  Enter: запуск  Esc: отмена
-scheduler_rerun_started = Команды и сбои теперь действуют на оба прогона. Esc закрывает сравнение.
+scheduler_rerun_started = Команды и сбои действуют на оба прогона. { $key }: 30 seed, Esc: закрыть.
+scheduler_column_cpu_reserved_short = CPU рез.
+scheduler_column_cpu_used_short = CPU исп.
+scheduler_column_memory_reserved = Резерв ОЗУ
+scheduler_column_memory_reserved_short = ОЗУ рез.
+scheduler_column_memory_used = Занято ОЗУ
+scheduler_column_memory_used_short = ОЗУ исп.
+
+## Части оценки и выбор среди равных узлов
+
+score_rules = Оценка: { $rules }
+score_part = { $name }: { $value }
+score_highest = макс. { $name }
+score_lowest = мин. { $name }
+score_failures = сбоев
+score_fewest_failures = мин. сбоев
+score_replicas = реплик
+score_fewest_replicas = мин. реплик
+score_zone_replicas = в зоне
+score_fewest_zone_replicas = мин. реплик в зоне
+score_tasks = задач
+score_fewest_tasks = мин. задач
+score_most_tasks = макс. задач
+score_reserved = % CPU+ОЗУ
+score_free = % свободного
+score_allocated = % резерва
+score_balance = баланс
+score_tie_random = Равных узлов: { $count }, выбор случаен
+score_tie_by_name = Равных узлов: { $count }, выбор по имени
+score_round_robin = Выбран по кругу с другими репликами
+score_drawn = Узлы выбираются случайно
+score_by_preference = Сначала учтён --placement-pref
+score_by_rebalancer = Выбран при перебалансировке
+
+## Вопросы о стратегиях планировщика
+
+question_group = Вопросы
+question_about = Каждый вопрос показывает один прогон: планировщик Docker Swarm (A) рядом со стратегией, которой в Swarm нет (B). Клавиша { $key } повторяет его с { $count } значениями seed и даёт доверительные интервалы.
+question_keys = Enter: пуск  Esc: назад  q: выход
+question_hint_close = закрыть
+question_packing = Распределять или упаковывать: сколько стоит отказ узла?
+question_packing_setting = Клиенты обращаются к 4 репликам web. В 12s узел с web.1 теряет питание.
+question_packing_sides = Swarm распределяет реплики сервиса по узлам. Стратегия binpack занимает как можно меньше узлов.
+question_hosts = Разные хосты: учитывать ли занятую память?
+question_hosts_setting = Задачи без резерва занимают по 1,2 ГиБ. У хостов 2, 8 и 16 ГиБ памяти.
+question_hosts_sides = Swarm считает задачи независимо от размера хоста. Оценка most-free выбирает хост, где больше всего свободной памяти.
+question_queue = Кластер заполнен: кто следующий?
+question_queue_setting = Заданиям narrow нужен 1 CPU узла, а заданиям wide нужны все 4.
+question_queue_sides = В Swarm следующей идёт любая задача, которой хватает места. В блокирующей очереди задача не обгоняет более старую.
+question_apart = Два сервиса: стоит ли держать их на разных узлах?
+question_apart_setting = Клиенты обращаются к web, а batch занимает весь доступный CPU.
+question_apart_sides = В Swarm нет anti-affinity между сервисами. Оценка apart избегает узлов, на которых работает web.
+
+## Две стратегии при разных seed
+
+seeds_key = прогнать две стратегии планировщика с 30 значениями seed
+seeds_keys_help = сравнить / 30 seed
+seeds_hint = { $count } seed
+seeds_note = Один seed. { $key }: { $count } seed.
+seeds_title = Сравнение по { $count } значениям seed
+seeds_progress = Готово seed: { $finished } из { $count }
+seeds_legend = В строке: среднее для A → среднее для B, затем разница с 95 % доверительным интервалом (±). Если ± нет, разница одинакова при всех seed. higher: у B больше, lower: у B меньше.
+seeds_repeat = Эта команда даёт те же числа и полный отчёт:
+seeds_repeat_session = При каждом seed команды этого сеанса повторяются в те же моменты. Нажмите { $key }, чтобы сохранить их в { $file }. После этого команда даст те же числа и полный отчёт:
+seeds_keys_running = Esc: отмена
+seeds_keys = { $key }: скопировать команду  Esc: закрыть
+seeds_no_comparison = Сначала выберите вторую стратегию: нажмите { $view }, затем { $key }.
+seeds_policy_changes = Настройки планировщика в прогоне { $side } меняются по ходу, поэтому это не одна стратегия. Задайте изменённые настройки обоим прогонам в диалоге выбора стратегии.
+seeds_no_scenario = Этот сеанс нельзя повторить с другими seed: { $reason }
+seeds_overridden = Скрипт меняет настройки стратегии { $policy } по ходу прогона, поэтому результаты к ней не относятся.

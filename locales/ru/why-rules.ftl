@@ -183,6 +183,7 @@ cause_amount_cpu = { $count } CPU
 cause_amount_memory = { $count } МиБ памяти
 cause_amount_generic = { $count } { $kind }
 cause_pending_too_large = { $task } в Pending: она резервирует { $amount }, а столько нет ни на одном подходящем узле.
+cause_pending_blocked = { $task } в Pending: очередь блокирующая, а впереди стоит { $service } без узла.
 cause_pending_reserved = { $task } в Pending: она резервирует { $amount }, а столько не осталось ни на одном подходящем узле. Резервы { $services } учитываются, даже если не используются.
 cause_pending_no_node = Все узлы, подходящие для { $service }, недоступны или в режиме Drain либо Pause.
 cause_pending_pinned = Ограничения { $service } допускают только { $nodes }.
@@ -200,6 +201,7 @@ next_raise_max_replicas = Добавьте узел, уменьшите числ
 next_ingress_or_global = Опубликуйте порт через routing mesh или запустите по задаче на узел (--mode global).
 next_build_for_platform = Используйте образ, собранный для платформы узлов.
 next_install_plugin = Проверьте имя драйвера или выполните `docker plugin install` на каждом узле.
+next_unblock_queue = Освободите место для первой задачи в очереди или выберите порядок без `blocking`.
 next_lower_reservation = Уменьшите резервирование, освободите ресурсы или добавьте узел.
 
 ## Ports

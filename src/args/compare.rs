@@ -55,7 +55,9 @@ fn policy_help() -> String {
     format!(
         "POLICY is a file with a CEL score, `scenario` for the scenario's own policy, or one of:\n  {}\n\
          Add a queue order with `+`: first-come, shortest-first, priority or queue=FILE.\n\
+         Add `+blocking` to an order so that no task passes its first one.\n\
          Add a rebalancer with `+`, as in swarm+on-join or binpack+every=30s+budget=2.\n\
+         POLICY can also be lab commands, as in 'policy emptiest = -node.tasks; queue priority'.\n\
          See `swarmlab docs compare`.\n\n\
          Examples:\n  swarmlab compare workload-packing --policy swarm --policy binpack\n  \
          swarmlab compare load-packing --policy spread --policy binpack --vary rate=4,8,12",

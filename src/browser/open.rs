@@ -48,6 +48,8 @@ impl Opener<'_> {
             Source::Scenario { name, files } => {
                 at.get_or_insert(Duration::ZERO);
                 let plan = scenario.insert(content::scenario(&name, files, embedded)?);
+                // As on the command line, a built-in scenario goes by its name.
+                plan.path = name;
                 (replay(&run(plan, seed)?, courses, *locale)?, store.open_lab(None))
             }
             _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),

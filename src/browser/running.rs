@@ -63,7 +63,7 @@ impl Running {
             panes,
             saved,
             unsaved_text: self.lab.has_unsaved_text(),
-            running: self.lab.speed() > 0,
+            running: self.lab.speed() > 0 || self.lab.is_computing(),
             speed: f64::from(self.lab.shown_speed()) / 1000.0,
             title: self.lab.lesson().map(|teller| teller.words().title.clone()),
             lesson_text: self.lesson_text(),

@@ -11,13 +11,15 @@ use crate::predicate::ConditionError;
 use crate::report::compare as report;
 use crate::scenario::compare::{Candidate, Comparison, Grid};
 use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
+use crate::session::rerun::Pinned;
 use crate::session::scheduling::scheduling_changes;
-use crate::session::scheduling::{POLICIES, named_order, order_line, score_line, unknown_order};
+use crate::session::scheduling::{POLICIES, blocking_order, named_order, order_of, score_line, unknown_order};
+use crate::swarm::scheduler::QueueOrder;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// The `--policy` that keeps the scenario's `[policy]` table.
-const OWN_POLICY: &str = "scenario";
+const OWN_POLICY: &str = Candidate::SCENARIO;
 
 /// Exits as [`Comparison::exit_status`] says. Failed expectations are a metric.
 pub fn compare(args: &CompareArgs) -> u8 {
@@ -163,12 +165,17 @@ fn invalid_policy(argument: &str, problem: &str) -> String {
     )
 }
 
-/// Parses `POLICY[+OPTION...]` into a name and lab commands. An option is a queue order or an argument of `rebalance`.
-/// The files that it reads are added to `inputs`.
+/// Parses lab commands, or `POLICY[+OPTION...]`, into a name and lab commands. An option is a queue order, `blocking` or
+/// an argument of `rebalance`. The files that it reads are added to `inputs`.
 fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Vec<String>), String> {
     // A path may contain `+` too.
     let ends = || argument.match_indices('+').map(|(at, _)| at).chain([argument.len()]);
     let end = ends().find(|end| POLICIES.contains(&&argument[..*end]) || Path::new(&argument[..*end]).is_file());
+    if end.is_none() && matches!(argument.split_once(' '), Some(("policy" | "queue" | "rebalance", _))) {
+        let settings = Pinned::parse(argument).map_err(|error| format!("--policy: {}", error.render(argument)))?;
+        let Candidate { name, commands } = Candidate::of(&settings);
+        return Ok((name, commands));
+    }
     let (policy, options) = argument.split_at(end.or(argument.find('+')).unwrap_or(argument.len()));
     let path = Path::new(policy);
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
@@ -193,13 +200,16 @@ fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Ve
         }
     };
     let is_order = |option: &&str| option.starts_with("queue=") || is_built_in_order(option);
-    let (orders, rebalancer): (Vec<&str>, Vec<&str>) = options.split('+').skip(1).partition(is_order);
+    let (orders, mut rebalancer): (Vec<&str>, Vec<&str>) = options.split('+').skip(1).partition(is_order);
     if orders.len() > 1 {
         return Err(invalid_policy(argument, "more than one queue order"));
     }
-    if let Some(order) = orders.first() {
-        commands.push(queue_command(order.trim_start_matches("queue="), inputs)?);
+    let mut order = orders.first().map(|order| queue_order(order.trim_start_matches("queue="), inputs)).transpose()?;
+    if rebalancer.contains(&QueueOrder::BLOCKING) {
+        rebalancer.retain(|option| *option != QueueOrder::BLOCKING);
+        order = Some(blocking_order(order.unwrap_or_default()).map_err(|it| format!("--policy {argument}: {it}"))?);
     }
+    commands.extend(order.map(|order| order.command()));
     if options.ends_with('+') || !rebalancer.concat().chars().all(|c| c.is_alphanumeric() || "-=.".contains(c)) {
         return Err(invalid_policy(argument, "invalid rebalancer"));
     }
@@ -213,28 +223,24 @@ fn is_built_in_order(name: &str) -> bool {
     named_order(name).is_some_and(|order| order.is_on())
 }
 
-/// The lab command for the name of a queue order, or for a file with a sort key, which is added to `inputs`.
-fn queue_command(order: &str, inputs: &mut Vec<PathBuf>) -> Result<String, String> {
+/// The queue order with this name, or that of a file with a sort key, which is added to `inputs`.
+fn queue_order(order: &str, inputs: &mut Vec<PathBuf>) -> Result<QueueOrder, String> {
     if let Some(order) = named_order(order) {
-        return Ok(order.command());
+        return Ok(order);
     }
     let path = Path::new(order);
     if !path.exists() && path.extension().is_none() {
         return Err(unknown_order(order) + ", or a file");
     }
     inputs.push(path.to_owned());
-    expression_file(order, "in this sort key", |source| order_line("custom", source))
+    expression_file(order, "in this sort key", order_of)
 }
 
-/// Reads a CEL expression and returns the lab command that selects it.
-fn expression_file(
-    path: &str,
-    label: &str,
-    command: impl Fn(&str) -> Result<String, ConditionError>,
-) -> Result<String, String> {
+/// Reads a file with a CEL expression.
+fn expression_file<T>(path: &str, label: &str, parse: impl Fn(&str) -> Result<T, ConditionError>) -> Result<T, String> {
     let source =
         super::read_text(Path::new(path), LINE_BYTES as u64).map_err(|problem| format!("{path}: {problem}"))?;
-    command(&source).map_err(|error| {
+    parse(&source).map_err(|error| {
         let problem = Problem { span: error.span, message: error.message, label: label.into(), help: error.help };
         ScenarioErrors::of(path, &source, vec![problem]).render()
     })

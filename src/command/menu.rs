@@ -31,8 +31,11 @@ pub fn welcome() -> u8 {
         MenuItem::Open(Choice::Sandbox) => (Sandbox::Swarm, |_| {}),
         MenuItem::Open(Choice::Machines) => (Sandbox::Machines, |_| {}),
         MenuItem::Traffic => (Sandbox::Swarm, Lab::start_first_minute),
-        MenuItem::PolicyLab => (Sandbox::Zones, Lab::start_policy_lab),
         // These leave the alternate screen first, so that their errors stay visible.
+        MenuItem::PolicyLab => {
+            drop(screen);
+            return policy_lab(&config);
+        }
         MenuItem::Incident(level) => {
             drop(screen);
             return learn::incident::incident(&IncidentArgs { level: Some(level), ..IncidentArgs::default() });
@@ -49,6 +52,26 @@ pub fn welcome() -> u8 {
         }
     };
     screen::run(screen, sandbox.start(), config, &mut Saver::new_lab(), None, prepare).0
+}
+
+/// Offers the questions of the Policy lab, and returns to them when one is closed.
+fn policy_lab(config: &Config) -> u8 {
+    loop {
+        let Some(mut screen) = screen::open() else { return 2 };
+        let chosen = screen.menu(&Welcome::questions(config));
+        drop(screen);
+        let status = match chosen {
+            Ok(Some(MenuItem::Open(Choice::File(name)))) => {
+                play::play(&PlayArgs { file: Some(name), ..PlayArgs::default() })
+            }
+            Ok(Some(_)) => return welcome(),
+            Ok(None) => return 0,
+            Err(error) => screen::terminal_error(&error),
+        };
+        if status != 0 {
+            return status;
+        }
+    }
 }
 
 /// The menu as a new user sees it.

@@ -1,9 +1,11 @@
-//! `swarmlab new`: writes a starter scenario, or a copy of an existing one with the files that it needs.
+//! `swarmlab new`: writes a starter scenario, a copy of an existing one with the files that it needs, or a recorded lab.
 
+use super::input::read_recording;
 use super::output;
-use super::scenarios::{Source, names};
+use super::scenarios::{Source, is_recording_file, names};
 use crate::args::NewArgs;
-use crate::scenario::Plan;
+use crate::scenario::{Plan, write};
+use crate::session::Session;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -32,14 +34,44 @@ pub fn new(args: &NewArgs) -> u8 {
 }
 
 fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
-    let shown = path.display().to_string();
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
     if name.starts_with('.') {
         return Err("the scenario name must not be empty or start with a dot".into());
     }
+    let files = match from {
+        Some(from) if is_recording_file(from) => {
+            let text = from_recording(from, &name).map_err(|problem| format!("{}: {problem}", from.display()))?;
+            vec![(path.to_owned(), text)]
+        }
+        _ => copies(path, &name, from)?,
+    };
+    if let Some((taken, _)) = files.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
+        return Err(format!("{}: already exists; choose another name or folder", taken.display()));
+    }
+    for (path, text) in &files {
+        output::create_parent(path)
+            .and_then(|()| output::replace(path, text))
+            .map_err(|problem| format!("{}: {problem}", path.display()))?;
+        outln!("Created {}", path.display());
+    }
+    Ok(())
+}
+
+/// The scenario that `save NAME.toml` writes in the recorded lab.
+fn from_recording(path: &Path, name: &str) -> Result<String, String> {
+    let replayed = Session::replay(&read_recording(path)?).map_err(|error| error.to_string())?;
+    if let Some(warning) = replayed.warning {
+        errln!("swarmlab: {warning}");
+    }
+    write::convert(&replayed.session.recording(), name)
+}
+
+/// The path and text of a copy of a scenario or of the starter, and of each file that the copy lacks.
+fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<(PathBuf, String)>, String> {
+    let shown = path.display().to_string();
     let find = |from: &Path| Source::find(from).map_err(|problem| format!("{}: {problem}", from.display()));
     let source = from.map(find).transpose()?;
-    let text = renamed(source.as_ref().map_or(STARTER, |source| &source.text), &name);
+    let text = renamed(source.as_ref().map_or(STARTER, |source| &source.text), name);
     let traces = RefCell::new(BTreeSet::new());
     let read_trace = |name: &str| {
         traces.borrow_mut().insert(name.to_owned());
@@ -55,16 +87,7 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
             }
         }
     }
-    if let Some((taken, _)) = files.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
-        return Err(format!("{}: already exists; choose another name or folder", taken.display()));
-    }
-    for (path, text) in &files {
-        output::create_parent(path)
-            .and_then(|()| output::replace(path, text))
-            .map_err(|problem| format!("{}: {problem}", path.display()))?;
-        outln!("Created {}", path.display());
-    }
-    Ok(())
+    Ok(files)
 }
 
 /// Replaces the value of the top-level `name`, and sets `strict` and `wording` if they are unset. Keeps comments and layout.

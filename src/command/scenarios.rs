@@ -27,6 +27,24 @@ pub fn is_scenario(path: &Path) -> bool {
     path.extension().map_or_else(|| !path.exists() || path.is_dir(), |extension| extension == "toml" && !recorded())
 }
 
+/// Whether a text is a recording, even a damaged one.
+fn is_recording(text: &str) -> bool {
+    text.trim_start_matches('\u{feff}').trim_start().starts_with(RECORDING_HEAD) || Recording::parse(text).is_ok()
+}
+
+/// Whether a regular file is a recording. A pipe could be read only once.
+pub fn is_recording_file(path: &Path) -> bool {
+    path.is_file() && read_text(path, MAX_RECORDING_BYTES as u64).is_ok_and(|text| is_recording(&text))
+}
+
+fn not_a_scenario(path: &Path) -> String {
+    format!(
+        "this is a recording, not a scenario; convert it with `swarmlab new NAME --from {}`, or open it with \
+         `swarmlab play` or `swarmlab why`",
+        super::output::shell_word(&path.to_string_lossy())
+    )
+}
+
 /// The text of a scenario and the location of its `[files]`.
 pub struct Source {
     pub text: String,
@@ -51,6 +69,8 @@ impl Source {
                 return format!("{problem}; did you mean `{}`?", file.display());
             }
             match nearest(&path.file_stem().unwrap_or_default().to_string_lossy(), names()) {
+                // A recording may be larger than a scenario.
+                _ if is_recording_file(path) => not_a_scenario(path),
                 _ if path.exists() => problem,
                 Some(name) => format!("{problem}; did you mean the built-in scenario `{name}`?"),
                 None if path.extension().is_none() => {
@@ -114,11 +134,8 @@ pub fn find(path: &Path) -> Result<Source, String> {
 pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Plan, String> {
     let shown = path.display().to_string();
     let parsed = Plan::parse_with(&shown, &source.text, overrides, &|name| source.trace(name));
-    let mut plan = parsed.map_err(|errors| match Recording::parse(&source.text) {
-        Ok(_) => {
-            format!("{shown}: this is a recording, not a scenario; open it with `swarmlab play` or `swarmlab why`\n")
-        }
-        Err(_) => errors.render(),
+    let mut plan = parsed.map_err(|errors| {
+        if is_recording(&source.text) { format!("{shown}: {}\n", not_a_scenario(path)) } else { errors.render() }
     })?;
     for (on_host, local) in std::mem::take(&mut plan.files) {
         let files =

@@ -39,8 +39,8 @@ pub fn shot(args: &ShotArgs) -> u8 {
     }
     let mut lab = Lab::new(timeline, config, Vec::new());
     lab.resize(args.size.0, args.size.1);
-    commentary.add_to(&mut lab);
     lab.act(Action::Back);
+    commentary.add_to(&mut lab);
     for name in args.keys.split_whitespace() {
         match keymap::key(name) {
             Some(key) => drop(lab.key(&key)),

@@ -421,7 +421,7 @@ fn ranking_table(
         let (filter, result) = verdict_cells(verdict, &obstacles);
         cells.push(filter);
         cells.extend(scored.then(|| match scores.get(&verdict.node) {
-            Some(Ok(score)) => score.to_text(),
+            Some(Ok(values)) => world.env.strategy().score_text(values).to_text(),
             Some(Err(_)) => t!(policy_score_error),
             None => "-".to_text(),
         }));

@@ -22,6 +22,18 @@ pub(crate) fn waiting(world: &World) -> Vec<Waiting<'_>> {
     tasks.into_iter().map(|task| Waiting { task, waited: waited(task) }).collect()
 }
 
+/// The first task of a blocking queue, if `task` waits behind it.
+pub(crate) fn blocker<'a>(world: &'a World, task: &Task) -> Option<&'a Task> {
+    if !world.env.scheduling.queue.is_blocking() {
+        return None;
+    }
+    let waiting = waiting(world);
+    let (first, others) = waiting.split_first()?;
+    // The replicas of one service have the same obstacle.
+    let is_behind = first.task.service != task.service && others.iter().any(|other| other.task.key == task.key);
+    is_behind.then_some(first.task)
+}
+
 pub(crate) fn is_random(world: &World) -> bool {
     world.env.settings.shuffle_ties && !world.env.scheduling.queue.is_on()
 }
@@ -29,7 +41,7 @@ pub(crate) fn is_random(world: &World) -> bool {
 /// A short name for the current order.
 pub(crate) fn order_label(world: &World) -> Text {
     if world.env.scheduling.queue.is_on() {
-        t!(queue_label_on, name = world.env.scheduling.queue.name())
+        t!(queue_label_on, name = world.env.scheduling.queue.words().join(" "))
     } else if is_random(world) {
         t!(queue_label_random)
     } else {

@@ -3,14 +3,13 @@
 //! Only checked integer arithmetic and the four basic IEEE 754 operations are available, so a score is the same on every
 //! machine. Resources are doubles, so that `node.cpu_reserved / node.cpu` is not truncated to zero.
 
-use super::syntax::{Kind, Node, visit_children};
+use super::syntax::{Kind, Node, Operator, visit_children};
 use super::value::{Key, Value, double};
 use super::{ConditionError, check, evaluate};
 use crate::observe::Kind::{Double, Int, IntOrNull, Labels, Text};
 use crate::observe::{self, Field, Object};
 use crate::swarm::object::Generic;
-use crate::swarm::scheduler::{MAX_SCORE_TERMS, ScoreInput, Scorer};
-use std::collections::BTreeMap;
+use crate::swarm::scheduler::{CountBy, MAX_SCORE_TERMS, ScoreInput, Scorer};
 use std::sync::Arc;
 
 /// `help policy` describes the fields, in each language.
@@ -34,6 +33,7 @@ static NODE: Object = Object {
         field("cpu_reserved", Double),
         field("memory_reserved", Double),
         field("cpu_used", Double),
+        field("memory_used", Double),
         field("generic", BY_KIND),
         field("generic_reserved", BY_KIND),
         field("tasks", Int),
@@ -82,15 +82,14 @@ fn read(object: &str, field: &str, input: &ScoreInput<'_>) -> Value {
         ("node", "memory") => mebibytes(node.description.memory_bytes),
         ("node", "cpu_reserved") => millicores(input.reserved.nano_cpus),
         ("node", "memory_reserved") => mebibytes(input.reserved.memory_bytes),
-        ("node", "cpu_used") => millicores(input.cpu_used),
+        ("node", "cpu_used") => millicores(input.used.nano_cpus),
+        ("node", "memory_used") => mebibytes(input.used.memory_bytes),
         ("node", "tasks") => Value::Int(input.tasks.into()),
         ("node", "replicas") => Value::Int(input.replicas.into()),
         ("node", "zone_replicas") => Value::Int(input.zone_replicas.into()),
         ("node", "failures") => Value::Int(input.failures.into()),
-        ("node", "services" | "tasks_with_label") => {
-            let counts = task_counts(field, input).into_iter();
-            Value::Map(Arc::new(counts.map(|(key, count)| (Key::Text(key.into()), Value::Int(count))).collect()))
-        }
+        ("node", "services") => task_counts(CountBy::Name, input),
+        ("node", "tasks_with_label") => task_counts(CountBy::Label, input),
         ("task", "labels") => {
             let labels = input.service.into_iter().flat_map(|service| service.spec.api.labels.iter());
             Value::Labels(Arc::new(labels.map(|(key, value)| (key.as_str().into(), value.as_str().into())).collect()))
@@ -102,26 +101,18 @@ fn read(object: &str, field: &str, input: &ScoreInput<'_>) -> Value {
     }
 }
 
-/// The node's tasks by service name, or by service label as both `KEY` and `KEY=VALUE`, like Docker's label filter.
-fn task_counts(field: &str, input: &ScoreInput<'_>) -> BTreeMap<String, i64> {
-    let mut counts = BTreeMap::new();
-    for (service, tasks) in input.services() {
-        let mut add = |key: String| *counts.entry(key).or_insert(0) += i64::from(tasks);
-        if field == "services" {
-            add(service.spec.name.to_string());
-            continue;
-        }
-        for (key, value) in &service.spec.api.labels {
-            add(key.clone());
-            add(format!("{key}={value}"));
-        }
-    }
-    counts
+fn task_counts(by: CountBy, input: &ScoreInput<'_>) -> Value {
+    let counts = input.neighbours.iter().flat_map(|tasks| tasks.counts(by));
+    Value::Map(Arc::new(counts.map(|(key, count)| (Key::Text(key.into()), Value::Int(count))).collect()))
 }
 
-/// The name of the field, if `node` is `node.services` or `node.tasks_with_label`.
-fn counts_access(node: &Node) -> Option<&str> {
-    field_access(node).map(|(_, field)| field).filter(|field| matches!(*field, "services" | "tasks_with_label"))
+/// What tasks are counted by, if `node` is `node.services` or `node.tasks_with_label`.
+fn counts_access(node: &Node) -> Option<CountBy> {
+    match field_access(node)? {
+        (_, "services") => Some(CountBy::Name),
+        (_, "tasks_with_label") => Some(CountBy::Label),
+        _ => None,
+    }
 }
 
 fn reads_counts(node: &Node) -> bool {
@@ -130,18 +121,24 @@ fn reads_counts(node: &Node) -> bool {
     found
 }
 
-/// One entry of [`task_counts`], which is 0 if it is absent. A key that is not a string is left to the evaluator, which
-/// reports the error.
+/// One entry of [`task_counts`], which is 0 if it is absent, or whether it is present. This avoids building the map. A
+/// key that is not a string is left to the evaluator, which reports the error.
 fn count_of(node: &Node, input: &ScoreInput<'_>) -> Option<Value> {
-    let (Kind::Field(of, _) | Kind::Index(of, _)) = &node.kind else { return None };
-    let field = counts_access(of)?;
+    let (Kind::Field(of, _) | Kind::Has(of, _) | Kind::Index(of, _) | Kind::Binary(Operator::In, _, of)) = &node.kind
+    else {
+        return None;
+    };
+    let by = counts_access(of)?;
     let key = match &node.kind {
-        Kind::Index(_, index) => evaluate::with_inputs(index, &|part| input_of(part, input)).ok()?,
-        Kind::Field(_, key) => Value::Text(key.clone()),
+        Kind::Field(_, key) | Kind::Has(_, key) => Value::Text(key.clone()),
+        Kind::Index(_, key) | Kind::Binary(_, key, _) if !reads_counts(key) => {
+            evaluate::with_inputs(key, &|part| input_of(part, input)).ok()?
+        }
         _ => return None,
     };
     let Value::Text(key) = key else { return None };
-    Some(Value::Int(task_counts(field, input).get(&*key).copied().unwrap_or(0)))
+    let count = input.neighbours.map_or(0, |tasks| tasks.count(by, &key));
+    Some(if let Kind::Field(..) | Kind::Index(..) = node.kind { Value::Int(count) } else { Value::Bool(count > 0) })
 }
 
 /// The variable and field that a node such as `node.cpu` reads.
@@ -193,6 +190,7 @@ fn input_of(node: &Node, input: &ScoreInput<'_>) -> Option<Value> {
 pub(crate) struct Score {
     source: String,
     tree: Node,
+    terms: Vec<String>,
     generic_kinds: Vec<Arc<str>>,
     reads_zone_replicas: bool,
 }
@@ -206,7 +204,14 @@ impl Score {
             return Err(ConditionError { span: tree.span, message: wrong_length(), help: None });
         }
         let reads_zone_replicas = source.contains("zone_replicas");
-        Ok(Self { source: source.trim().to_owned(), tree, generic_kinds, reads_zone_replicas })
+        let terms = match &tree.kind {
+            Kind::List(terms) => {
+                terms.iter().map(|term| source.get(term.span.0..term.span.1).unwrap_or(source)).collect()
+            }
+            _ => vec![source],
+        };
+        let terms = terms.into_iter().map(|term| term.trim().to_owned()).collect();
+        Ok(Self { source: source.trim().to_owned(), tree, terms, generic_kinds, reads_zone_replicas })
     }
 }
 
@@ -271,8 +276,12 @@ impl Scorer for Score {
         self.reads_zone_replicas
     }
 
-    fn reads_cpu_use(&self) -> bool {
-        self.source.contains("cpu_used")
+    fn terms(&self) -> &[String] {
+        &self.terms
+    }
+
+    fn reads_usage(&self) -> bool {
+        self.source.contains("_used")
     }
 
     fn reads_neighbours(&self) -> bool {

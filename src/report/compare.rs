@@ -7,6 +7,7 @@ mod data;
 mod terminal;
 
 pub use data::{csv, from_json, json};
+pub(crate) use terminal::summary;
 pub use terminal::text;
 
 use super::warnings::WarningReport;

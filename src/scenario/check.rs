@@ -46,16 +46,17 @@ pub(super) fn plan(
         return Err(ScenarioErrors::new(path, "", vec![Problem::new((0, 0), message)]));
     }
     let mut source = text.to_owned();
-    let overrides: Vec<_> = overrides.iter().map(|setting| setting.append_to(&mut source)).collect();
+    let appended: Vec<_> = overrides.iter().map(|setting| setting.append_to(&mut source)).collect();
     let file = File::new(&source);
     let mut parsed = file.table_up_to(text.len());
-    for setting in &overrides {
+    for setting in &appended {
         setting.apply(&file, parsed.get_mut());
     }
     let variables = vars::expand(&file, parsed.get_mut());
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
     let mut plan = read_plan(path, &file, &top, read);
     plan.variables = variables;
+    plan.overrides = overrides.to_vec();
     plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();
     let plan_only = file.plan_only.take();

@@ -10,6 +10,8 @@ mod meter;
 mod metric;
 mod placement;
 mod sample;
+mod settings;
+mod sliced;
 mod statistics;
 mod summary;
 
@@ -18,6 +20,8 @@ pub(crate) use meter::Meter;
 pub(crate) use metric::Metric;
 pub use sample::Sample;
 pub(crate) use sample::{Column, OwnMeasure, Reading, Wait};
+pub(crate) use settings::Settings;
+pub(crate) use sliced::SlicedComparison;
 pub(crate) use statistics::{Estimate, Verdict};
 pub(crate) use summary::Summary;
 
@@ -38,6 +42,9 @@ pub struct Candidate {
 }
 
 impl Candidate {
+    /// The name of the policy that a scenario has in its `[policy]` table.
+    pub(crate) const SCENARIO: &'static str = "scenario";
+
     /// `commands` are lab commands such as `policy binpack`. They run after the scenario's own `[policy]` is applied.
     ///
     /// # Errors
@@ -69,19 +76,28 @@ impl Candidate {
         seed: u64,
         observer: &mut dyn FnMut(&World),
     ) -> Result<Sample, String> {
+        Sample::take(&self.applied_to(plan), seed, observer).map_err(|reason| self.failure(&reason))
+    }
+
+    /// The plan that [`Self::measure`] runs.
+    fn applied_to(&self, plan: &Plan) -> Plan {
         let mut plan = plan.clone();
         plan.setup.extend(self.commands.iter().cloned());
         if !plan.document().contains_key("ties") {
             plan.ties = Ties::Shuffled;
         }
-        Sample::take(&plan, seed, observer).map_err(|reason| format!("{}: {reason}", self.name))
+        plan
+    }
+
+    fn failure(&self, reason: &str) -> String {
+        format!("{}: {reason}", self.name)
     }
 
     /// Whether it replaces the setting that this key of `[policy]` makes.
     fn replaces(&self, key: &str) -> bool {
         let verb = match key {
             "policy.placement" | "policy.score" => "policy ",
-            "policy.queue" => "queue ",
+            "policy.queue" | "policy.blocking" => "queue ",
             "policy.rebalance" => "rebalance ",
             _ => return false,
         };
@@ -89,9 +105,9 @@ impl Candidate {
     }
 }
 
-fn metrics_of(plans: &[Plan]) -> &'static [Metric] {
+fn metrics_of(plans: &[Plan]) -> Vec<Metric> {
     let has_generic = plans.iter().flat_map(|plan| &plan.cluster.hosts).any(|host| !host.generic.is_empty());
-    if has_generic { &Metric::ALL } else { &Metric::ALL[..Metric::WITHOUT_GENERIC] }
+    Metric::ALL.into_iter().filter(|metric| has_generic || !metric.is_generic()).collect()
 }
 
 /// The workloads by which waits are split. They are numbered if their names repeat or differ between the plans.
@@ -124,8 +140,8 @@ pub struct Comparison {
     pub(crate) shard: Option<Shard>,
     pub(crate) policies: Vec<Candidate>,
     pub(crate) grid: Grid,
-    /// The first of [`Metric::ALL`]: those that apply to the cluster, and that the release of stored results had.
-    pub(crate) metrics: &'static [Metric],
+    /// Those that apply to the cluster, and that the release of stored results had.
+    pub(crate) metrics: Vec<Metric>,
     pub(crate) measures: Vec<OwnMeasure>,
     /// The workloads by which waits are split.
     pub(crate) workloads: Vec<String>,
@@ -214,6 +230,9 @@ impl Comparison {
             self.workloads.clear();
             self.charted.retain(|column| !matches!(column, Column::Workload(..)));
         }
+        // They also lack the later metrics.
+        self.metrics.retain(|metric| other.metrics.contains(metric));
+        self.charted.retain(|column| !matches!(column, Column::Metric(metric) if !other.metrics.contains(metric)));
         self.results.extend(other.results);
     }
 

@@ -48,6 +48,8 @@ pub struct Plan {
     pub(super) wording: Wording,
     /// The values of `[vars]`.
     pub(super) variables: Vec<String>,
+    /// The `--set` arguments that it was read with.
+    pub(crate) overrides: Vec<Override>,
     /// One for each step of the file.
     pub(super) step_options: Vec<StepOptions>,
 }
@@ -326,6 +328,7 @@ impl From<Scenario> for Plan {
             accepted: Vec::new(),
             wording: Wording::default(),
             variables: Vec::new(),
+            overrides: Vec::new(),
             step_options: Vec::new(),
         }
     }

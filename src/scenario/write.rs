@@ -3,57 +3,53 @@
 //! The scenario is run before it is returned, and must reproduce the session's fingerprint. Sessions that a scenario
 //! cannot express need a recording instead.
 
-use super::run::{Options, run};
-use super::{Scenario, built_in_images};
+use super::run::Options;
+use super::{Plan, built_in_images};
 use crate::engine::Time;
 use crate::session::{Input, JournalItem, Recording, Timeline};
-use crate::swarm::object::Role;
+use crate::swarm::daemon::image::Catalogue;
+use crate::swarm::object::{Generic, Labels, Role};
+use crate::swarm::scheduler::Policy;
 use crate::swarm::world::{HostSpec, WorldConfig};
 use std::fmt::Write;
+use toml::{Table, Value};
 
 /// The line that identifies a scenario exported from a session.
 pub const ABOUT: &str = "about = \"Saved from an interactive session\"";
 
-/// Converts the recording of a sandbox session to a scenario.
+/// Converts the recording of a session to a scenario.
 ///
 /// # Errors
 ///
 /// Fails if a scenario cannot express the session.
 pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
+    let advice = if recording.is_restricted() { "" } else { "; save a recording instead (`save NAME.rec`)" };
+    convert(recording, name).map_err(|reason| reason + advice)
+}
+
+/// Like [`scenario`], for a caller that does not save the session. The error has only the reason.
+pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, String> {
     if recording.is_restricted() {
         return Err(crate::i18n::t!(restricted_recording).to_string());
     }
-    let start = &recording.start;
-    let seed =
-        i64::try_from(start.seed.0).map_err(|_| format!("the seed {} is too large for a scenario", start.seed))?;
-    if !is_default_config(start) {
-        return Err("the lab did not begin as a sandbox; save it as a recording instead".into());
-    }
-    let hosts = |role: Option<Role>| start.hosts.iter().filter(|host| host.role == role).count();
-    let mut out = format!(
-        "format = 1\nname = {name:?}\n{ABOUT}\nseed = {seed}\nduration = \"{}\"\n\n[cluster]\n",
-        format_offset(recording.end.at)
-    );
-    for (key, role) in [("managers", Some(Role::Manager)), ("workers", Some(Role::Worker)), ("hosts", None)] {
-        if hosts(role) > 0 {
-            let _ = writeln!(out, "{key} = {}", hosts(role));
-        }
+    let head = head(recording, name)?;
+    let plan = Plan::parse(name, &head).map_err(|errors| {
+        let problems: Vec<&str> = errors.problems.iter().map(|problem| problem.message.as_str()).collect();
+        format!("a scenario cannot express this lab: {}", problems.join("; "))
+    })?;
+    if !starts_like(&plan, &recording.start) {
+        return Err("the lab has network or daemon settings of its own, which cannot be exported".into());
     }
     // Only a replay reveals the host on which each command was typed.
     let (timeline, _) = Timeline::replay(recording).map_err(|error| error.to_string())?;
-    let head = out;
     let complete = steps(recording, &timeline, &head, false)?;
     match reproduces_fingerprint(recording, &complete, name) {
         Ok(true) => Ok(complete),
-        Ok(false) => {
-            Err("replaying these commands as scenario steps gives a different result; save a recording instead (`save \
-         lab.rec`)"
-                .into())
-        }
+        Ok(false) => Err("replaying these commands as scenario steps gives a different result".into()),
         Err(_) => {
             // Even an invalid command is an event, so omitting it changes the fingerprint but not the final state.
             let cleaned = steps(recording, &timeline, &head, true)?;
-            Scenario::parse(name, &cleaned).map_err(|errors| errors.render())?;
+            Plan::parse(name, &cleaned).map_err(|errors| errors.render())?;
             Ok(format!(
                 "# Invalid commands were omitted, so the fingerprint differs from the original session's.\n{cleaned}"
             ))
@@ -63,8 +59,8 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
 
 /// Whether running the scenario reproduces the recording's fingerprint.
 fn reproduces_fingerprint(recording: &Recording, text: &str, name: &str) -> Result<bool, String> {
-    let scenario = Scenario::parse(name, text).map_err(|errors| errors.render())?;
-    let fingerprint = run(&scenario, &Options::default()).session.fingerprint();
+    let plan = Plan::parse(name, text).map_err(|errors| errors.render())?;
+    let fingerprint = plan.run(&Options::default()).session.fingerprint();
     Ok(recording.fingerprint.is_none_or(|recorded| recorded == fingerprint))
 }
 
@@ -81,21 +77,19 @@ fn steps(recording: &Recording, timeline: &Timeline, head: &str, omit_invalid: b
             Input::Typed { text, .. } => {
                 let host = hosts.next().ok_or("a command refers to an unknown terminal")?;
                 let at = format_offset(entry.at.at);
-                let run = toml::Value::from(text.as_str());
+                let run = Value::from(text.as_str());
                 let step = format!("\n[[step]]\nat = \"{at}\"\non = {host:?}\nrun = {run}\n");
-                let is_invalid = || Scenario::parse("step", &(head.to_owned() + &step)).is_err();
+                let is_invalid = || Plan::parse("step", &(head.to_owned() + &step)).is_err();
                 if !(omit_invalid && is_invalid()) {
                     out += &step;
                 }
             }
             Input::Open { .. } | Input::Resize { .. } => {}
             Input::Interrupt { .. } => {
-                return Err("Ctrl-C was pressed, which a scenario cannot express; save a recording instead (`save \
-                     NAME.rec`)"
-                    .into());
+                return Err("Ctrl-C was pressed, which a scenario cannot express".into());
             }
             Input::Put { .. } | Input::HandIn { .. } => {
-                return Err("the session used imported files or interactive answers; use `save NAME.rec`".into());
+                return Err("the session used imported files or interactive answers".into());
             }
         }
     }
@@ -112,17 +106,97 @@ fn format_offset(at: Time) -> String {
     }
 }
 
-/// Whether the `managers`, `workers` and `hosts` counts fully describe the configuration.
-fn is_default_config(start: &WorldConfig) -> bool {
-    let is_default_host =
-        |host: &HostSpec| format!("{host:?}") == format!("{:?}", HostSpec::new(host.name.clone(), host.role));
-    let defaults = WorldConfig::of(start.seed.0, start.hosts.clone());
-    let mut images = built_in_images();
-    if start.catalogue.is_closed() {
-        // A closed catalogue only matters if an image is missing from it.
-        images.close();
+/// The scenario without its steps.
+fn head(recording: &Recording, name: &str) -> Result<String, String> {
+    let start = &recording.start;
+    let seed =
+        i64::try_from(start.seed.0).map_err(|_| format!("the seed {} is too large for a scenario", start.seed))?;
+    let duration = format_offset(recording.end.at);
+    let mut out = format!("format = 1\nname = {name:?}\n{ABOUT}\nseed = {seed}\nduration = \"{duration}\"\n");
+    if start.settings.shuffle_ties {
+        out += "ties = \"shuffled\"\n";
     }
-    start.hosts.iter().all(is_default_host)
-        && format!("{:?}", (&defaults.link, &defaults.settings)) == format!("{:?}", (&start.link, &start.settings))
-        && format!("{:?}", start.catalogue) == format!("{images:?}")
+    if start.settings.policy != Policy::default() {
+        let _ = write!(out, "\n[policy]\nplacement = {:?}\n", start.settings.policy.name());
+    }
+    Ok(out + &cluster(&start.hosts) + &images(&start.catalogue))
+}
+
+/// The counts of `[cluster]` if they describe the hosts, and otherwise a table for each host.
+fn cluster(hosts: &[HostSpec]) -> String {
+    let mut counts = "\n[cluster]\n".to_owned();
+    let mut counted = Vec::new();
+    for (key, prefix, role) in
+        [("managers", 'm', Some(Role::Manager)), ("workers", 'w', Some(Role::Worker)), ("hosts", 'h', None)]
+    {
+        let count = hosts.iter().filter(|host| host.role == role).count();
+        if count > 0 {
+            let _ = writeln!(counts, "{key} = {count}");
+        }
+        counted.extend((1..=count).map(|number| HostSpec::new(format!("{prefix}{number}"), role)));
+    }
+    if format!("{counted:?}") == format!("{hosts:?}") {
+        return counts;
+    }
+    hosts.iter().map(|host| format!("\n[[cluster.host]]\n{}", host_keys(host))).collect()
+}
+
+/// The name of a host, and the keys that differ from their defaults.
+fn host_keys(host: &HostSpec) -> String {
+    let defaults = host_values(&HostSpec::new("", Some(Role::Worker)));
+    let changed = host_values(host).into_iter().zip(defaults).filter(|(own, default)| own != default);
+    changed.map(|((key, value), _)| format!("{key} = {value}\n")).collect()
+}
+
+fn host_values(host: &HostSpec) -> [(&'static str, Value); 11] {
+    [
+        ("name", host.name.as_str().into()),
+        ("role", host.role.map_or("none", Role::as_str).into()),
+        ("availability", host.availability.as_str().into()),
+        ("cpus", (host.nano_cpus as f64 / 1e9).into()),
+        ("memory", format_size(host.memory_bytes).into()),
+        ("os", host.os.as_str().into()),
+        ("arch", host.arch.as_str().into()),
+        ("address", host.address.map(|address| address.to_string()).unwrap_or_default().into()),
+        ("labels", label_table(&host.labels)),
+        ("engine_labels", label_table(&host.engine_labels)),
+        ("generic_resources", Value::Array(host.generic.iter().map(Generic::term).map(Value::from).collect())),
+    ]
+}
+
+fn label_table(labels: &Labels) -> Value {
+    Value::Table(labels.iter().map(|(key, value)| (key.clone(), Value::from(value.as_str()))).collect())
+}
+
+/// Formats a size exactly, in the largest unit that allows it.
+fn format_size(bytes: i64) -> String {
+    let unit = [(30, "GiB"), (20, "MiB")].into_iter().find(|(bits, _)| bytes % (1 << bits) == 0);
+    unit.map_or_else(|| bytes.to_string(), |(bits, name)| format!("{}{name}", bytes >> bits))
+}
+
+fn image_keys(catalogue: &Catalogue, name: &str) -> Option<Table> {
+    Some(catalogue.definition(name)?.into_toml())
+}
+
+/// A table for each image that is not as in the built-in catalogue.
+fn images(catalogue: &Catalogue) -> String {
+    let mut built_in = built_in_images();
+    // The entry that closes a catalogue has no name, and only matters if an image is missing.
+    built_in.close();
+    let mut out = String::new();
+    for (name, _) in catalogue.entries() {
+        let keys = image_keys(catalogue, name);
+        if keys != image_keys(&built_in, name) {
+            let _ = writeln!(out, "\n[images.{}]", Value::from(name));
+            out.extend(keys.iter().flatten().map(|(key, value)| format!("{key} = {value}\n")));
+        }
+    }
+    out
+}
+
+/// Whether a plan has the hosts, the network and the settings of `start`.
+fn starts_like(plan: &Plan, start: &WorldConfig) -> bool {
+    let config = plan.config_with(&Options::default());
+    format!("{:?}", (&config.hosts, &config.link, &config.settings))
+        == format!("{:?}", (&start.hosts, &start.link, &start.settings))
 }

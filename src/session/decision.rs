@@ -132,9 +132,11 @@ impl Session {
         }
         // Among the events of that instant, find the one after which the scheduler commits.
         while script.next_at(&mut session)? == at {
-            let before = session.world.clone();
+            let mut before = session.world.clone();
             script.step(&mut session).ok()?;
             if decision::is_committing(&session.world, at) {
+                // This event may have renewed the usage that the score read.
+                before.env.scheduling = session.world.env.scheduling.clone();
                 return Some(DecisionReplay { before, unblocked_by });
             }
         }

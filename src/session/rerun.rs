@@ -13,11 +13,11 @@ use crate::swarm::scheduler::{QueueOrder, Strategy};
 /// Scheduling settings that are fixed for a whole rerun and override its own commands.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pinned {
-    pub(super) strategy: Option<Strategy>,
-    pub(super) queue: Option<QueueOrder>,
-    pub(super) rebalancing: Option<Rebalancing>,
+    pub(crate) strategy: Option<Strategy>,
+    pub(crate) queue: Option<QueueOrder>,
+    pub(crate) rebalancing: Option<Rebalancing>,
     /// If set, faults typed at any other terminal are ignored.
-    pub(super) fault_terminal: Option<TerminalId>,
+    pub(crate) fault_terminal: Option<TerminalId>,
 }
 
 impl Pinned {

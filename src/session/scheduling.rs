@@ -38,10 +38,9 @@ pub fn score_line(name: &str, source: &str) -> Result<String, ConditionError> {
     Ok(format!("policy {name} = {}", on_one_line(source, Score::parse)?))
 }
 
-/// Like [`score_line`] for the sort key of a queue order.
-pub(crate) fn order_line(name: &str, source: &str) -> Result<String, ConditionError> {
-    check_order_name(name).map_err(|message| ConditionError { span: (0, 0), message, help: None })?;
-    Ok(format!("queue {name} = {}", on_one_line(source, OrderExpression::parse)?))
+/// Checks a sort key from a file, and returns its queue order.
+pub(crate) fn order_of(source: &str) -> Result<QueueOrder, ConditionError> {
+    custom_order("custom", &on_one_line(source, OrderExpression::parse)?)
 }
 
 /// Checks an expression with `parse`, and removes its comments and line breaks.
@@ -109,11 +108,11 @@ fn check_spelling(name: &str) -> Result<(), String> {
 }
 
 pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionError> {
-    Ok(Strategy::Custom { name: name.into(), scorer: Arc::new(Score::parse(source)?), cpu_used: Arc::default() })
+    Ok(Strategy::Custom { name: name.into(), scorer: Arc::new(Score::parse(source)?), usage: Arc::default() })
 }
 
 pub(super) fn custom_order(name: &str, source: &str) -> Result<QueueOrder, ConditionError> {
-    Ok(QueueOrder::By { name: name.into(), key: Arc::new(OrderExpression::parse(source)?) })
+    Ok(QueueOrder::By { name: name.into(), key: Arc::new(OrderExpression::parse(source)?), is_blocking: false })
 }
 
 /// The order for one of [`QueueOrder::names`].
@@ -123,6 +122,11 @@ pub(crate) fn named_order(name: &str) -> Option<QueueOrder> {
     }
     let (_, source) = QueueOrder::BUILT_IN.into_iter().find(|(other, _)| *other == name)?;
     Some(custom_order(name, source).expect("the built-in sort keys are valid"))
+}
+
+/// Makes an order blocking.
+pub(crate) fn blocking_order(order: QueueOrder) -> Result<QueueOrder, String> {
+    order.blocking().ok_or_else(|| format!("`{}` needs a queue order, such as first-come", QueueOrder::BLOCKING))
 }
 
 pub(crate) fn unknown_order(name: &str) -> String {
@@ -151,12 +155,14 @@ impl Session {
     fn change_scheduling(&mut self, setting: PrivateFault, line: &str) {
         let (name, definition, now) = (self.policy_name(), self.world.env.strategy().definition(), self.world.now());
         let order = self.world.env.scheduling.queue.clone();
+        let rebalancing = self.world.env.scheduling.rebalancing;
         self.world.inject(setting, line).expect("scheduling settings apply to any state");
         let mut stores = self.world.manager_hosts().filter_map(|host| host.manager.as_ref());
         let has_had_tasks = stores.any(|manager| manager.state.tasks.next_key().index() > 0);
         let has_changed = name != self.policy_name()
             || definition != self.world.env.strategy().definition()
-            || order != self.world.env.scheduling.queue;
+            || order != self.world.env.scheduling.queue
+            || rebalancing != self.world.env.scheduling.rebalancing;
         if has_had_tasks && has_changed && self.earlier_policies.last().is_none_or(|(_, until)| *until < now) {
             self.earlier_policies.push((name, now));
         }
@@ -167,9 +173,14 @@ impl Session {
         let env = &self.world.env;
         let mut name = env.strategy().name().to_owned();
         if env.scheduling.queue.is_on() {
-            name = format!("{name} + {}", env.scheduling.queue.name());
+            name = format!("{name} + {}", env.scheduling.queue.words().join(" + "));
         }
         name + if env.scheduling.rebalancing.is_on() { " + rebalance" } else { "" }
+    }
+
+    /// Whether a scheduling setting was changed after the first task was created.
+    pub(crate) fn has_changed_scheduling(&self) -> bool {
+        !self.earlier_policies.is_empty()
     }
 
     /// Names the policies that produced the placements. A new one does not move the tasks that were placed before it.

@@ -38,6 +38,22 @@ impl Rebalancing {
         self.on_join || self.every.is_some()
     }
 
+    /// The arguments of the `rebalance` command that selects it.
+    pub(crate) fn arguments(self) -> Vec<String> {
+        if !self.is_on() {
+            return vec!["off".to_owned()];
+        }
+        let mut arguments = Vec::new();
+        if self.on_join {
+            arguments.push("on-join".to_owned());
+        }
+        arguments.extend(self.every.map(|every| format!("every={every}")));
+        if self.budget != Self::default().budget {
+            arguments.push(format!("budget={}", self.budget));
+        }
+        arguments
+    }
+
     pub(crate) fn description(self) -> Text {
         let budget = self.budget;
         match (self.on_join, self.every) {

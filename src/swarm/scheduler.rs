@@ -13,6 +13,7 @@
 //!
 //! Source: control-plane.md §3; SwarmKit's `manager/scheduler/`.
 
+mod blocking;
 mod class;
 mod explain;
 mod filter;
@@ -41,10 +42,11 @@ pub use filter::Filter;
 pub(crate) use moves::MovePlanner;
 #[cfg(any(test, feature = "mutants"))]
 pub use mutant::Mutant;
+pub(crate) use neighbours::{CountBy, NodeTasks};
 pub(crate) use order::{QueueOrder, SortKey};
 use policy::Load;
 pub use policy::Policy;
-pub(crate) use strategy::{MAX_SCORE_TERMS, ScoreInput, Scorer, Strategy};
+pub(crate) use strategy::{MAX_SCORE_TERMS, ScoreInput, ScorePart, Scorer, Strategy};
 pub use ties::Ties;
 
 use super::component::{LeaderTimer, Outbox, Writer};
@@ -53,6 +55,7 @@ use super::store::{ChangeReason, Decision, Event, State, Transaction};
 use crate::engine::{Duration, Stream, Time};
 use filter::{Pipeline, no_suitable_node};
 use mirror::Mirror;
+use neighbours::Neighbours;
 use placement::Placement;
 use queue::{GroupKey, Queue, Rejection, TaskGroup};
 use ranking::Ranking;
@@ -84,6 +87,7 @@ pub struct Scheduler {
     nominated: BTreeMap<TaskKey, NodeKey>,
     rng: Option<Stream>,
     mirror: Mirror,
+    neighbours: Arc<Neighbours>,
     /// Tasks without a node that are not parked, in arrival order. Each tick drops duplicates and stale entries.
     unassigned: Vec<TaskKey>,
     queue: Queue,
@@ -128,6 +132,7 @@ impl Scheduler {
             nominated: BTreeMap::new(),
             rng: None,
             mirror: Mirror::default(),
+            neighbours: Arc::default(),
             unassigned: Vec::new(),
             queue: Queue::default(),
             unassigned_map_grown: false,
@@ -212,10 +217,13 @@ impl Scheduler {
             Event::Task { old, new } => {
                 if let Some(task) = old.as_ref().or(new.as_ref()).filter(|task| task.node.is_none()) {
                     self.queue.unpark(task.service, task.spec_version..=task.spec_version, &mut self.unassigned);
+                    // The task may have been the one that blocks the others.
+                    self.tick_required |= self.order.is_blocking();
                 }
             }
             Event::Service { old: Some(service), .. } => {
                 self.queue.unpark(service.key, 0..=u64::MAX, &mut self.unassigned);
+                self.tick_required |= self.order.is_blocking();
             }
             _ => {}
         }
@@ -318,6 +326,9 @@ impl Scheduler {
                     group.tasks.retain(|&task| !self.place_nominated(task, tx));
                 }
             }
+            if self.order.is_blocking() {
+                return self.schedule_blocking(groups, tx);
+            }
             let mut tick = self.queue.start_tick(groups, self.is_sorted());
             while let Some(group) = self.queue.next_group(&mut tick, &mut self.mirror, &mut self.ties) {
                 match self.schedule_group(&group, tx) {
@@ -419,7 +430,14 @@ impl Scheduler {
     ) -> Placement<'a, 'b, 's> {
         Placement {
             pipeline: self.pipeline_for(first.clone()),
-            ranking: Ranking::new(&self.strategy, first, &self.mirror, &tx.state().services, tx.now()),
+            ranking: Ranking::new(
+                &self.strategy,
+                first,
+                &self.mirror,
+                &tx.state().services,
+                &mut self.neighbours,
+                tx.now(),
+            ),
             score_errors: &mut self.score_errors,
             mirror: &mut self.mirror,
             tx,

@@ -375,6 +375,7 @@ impl World {
     /// Handles the next event. Returns false if there is none.
     pub fn step(&mut self) -> bool {
         let Some(scheduled) = self.env.kernel.pop() else { return false };
+        self.sample_usage_if_due(scheduled.at);
         if !self.skips(&scheduled.event) {
             self.handle(scheduled.event);
             self.review_sessions();
@@ -434,6 +435,7 @@ impl World {
 
     /// Records an external input as an event of its own, which becomes the cause of what follows.
     pub fn input(&mut self, event: TraceEvent) -> EventId {
+        self.sample_usage_if_due(self.now());
         self.env.changes.all();
         let id = self.env.kernel.begin(&event);
         self.env.record(event);

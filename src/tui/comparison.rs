@@ -6,6 +6,7 @@ use super::scheduling::Scheduling;
 use super::view::scheduler;
 use crate::i18n::{Text, t};
 use crate::observe::WorldView;
+use crate::observe::assessment::Assessment;
 use crate::observe::diagram::{Diagram, Options};
 use crate::scenario::compare::{Meter, Metric, Reading};
 use crate::session::rerun::{Pinned, Rerun};
@@ -32,6 +33,7 @@ struct Metered {
 struct Track {
     /// The commands that define it.
     line: String,
+    pinned: Pinned,
     current: Metered,
     /// Earlier states, for seeking backwards. The first is the start of the run.
     checkpoints: Vec<Metered>,
@@ -39,9 +41,9 @@ struct Track {
 }
 
 impl Track {
-    fn new(session: &Session, line: &str, pinned: &Pinned) -> Self {
-        let current = Metered { runs: Rerun::new(session, pinned), meters: Default::default() };
-        Self { line: line.to_owned(), checkpoints: vec![current.clone()], current, spacing: CHECKPOINT_SPACING }
+    fn new(session: &Session, line: &str, pinned: Pinned) -> Self {
+        let current = Metered { runs: Rerun::new(session, &pinned), meters: Default::default() };
+        Self { line: line.to_owned(), pinned, checkpoints: vec![current.clone()], current, spacing: CHECKPOINT_SPACING }
     }
 
     fn go_to(&mut self, target: &Session) {
@@ -84,6 +86,15 @@ impl Comparison {
         self.tracks[side].as_ref().map(|track| track.line.as_str())
     }
 
+    /// The settings in which a side differs from the session as it was typed.
+    pub(super) fn pinned(&self, side: usize) -> Pinned {
+        self.tracks[side].as_ref().map(|track| track.pinned.clone()).unwrap_or_default()
+    }
+
+    pub(super) fn assessments(&self, side: usize) -> Arc<[Assessment]> {
+        self.assessments[side].get(self.session(side))
+    }
+
     fn run(&self, side: usize) -> (&Session, &Meter) {
         match (&self.tracks[side], &self.tracks[1 - side]) {
             (Some(Track { current, .. }), _) => (&current.runs.variant, &current.meters[1]),
@@ -109,13 +120,19 @@ impl Comparison {
         self.assessments = Default::default();
     }
 
-    /// Each metric with its values in A and in B.
+    /// Each metric with its values in A and in B. Those of harm to tasks and clients come first.
     pub(super) fn metrics(&self) -> Vec<(Metric, [String; 2])> {
         let [a, b] = [0, 1].map(|side| self.run(side)).map(|(session, meter)| meter.values(session.world()));
         let format = |metric: Metric, reading: Reading| {
             format!("{}{}", if reading.is_incomplete { "≥" } else { "" }, metric.format(reading.value))
         };
-        a.into_iter().zip(b).map(|((metric, a), (_, b))| (metric, [format(metric, a), format(metric, b)])).collect()
+        let rows = a.into_iter().map(|(metric, a)| {
+            // A metric of generic resources is missing while a side has no value for it.
+            let b = b.iter().find(|(other, _)| *other == metric).map(|(_, b)| *b).unwrap_or_default();
+            (metric, [format(metric, a), format(metric, b)])
+        });
+        let (harm, others): (Vec<_>, Vec<_>) = rows.partition(|(metric, _)| metric.is_harm());
+        [harm, others].concat()
     }
 }
 
@@ -180,6 +197,7 @@ fn policy_choices(world: &World) -> Vec<(String, Text)> {
         ("rebalance every=30s budget=1".into(), t!(rebalance_periodic, every = "30s", budget = 1)),
     ]);
     let mut orders: Vec<_> = QueueOrder::names().filter_map(named_order).collect();
+    orders.extend(named_order("first-come").and_then(QueueOrder::blocking));
     let current = &world.env.scheduling.queue;
     if !orders.contains(current) {
         orders.push(current.clone());
@@ -195,7 +213,7 @@ impl Scheduling {
     /// the session as it was typed. The comparison closes when both are.
     pub(super) fn rerun(&mut self, session: &Session, side: usize, line: &str) -> Result<(), ShellError> {
         let line = line.trim();
-        let track = if line.is_empty() { None } else { Some(Track::new(session, line, &Pinned::parse(line)?)) };
+        let track = if line.is_empty() { None } else { Some(Track::new(session, line, Pinned::parse(line)?)) };
         self.comparison.get_or_insert_default().tracks[side.min(1)] = track;
         self.comparison.take_if(|comparison| comparison.tracks.iter().all(Option::is_none));
         self.invalidate();
@@ -204,13 +222,20 @@ impl Scheduling {
 
     /// The dialog that chooses a side's policy.
     pub(super) fn picker(&self, world: &World, side: usize) -> Picker {
-        let line = match &self.comparison {
-            Some(comparison) => comparison.line(side).unwrap_or_default(),
-            None if side == 0 => "",
-            None if world.env.strategy().name() == "swarm" => "policy binpack",
-            None => "policy swarm",
+        let line = match (&self.comparison, &self.question) {
+            (Some(comparison), _) => comparison.line(side).unwrap_or_default(),
+            _ if side == 0 => "",
+            (_, Some(question)) => question.alternative,
+            _ if world.env.strategy().name() == "swarm" => "policy binpack",
+            _ => "policy swarm",
         };
-        Picker::new(policy_choices(world), side, line)
+        let mut choices = policy_choices(world);
+        if let Some(question) = &self.question
+            && choices.iter().all(|(line, _)| line != question.alternative)
+        {
+            choices.insert(0, (question.alternative.to_owned(), question.sides.clone()));
+        }
+        Picker::new(choices, side, line)
     }
 }
 
@@ -227,7 +252,7 @@ impl Lab {
         let (comparison, labels) = (self.views.scheduling.comparison.as_ref()?, self.labels);
         let side = |side: usize| {
             let session = comparison.session(side);
-            let (world, assessments) = (session.world(), comparison.assessments[side].get(session));
+            let (world, assessments) = (session.world(), comparison.assessments(side));
             let colours = &self.views.history.service_numbers;
             let options = Options { locale: labels.locale(), colours, election: None, assessments: &assessments };
             SideView {

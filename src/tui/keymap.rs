@@ -8,6 +8,7 @@ use super::canvas::Direction;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::messages::Messages;
 use super::view::SCHEDULER;
+use crate::i18n::t;
 use std::collections::BTreeMap;
 
 /// What a key does.
@@ -112,6 +113,9 @@ impl Action {
 
 /// The key of the traffic switch. [`Action`] is released, so the keymap cannot hold it.
 pub(super) const TRAFFIC_KEY: &str = "T";
+
+/// The key that runs two policies over many seeds. Like [`TRAFFIC_KEY`], it has no action.
+pub(super) const SEEDS_KEY: &str = "S";
 
 /// A section of the key help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -240,8 +244,11 @@ pub fn documentation(messages: &Messages) -> String {
         let keys = Keymap::default().shown(binding).replace('|', "\\|");
         out += &format!("| `{keys}` | {} | {} |\n", (binding.about)(messages), names.join(" "));
     }
-    let about = messages.render(&crate::i18n::t!(live_key_traffic));
-    out + &format!("| `{}` | {about} | None; binding this key to an action overrides it |\n", TRAFFIC_KEY)
+    for (key, about) in [(TRAFFIC_KEY, t!(live_key_traffic)), (SEEDS_KEY, t!(seeds_key))] {
+        out +=
+            &format!("| `{key}` | {} | None; binding this key to an action overrides it |\n", messages.render(&about));
+    }
+    out
 }
 
 /// A user's key bindings.

@@ -1,15 +1,18 @@
-//! The state behind the Scheduler view: the scores for the selected task, and the rerun under another policy.
+//! The state behind the Scheduler view: the scores for the selected task, the rerun under another policy, and the
+//! scenario that is being played.
 
 use super::comparison::Comparison;
 use super::keymap::Action;
 use super::lab::Lab;
+use super::questions::Question;
 use super::snapshot::ClusterSnapshot;
 use super::view::{SCHEDULER, scheduler};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::decision::NodeScores;
 use crate::observe::queue;
-use crate::session::Timeline;
+use crate::scenario::Plan;
+use crate::session::{Entry, Input, Timeline, is_read_only_line};
 use std::sync::Arc;
 
 /// Services of different shapes, on which the policies disagree.
@@ -28,9 +31,34 @@ pub(super) struct Scheduling {
     /// The store versions at which the scores were computed.
     scored_at: [Option<u64>; 2],
     pub(super) comparison: Option<Comparison>,
+    /// The scenario that the lab was opened with, and the inputs of its run.
+    scenario: Option<(Box<Plan>, Arc<Vec<Entry>>)>,
+    pub(super) question: Option<Question>,
+}
+
+/// Whether an input leaves the cluster as it is.
+fn only_observes(entry: &Entry) -> bool {
+    match &entry.input {
+        Input::Open { .. } | Input::Resize { .. } => true,
+        Input::Typed { text, .. } => is_read_only_line(text),
+        Input::Interrupt { .. } | Input::Put { .. } | Input::HandIn { .. } => false,
+    }
 }
 
 impl Scheduling {
+    /// Notes the scenario whose run the timeline holds.
+    pub(super) fn set_scenario(&mut self, timeline: &Timeline, plan: &Plan) {
+        self.scenario = Some((Box::new(plan.clone()), timeline.present().shared_inputs()));
+        self.question = Question::of(plan);
+    }
+
+    /// The scenario that the lab was opened with, unless the user has changed its run.
+    pub(super) fn unchanged_plan(&self, timeline: &Timeline) -> Option<&Plan> {
+        let (plan, inputs) = self.scenario.as_ref()?;
+        let later = timeline.present().inputs().strip_prefix(&inputs[..])?;
+        later.iter().all(only_observes).then_some(&**plan)
+    }
+
     /// Discards what was computed, because the history of the session or the rerun has changed.
     pub(super) fn invalidate(&mut self) {
         (self.scores, self.scored_at) = Default::default();
@@ -48,10 +76,12 @@ impl Scheduling {
         selected: Option<&str>,
         elsewhere: Option<&str>,
     ) {
-        let tasks = scheduler::live_tasks(snapshot, &queue::waiting(timeline.session().world()));
+        let world = timeline.session().world();
+        let tasks = scheduler::live_tasks(snapshot, &queue::waiting(world));
         let candidates = [selected, self.task.as_deref(), elsewhere];
-        let task = candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| *task.name == *name));
-        let task = task.or(tasks.first()).map(|task| task.name.clone());
+        let task =
+            candidates.into_iter().flatten().find_map(|name| tasks.iter().find(|task| scheduler::is_named(task, name)));
+        let task = task.or(tasks.first()).map(|task| scheduler::short_name(world, task));
         if self.task != task {
             self.task = task;
             self.scored_at = [None; 2];
@@ -74,7 +104,7 @@ impl Scheduling {
 }
 
 impl Lab {
-    /// Creates sample services and opens the Scheduler view.
+    /// Creates sample services and opens the Scheduler view. The web page starts its comparison with them.
     pub fn start_policy_lab(&mut self) {
         for service in SAMPLE_SERVICES {
             self.enter(&format!("docker service create -d {service}"));

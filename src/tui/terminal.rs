@@ -188,7 +188,11 @@ impl Screen {
                     execute!(stdout(), DisableMouseCapture)?;
                 }
             }
-            let timeout = if lab.speed() > 0 { FRAME.saturating_sub(last.elapsed()) } else { IDLE_TIMEOUT };
+            let timeout = match lab.speed() {
+                _ if lab.is_computing() => SHORTEST_POLL,
+                0 => IDLE_TIMEOUT,
+                _ => FRAME.saturating_sub(last.elapsed()),
+            };
             if let Some(event) = next_event(lab, timeout.max(SHORTEST_POLL))? {
                 let action = match event {
                     Event::Key(key) => lab.key(&key),
@@ -223,7 +227,7 @@ impl Screen {
                 }
                 serve(lab);
             }
-            if last.elapsed() >= FRAME {
+            if last.elapsed() >= FRAME || lab.is_computing() {
                 let elapsed = last.elapsed().min(2 * FRAME);
                 last = Instant::now();
                 lab.advance(elapsed, &|| last.elapsed() < WORK_BUDGET);

@@ -8,9 +8,11 @@ pub(crate) use saved::SavedItem;
 
 use super::canvas::{Canvas, Direction, DrawResult, Subject, fitting};
 use super::config::Config;
+use super::experiment::SEEDS;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
-use super::keymap::{self, Action, Keymap};
+use super::keymap::{self, Action, Keymap, SEEDS_KEY};
 use super::messages::Messages;
+use super::questions::Question;
 use super::search::matches;
 use super::table::{below, row};
 use super::text::wrap_line;
@@ -42,7 +44,7 @@ pub enum Choice {
 pub enum MenuItem {
     /// A new lab, a file or a lesson.
     Open(Choice),
-    /// A swarm with sample services, shown in the Scheduler view.
+    /// The questions about scheduling policies.
     PolicyLab,
     /// A generated incident of this level.
     Incident(u8),
@@ -73,12 +75,19 @@ struct Entry {
     description: String,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Page {
+    Start,
+    Questions,
+}
+
 /// The start menu.
 #[derive(Clone, Debug)]
 pub struct Welcome {
     labels: &'static Messages,
     theme: Theme,
     keymap: Keymap,
+    page: Page,
     entries: Vec<Entry>,
     /// The index of the selection among the entries that match the search.
     selected: usize,
@@ -124,7 +133,34 @@ impl Welcome {
         for (path, description) in given.scenarios {
             add(t!(menu_group_scenarios), file(&path), &stem(&path), description);
         }
-        Self { labels, theme: config.theme, keymap: config.keymap.clone(), entries, selected: 0, query: None }
+        Self::with_entries(config, Page::Start, entries)
+    }
+
+    /// The menu of the Policy lab. It chooses [`MenuItem::PolicyLab`] when the user goes back.
+    pub(crate) fn questions(config: &Config) -> Self {
+        let entries = Question::all().map(|question| Entry {
+            item: MenuItem::Open(Choice::File(question.scenario.into())),
+            group: config.words.render(&t!(question_group)),
+            title: config.words.render(&question.title),
+            description: config.words.render(&question.sides),
+        });
+        Self::with_entries(config, Page::Questions, entries.into())
+    }
+
+    fn with_entries(config: &Config, page: Page, entries: Vec<Entry>) -> Self {
+        let keymap = config.keymap.clone();
+        Self { labels: config.words, theme: config.theme, keymap, page, entries, selected: 0, query: None }
+    }
+
+    /// The title, the introduction, and the keys in a long and a short form.
+    fn texts(&self) -> (Text, Text, [Text; 2]) {
+        match self.page {
+            Page::Start => (self.labels.welcome.into(), self.labels.about.into(), [t!(menu_keys), t!(menu_keys_short)]),
+            Page::Questions => {
+                let about = t!(question_about, key = SEEDS_KEY, count = SEEDS.count());
+                (t!(scheduler_menu), about, [t!(question_keys), t!(question_keys)])
+            }
+        }
     }
 
     /// Adds an entry for each level of incident, before the recordings and scenarios.
@@ -180,6 +216,7 @@ impl Welcome {
             }
             Some(Action::NextPane) => group_starts.find(|start| *start > at).unwrap_or(0),
             Some(Action::Open) => return found.get(at).map_or(Continue(()), |entry| Break(Some(entry.item.clone()))),
+            Some(Action::Back) if self.page == Page::Questions => return Break(Some(MenuItem::PolicyLab)),
             Some(Action::Quit) => return Break(None),
             _ => at,
         };
@@ -223,9 +260,10 @@ impl Welcome {
         let mut canvas = Canvas::new(buffer, self.theme, Some(&selected));
         let width = area.width.min(MAX_WIDTH);
         let rect = Rect { x: area.x + (area.width - width) / 2, width, ..area };
-        let inside = canvas.pane(rect, &[(labels.welcome, StyleRole::Strong)], true);
+        let (title, about, keys) = self.texts();
+        let inside = canvas.pane(rect, &[(&labels.render(&title), StyleRole::Strong)], true);
         // Omit the introduction on a short terminal.
-        let mut lines = wrap_line(labels.about, usize::from(inside.width.saturating_sub(2)));
+        let mut lines = wrap_line(&labels.render(&about), usize::from(inside.width.saturating_sub(2)));
         if inside.height < SHORT_HEIGHT {
             lines.clear();
         }
@@ -238,7 +276,7 @@ impl Welcome {
             let x = canvas.row(inside, intro_rows, &[(&label, StyleRole::Key), (query, StyleRole::Plain)]);
             canvas.set_cursor(x, inside.y + intro_rows);
         } else {
-            let keys = [t!(menu_keys), t!(menu_keys_short)].map(|keys| format!(" {}", labels.render(&keys)));
+            let keys = keys.map(|keys| format!(" {}", labels.render(&keys)));
             canvas.row(inside, intro_rows, &[(&fitting(keys, inside.width), StyleRole::Quiet)]);
         }
         let (list, found) = (below(inside, intro_rows + 2), self.found());

@@ -2,9 +2,9 @@
 
 use super::{Placement, earlier_in_turn, scheduler, spread};
 use crate::engine::Time;
-use crate::i18n::Text;
+use crate::i18n::{Text, t};
 use crate::swarm::object::{NodeKey, TaskKey};
-use crate::swarm::scheduler::Verdict;
+use crate::swarm::scheduler::{NodeVerdict, Policy, ScorePart, Strategy, Verdict};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
 use std::collections::BTreeMap;
@@ -22,7 +22,11 @@ pub(crate) struct NodeScores {
     pub(crate) state: Arc<State>,
     pub(crate) selected: Option<NodeKey>,
     pub(crate) verdicts: BTreeMap<NodeKey, Verdict>,
-    pub(crate) scores: BTreeMap<NodeKey, Result<String, String>>,
+    pub(crate) parts: Vec<ScorePart>,
+    /// The values of `parts`.
+    pub(crate) scores: BTreeMap<NodeKey, Result<Vec<String>, String>>,
+    /// How the node was selected, if the scores alone did not decide.
+    pub(crate) tie_break: Option<Text>,
     /// Why each rejected node failed its filter.
     pub(crate) obstacles: BTreeMap<NodeKey, Text>,
 }
@@ -38,15 +42,46 @@ impl NodeScores {
         if !task.spec.preferences.is_empty() {
             spread::rank_within_branches(&mut verdicts);
         }
+        let strategy = world.env.strategy();
+        let mut parts = strategy.score_parts();
+        let mut scores = scheduler.scores(&earlier, state, task, world.now());
+        // Swarm's count of failures is usually zero on every node.
+        if strategy == Strategy::Docker(Policy::Swarm) && scores.values().flatten().all(|values| values[0] == "0") {
+            parts.remove(0);
+            scores.values_mut().flatten().for_each(|values| drop(values.remove(0)));
+        }
+        let selected = placement.made.as_ref().and_then(|made| made.key);
+        let tie_break = match selected {
+            None => None,
+            Some(_) if scheduler.nominated_node(task.key) == selected => Some(t!(score_by_rebalancer)),
+            Some(_) if strategy.draws_nodes() => Some(t!(score_drawn)),
+            Some(_) if !task.spec.preferences.is_empty() => Some(t!(score_by_preference)),
+            Some(node) => tie_break(world, &verdicts, node),
+        };
         Some(Self {
             task: task.key,
-            policy: world.env.strategy().name().to_owned(),
+            policy: strategy.name().to_owned(),
             decided: placement.made.as_ref().map(|made| made.decision.at),
             state: Arc::new(state.clone()),
-            selected: placement.made.as_ref().and_then(|made| made.key),
+            selected,
             verdicts: verdicts.iter().map(|verdict| (verdict.node, verdict.verdict)).collect(),
-            scores: scheduler.scores(&earlier, state, task, world.now()),
+            parts,
+            scores,
+            tie_break,
             obstacles: scheduler.rejection_details(&earlier, state, task),
         })
+    }
+}
+
+/// Why `selected` won, unless it was the only best node. `verdicts` are in the order of the node names.
+fn tie_break(world: &World, verdicts: &[NodeVerdict], selected: NodeKey) -> Option<Text> {
+    let best: Vec<NodeKey> = verdicts.iter().filter(|it| it.verdict == Verdict::Rank(1)).map(|it| it.node).collect();
+    let count = best.len();
+    match best.iter().position(|node| *node == selected) {
+        Some(_) if count == 1 => None,
+        Some(_) if world.env.settings.shuffle_ties => Some(t!(score_tie_random, count)),
+        Some(0) => Some(t!(score_tie_by_name, count)),
+        // Swarm ranks the nodes once for the replicas that it places together, and then takes them in turn.
+        _ => Some(t!(score_round_robin)),
     }
 }

@@ -19,7 +19,8 @@ pub(super) fn queue_notes(history: &History<'_>, id: &str) -> Vec<Text> {
     let Some((_, manager)) = WorldView(world).leader() else { return Vec::new() };
     let Some(task) = manager.state.tasks.values().find(|task| task.id.has_text(id)) else { return Vec::new() };
     let mut notes = Vec::from_iter(overtaken_note(history, &manager.state, task));
-    if !task.status.err.as_deref().is_some_and(lacks_resources) {
+    let blocker = queue::blocker(world, task);
+    if blocker.is_none() && !task.status.err.as_deref().is_some_and(lacks_resources) {
         return notes;
     }
     let waiting = queue::waiting(world);
@@ -35,8 +36,15 @@ pub(super) fn queue_notes(history: &History<'_>, id: &str) -> Vec<Text> {
         t!(queue_why_position, position = index + 1, count, waited)
     };
     notes.insert(0, place);
-    notes.push(t!(queue_why_order, order = queue::order_label(world)));
-    notes.extend(world.env.scheduling.queue.error(task, &manager.state).map(|error| t!(queue_why_error, error)));
+    let (order, label) = (&world.env.scheduling.queue, queue::order_label(world));
+    notes.push(match blocker {
+        Some(first) => t!(queue_why_blocked, order = label, service = first.service_name),
+        None if order.is_blocking() => t!(queue_why_blocking, order = label),
+        None => t!(queue_why_order, order = label),
+    });
+    if let Some(Err(error)) = order.key_text(task, &manager.state) {
+        notes.push(t!(queue_why_error, error));
+    }
     notes
 }
 

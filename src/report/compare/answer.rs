@@ -1,4 +1,4 @@
-//! The answer with which a report starts: the largest differences that noise does not explain.
+//! The answer with which a report starts: the differences that noise does not explain, and harm first.
 
 use super::chart::{Chart, Evidence, MIN_SEEDS, difference, mean, variant_name};
 use super::{ADVISED_SEEDS, baseline};
@@ -41,8 +41,12 @@ fn findings<'a>(chart: &'a Chart<'_>) -> Vec<&'a Summary> {
     rows
 }
 
-/// The charts with the largest clear differences. A second one of a family counts only if it has other verdicts, as
-/// when the mean wait falls and its tail grows.
+fn importance(chart: &Chart) -> (bool, bool) {
+    (matches!(chart.column, Column::Metric(metric) if metric.is_harm()), chart.is_requested())
+}
+
+/// The charts with clear differences: harm to tasks and clients, then what the user named, then the largest. A second
+/// one of a family counts only if it has other verdicts, as when the mean wait falls and its tail grows.
 fn leading<'a, 'c>(charts: &'a [Chart<'c>]) -> Vec<&'a Chart<'c>> {
     let mut chosen: Vec<&Chart> = Vec::new();
     for chart in charts.iter().filter(|chart| chart.count(Evidence::Clear) > 0) {
@@ -55,7 +59,7 @@ fn leading<'a, 'c>(charts: &'a [Chart<'c>]) -> Vec<&'a Chart<'c>> {
         }
     }
     let size = |chart: &Chart| findings(chart).first().map_or(0.0, |row| chart.relative_size(row));
-    chosen.sort_by(|a, b| b.is_requested().cmp(&a.is_requested()).then(size(b).total_cmp(&size(a))));
+    chosen.sort_by(|a, b| importance(b).cmp(&importance(a)).then(size(b).total_cmp(&size(a))));
     chosen.truncate(MAX_METRICS);
     chosen
 }

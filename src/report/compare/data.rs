@@ -100,6 +100,11 @@ fn optional_list<'a, T: Deserialize<'a>>(json: &'a Value) -> Option<Vec<T>> {
     Option::<Vec<T>>::deserialize(json).ok().map(Option::unwrap_or_default)
 }
 
+/// The metrics of stored results. Every release has the first ones, so results that lack one of those are damaged.
+fn stored_metrics(json: &Value) -> Vec<Metric> {
+    Metric::ALL.into_iter().filter(|metric| metric.is_released() || !json["metrics"][metric.key()].is_null()).collect()
+}
+
 /// Reads what [`json()`] wrote. Returns `None` if anything is missing or inconsistent.
 pub fn from_json(json: &Value) -> Option<Comparison> {
     let text = |value: &Value| value.as_str().map(str::to_owned);
@@ -116,11 +121,7 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
         shard: json["shard"].as_str().map(Shard::parse).transpose().ok()?,
         policies: json["policies"].as_array()?.iter().map(policy).collect::<Option<_>>()?,
         grid: Grid::new(optional_list::<Axis>(&json["vary"])?, &[]).ok()?,
-        metrics: match (&json["variants"], &json["metrics"][Metric::GenericAllocation.key()]) {
-            (Value::Null, _) => &Metric::ALL[..Metric::RELEASED],
-            (_, Value::Null) => &Metric::ALL[..Metric::WITHOUT_GENERIC],
-            _ => &Metric::ALL,
-        },
+        metrics: stored_metrics(json),
         measures: optional_list(&json["measure_list"])?,
         workloads: optional_list(&json["workload_list"])?,
         charted: Vec::new(),
@@ -151,7 +152,8 @@ fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Optio
         measures: comparison.measures.iter().map(|measure| number("measures", &measure.name)).collect::<Option<_>>()?,
         ..Sample::default()
     };
-    for (metric, reading) in comparison.metrics.iter().zip(&mut sample.metrics) {
+    for &metric in &comparison.metrics {
+        let reading = &mut sample.metrics[metric as usize];
         reading.value = number("values", metric.key())?;
         reading.is_incomplete = incomplete.contains(&metric.key());
     }
@@ -170,14 +172,16 @@ fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Optio
 pub fn csv(comparison: &Comparison) -> String {
     const INCOMPLETE: &str = "incomplete";
     let mut header = vec!["seed".to_owned(), "policy".to_owned()];
-    // The workloads come last, so that the columns of earlier releases keep their positions.
-    let (waits, columns): (Vec<_>, Vec<_>) = comparison.columns().partition(|it| matches!(it, Column::Workload(..)));
+    // Later columns come last, so that those of earlier releases keep their positions.
+    let (mut later, columns): (Vec<_>, Vec<_>) =
+        comparison.columns().partition(|it| matches!(it, Column::Workload(..) | Column::Metric(Metric::FailedTasks)));
+    later.sort_by_key(|column| matches!(column, Column::Metric(_)));
     header.extend(columns.iter().map(|column| comparison.key(*column)));
     header.push(INCOMPLETE.into());
     for Axis { key, .. } in &comparison.grid.axes {
         header.push(if header.contains(key) { format!("vary.{key}") } else { text_cell(key) });
     }
-    header.extend(waits.iter().map(|column| comparison.key(*column)));
+    header.extend(later.iter().map(|column| comparison.key(*column)));
     let mut rows = vec![header];
     for (seed, samples) in comparison.samples() {
         for (variant, sample) in (0..comparison.variants()).zip(samples) {
@@ -186,7 +190,7 @@ pub fn csv(comparison: &Comparison) -> String {
             row.extend(columns.iter().copied().map(value));
             row.push(incomplete(comparison, sample).join(";"));
             row.extend(comparison.grid.settings(comparison.point(variant)).map(|(_, value)| text_cell(value)));
-            row.extend(waits.iter().copied().map(value));
+            row.extend(later.iter().copied().map(value));
             rows.push(row);
         }
     }

@@ -16,9 +16,7 @@ const MAX_LISTED_MEANS: usize = 4;
 /// The report for a terminal. It starts with the clear differences, and folds the metrics that show none.
 pub fn text(comparison: &Comparison) -> String {
     let charts = Chart::all(comparison);
-    let answer = Answer::of(comparison, &charts);
-    let mut out = format!("{}\n\n{}\n{}", title(comparison), answer.heading, indented(&answer.rows));
-    out.extend(answer.remarks.iter().chain(&cautions(comparison)).map(|line| format!("{line}\n")));
+    let mut out = format!("{}\n\n{}", title(comparison), answer_text(comparison, &Answer::of(comparison, &charts)));
     for wait in Wait::ALL {
         out += &by_workload(&charts, wait);
     }
@@ -31,6 +29,21 @@ pub fn text(comparison: &Comparison) -> String {
     let same = same.map(|it| vec![it.label(), it.shared_value().map_or_else(|| "not applicable".into(), number)]);
     out += &section(&format!("The same for every {variant}"), same);
     format!("{out}\n{}\n{}", legend(comparison, &charts).join("\n"), warnings_text(comparison))
+}
+
+/// The summary with which [`text`] starts, for two variants. It leaves out the column that names the second one.
+pub(crate) fn summary(comparison: &Comparison) -> String {
+    let mut answer = Answer::of(comparison, &Chart::all(comparison));
+    for row in &mut answer.rows {
+        row.remove(1);
+    }
+    answer_text(comparison, &answer)
+}
+
+fn answer_text(comparison: &Comparison, answer: &Answer) -> String {
+    let mut out = format!("{}\n{}", answer.heading, indented(&answer.rows));
+    out.extend(answer.remarks.iter().chain(&cautions(comparison)).map(|line| format!("{line}\n")));
+    out
 }
 
 fn indented(rows: &[Vec<String>]) -> String {

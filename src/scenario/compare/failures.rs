@@ -1,13 +1,14 @@
-//! Counts the replicas lost in node failures and times their replacement.
+//! Counts failed tasks and the replicas lost in node failures, and times the replacement of those replicas.
 //!
 //! A node fails when its host loses power or the leader marks it Down, whichever comes first.
 
 use super::meter::{ratio, seconds};
 use super::placement::{is_replica, is_wanted};
 use crate::engine::Time;
-use crate::swarm::object::{NodeKey, NodeState, Task, TaskState};
+use crate::swarm::object::{NodeKey, NodeState, Task, TaskKey, TaskState};
 use crate::swarm::store::{Key, State};
 use crate::swarm::world::{DaemonState, World};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, Default)]
@@ -20,6 +21,8 @@ pub(super) struct Failures {
     recovering: Vec<(Time, Vec<Arc<Task>>)>,
     /// The total length of the finished recoveries.
     recovery_seconds: f64,
+    /// The store forgets old tasks, so they are collected as they fail.
+    failed_tasks: BTreeSet<TaskKey>,
 }
 
 impl Failures {
@@ -34,6 +37,19 @@ impl Failures {
                 self.record(node.key, world.now(), store);
             }
         }
+    }
+
+    /// Must be called for each change of the leader's store.
+    pub(super) fn observe_commit(&mut self, old: &State, new: &State) {
+        new.tasks.diff(&old.tasks, &mut |key| {
+            if new.tasks.get(key).is_some_and(|it| matches!(it.status.state, TaskState::Failed | TaskState::Rejected)) {
+                self.failed_tasks.insert(key);
+            }
+        });
+    }
+
+    pub(super) fn failed_tasks(&self) -> f64 {
+        self.failed_tasks.len() as f64
     }
 
     pub(super) fn observe_tasks(&mut self, world: &World, store: &State) {

@@ -70,6 +70,7 @@ impl Meter {
         {
             let old = std::mem::replace(&mut self.store, Arc::clone(&leader.state));
             self.store.nodes.diff(&old.nodes, &mut |_| have_nodes_changed = true);
+            self.failures.observe_commit(&old, &self.store);
             if self.placement.update(&old, &self.store) {
                 for (integral, level) in self.levels.iter_mut().zip(self.placement.levels()) {
                     integral.set(world.now(), level);
@@ -86,7 +87,7 @@ impl Meter {
         self.failures.observe_tasks(world, &self.store);
     }
 
-    /// Every metric but [`Metric::FailedExpectations`]. One that does not apply to the run has no value.
+    /// The metrics that the Scheduler view shows during a run. One that does not apply to the run has no value.
     pub(crate) fn values(&self, world: &World) -> Vec<(Metric, Reading)> {
         let now = world.now();
         let averages = self.levels.map(|level| level.until(now)).map(|level| ratio(level.area, level.seconds));
@@ -98,6 +99,7 @@ impl Meter {
             (Metric::TasksLost, self.failures.mean_loss()),
             (Metric::MostTasksLost, self.failures.worst_loss()),
             (Metric::RecoveryTime, self.failures.mean_recovery(now)),
+            (Metric::FailedTasks, Some(self.failures.failed_tasks())),
             (Metric::Migrations, Some(world.env.scheduling.migrations as f64)),
             (Metric::FailedRequests, (requests.total > 0).then_some(requests.failed as f64)),
         ];
@@ -115,6 +117,21 @@ impl Meter {
             (Metric::FinalGenericAllocation, self.reservations.total.generic_allocation()),
         ];
         let generic = generic.into_iter().filter(|(_, value)| value.is_some());
-        LEVELS.into_iter().zip(averages).chain(generic).chain(totals).map(reading).collect()
+        let readings = LEVELS.into_iter().zip(averages).chain(generic).chain(totals).map(reading);
+        readings.chain([(Metric::LatencyP95, latency(world, 950))]).collect()
     }
+}
+
+/// A percentile of all requests, in milliseconds.
+///
+/// Requests without a successful response rank as the slowest: leaving them out would reward a server for dropping
+/// them. If the percentile falls among those, the highest measured latency is its lower bound.
+pub(super) fn latency(world: &World, permille: u64) -> Reading {
+    let stats = world.requests();
+    let in_flight: u64 =
+        world.env.requests().loads.values().map(|load| load.sent.saturating_sub(load.stats.total)).sum();
+    let (sent, served) = (stats.total + in_flight, stats.total - stats.failed);
+    let among_served = (permille * sent + served / 2).checked_div(served).unwrap_or(0);
+    let value = stats.latency(among_served.min(1_000)).map(|latency| seconds(latency) * 1e3);
+    Reading { value, is_incomplete: permille * sent > 1_000 * served }
 }

@@ -31,11 +31,12 @@ pub(crate) enum Metric {
     ReplicaHours,
     GenericAllocation,
     FinalGenericAllocation,
+    FailedTasks,
 }
 
 impl Metric {
     /// In the order of declaration, so `metric as usize` is an index into it.
-    pub(crate) const ALL: [Self; 27] = [
+    pub(crate) const ALL: [Self; 28] = [
         Self::NodesUsed,
         Self::Utilisation,
         Self::MemoryUtilisation,
@@ -63,13 +64,29 @@ impl Metric {
         Self::ReplicaHours,
         Self::GenericAllocation,
         Self::FinalGenericAllocation,
+        Self::FailedTasks,
     ];
 
     /// How many of [`Self::ALL`] release 993ca13 has.
     pub(crate) const RELEASED: usize = 13;
 
-    /// How many of them apply to a cluster without generic resources.
-    pub(crate) const WITHOUT_GENERIC: usize = 25;
+    /// Whether it applies only to a cluster with generic resources.
+    pub(crate) fn is_generic(self) -> bool {
+        matches!(self, Self::GenericAllocation | Self::FinalGenericAllocation)
+    }
+
+    /// Whether it counts requests or tasks that failed, were lost or never ran.
+    pub(crate) fn is_harm(self) -> bool {
+        matches!(
+            self,
+            Self::FailedRequests
+                | Self::FailedTasks
+                | Self::TasksLost
+                | Self::MostTasksLost
+                | Self::UnplacedTasks
+                | Self::UnfinishedJobs
+        )
+    }
 
     pub(crate) fn is_released(self) -> bool {
         (self as usize) < Self::RELEASED
@@ -105,6 +122,7 @@ impl Metric {
             Self::ReplicaHours => "replica_hours",
             Self::GenericAllocation => "generic_allocation",
             Self::FinalGenericAllocation => "final_generic_allocation",
+            Self::FailedTasks => "failed_tasks",
         }
     }
 
@@ -138,6 +156,7 @@ impl Metric {
             Self::ReplicaHours => t!(metric_replica_hours),
             Self::GenericAllocation => t!(metric_generic_allocation),
             Self::FinalGenericAllocation => t!(metric_final_generic_allocation),
+            Self::FailedTasks => t!(metric_failed_tasks),
         }
     }
 
@@ -157,6 +176,7 @@ impl Metric {
             Self::RecoveryTime => "Mean time from a node failure until its tasks are replaced or no longer wanted.",
             Self::Migrations => "Tasks moved by the rebalancer.",
             Self::FailedRequests => "Requests sent by load commands that failed.",
+            Self::FailedTasks => "Tasks that ended as Failed or Rejected, for example because they ran out of memory.",
             Self::FailedExpectations => "Expectations and output checks that failed.",
             Self::InconclusiveExpectations => "Expectations that could not be decided.",
             Self::UnplacedTasks => "Tasks that were removed while they waited for a node, or still waited at the end.",
@@ -179,8 +199,14 @@ impl Metric {
 
     /// Formats the value of a single run.
     pub(crate) fn format(self, value: Option<f64>) -> String {
-        let count =
-            matches!(self, Self::MostTasksLost | Self::Migrations | Self::FailedRequests | Self::FailedExpectations);
+        let count = matches!(
+            self,
+            Self::MostTasksLost
+                | Self::Migrations
+                | Self::FailedRequests
+                | Self::FailedTasks
+                | Self::FailedExpectations
+        );
         value.map_or_else(|| "-".into(), |value| format!("{value:.*}", usize::from(!count)))
     }
 }

@@ -1,7 +1,7 @@
 //! One run of a comparison, and the values that are taken from it.
 
 use super::lifecycle::Lifecycles;
-use super::meter::seconds;
+use super::meter::{latency, seconds};
 use super::{Meter, Metric, rounded};
 use crate::engine::Seed;
 use crate::scenario::run::Options;
@@ -121,35 +121,58 @@ impl Sample {
 
     /// Runs a plan. Fails with the limit or the invariant that stopped it early.
     pub(super) fn take(plan: &Plan, seed: u64, observer: &mut dyn FnMut(&World)) -> Result<Self, String> {
-        let mut meter = Meter::default();
-        let mut lifecycles = match plan.workload.names().len() {
+        let mut sampler = Sampler::new(plan, seed);
+        let run = plan.run_observed(&Options::of_sweep(seed), &mut |session| {
+            sampler.observe(session.world());
+            observer(session.world());
+        });
+        sampler.finish(plan, &run)
+    }
+}
+
+/// Collects the sample of a run in progress.
+pub(super) struct Sampler {
+    meter: Meter,
+    lifecycles: Lifecycles,
+}
+
+impl Sampler {
+    pub(super) fn new(plan: &Plan, seed: u64) -> Self {
+        let lifecycles = match plan.workload.names().len() {
             0 | 1 => Lifecycles::default(),
             count => Lifecycles::by_workload(count, plan.workload.membership(Seed(seed))),
         };
-        let run = plan.run_observed(&Options::of_sweep(seed), &mut |session| {
-            meter.observe(session.world());
-            lifecycles.observe(session.world());
-            observer(session.world());
-        });
+        Self { meter: Meter::default(), lifecycles }
+    }
+
+    /// Must be called after every event.
+    pub(super) fn observe(&mut self, world: &World) {
+        self.meter.observe(world);
+        self.lifecycles.observe(world);
+    }
+
+    /// Fails with the limit or the invariant that stopped the run early.
+    pub(super) fn finish(self, plan: &Plan, run: &Outcome) -> Result<Sample, String> {
+        let Self { meter, mut lifecycles } = self;
         if let Some(reason) = &run.broken {
             return Err(reason.clone());
         }
         let world = run.session.world();
         let durations = plan.measures.iter().zip(&run.measured).filter(|(measure, _)| is_declared(measure));
         let durations = durations.map(|(_, measured)| measured.took().map(|took| rounded(seconds(took))));
-        let mut sample = Self {
+        let mut sample = Sample {
             measures: durations.chain(run.observations.values.iter().copied()).collect(),
             warnings: run.observations.warnings.clone(),
             fingerprint: Some(run.session.fingerprint().to_string()),
-            ..Self::default()
+            ..Sample::default()
         };
-        let latencies = [(Metric::LatencyP50, 500), (Metric::LatencyP95, 950), (Metric::LatencyP99, 990)];
+        let latencies = [(Metric::LatencyP50, 500), (Metric::LatencyP99, 990)];
         let readings = meter
             .values(world)
             .into_iter()
             .chain(lifecycles.finish(world.now()))
             .chain(latencies.map(|(metric, permille)| (metric, latency(world, permille))))
-            .chain(checks(&run));
+            .chain(checks(run));
         for (metric, reading) in readings {
             sample.metrics[metric as usize] = reading.rounded();
         }
@@ -159,20 +182,6 @@ impl Sample {
         sample.metrics[Metric::PendingTime as usize].is_incomplete |= has_unplaced;
         Ok(sample)
     }
-}
-
-/// A percentile of all requests, in milliseconds.
-///
-/// Requests without a successful response rank as the slowest: leaving them out would reward a server for dropping
-/// them. If the percentile falls among those, the highest measured latency is its lower bound.
-fn latency(world: &World, permille: u64) -> Reading {
-    let stats = world.requests();
-    let in_flight: u64 =
-        world.env.requests().loads.values().map(|load| load.sent.saturating_sub(load.stats.total)).sum();
-    let (sent, served) = (stats.total + in_flight, stats.total - stats.failed);
-    let among_served = (permille * sent + served / 2).checked_div(served).unwrap_or(0);
-    let value = stats.latency(among_served.min(1_000)).map(|latency| seconds(latency) * 1e3);
-    Reading { value, is_incomplete: permille * sent > 1_000 * served }
 }
 
 /// The numbers of failed and inconclusive checks. An inconclusive one might have failed.

@@ -2,7 +2,7 @@
 
 use super::audit::Finished;
 use super::ledger::first_fault;
-use super::runner::Runner;
+use super::runner::{Runner, TIME_RESOLUTION};
 use super::verdicts::VerdictLog;
 use super::{Observations, Options, Outcome, PlannedFaults, Run};
 use crate::engine::{Duration, Time};
@@ -19,6 +19,11 @@ pub(crate) struct Execution<'a> {
     runner: Runner<'a>,
     /// The invariant violation or limit that stopped the run early.
     stop_reason: Option<String>,
+}
+
+/// A pause at an instant at which the runner reads the clock would skip that reading.
+fn may_pause(now: Time, end: Time) -> bool {
+    now < end && now.nanos() % TIME_RESOLUTION.as_nanos() != 0
 }
 
 impl<'a> Execution<'a> {
@@ -57,6 +62,21 @@ impl<'a> Execution<'a> {
         &self.session
     }
 
+    /// Handles about this many events, with the same effect as in an uninterrupted run. It records no verdicts. Returns
+    /// true once the run has ended.
+    pub(crate) fn run_slice(&mut self, events: u64, observer: &mut dyn FnMut(&Session)) -> bool {
+        let end = Time::ZERO + self.plan.duration;
+        let limit = self.session.position() + events;
+        let mut has_paused = false;
+        let result = self.runner.run_while(&mut self.session, end, |session| {
+            observer(session);
+            has_paused = session.position() >= limit && may_pause(session.world().now(), end);
+            !has_paused
+        });
+        self.stop_reason = result.err();
+        !has_paused || self.stop_reason.is_some()
+    }
+
     /// Simulates every heartbeat from now on. The session's recording will not replay.
     pub(crate) fn stop_skipping(&mut self) {
         self.session.skip_idle_rounds(false);
@@ -80,6 +100,11 @@ impl<'a> Execution<'a> {
     /// Runs to the end.
     pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
         self.run_until(Time::ZERO + self.plan.duration, observer);
+        self.outcome()
+    }
+
+    /// The outcome of a run that has ended.
+    pub(crate) fn outcome(self) -> Outcome {
         let Self { plan, session, planned, mut verdicts, mut runner, stop_reason: broken } = self;
         let PlannedFaults { faults, stall } = planned;
         if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {

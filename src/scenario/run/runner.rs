@@ -30,7 +30,7 @@ use std::sync::Arc;
 use steps::ActiveStep;
 
 /// The interval at which conditions that read `time` are evaluated when nothing else changes.
-const TIME_RESOLUTION: Duration = Duration::from_millis(100);
+pub(super) const TIME_RESOLUTION: Duration = Duration::from_millis(100);
 
 /// The state of a running scenario.
 pub(super) struct Runner<'a> {

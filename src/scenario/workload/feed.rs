@@ -33,7 +33,7 @@ impl WorkloadCommand<'_> {
     }
 }
 
-type Arrivals<'a> = Box<dyn Iterator<Item = Cow<'a, Arrival>> + 'a>;
+type Arrivals<'a> = Box<dyn Iterator<Item = Cow<'a, Arrival>> + Send + 'a>;
 
 /// It holds only the next arrival of each workload, and the remaining commands of services that have arrived.
 pub(in crate::scenario) struct Feed<'a> {

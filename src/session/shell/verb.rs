@@ -416,9 +416,10 @@ pub(super) fn is_lab_command(line: &str, word: &str) -> bool {
         // Likewise: only the name of an order, or a definition, makes it a lab command.
         "queue" => {
             let rest = line[word.len()..].split(['\n', ';', '|', '&', '(', ')', '{', '#']).next().unwrap_or_default();
-            match rest.split_once('=') {
-                Some((name, _)) => name.split_whitespace().count() == 1,
-                None => QueueOrder::names().any(|name| name == rest.trim()),
+            let head = rest.split('=').next().unwrap_or_default();
+            match head.split_whitespace().collect::<Vec<_>>()[..] {
+                [name] | [name, QueueOrder::BLOCKING] => rest.contains('=') || QueueOrder::names().any(|it| it == name),
+                _ => false,
             }
         }
         "cut" => !line[3..].trim_start().starts_with(['-', '\'', '"']) && !line[3..].trim_start().is_empty(),

@@ -277,6 +277,15 @@ impl Manager {
         self.leader_drain(cx);
     }
 
+    /// Applies a queue order that replaces a blocking one, if this host leads.
+    pub(crate) fn unblock_queue(&mut self, cx: &mut Context<'_>) {
+        let Some(loops) = self.leader.as_mut().and_then(|leader| leader.loops.as_mut()) else {
+            return;
+        };
+        loops.scheduler.unblock(cx.queue_order, cx.loops);
+        self.leader_drain(cx);
+    }
+
     /// Stops the control loops and fails pending calls after leadership is lost.
     #[inline(never)]
     pub(crate) fn leader_stop(&mut self, cx: &mut Context<'_>) {

@@ -84,16 +84,16 @@ impl Scheduler {
         rejected.collect()
     }
 
-    /// The score of each node once `placed` are assigned, or the error of a user-defined score.
+    /// The parts of each node's score once `placed` are assigned, or the error of a user-defined score.
     pub(crate) fn scores(
         &self,
         placed: &[(TaskKey, NodeKey)],
         state: &State,
         task: &Arc<Task>,
         now: Time,
-    ) -> BTreeMap<NodeKey, Result<String, String>> {
+    ) -> BTreeMap<NodeKey, Result<Vec<String>, String>> {
         let mirror = self.with_placements(placed, state).mirror;
-        let ranking = Ranking::new(&self.strategy, task, &mirror, &state.services, now);
+        let ranking = Ranking::new(&self.strategy, task, &mirror, &state.services, &mut self.neighbours.clone(), now);
         let score = |&key: &NodeKey| Some((key, ranking.score(mirror.nodes.get(key)?, mirror.load(task.service, key))));
         mirror.order.iter().filter_map(score).collect()
     }
@@ -139,7 +139,8 @@ impl Scheduler {
     ) -> Vec<NodeVerdict> {
         let pipeline = self.pipeline_for(task.clone());
         let counts = self.mirror.service_counts(task.service);
-        let ranking = Ranking::new(&self.strategy, task, &self.mirror, &state.services, now);
+        let ranking =
+            Ranking::new(&self.strategy, task, &self.mirror, &state.services, &mut self.neighbours.clone(), now);
         let mut ranks: Vec<Rank> = Vec::new();
         let mut verdicts = Vec::new();
         for info in self.mirror.order.iter().filter_map(|&key| self.mirror.nodes.get(key)) {

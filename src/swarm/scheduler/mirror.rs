@@ -17,6 +17,9 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// Per service: the non-zero active task counts, sorted by node key.
+pub(super) type ReplicaCounts = Table<ServiceKey, Arc<Vec<(NodeKey, u32)>>>;
+
 /// The nodes, task counts and tasks that the scheduler tracks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mirror {
@@ -27,8 +30,7 @@ pub(super) struct Mirror {
     pub(super) slots: Arc<MapSlots>,
     /// Number of active tasks, indexed by node key. Missing entries are zero.
     active: Vec<u32>,
-    /// Per service: the non-zero active task counts, sorted by node key.
-    counts: Table<ServiceKey, Arc<Vec<(NodeKey, u32)>>>,
+    counts: ReplicaCounts,
     tracked: Table<TaskKey, TrackedTask>,
     /// The nodes on which a filter may give another result since the last [`Self::take_changed`].
     changed: BTreeSet<NodeKey>,
@@ -133,9 +135,8 @@ impl Mirror {
         self.counts.get(service).map_or(&[], |row| row)
     }
 
-    /// The services that have active tasks on a node.
-    pub(super) fn placed_services(&self) -> impl Iterator<Item = ServiceKey> {
-        self.counts.iter().map(|(key, _)| key)
+    pub(super) fn replica_counts(&self) -> &ReplicaCounts {
+        &self.counts
     }
 
     /// The nodes that have active tasks of a service, with their counts.

@@ -73,7 +73,8 @@ impl<'a> MovePlanner<'a> {
     fn cheapest(&mut self, task: &Arc<Task>, nodes: &[NodeKey]) -> Option<(Cost, NodeKey)> {
         self.settled.release(task);
         let mirror = &self.settled;
-        let ranking = Ranking::new(&self.scheduler.strategy, task, mirror, &self.services, self.now);
+        let Scheduler { strategy, neighbours, .. } = &mut *self.scheduler;
+        let ranking = Ranking::new(strategy, task, mirror, &self.services, neighbours, self.now);
         let mut replicas = BTreeMap::new();
         if !task.spec.preferences.is_empty() {
             for (node, count) in mirror.replicas(task.service) {

@@ -1,9 +1,10 @@
 //! Queue orders, which decide which waiting task is tried first. Swarm has none.
 //!
-//! A task that fits nowhere does not hold up those behind it, and no task is pre-empted.
+//! A task that fits nowhere holds up those behind it only if the order is blocking. No task is pre-empted.
 //! See docs/reference/scheduling.md.
 
 use super::queue::GroupKey;
+use super::ranking::format_term;
 use super::{LIVE_STATES, MAX_SCORE_TERMS, Scheduler, ScoreErrors};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
@@ -31,6 +32,8 @@ pub(crate) enum QueueOrder {
     By {
         name: Arc<str>,
         key: Arc<dyn SortKey>,
+        /// No task is tried while an earlier one has no node.
+        is_blocking: bool,
     },
 }
 
@@ -53,6 +56,9 @@ impl QueueOrder {
     pub(crate) const BUILT_IN: [(&'static str, &'static str); 3] =
         [("first-come", "task.arrival"), ("shortest-first", "task.lifetime"), ("priority", "-task.priority")];
 
+    /// The word that follows the name of a blocking order.
+    pub(crate) const BLOCKING: &'static str = "blocking";
+
     /// The words that select an order, the default first.
     pub(crate) fn names() -> impl Iterator<Item = &'static str> {
         std::iter::once("off").chain(Self::BUILT_IN.map(|(name, _)| name))
@@ -62,6 +68,25 @@ impl QueueOrder {
         matches!(self, Self::By { .. })
     }
 
+    pub(crate) fn is_blocking(&self) -> bool {
+        matches!(self, Self::By { is_blocking: true, .. })
+    }
+
+    /// The same order, but blocking. `None` if there is no order.
+    pub(crate) fn blocking(self) -> Option<Self> {
+        let Self::By { name, key, .. } = self else { return None };
+        Some(Self::By { name, key, is_blocking: true })
+    }
+
+    pub(crate) fn is_built_in(&self) -> bool {
+        Self::names().any(|name| name == self.name())
+    }
+
+    /// Its name, and [`Self::BLOCKING`] if that applies.
+    pub(crate) fn words(&self) -> Vec<&str> {
+        if self.is_blocking() { vec![self.name(), Self::BLOCKING] } else { vec![self.name()] }
+    }
+
     pub(crate) fn name(&self) -> &str {
         match self {
             Self::Off => "off",
@@ -69,7 +94,7 @@ impl QueueOrder {
         }
     }
 
-    fn source(&self) -> &str {
+    pub(crate) fn source(&self) -> &str {
         match self {
             Self::Off => "",
             Self::By { key, .. } => key.source(),
@@ -78,15 +103,16 @@ impl QueueOrder {
 
     /// The `queue` command that selects it.
     pub(crate) fn command(&self) -> String {
-        if Self::names().any(|name| name == self.name()) {
-            format!("queue {}", self.name())
-        } else {
-            format!("queue {} = {}", self.name(), self.source())
-        }
+        let words = self.words().join(" ");
+        if self.is_built_in() { format!("queue {words}") } else { format!("queue {words} = {}", self.source()) }
     }
 
     pub(crate) fn description(&self) -> Text {
-        if self.is_on() { t!(queue_on, name = self.name(), key = self.source()) } else { t!(queue_off) }
+        match self {
+            Self::Off => t!(queue_off),
+            Self::By { name, key, is_blocking: false } => t!(queue_on, name, key = key.source()),
+            Self::By { name, key, is_blocking: true } => t!(queue_on_blocking, name, key = key.source()),
+        }
     }
 
     /// The rank of a task, if the order is on. If the expression fails, the task ranks last and `on_error` is called.
@@ -103,16 +129,20 @@ impl QueueOrder {
         Some(rank)
     }
 
-    /// Why the expression fails for a task, if it does.
-    pub(crate) fn error(&self, task: &Task, state: &State) -> Option<String> {
+    /// A task's sort key for display, or why the expression fails. `None` if the order is off.
+    pub(crate) fn key_text(&self, task: &Task, state: &State) -> Option<Result<String, String>> {
         let Self::By { key, .. } = self else { return None };
-        key.evaluate(task, state.services.get(task.service)?).err()
+        Some(key.evaluate(task, state.services.get(task.service)?).map(|terms| {
+            // A shorter key is padded with zeros.
+            let last = terms.iter().rposition(|term| *term != 0.0).unwrap_or(0);
+            terms.map(format_term)[..=last].join("/")
+        }))
     }
 }
 
 impl PartialEq for QueueOrder {
     fn eq(&self, other: &Self) -> bool {
-        self.name() == other.name() && self.source() == other.source()
+        self.name() == other.name() && self.is_blocking() == other.is_blocking() && self.source() == other.source()
     }
 }
 
@@ -122,6 +152,9 @@ impl Scheduler {
         if self.order != *order {
             self.order = order.clone();
             self.queue.unpark_all(&mut self.unassigned);
+            if order.is_blocking() {
+                self.queue.forget_classes();
+            }
         }
     }
 

@@ -47,16 +47,18 @@ impl Policy {
     #[inline]
     pub(super) fn rank(self, node: &NodeInfo, wanted: &Resources, load: Load, failures: u32) -> Rank {
         match self {
-            // SwarmKit compares failures only if either node has at least five, which equals treating fewer as zero.
-            Policy::Swarm => {
-                let failures = if failures >= MAX_FAILURES { failures } else { 0 };
-                Rank([u64::from(failures), u64::from(load.of_service), u64::from(load.active)])
-            }
+            Policy::Swarm => Rank([u64::from(penalty(failures)), u64::from(load.of_service), u64::from(load.active)]),
             Policy::Spread => Rank([weight(node, wanted), u64::from(load.active), 0]),
             Policy::Binpack => Rank([2 * FULL as u64 - weight(node, wanted), u64::from(u32::MAX - load.active), 0]),
             Policy::Random => Rank([0; 3]),
         }
     }
+}
+
+/// SwarmKit compares failures only if either node has at least five, which equals treating fewer as zero.
+#[inline]
+pub(super) fn penalty(failures: u32) -> u32 {
+    if failures >= MAX_FAILURES { failures } else { 0 }
 }
 
 /// Classic Swarm's node weight: the sum of the CPU and memory percentages reserved once the task is placed. A resource

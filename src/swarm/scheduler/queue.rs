@@ -3,6 +3,8 @@
 //! SwarmKit filters every pending task against every node in each tick. Here, a group that no node accepts is *parked*
 //! in its [`Class`], which rechecks only the nodes that have changed. Ticks pass over the group until the tally of
 //! outcomes for its size changes, because until then it would get neither a node nor another error message.
+//!
+//! Under a blocking order, the waiting groups are *held* instead: they are parked in order, and without a class.
 
 use super::class::{Class, Tally, as_size};
 use super::filter::Pipeline;
@@ -13,7 +15,7 @@ use super::size_index::{Entry, Size};
 use super::ties::{GROUP, Ties};
 use crate::swarm::object::{ServiceKey, Task, TaskKey};
 use std::cmp::Ordering;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -73,7 +75,9 @@ pub(super) struct Rejection {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Queue {
     classes: BTreeMap<ClassId, Class>,
-    parked: BTreeMap<GroupId, (ClassId, Arc<Entry>)>,
+    /// A held group has no class.
+    parked: BTreeMap<GroupId, (Option<ClassId>, Arc<Entry>)>,
+    held: BTreeSet<GroupKey>,
     /// Filters every task against every node, as SwarmKit does.
     #[cfg(test)]
     pub(super) is_disabled: bool,
@@ -161,8 +165,32 @@ impl Queue {
 
     fn take(&mut self, id: GroupId) -> TaskGroup {
         let (class, entry) = self.parked.remove(&id).expect("the group is parked");
-        self.classes.get_mut(&class).expect("a class outlives its parked groups").parked.remove(&entry);
+        if let Some(class) = class {
+            self.classes.get_mut(&class).expect("a class outlives its parked groups").parked.remove(&entry);
+        } else {
+            self.held.remove(&entry.group.key);
+        }
         entry.group.clone()
+    }
+
+    /// Holds a group, together with the tasks that are already held under its key.
+    pub(super) fn hold(&mut self, mut group: TaskGroup) {
+        if self.held.contains(&group.key) {
+            group.tasks.extend(self.take(group.key.id()).tasks);
+        }
+        self.held.insert(group.key.clone());
+        self.parked.insert(group.key.id(), (None, Arc::new(Entry::new(group, Size::default()))));
+    }
+
+    pub(super) fn take_first_held(&mut self) -> Option<TaskGroup> {
+        let id = self.held.first()?.id();
+        Some(self.take(id))
+    }
+
+    /// Only [`Self::next_group`] keeps the classes up to date, so a tick that does not call it must drop them. No group
+    /// may be parked in one.
+    pub(super) fn forget_classes(&mut self) {
+        self.classes.clear();
     }
 
     /// Starts a tick that visits `groups`, and the parked groups that need it.
@@ -275,7 +303,7 @@ impl Queue {
                 Some(class) if is_new && class.tally(size) == tally => {
                     let entry = Arc::new(Entry::new(group, size));
                     class.parked.insert(&entry);
-                    self.parked.insert(entry.group.key.id(), (id, entry));
+                    self.parked.insert(entry.group.key.id(), (Some(id), entry));
                 }
                 _ => unassigned.extend(group.tasks),
             }

@@ -6,7 +6,7 @@
 use super::mirror::Mirror;
 use super::neighbours::{Neighbours, Services};
 use super::node_info::NodeInfo;
-use super::policy::{FULL, Load, Policy, Rank, weight};
+use super::policy::{FULL, Load, Policy, Rank, penalty, weight};
 use super::strategy::{MAX_SCORE_TERMS, ScoreInput, Scorer, Strategy};
 use crate::engine::Time;
 use crate::swarm::object::{Generic, Node, NodeKey, Service, Task};
@@ -36,7 +36,8 @@ pub(super) struct Ranking {
     task: Arc<Task>,
     /// Set only for a user-defined score.
     service: Option<Arc<Service>>,
-    neighbours: Neighbours,
+    /// Set only for a score that reads them.
+    neighbours: Option<Arc<Neighbours>>,
     now: Time,
     /// Active tasks of the service by zone, if the policy reads them.
     zones: BTreeMap<String, u32>,
@@ -45,7 +46,15 @@ pub(super) struct Ranking {
 }
 
 impl Ranking {
-    pub(super) fn new(strategy: &Strategy, task: &Arc<Task>, mirror: &Mirror, services: &Services, now: Time) -> Self {
+    /// Brings `neighbours` up to date if the score reads them.
+    pub(super) fn new(
+        strategy: &Strategy,
+        task: &Arc<Task>,
+        mirror: &Mirror,
+        services: &Services,
+        neighbours: &mut Arc<Neighbours>,
+        now: Time,
+    ) -> Self {
         let kinds = if let Strategy::Custom { scorer, .. } = strategy { scorer.generic_kinds() } else { &[] };
         let is_offered = |kind| mirror.nodes.values().any(|it| Generic::total(&it.node.description.generic, kind) > 0);
         let unknown_kind = kinds.iter().find(|kind| !is_offered(kind)).cloned();
@@ -53,7 +62,7 @@ impl Ranking {
             strategy: strategy.clone(),
             task: task.clone(),
             service: None,
-            neighbours: Neighbours::default(),
+            neighbours: None,
             now,
             zones: BTreeMap::new(),
             unknown_kind,
@@ -61,7 +70,8 @@ impl Ranking {
         if let Strategy::Custom { scorer, .. } = strategy {
             ranking.service = services.get(task.service).cloned();
             if scorer.reads_neighbours() {
-                ranking.neighbours = Neighbours::of(task.service, mirror, services);
+                Arc::make_mut(neighbours).update(mirror, services);
+                ranking.neighbours = Some(neighbours.clone());
             }
         }
         if strategy.reads_zone_replicas() {
@@ -97,22 +107,23 @@ impl Ranking {
         }
     }
 
-    /// The numbers that the policy compares, for display, or the error of a user-defined score.
-    pub(super) fn score(&self, info: &NodeInfo, load: Load) -> Result<String, String> {
-        Ok(match &self.strategy {
-            Strategy::Docker(Policy::Swarm) => format!("{}/{}", load.of_service, load.active),
-            Strategy::Docker(Policy::Spread | Policy::Binpack) => weight(info, &self.task.spec.reserved).to_string(),
-            Strategy::Docker(Policy::Random) => "-".to_owned(),
+    /// The values of [`Strategy::score_parts`], for display, or the error of a user-defined score.
+    pub(super) fn score(&self, info: &NodeInfo, load: Load) -> Result<Vec<String>, String> {
+        let tasks = u64::from(load.active);
+        let values = match &self.strategy {
+            Strategy::Docker(Policy::Swarm) => vec![penalty(self.failures(info)).into(), load.of_service.into(), tasks],
+            Strategy::Docker(Policy::Spread | Policy::Binpack) => vec![weight(info, &self.task.spec.reserved), tasks],
+            Strategy::Docker(Policy::Random) => Vec::new(),
             Strategy::LeastAllocated | Strategy::MostAllocated | Strategy::Balanced => {
-                self.kubernetes_score(info).to_string()
+                vec![self.kubernetes_score(info).unsigned_abs(), tasks]
             }
-            Strategy::PowerOfTwo => load.active.to_string(),
-            Strategy::ZoneAware => format!("{}/{}/{}", self.zone_replicas(info), load.of_service, load.active),
+            Strategy::PowerOfTwo => vec![tasks],
+            Strategy::ZoneAware => vec![self.zone_replicas(info).into(), load.of_service.into(), tasks],
             Strategy::Custom { scorer, .. } => {
-                let rounded = |term: &f64| ((term * 1000.0).round() / 1000.0 + 0.0).to_string();
-                self.custom_score(&**scorer, info, load)?.iter().flatten().map(rounded).collect::<Vec<_>>().join("/")
+                return Ok(self.custom_score(&**scorer, info, load)?.into_iter().flatten().map(format_term).collect());
             }
-        })
+        };
+        Ok(values.iter().map(u64::to_string).collect())
     }
 
     /// The error of a user-defined score for this node, if it has one.
@@ -142,16 +153,19 @@ impl Ranking {
         if let Some(kind) = &self.unknown_kind {
             return Err(format!("no node has the generic resource {kind:?}"));
         }
-        let cpu_used = match &self.strategy {
-            Strategy::Custom { cpu_used, .. } => cpu_used.get(&info.node.host).copied(),
+        let used = match &self.strategy {
+            Strategy::Custom { usage, .. } => usage.get(&info.node.host).copied(),
             _ => None,
         };
         scorer.score(&ScoreInput {
-            cpu_used: cpu_used.unwrap_or(0),
+            used: used.unwrap_or_default(),
             task: &self.task,
             service: self.service.as_deref(),
             node: &info.node,
-            neighbours: self.neighbours.on(info.node.key),
+            neighbours: self
+                .neighbours
+                .as_ref()
+                .map(|index| index.on(info.node.key, self.task.service, load.of_service)),
             reserved: info.reserved,
             generic_reserved: &info.generic,
             tasks: load.active,
@@ -186,6 +200,11 @@ impl Ranking {
         });
         (cpu + memory) / 2
     }
+}
+
+/// Formats a number of a score or a sort key with up to three decimals. Adding zero removes the sign of `-0`.
+pub(super) fn format_term(term: f64) -> String {
+    ((term * 1000.0).round() / 1000.0 + 0.0).to_string()
 }
 
 /// Maps finite numbers to integers in reverse order, without losing precision.

@@ -2,7 +2,7 @@
 //!
 //! Only `swarm` exists in Swarm mode. docs/reference/scheduling.md gives the formula and source of each.
 
-use super::Policy;
+use super::{NodeTasks, Policy};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::swarm::object::{Generic, Node, Resources, Service, Task};
@@ -24,9 +24,27 @@ pub(crate) enum Strategy {
     Custom {
         name: Arc<str>,
         scorer: Arc<dyn Scorer>,
-        /// The nanocores that each host used in the last whole second, if the score reads them.
-        cpu_used: Arc<BTreeMap<HostId, i64>>,
+        /// What each host uses, if the score reads it.
+        usage: Arc<BTreeMap<HostId, Resources>>,
     },
+}
+
+/// One of the numbers that a policy compares.
+#[derive(Clone, Debug)]
+pub(crate) struct ScorePart {
+    pub(crate) name: Text,
+    /// Which value wins, such as "fewest tasks".
+    pub(crate) rule: Text,
+}
+
+impl ScorePart {
+    fn highest(name: Text) -> Self {
+        Self { rule: t!(score_highest, name), name }
+    }
+
+    fn lowest(name: Text) -> Self {
+        Self { rule: t!(score_lowest, name), name }
+    }
 }
 
 /// A user-defined score. The trait keeps the expression language out of the scheduler.
@@ -37,7 +55,11 @@ pub(crate) trait Scorer: Debug + Send + Sync + RefUnwindSafe {
     /// Whether placing a task can change the score of the other nodes in its zone.
     fn reads_zone_replicas(&self) -> bool;
 
-    fn reads_cpu_use(&self) -> bool;
+    /// The source of each of its numbers.
+    fn terms(&self) -> &[String];
+
+    /// Whether it may read the CPU or the memory that a node uses.
+    fn reads_usage(&self) -> bool;
 
     /// Whether it may read the other services on a node.
     fn reads_neighbours(&self) -> bool;
@@ -58,11 +80,12 @@ pub(crate) struct ScoreInput<'a> {
     /// The task's service, unless it has been removed.
     pub(crate) service: Option<&'a Service>,
     pub(crate) node: &'a Node,
-    /// The other services on the node with their numbers of tasks, if the score reads them.
-    pub(crate) neighbours: &'a [(Arc<Service>, u32)],
+    /// `None` unless the score reads them.
+    pub(crate) neighbours: Option<NodeTasks<'a>>,
     pub(crate) reserved: Resources,
     pub(crate) generic_reserved: &'a [Generic],
-    pub(crate) cpu_used: i64,
+    /// The CPU that was used during the last whole second, and the memory that was in use at its end.
+    pub(crate) used: Resources,
     pub(crate) tasks: u32,
     pub(crate) replicas: u32,
     pub(crate) zone_replicas: u32,
@@ -70,13 +93,6 @@ pub(crate) struct ScoreInput<'a> {
 }
 
 impl ScoreInput<'_> {
-    /// Every service that has tasks on the node, with their number.
-    pub(crate) fn services(&self) -> impl Iterator<Item = (&Service, u32)> {
-        let own = self.service.map(|service| (service, self.replicas));
-        let others = self.neighbours.iter().map(|(service, tasks)| (&**service, *tasks));
-        others.chain(own).filter(|(_, tasks)| *tasks > 0)
-    }
-
     pub(crate) fn zone(&self) -> &str {
         super::ranking::zone(self.node)
     }
@@ -140,6 +156,45 @@ impl Strategy {
             Self::ZoneAware => t!(policy_zone_aware),
             Self::Custom { name, scorer, .. } => t!(policy_custom, name, score = scorer.source()),
         }
+    }
+
+    /// The numbers that it compares, most significant first.
+    pub(crate) fn score_parts(&self) -> Vec<ScorePart> {
+        let replicas = ScorePart { name: t!(score_replicas), rule: t!(score_fewest_replicas) };
+        let tasks = ScorePart { name: t!(score_tasks), rule: t!(score_fewest_tasks) };
+        match self {
+            Self::Docker(Policy::Swarm) => {
+                vec![ScorePart { name: t!(score_failures), rule: t!(score_fewest_failures) }, replicas, tasks]
+            }
+            Self::Docker(Policy::Spread) => vec![ScorePart::lowest(t!(score_reserved)), tasks],
+            Self::Docker(Policy::Binpack) => {
+                vec![ScorePart::highest(t!(score_reserved)), ScorePart { rule: t!(score_most_tasks), ..tasks }]
+            }
+            Self::Docker(Policy::Random) => Vec::new(),
+            Self::LeastAllocated => vec![ScorePart::highest(t!(score_free)), tasks],
+            Self::MostAllocated => vec![ScorePart::highest(t!(score_allocated)), tasks],
+            Self::Balanced => vec![ScorePart::highest(t!(score_balance)), tasks],
+            Self::PowerOfTwo => vec![tasks],
+            Self::ZoneAware => {
+                vec![ScorePart { name: t!(score_zone_replicas), rule: t!(score_fewest_zone_replicas) }, replicas, tasks]
+            }
+            Self::Custom { scorer, .. } => {
+                scorer.terms().iter().map(|term| ScorePart::highest(term.as_str().into())).collect()
+            }
+        }
+    }
+
+    /// The values of [`Self::score_parts`] as `why` prints them. Kubernetes' own score has only the first.
+    pub(crate) fn score_text(&self, values: &[String]) -> String {
+        match (self, values) {
+            (Self::LeastAllocated | Self::MostAllocated | Self::Balanced, [score, ..]) => score.clone(),
+            _ => values.join("/"),
+        }
+    }
+
+    /// Whether it draws nodes at random instead of taking the best one.
+    pub(crate) fn draws_nodes(&self) -> bool {
+        self.selection() == Selection::Random
     }
 
     /// The closest [`Policy`], for public API fields of that type. Only `swarm` maps to [`Policy::Swarm`].

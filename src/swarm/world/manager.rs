@@ -37,7 +37,6 @@ impl Host {
     fn manager_context<'a>(&'a mut self, env: &'a mut Env) -> Option<(&'a mut Manager, Context<'a>)> {
         let recovery = if self.calls.is_empty() { None } else { pending_recovery(&self.calls).map(Arc::as_ref) };
         let manager = self.manager.as_mut()?;
-        env.refresh_score_inputs();
         let Disk { raft, unsynced_commit, credentials, latency, full, .. } = &mut self.disk;
         let context = Context {
             host: self.id,

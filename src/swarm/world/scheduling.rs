@@ -4,9 +4,11 @@ use super::autoscaling::AutoscalerClient;
 use super::detail::Detail;
 use super::event::ClientId;
 use super::record::TraceEvent;
-use super::{Env, World};
-use crate::engine::Time;
+use super::{DaemonState, Env, Host, World};
+use crate::engine::{Duration, Time};
 use crate::swarm::manager::Manager;
+use crate::swarm::manager::context::Context;
+use crate::swarm::object::Resources;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{QueueOrder, ScoreErrors, Strategy};
 use crate::swarm::store::ChangeReason;
@@ -14,12 +16,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Scheduling settings and counts that the public [`Env::policy`] cannot express.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(crate) struct Scheduling {
     /// The exact policy, of which [`Env::policy`] holds the family.
     pub(super) strategy: Option<Strategy>,
-    /// The second in which the CPU use in `strategy` was measured.
-    measured: Option<i64>,
+    /// When the usage in `strategy` is out of date. It is [`Time::MAX`] unless the policy reads it.
+    next_sample: Time,
     /// The policy of the latest scheduler turn.
     last_used: Option<Strategy>,
     pub(crate) queue: QueueOrder,
@@ -28,6 +30,21 @@ pub(crate) struct Scheduling {
     pub(crate) migrations: u64,
     pub(crate) score_errors: Option<ScoreErrors>,
     pub(super) autoscalers: BTreeMap<ClientId, AutoscalerClient>,
+}
+
+impl Default for Scheduling {
+    fn default() -> Self {
+        Self {
+            strategy: None,
+            next_sample: Time::MAX,
+            last_used: None,
+            queue: QueueOrder::default(),
+            rebalancing: Rebalancing::default(),
+            migrations: 0,
+            score_errors: None,
+            autoscalers: BTreeMap::new(),
+        }
+    }
 }
 
 impl Scheduling {
@@ -45,17 +62,6 @@ impl Env {
         Strategy::resolve(self.policy, self.scheduling.strategy.as_ref())
     }
 
-    /// Gives a score that reads the nodes' CPU use the latest measurements.
-    #[inline]
-    pub(super) fn refresh_score_inputs(&mut self) {
-        let Some(Strategy::Custom { scorer, cpu_used, .. }) = &mut self.scheduling.strategy else { return };
-        let now = self.kernel.now();
-        let second = (now - Time::ZERO).as_secs();
-        if self.scheduling.measured.replace(second) != Some(second) && scorer.reads_cpu_use() {
-            *cpu_used = Arc::new(self.asking.servers.hosts().map(|(host, cpu)| (host, cpu.meter.cores(now))).collect());
-        }
-    }
-
     /// Records the policy of a scheduler turn that begins now, for [`Self::decided_by`].
     pub(super) fn record_scheduler_turn(&mut self) {
         let strategy = self.strategy();
@@ -64,21 +70,68 @@ impl Env {
             self.record_detail(Detail::SchedulerTurn(strategy));
         }
     }
+}
 
-    pub(super) fn set_strategy(&mut self, strategy: Strategy) {
-        self.policy = strategy.released_policy();
-        (self.scheduling.strategy, self.scheduling.measured) = (Some(strategy), None);
-        self.refresh_score_inputs();
+impl Host {
+    /// The bytes that its containers use, as `docker stats` reports them.
+    pub(crate) fn memory_in_use(&self, at: Time) -> i64 {
+        if self.daemon == DaemonState::Off {
+            return 0;
+        }
+        self.engine.containers.values().map(|container| container.memory_in_use(at)).fold(0, i64::saturating_add)
     }
 }
 
 impl World {
+    pub(super) fn set_strategy(&mut self, strategy: Strategy) {
+        self.env.policy = strategy.released_policy();
+        self.env.scheduling.strategy = Some(strategy);
+        self.sample_usage();
+    }
+
+    /// Must be called before each event and input, so that a sample does not depend on which heartbeats are skipped.
+    #[inline]
+    pub(super) fn sample_usage_if_due(&mut self, now: Time) {
+        if now >= self.env.scheduling.next_sample {
+            self.sample_usage();
+        }
+    }
+
+    /// Tells a score what the hosts used when the current second began, if it reads that.
+    #[cold]
+    fn sample_usage(&mut self) {
+        self.env.scheduling.next_sample = Time::MAX;
+        let Strategy::Custom { name, scorer, .. } = self.env.strategy() else { return };
+        if !scorer.reads_usage() {
+            return;
+        }
+        let second = Time::ZERO + Duration::from_secs((self.now() - Time::ZERO).as_secs());
+        let mut usage = BTreeMap::new();
+        for host in &self.hosts {
+            let used = Resources { nano_cpus: self.host_cpu_cores(host.id), memory_bytes: host.memory_in_use(second) };
+            usage.insert(host.id, used);
+        }
+        self.env.scheduling.strategy = Some(Strategy::Custom { name, scorer, usage: Arc::new(usage) });
+        self.env.scheduling.next_sample = second + Duration::from_secs(1);
+    }
+
+    pub(super) fn set_queue_order(&mut self, order: QueueOrder) {
+        let old = std::mem::replace(&mut self.env.scheduling.queue, order);
+        if old.is_blocking() && old != self.env.scheduling.queue {
+            self.configure_managers(Manager::unblock_queue);
+        }
+    }
+
     pub(super) fn set_rebalancing(&mut self, rebalancing: Rebalancing) {
         if std::mem::replace(&mut self.env.scheduling.rebalancing, rebalancing) != rebalancing {
-            self.wake_all();
-            for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {
-                Arc::make_mut(host).with_manager(&mut self.env, Manager::configure_rebalancer);
-            }
+            self.configure_managers(Manager::configure_rebalancer);
+        }
+    }
+
+    fn configure_managers(&mut self, configure: fn(&mut Manager, &mut Context<'_>)) {
+        self.wake_all();
+        for host in self.hosts.iter_mut().filter(|host| host.manager.is_some()) {
+            Arc::make_mut(host).with_manager(&mut self.env, configure);
         }
     }
 }

@@ -5,6 +5,7 @@ use crate::i18n::Locale;
 use crate::session::Pace;
 use crate::tui::lab::Lab;
 use crate::tui::messages::Messages;
+use crate::tui::pane::popup::Popup;
 use crate::tui::theme::StyleRole;
 
 /// Playback speeds, in thousandths of real time.
@@ -82,8 +83,12 @@ impl Clock {
 
 impl Lab {
     /// Simulates the virtual time that corresponds to `real` at the current speed. Stops early once `has_time` returns
-    /// false, so that a slow machine still responds to keys.
+    /// false, so that a slow machine still responds to keys. While a comparison over many seeds is open, that runs instead.
     pub fn advance(&mut self, real: std::time::Duration, has_time: &dyn Fn() -> bool) {
+        if let Some(Popup::Seeds(dialog)) = &mut self.popup {
+            self.changed |= dialog.is_running();
+            return dialog.advance(has_time);
+        }
         let nanos = i64::try_from(real.as_nanos()).unwrap_or(0).saturating_mul(i64::from(self.speed())) / 1_000;
         let mut left = Duration::from_nanos(nanos);
         while left > Duration::ZERO && self.speed() > 0 && has_time() {
@@ -91,6 +96,11 @@ impl Lab {
             self.pass(slice);
             left -= slice;
         }
+    }
+
+    /// Whether [`Self::advance`] has work to do, however little real time has passed.
+    pub(crate) fn is_computing(&self) -> bool {
+        matches!(&self.popup, Some(Popup::Seeds(dialog)) if dialog.is_running())
     }
 
     /// The effective speed in thousandths of real time; 0 while paused.

@@ -18,8 +18,15 @@ impl Lab {
         self.changed = true;
     }
 
-    /// Like [`Self::narrate`], and presents the plan if it has captions.
+    /// Like [`Self::narrate`], and presents the plan if it has captions. A question of the Policy lab plays side by side.
     pub(crate) fn narrate_plan(&mut self, plan: &Plan) {
+        if self.views.open_scenario(&self.timeline, plan) {
+            self.focus = Focus::View;
+            self.clock.speed = SPEED;
+            self.clock.running = self.timeline.now() == Time::ZERO;
+            self.changed = true;
+            return;
+        }
         let slides = plan.slides(&self.timeline.recording());
         if let Some(first) = slides.first() {
             self.clock.speed = SPEED;

@@ -48,6 +48,10 @@ impl Lab {
         }
         match keymap::name(key).as_deref() {
             Some(keymap::TRAFFIC_KEY) => return self.switch_traffic(),
+            Some(keymap::SEEDS_KEY) if !self.is_restricted() => {
+                let cx = views::Context { labels: self.labels, timeline: &self.timeline };
+                self.serve_views(self.views.run_seeds(cx, &self.keymap));
+            }
             // Ctrl-C interrupts a command and shows how to quit, and quits if pressed again.
             Some("ctrl-c") if previous_message.as_deref() == Some(self.labels.how_to_leave) => {
                 return self.act(Action::Quit);
@@ -311,6 +315,11 @@ impl Lab {
                 self.copy(text);
                 self.popup = Some(popup);
             }
+            Request::Save { name, text } => {
+                self.report_save(&name, Ok(()));
+                self.files.push((name, text));
+                self.popup = Some(popup);
+            }
             Request::Explain { subject, events } => {
                 let dialog = self.views.details(&mut self.timeline, self.labels, self.theme, subject, events);
                 self.popup = Some(Popup::Text(dialog));
@@ -325,7 +334,7 @@ impl Lab {
             }
             Request::Rerun { side, line } => match self.compare_policies(side, &line) {
                 Ok(()) if self.views.scheduling.comparison.is_none() => {}
-                Ok(()) => self.say(self.labels.render(&t!(scheduler_rerun_started))),
+                Ok(()) => self.say(self.labels.render(&t!(scheduler_rerun_started, key = keymap::SEEDS_KEY))),
                 Err(error) => {
                     if let Popup::Policy(picker) = &mut popup {
                         picker.refuse(error);

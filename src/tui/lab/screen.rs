@@ -42,6 +42,7 @@ impl Lab {
             is_crowded: self.lesson.is_some() || self.shows_slide() || self.views.scheduling.comparison.is_some(),
             // A slide's caption takes its place.
             hides_cause: self.hides_cause() || self.shows_slide(),
+            sides: self.views.side_assessments(),
         };
         Header {
             labels: self.labels,

@@ -3,6 +3,7 @@
 mod faults;
 mod help;
 mod policy;
+mod seeds;
 mod text;
 
 use super::footer::message;
@@ -18,6 +19,7 @@ use ratatui::layout::Rect;
 
 pub(in crate::tui) use help::Help;
 pub(in crate::tui) use policy::Picker;
+pub(in crate::tui) use seeds::SeedsDialog;
 pub(in crate::tui) use text::TextDialog;
 
 /// The rows by which PgUp and PgDn scroll.
@@ -32,6 +34,7 @@ pub(in crate::tui) enum Popup {
     Faults(usize),
     /// The choice of a policy for a rerun.
     Policy(Picker),
+    Seeds(SeedsDialog),
     Text(TextDialog),
     /// The search query being typed.
     Find(String),
@@ -59,6 +62,11 @@ pub(in crate::tui) enum Request {
         about: &'static str,
     },
     Copy(String),
+    /// Write a file.
+    Save {
+        name: String,
+        text: String,
+    },
     /// Explain an item again, with or without its chain of events.
     Explain {
         subject: Subject,
@@ -86,6 +94,7 @@ impl Popup {
             Self::Help(help) => help.key(cx, key),
             Self::Faults(chosen) => faults::key(cx, chosen, key),
             Self::Policy(picker) => picker.key(key),
+            Self::Seeds(dialog) => dialog.key(cx, key),
             Self::Text(dialog) => dialog.key(cx, key),
             Self::Find(query) if key.code == KeyCode::Enter => Some(Request::Find(query.clone())),
             Self::Find(query) => edit(query, key),
@@ -128,6 +137,7 @@ impl Popup {
             Self::Policy(picker) => picker.draw(cx, canvas, area),
             Self::Help(help) => help.draw(cx, canvas, area),
             Self::Faults(chosen) => faults::draw(cx, canvas, area, *chosen),
+            Self::Seeds(dialog) => dialog.draw(cx, canvas, area),
             Self::Text(dialog) => dialog.draw(cx, canvas, area),
         }
     }

@@ -5,6 +5,8 @@ mod actions;
 mod detail;
 
 use crate::engine::EventId;
+use crate::observe::assessment::Assessment;
+use crate::scenario::Plan;
 use crate::scenario::presentation::Tab;
 use crate::session::shell::ShellError;
 use crate::session::{Timeline, TrafficSwitch};
@@ -17,6 +19,7 @@ use crate::tui::scheduling::Scheduling;
 use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::view::{CLUSTER, SCHEDULER, TIME, VIEWS, ViewContext, cluster, compare, scheduler};
 use ratatui::layout::Rect;
+use std::sync::Arc;
 
 pub(in crate::tui) use actions::{Context, Request};
 
@@ -138,6 +141,23 @@ impl ViewPane {
         self.scheduling.rerun(timeline.session(), side, line)?;
         self.compared = None;
         Ok(())
+    }
+
+    /// Notes the scenario whose run the timeline holds. Returns true if it is a question, which is then opened.
+    pub fn open_scenario(&mut self, timeline: &Timeline, plan: &Plan) -> bool {
+        self.scheduling.set_scenario(timeline, plan);
+        let Some(line) = self.scheduling.question.as_ref().map(|question| question.alternative) else { return false };
+        self.current = SCHEDULER;
+        self.compare_policies(timeline, 1, line).is_ok()
+    }
+
+    /// The assessments of A and B, if the open view shows both.
+    pub fn side_assessments(&self) -> Option<[Arc<[Assessment]>; 2]> {
+        if !self.shows_rerun() {
+            return None;
+        }
+        let comparison = self.scheduling.comparison.as_ref()?;
+        Some([0, 1].map(|side| comparison.assessments(side)))
     }
 
     /// Whether the open view shows two policies side by side.

@@ -2,6 +2,8 @@
 
 mod affinity;
 mod rebalancing;
+mod seeds;
+mod usage;
 mod view;
 
 use std::collections::BTreeMap;

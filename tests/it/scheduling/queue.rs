@@ -216,3 +216,80 @@ fn why_shows_which_job_made_room_for_one_that_waited() {
     assert!(text.contains("insufficient resources"), "{text}");
     assert!(text.lines().any(|line| line.contains("early.") && line.contains("completed")), "{text}");
 }
+
+/// The start of each job in a plain queue of 8 CPUs, in which wide jobs go first and the first job blocks the others.
+/// `jobs` are in order of arrival. The scheduler acts `latency` after an arrival or an end.
+fn blocking_starts(jobs: &[Job], latency: f64) -> Vec<f64> {
+    let mut starts = vec![f64::INFINITY; jobs.len()];
+    let end = |starts: &[f64], index: usize| starts[index] + jobs[index].end - jobs[index].assigned + latency;
+    let mut now = 0.0;
+    while starts.iter().any(|start| start.is_infinite()) {
+        let running = (0..jobs.len()).filter(|index| starts[*index] <= now && end(&starts, *index) > now);
+        let free = 8.0 - running.map(|index| jobs[index].cpus).sum::<f64>();
+        let waiting =
+            (0..jobs.len()).filter(|index| starts[*index].is_infinite() && jobs[*index].arrival + latency <= now);
+        match waiting.min_by_key(|index| !jobs[*index].service.starts_with("wide")) {
+            Some(head) if jobs[head].cpus <= free => starts[head] = now,
+            _ => {
+                let events = (0..jobs.len()).flat_map(|index| [jobs[index].arrival + latency, end(&starts, index)]);
+                now = events.filter(|time| *time > now).fold(f64::INFINITY, f64::min);
+            }
+        }
+    }
+    starts
+}
+
+#[test]
+fn blocking_waits_agree_with_a_plain_queue() {
+    let sandbox = Sandbox::empty("queue-blocking");
+    sandbox.copy_in(&crate::support::root().join("tests/cases/scheduling/wide-and-narrow.toml"), "s.toml");
+    let smaller = "--set workload.narrow.count=40 --set workload.narrow.every=exponential(6s) \
+        --set workload.wide.count=3 --set workload.wide.every=100s";
+    let (seeds, size) = if crate::support::full_run() { (5, "") } else { (1, smaller) };
+    for seed in 1..=seeds {
+        let settings = format!("--seed {seed} --set policy.queue=priority {size}");
+        let jobs = run(&sandbox, &format!("{settings} --set policy.blocking=true"));
+        let latency = jobs.iter().map(|job| job.assigned - job.arrival).fold(f64::INFINITY, f64::min);
+        let largest_error = |jobs: &[Job]| {
+            let errors =
+                jobs.iter().zip(blocking_starts(jobs, latency)).map(|(job, start)| (job.assigned - start).abs());
+            errors.fold(0.0, f64::max)
+        };
+        assert!(largest_error(&jobs) < 1.0, "seed {seed}: {} s", largest_error(&jobs));
+        // The calculation tells the two kinds of order apart.
+        assert!(largest_error(&run(&sandbox, &settings)) > 10.0, "seed {seed}");
+    }
+}
+
+#[test]
+fn blocked_tasks_start_when_their_obstacle_goes() {
+    for release in [
+        "docker service rm huge",
+        "docker service scale -d huge=0",
+        "docker service update -d --reserve-cpu 1 huge",
+        "docker service update -d --force --label-add priority=-1 huge",
+        "queue priority",
+        "queue off",
+        "queue smallest blocking = task.cpu",
+    ] {
+        let mut lab = Lab::new(1, 0);
+        lab.run("queue priority blocking; docker service create -d --name huge --reserve-cpu 64 nginx; wait 1s")
+            .unwrap();
+        // The steady-state invariants are checked after two quiet minutes.
+        lab.run("docker service create -d --name small --replicas 2 nginx; wait 5m").unwrap();
+        lab.check(r#"services["small"].running == 0"#).unwrap();
+        lab.run(&format!("{release}; wait 20s")).unwrap();
+        lab.check(r#"services["small"].running == 2"#).unwrap_or_else(|error| panic!("{release}: {error}"));
+    }
+}
+
+#[test]
+fn a_new_leader_keeps_blocking_and_only_an_order_can_block() {
+    let mut lab = backlog(3);
+    lab.run("queue first-come blocking; docker service create -d --name small nginx; wait 2s").unwrap();
+    lab.run("kill m2; kill m3; wait 60s; boot m2; boot m3; wait 90s").unwrap();
+    assert_next(&mut lab, "old");
+    lab.check(r#"services["small"].running == 0"#).unwrap();
+    assert!(lab.run("queue off blocking").is_err());
+    assert_eq!(scenario("queue-no-order", VARIED).run("run s.toml --set policy.blocking=true", "").status, Some(2));
+}

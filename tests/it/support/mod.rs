@@ -3,6 +3,7 @@
 pub mod cluster;
 pub mod random_input;
 pub mod sandbox;
+pub mod seeds;
 pub mod terminal;
 pub mod transcript;
 

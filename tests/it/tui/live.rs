@@ -34,7 +34,7 @@ impl Ui {
         ui
     }
 
-    fn request(&mut self, request: Value) -> Value {
+    pub fn request(&mut self, request: Value) -> Value {
         let mut reply: Value = serde_json::from_str(&self.0.handle(request.to_string().as_bytes())).unwrap();
         assert!(reply.get("Err").is_none(), "{request}: {reply}");
         reply["Ok"].take()

@@ -6,6 +6,7 @@ mod lesson_panel;
 mod lesson_screens;
 pub(crate) mod live;
 mod panes;
+mod policy_lab;
 mod random;
 mod reading;
 mod slides;

@@ -235,7 +235,12 @@ fn the_fault_menu_and_key_help_fit_a_normal_terminal() {
         press(&mut lab, "esc f");
         shows(&mut lab, NORMAL, &words.fault_about);
         press(&mut lab, "esc ?");
-        shows(&mut lab, NORMAL, &keymap::KEYS.iter().map(|binding| (binding.about)(words)).collect::<Vec<_>>());
+        // The row of `=` is shared with `S`.
+        let about = |binding: &keymap::Binding| match binding.actions {
+            [(_, keymap::Action::Compare, _)] => "30 seed",
+            _ => (binding.about)(words),
+        };
+        shows(&mut lab, NORMAL, &keymap::KEYS.iter().map(about).collect::<Vec<_>>());
     }
 }
 

@@ -35,6 +35,7 @@ impl Pending<'_> {
 
 /// A filter that comes later in the scheduler's pipeline rejects a node that was closer to being eligible.
 const RULES: &[fn(&Context<'_>, &Pending<'_>) -> Option<Finding>] = &[
+    blocked,
     start_first_deadlock,
     not_retried,
     constraints,
@@ -68,6 +69,17 @@ fn satisfies(task: &Task, node: &Node) -> bool {
 fn is_eligible(cx: &Context<'_>, task: &Task, node: &Node) -> bool {
     let scheduler = cx.world.swarm_leader().and_then(|(_, manager)| manager.leader.as_ref()?.scheduler());
     scheduler.zip(cx.state).is_some_and(|(scheduler, state)| scheduler.passes(state, task.key, node.key))
+}
+
+/// A node could take the task, but it is not its turn.
+fn blocked(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
+    let first = crate::observe::queue::blocker(cx.world, pending.task)?;
+    cx.nodes().find(|node| is_eligible(cx, pending.task, node))?;
+    let mut finding = Finding::error(t!(cause_pending_blocked, task = pending.name, service = first.service_name));
+    for note in queue::queue_notes(&cx.history, &pending.task.id.to_string()) {
+        finding = finding.fact(note);
+    }
+    Some(finding.advise(t!(next_unblock_queue)).run(format!("why {}", first.service_name)))
 }
 
 fn start_first_deadlock(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {

@@ -80,7 +80,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
         ),
         doc(
             "queue",
-            &["[off]", "first-come|shortest-first|priority", "NAME = SORT_KEY.."],
+            &["[off]", "first-come|shortest-first|priority [blocking]", "NAME [blocking] = SORT_KEY.."],
             t!(queue_help),
             "queue shortest-first",
         ),

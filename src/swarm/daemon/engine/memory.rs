@@ -47,7 +47,7 @@ impl Container {
         time_to_kill(i128::from(limit) - i128::from(self.behaviour.memory), self.behaviour.memory_growth.max(0).into())
     }
 
-    fn declares_memory(&self) -> bool {
+    pub(crate) fn declares_memory(&self) -> bool {
         self.behaviour.memory > 0 || self.behaviour.memory_growth > 0
     }
 

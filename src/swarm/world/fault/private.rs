@@ -151,9 +151,9 @@ impl World {
                 let (host, env) = self.host_mut(host);
                 host.set_interface(new, env);
             }
-            PrivateFault::Policy(strategy) => self.env.set_strategy(strategy),
+            PrivateFault::Policy(strategy) => self.set_strategy(strategy),
             PrivateFault::Rebalancer(rebalancing) => self.set_rebalancing(rebalancing),
-            PrivateFault::Queue(order) => self.env.scheduling.queue = order,
+            PrivateFault::Queue(order) => self.set_queue_order(order),
             PrivateFault::Outage => self.stop_all_containers(),
         }
     }

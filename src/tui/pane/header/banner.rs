@@ -3,6 +3,7 @@
 use crate::i18n::{Text, t};
 use crate::observe::assessment::{Assessment, Level, Tone, Verdict};
 use crate::tui::canvas::{Canvas, columns, fitting};
+use crate::tui::experiment::SIDES;
 use crate::tui::layout::TALL_HEIGHT;
 use crate::tui::messages::Messages;
 use crate::tui::table::{indented, row};
@@ -86,6 +87,8 @@ pub(in crate::tui) struct Banner {
     /// A lesson, a slide or a rerun needs the rows of a short screen.
     pub is_crowded: bool,
     pub hides_cause: bool,
+    /// Those of A and B, which replace `assessments` while two policies are shown side by side.
+    pub sides: Option<[Arc<[Assessment]>; 2]>,
 }
 
 impl Banner {
@@ -93,7 +96,7 @@ impl Banner {
         let has_room = screen.height >= TALL_HEIGHT || (screen.height >= NORMAL_HEIGHT && !self.is_crowded);
         match &self.assessments[..] {
             [] => 0,
-            _ if !has_room => 1,
+            _ if !has_room || self.sides.is_some() => 1,
             [only] => {
                 let limit = if screen.height >= TALL_HEIGHT { 2 } else { 1 };
                 1 + self.cause_rows(only, screen.width, limit).len() as u16
@@ -114,7 +117,24 @@ impl Banner {
         fitted.unwrap_or_else(|| vec![self.labels.render(&t!(screen_ask_why))])
     }
 
+    /// Draws the name of a side and its worst verdict.
+    fn draw_side(&self, side: &str, assessments: &[Assessment], canvas: &mut Canvas<'_>, line: Rect) {
+        let verdicts = assessments.iter().flat_map(Assessment::verdicts);
+        // The first of equals wins, so a healthy swarm shows its services.
+        let Some(verdict) = verdicts.min_by_key(|verdict| Reverse(verdict.tone.max(Tone::Good))) else { return };
+        let texts = verdict.wordings().into_iter().chain(verdict.states()).map(|text| self.labels.render(&text));
+        let text = fitting(texts, line.width.saturating_sub(2));
+        canvas.row(line, 0, &[(side, StyleRole::Strong), (" ", StyleRole::Plain), (&text, style_of(verdict.tone))]);
+    }
+
     pub fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
+        if let Some(sides) = &self.sides {
+            let width = area.width / 2;
+            for (index, x) in [area.x, area.x + width].into_iter().enumerate() {
+                self.draw_side(SIDES[index], &sides[index], canvas, indented(Rect { x, width, ..row(area, 0) }));
+            }
+            return;
+        }
         let assessments = &self.assessments[..];
         let mut shown: Vec<&Assessment> = assessments.iter().collect();
         shown.sort_by_key(|each| Reverse(each.services.tone.max(each.control_plane.tone)));

@@ -68,11 +68,15 @@ impl Help {
             if bindings.peek().is_none() {
                 continue;
             }
-            // The traffic switch shares a row, because the help just fits 24 rows.
+            // Keys without an action share a row, because the help just fits 24 rows.
             let row = |binding: &Binding| match binding.actions {
                 [(_, Action::Faults, _)] => (
                     format!("{} {}", cx.keymap.shown(binding), keymap::TRAFFIC_KEY),
                     t!(live_keys_help).interned(labels.locale()),
+                ),
+                [(_, Action::Compare, _)] => (
+                    format!("{} {}", cx.keymap.shown(binding), keymap::SEEDS_KEY),
+                    t!(seeds_keys_help).interned(labels.locale()),
                 ),
                 _ => (cx.keymap.shown(binding), (binding.about)(labels)),
             };

@@ -77,7 +77,7 @@ impl Picker {
     pub(super) fn draw(&self, cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         let title =
             cx.labels.render(&t!(scheduler_picker_title, side = ["A", "B"][self.side], other = ["B", "A"][self.side]));
-        let pane = centred_pane(canvas, area, &title, 66, self.entries.len() + usize::from(FOOTER));
+        let pane = centred_pane(canvas, area, &title, 76, self.entries.len() + usize::from(FOOTER));
         let inside = indented(pane);
         let height = inside.height.saturating_sub(FOOTER);
         let first = (self.chosen + 1).saturating_sub(height.into());

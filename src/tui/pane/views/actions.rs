@@ -8,10 +8,11 @@ use crate::session::Timeline;
 use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::{Direction, DrawResult, Hit, Subject, nearest_item};
 use crate::tui::events::{concerns, describe_record};
-use crate::tui::keymap::{Action, Keymap, TRAFFIC_KEY};
+use crate::tui::experiment::{Experiment, SEEDS};
+use crate::tui::keymap::{Action, Keymap, SEEDS_KEY, TRAFFIC_KEY};
 use crate::tui::messages::Messages;
 use crate::tui::pane::footer::Hint;
-use crate::tui::pane::popup::Popup;
+use crate::tui::pane::popup::{Popup, SeedsDialog};
 use crate::tui::view::{CLUSTER, SCHEDULER, TIME};
 use ratatui::layout::Position;
 
@@ -98,6 +99,24 @@ impl ViewPane {
             _ => return None,
         };
         Some(request)
+    }
+
+    /// Runs the two policies that the view shows over many seeds.
+    pub fn run_seeds(&self, cx: Context<'_>, keymap: &Keymap) -> Request {
+        let experiment = match &self.scheduling.comparison {
+            Some(comparison) if self.shows_rerun() => {
+                Experiment::new(comparison, cx.timeline.present(), self.scheduling.unchanged_plan(cx.timeline))
+            }
+            _ => Err(t!(
+                seeds_no_comparison,
+                view = keymap.key_of(Action::View(SCHEDULER)),
+                key = keymap.key_of(Action::Compare)
+            )),
+        };
+        match experiment {
+            Ok(experiment) => Request::Open(Popup::Seeds(SeedsDialog::new(experiment))),
+            Err(reason) => Request::Say(cx.labels.render(&reason)),
+        }
     }
 
     /// A click selects an item, and a second click opens it.
@@ -205,6 +224,9 @@ impl ViewPane {
         if self.current == SCHEDULER {
             actions.push((Action::Compare, t!(scheduler_hint)));
         }
+        if self.scheduling.question.is_some() {
+            actions.push((Action::Quit, t!(question_hint_close)));
+        }
         actions.push((Action::Pause, if is_playing { t!(ui_hint_pause) } else { t!(ui_hint_resume) }));
         actions.extend(match self.current {
             CLUSTER | SCHEDULER => [(Action::Faults, t!(ui_key_fault)), (Action::Open, t!(ui_hint_open))],
@@ -214,6 +236,9 @@ impl ViewPane {
         actions.retain(|(action, _)| !timeline.is_restricted() || action.is_allowed_in_incident());
         let mut hints: Vec<Hint> =
             actions.into_iter().map(|(action, about)| Hint::new(&keymap.key_of(action), about)).collect();
+        if self.shows_rerun() {
+            hints.insert(0, Hint::new(SEEDS_KEY, t!(seeds_hint, count = SEEDS.count())));
+        }
         if self.current == CLUSTER
             && !timeline.is_in_lesson()
             && !timeline.is_past()

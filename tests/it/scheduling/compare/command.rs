@@ -77,6 +77,7 @@ fn invalid_arguments_are_rejected_before_any_run() {
         ("", "at least two policies"),
         ("--policy binpak", "did you mean `binpack`?"),
         ("--policy swarm+sometimes", "unexpected argument `sometimes`"),
+        ("--policy swarm+blocking", "needs a queue order"),
         ("--policy swarm+", "invalid rebalancer"),
         ("--policy missing.cel", "missing.cel: read failed"),
         ("--policy bad.cel", "bad.cel:2:"),
@@ -87,4 +88,20 @@ fn invalid_arguments_are_rejected_before_any_run() {
         assert_eq!((result.status, result.stdout.as_str()), (Some(2), ""), "{arguments}");
         assert!(result.stderr.contains(expected), "{arguments}: {}", result.stderr);
     }
+}
+
+#[test]
+fn a_shard_without_failed_tasks_merges_without_that_metric() {
+    let sandbox = sandbox("compare-old-shard");
+    for index in [1, 2] {
+        sandbox.ok(
+            &format!(
+                "compare s.toml --policy swarm --policy binpack --seeds 1..2 --shard {index}/2 --json {index}.json"
+            ),
+            "",
+        );
+    }
+    sandbox.edit("2.json", "failed_tasks", "unknown");
+    let report: Value = sandbox.ok("merge 1.json 2.json --json -", "").parse().unwrap();
+    assert!(report["metrics"]["failed_tasks"].is_null() && !report["metrics"]["replica_hours"].is_null());
 }

@@ -50,8 +50,10 @@ fn a_grid_runs_every_combination_and_steps_use_the_values() {
     assert_eq!(report["variants"][2], json!({"policy": "scenario", "vary": {"replicas": "4", "rate": "2"}}));
     let csv = sandbox.read("a.csv");
     let rows: Vec<&str> = csv.lines().collect();
-    assert!(rows[0].ends_with(",measure.three up,measure.running,measure.requests,incomplete,replicas,rate"));
-    assert!(rows.len() == 9 && rows[8].starts_with("2,scenario,") && rows[8].ends_with(",4,10,,4,5"), "{csv}");
+    assert!(
+        rows[0].ends_with(",measure.three up,measure.running,measure.requests,incomplete,replicas,rate,failed_tasks")
+    );
+    assert!(rows.len() == 9 && rows[8].starts_with("2,scenario,") && rows[8].ends_with(",4,10,,4,5,0"), "{csv}");
 }
 
 #[test]
@@ -89,7 +91,7 @@ fn a_measure_that_some_runs_lack_gets_no_verdict() {
     assert!(rows[1]["verdict"] == "incomplete" && rows[2]["verdict"] != "incomplete");
     let strict = sandbox.run(&format!("compare s.toml {arguments} --strict --csv -"), "");
     assert_eq!(strict.status, Some(1));
-    assert!(strict.stderr.contains("three up") && strict.stdout.contains(",measure.three up,2\n"));
+    assert!(strict.stderr.contains("three up") && strict.stdout.contains(",measure.three up,2,0\n"));
 }
 
 #[test]

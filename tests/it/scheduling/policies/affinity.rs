@@ -71,3 +71,18 @@ fn min_max_and_abs_compute_and_do_not_hide_errors() {
         assert!(check_syntax(&format!("policy mine = {score}")).is_err(), "{score}");
     }
 }
+
+#[test]
+fn counts_follow_moves_relabelling_and_scaling() {
+    let mut cluster =
+        with_score("[node.tasks_with_label['team=a'], has(node.services.db) ? 1 : 0, size(node.services)]");
+    cluster.create("db --replicas 3 --label team=a --constraint node.hostname==w1");
+    cluster.create("api --replicas 2 --label team=b --constraint node.hostname==w2");
+    cluster.run("docker service update -d --label-add team=a api");
+    cluster.run(
+        "docker service update -d --replicas 1 --constraint-rm node.hostname==w1 --constraint-add node.hostname==w3 db",
+    );
+    cluster.run("wait 30s");
+    cluster.create("web");
+    assert_eq!(cluster.scores("web.1"), ["0/0/0", "0/0/0", "2/0/1", "1/1/1"]);
+}

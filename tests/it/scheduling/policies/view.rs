@@ -20,19 +20,19 @@ fn policy_lab(locale: Locale) -> Lab {
     lab
 }
 
-fn press(lab: &mut Lab, keys: &str) {
+pub(super) fn press(lab: &mut Lab, keys: &str) {
     for key in keys.split(' ') {
         lab.key(&keymap::key(key).unwrap());
     }
 }
 
-fn rerun(lab: &mut Lab, line: &str) {
+pub(super) fn rerun(lab: &mut Lab, line: &str) {
     press(lab, "= ctrl-u");
     lab.paste(line);
     press(lab, "enter");
 }
 
-fn run(lab: &mut Lab, line: &str, seconds: i64) {
+pub(super) fn run(lab: &mut Lab, line: &str, seconds: i64) {
     lab.enter(line);
     lab.pass(Duration::from_secs(seconds));
 }
@@ -72,8 +72,9 @@ fn a_rerun_with_the_same_policy_has_the_same_metrics() {
     rerun(&mut lab, "policy swarm");
     run(&mut lab, "kill w1; load http://m1:8080/ rate=2/s for=10s", 35);
     let screen = screen(&mut lab);
-    let rows: Vec<_> = screen.lines().skip_while(|line| !line.contains("Metrics")).skip(1).take(10).collect();
-    assert_eq!(rows.len(), 10, "{screen}");
+    let rows = screen.lines().skip_while(|line| !line.contains("Metrics")).skip(1);
+    let rows: Vec<_> = rows.take_while(|line| line.starts_with('│')).collect();
+    assert!(rows.len() >= 8, "{screen}");
     for row in rows {
         let cells: Vec<_> = row.split_whitespace().rev().collect();
         assert_eq!(cells[1], cells[2], "{screen}");
@@ -126,4 +127,87 @@ fn the_queue_is_listed_in_order_and_beside_that_of_a_rerun() {
     rerun(&mut lab, "queue first-come");
     screens += &screen(&mut lab);
     snapshot_settings().bind(|| insta::assert_snapshot!("scheduler_queue", screens));
+}
+
+/// The row that starts with this text, after any border and mark.
+#[track_caller]
+fn row<'s>(screen: &'s str, start: &str) -> &'s str {
+    let starts = |line: &&str| line.trim_start_matches(['│', '▶', ' ']).starts_with(start);
+    screen.lines().find(starts).unwrap_or_else(|| panic!("no row {start}\n{screen}"))
+}
+
+fn small_lab(shuffles_ties: bool) -> Lab {
+    let mut config = WorldConfig::swarm(0, 1, 2);
+    config.settings.shuffle_ties = shuffles_ties;
+    let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
+    lab.resize(80, 24);
+    lab.act(Action::View(4));
+    lab
+}
+
+#[test]
+fn a_tie_is_reported_only_if_there_was_one() {
+    for (shuffles_ties, policy, expected) in [
+        (false, "swarm", Some("3 nodes, broken by name")),
+        (true, "swarm", Some("3 nodes, broken at random")),
+        (false, "mine = [node.name == 'm1' ? 0 : 1, -node.tasks]", Some("2 nodes, broken by name")),
+        (true, "mine = node.name == 'w2' ? 1 : 0", None),
+        (false, "random", None),
+    ] {
+        let mut lab = small_lab(shuffles_ties);
+        run(&mut lab, &format!("policy {policy}"), 1);
+        run(&mut lab, "docker service create -d --name web nginx", 5);
+        let screen = screen(&mut lab);
+        assert_eq!(screen.contains("Tie of"), expected.is_some(), "{screen}");
+        assert!(screen.contains(expected.unwrap_or_default()), "{screen}");
+    }
+}
+
+#[test]
+fn the_parts_of_a_score_are_named_after_its_expressions() {
+    let mut lab = small_lab(false);
+    run(&mut lab, "policy mine = [(node.cpu + 1) / 2, -min(node.tasks, 3)]", 1);
+    run(&mut lab, "docker service create -d --name web nginx", 5);
+    let screen = screen(&mut lab);
+    assert!(screen.contains("highest (node.cpu + 1) / 2 / highest -min(node.tasks, 3)"), "{screen}");
+    assert!(row(&screen, "w1").contains("2000.5/0"), "{screen}");
+}
+
+#[test]
+fn used_memory_is_shown_beside_reserved_memory() {
+    let mut lab = small_lab(false);
+    run(&mut lab, "image hog memory=2g", 1);
+    run(&mut lab, "docker service create -d --name hog --reserve-memory 1g --constraint node.hostname==w1 hog", 10);
+    let screen = screen(&mut lab);
+    let percentages = |node| Vec::from_iter(row(&screen, node).split(' ').filter(|cell| cell.ends_with('%')));
+    assert_eq!([percentages("w1"), percentages("w2")], [["0%", "12%", "25%"], ["0%"; 3]], "{screen}");
+}
+
+#[test]
+fn a_waiting_job_has_its_size_and_sort_key_and_a_running_one_its_scores() {
+    let mut lab = small_lab(false);
+    run(&mut lab, "queue shortest-first", 1);
+    for (name, seconds) in [("first", 500), ("long", 90), ("short", 40)] {
+        let flags = "--mode replicated-job --reserve-cpu 2.5 --reserve-memory 1g --constraint node.role==manager";
+        run(&mut lab, &format!("docker service create -d --name {name} {flags} alpine sleep {seconds}"), 3);
+    }
+    press(&mut lab, "+");
+    let screen = screen(&mut lab);
+    assert!(
+        row(&screen, "short.0").contains("2.5 CPU, 1 GiB  40 ") && row(&screen, "long.0").contains(" 90 "),
+        "{screen}"
+    );
+    assert!(screen.find("short.0 ") < screen.find("long.0 ") && screen.contains("first.0: swarm at"), "{screen}");
+}
+
+#[test]
+fn each_side_has_its_own_verdict() {
+    let mut lab = small_lab(false);
+    run(&mut lab, "docker service create -d --name web --replicas 3 --reserve-cpu 1 nginx", 5);
+    rerun(&mut lab, "policy binpack");
+    // Only packing leaves a node empty.
+    run(&mut lab, "docker service create -d --name big --reserve-cpu 4 nginx", 10);
+    let screen = screen(&mut lab);
+    let (a, b) = screen.lines().nth(1).unwrap().split_once(" B ").unwrap();
+    assert!(a.starts_with(" A ") && a.contains("partly") && b == "Services: running", "{screen}");
 }

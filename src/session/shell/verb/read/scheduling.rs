@@ -3,7 +3,7 @@
 use super::{Duration, ParseResult, Reader, ShellError, Span, nearest, unquoted};
 use crate::predicate::ConditionError;
 use crate::session::scheduling::{
-    POLICIES, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
+    POLICIES, blocking_order, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
 };
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{QueueOrder, Strategy};
@@ -14,6 +14,24 @@ pub(crate) enum SchedulingCommand {
     Policy(Option<Strategy>),
     Queue(Option<QueueOrder>),
     Rebalance(Option<Rebalancing>),
+}
+
+/// The name in the `NAME blocking` of a definition.
+fn blocking_name(head: &str) -> Option<&str> {
+    let (name, word) = head.rsplit_once(char::is_whitespace)?;
+    (word == QueueOrder::BLOCKING).then_some(name.trim_end())
+}
+
+fn check_order_head(head: &str) -> Result<(), String> {
+    check_order_name(blocking_name(head).unwrap_or(head))
+}
+
+/// Builds the order of `NAME [blocking] = SORT_KEY`.
+fn defined_order(head: &str, source: &str) -> Result<QueueOrder, ConditionError> {
+    match blocking_name(head) {
+        Some(name) => Ok(custom_order(name, source)?.blocking().unwrap_or_default()),
+        None => custom_order(head, source),
+    }
 }
 
 impl Reader<'_> {
@@ -44,13 +62,18 @@ impl Reader<'_> {
 
     fn queue_order(&mut self) -> ParseResult<Option<QueueOrder>> {
         let Some(arg) = self.take() else { return Ok(None) };
-        if let Some(order) = self.definition(arg.span, check_order_name, custom_order)? {
+        if let Some(order) = self.definition(arg.span, check_order_head, defined_order)? {
             return Ok(Some(order));
         }
         self.no_operators()?;
         let help = "define your own with `queue NAME = SORT_KEY`; see `help queue`".to_owned();
         let order =
             named_order(&arg.text).ok_or_else(|| ShellError::new(arg.span, unknown_order(&arg.text)).help(help))?;
+        if self.peek() != Some(QueueOrder::BLOCKING) {
+            return self.finish(Some(order));
+        }
+        self.next += 1;
+        let order = blocking_order(order).map_err(|message| self.error(arg.span, message))?;
         self.finish(Some(order))
     }
 

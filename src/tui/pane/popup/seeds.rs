@@ -1,0 +1,145 @@
+//! The dialog that runs the two policies on the screen over many seeds, and shows the summary of `compare`.
+
+use super::{Context, Request, centred_pane, draw_keys, scroll};
+use crate::i18n::{Text, t};
+use crate::report::compare::summary;
+use crate::scenario::compare::{Settings, SlicedComparison};
+use crate::tui::canvas::Canvas;
+use crate::tui::experiment::{Experiment, SEEDS, SIDES};
+use crate::tui::input::KeyEvent;
+use crate::tui::keymap::{self, Action};
+use crate::tui::table::indented;
+use crate::tui::text::wrap_line;
+use crate::tui::theme::{StyleRole, Theme};
+use ratatui::layout::Rect;
+use std::task::Poll;
+
+const MAX_WIDTH: u16 = 100;
+const SAVE_KEY: &str = "s";
+
+enum Progress {
+    Running(SlicedComparison),
+    /// With the summary.
+    Finished(String),
+    Failed(Text),
+}
+
+pub(in crate::tui) struct SeedsDialog {
+    /// The name of each side's policy.
+    sides: Vec<Text>,
+    command: String,
+    /// See [`Experiment::file`].
+    file: Option<(String, String)>,
+    progress: Progress,
+    /// The first line that is shown.
+    first: usize,
+}
+
+/// Replaces the symbols of a summary.
+fn in_ascii(text: &str) -> String {
+    text.replace('→', "->").replace('±', "+-").replace('≥', ">=")
+}
+
+impl SeedsDialog {
+    pub fn new(Experiment { plan, policies, command, file }: Experiment) -> Self {
+        let mut sides = Vec::new();
+        for (side, (candidate, settings)) in SIDES.into_iter().zip(&policies) {
+            let note = if *settings == Settings::swarm() { Text::default() } else { t!(scheduler_not_swarm) };
+            sides.push(Text::join([format!("{side}: {}", candidate.name).into(), note], " "));
+        }
+        let progress = Progress::Running(SlicedComparison::new(plan, policies, SEEDS));
+        Self { sides, command, file, progress, first: 0 }
+    }
+
+    pub fn is_running(&self) -> bool {
+        matches!(self.progress, Progress::Running(_))
+    }
+
+    /// Simulates until `has_time` returns false.
+    pub fn advance(&mut self, has_time: &dyn Fn() -> bool) {
+        while let Progress::Running(runs) = &mut self.progress
+            && has_time()
+        {
+            match runs.advance() {
+                Poll::Pending => {}
+                Poll::Ready(Ok(comparison)) => self.progress = Progress::Finished(summary(&comparison)),
+                Poll::Ready(Err(policy)) => self.progress = Progress::Failed(t!(seeds_overridden, policy)),
+            }
+        }
+    }
+
+    /// Only a key that is meant to close the dialog does so, because the runs take time.
+    pub(super) fn key(&mut self, cx: &Context<'_>, key: &KeyEvent) -> Option<Request> {
+        match (keymap::name(key).as_deref(), cx.keymap.action(key)) {
+            (Some("esc" | "ctrl-c"), _) | (_, Some(Action::Back | Action::Quit)) => Some(Request::Close),
+            (Some(SAVE_KEY), _) => self.file.clone().map(|(name, text)| Request::Save { name, text }),
+            (_, Some(Action::Copy)) => Some(Request::Copy(self.command.clone())),
+            (_, action @ Some(Action::Move(_))) => {
+                let last = self.lines(cx, Theme::default(), text_width(cx.screen)).len() - 1;
+                scroll(&mut self.first, last, action);
+                None
+            }
+            _ => None,
+        }
+    }
+
+    fn paragraphs(&self, theme: Theme) -> Vec<(Text, StyleRole)> {
+        let mut paragraphs: Vec<_> = self.sides.iter().map(|side| (side.clone(), StyleRole::Strong)).collect();
+        let gap = (Text::default(), StyleRole::Plain);
+        paragraphs.push(gap.clone());
+        match &self.progress {
+            Progress::Running(runs) => {
+                let finished = runs.finished_seeds();
+                let [full, empty] = theme.glyphs.bar;
+                let bar = full.repeat(finished as usize) + &empty.repeat((SEEDS.count() - finished) as usize);
+                paragraphs.push((t!(seeds_progress, finished, count = SEEDS.count()), StyleRole::Plain));
+                paragraphs.push((bar.into(), StyleRole::Busy));
+            }
+            Progress::Finished(summary) => {
+                paragraphs.extend(summary.lines().map(|line| (line.into(), StyleRole::Plain)));
+                paragraphs.push((t!(seeds_legend), StyleRole::Quiet));
+            }
+            Progress::Failed(error) => {
+                paragraphs.push((error.clone(), StyleRole::Bad));
+                return paragraphs;
+            }
+        }
+        paragraphs.push(gap);
+        paragraphs.push(match &self.file {
+            Some((file, _)) => (t!(seeds_repeat_session, key = SAVE_KEY, file), StyleRole::Plain),
+            None => (t!(seeds_repeat), StyleRole::Plain),
+        });
+        paragraphs.push((self.command.as_str().into(), StyleRole::Key));
+        paragraphs
+    }
+
+    fn lines(&self, cx: &Context<'_>, theme: Theme, width: usize) -> Vec<(String, StyleRole)> {
+        let mut lines = Vec::new();
+        for (text, role) in self.paragraphs(theme) {
+            let text = cx.labels.render(&text);
+            let text = if theme.is_ascii() { in_ascii(&text) } else { text };
+            lines.extend(wrap_line(&text, width).into_iter().map(|line| (line, role)));
+        }
+        lines
+    }
+
+    pub(super) fn draw(&self, cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+        let width = text_width(area);
+        let lines = self.lines(cx, canvas.theme, width);
+        let title = cx.labels.render(&t!(seeds_title, count = SEEDS.count()));
+        let inside = centred_pane(canvas, area, &title, width + 2, lines.len() + 2);
+        let height = usize::from(inside.height.saturating_sub(1));
+        let hidden = lines.len().saturating_sub(height);
+        let first = self.first.min(hidden);
+        for (row, (line, role)) in (0..).zip(lines.iter().skip(first).take(height)) {
+            canvas.row(indented(inside), row, &[(line, *role)]);
+        }
+        let key = cx.keymap.key_of(Action::Copy);
+        let keys = if self.is_running() { t!(seeds_keys_running) } else { t!(seeds_keys, key) };
+        draw_keys(canvas, inside, hidden - first, &cx.labels.render(&keys));
+    }
+}
+
+fn text_width(screen: Rect) -> usize {
+    screen.width.saturating_sub(4).min(MAX_WIDTH).into()
+}

@@ -1,0 +1,56 @@
+//! The questions of the Policy lab: built-in scenarios that open with Swarm beside another policy.
+
+use crate::i18n::{Text, t};
+use crate::scenario::Plan;
+
+pub(super) struct Question {
+    /// The name of a built-in scenario. It runs under Swarm's own policy, as side A.
+    pub scenario: &'static str,
+    /// The commands of side B.
+    pub alternative: &'static str,
+    pub title: Text,
+    /// What happens, whichever policies are compared.
+    pub setting: Text,
+    /// How the two policies differ.
+    pub sides: Text,
+}
+
+impl Question {
+    pub fn all() -> [Self; 4] {
+        [
+            Self {
+                scenario: "spread-or-pack",
+                alternative: "policy binpack",
+                title: t!(question_packing),
+                setting: t!(question_packing_setting),
+                sides: t!(question_packing_sides),
+            },
+            Self {
+                scenario: "unequal-hosts",
+                alternative: "policy most-free = node.memory - node.memory_used",
+                title: t!(question_hosts),
+                setting: t!(question_hosts_setting),
+                sides: t!(question_hosts_sides),
+            },
+            Self {
+                scenario: "who-goes-next",
+                alternative: "queue first-come blocking",
+                title: t!(question_queue),
+                setting: t!(question_queue_setting),
+                sides: t!(question_queue_sides),
+            },
+            Self {
+                scenario: "keep-apart",
+                alternative: "policy apart = [-node.services.web, -node.tasks]",
+                title: t!(question_apart),
+                setting: t!(question_apart_setting),
+                sides: t!(question_apart_sides),
+            },
+        ]
+    }
+
+    /// The question of a built-in scenario. Its texts might be false of a copy or of a changed scenario.
+    pub fn of(plan: &Plan) -> Option<Self> {
+        Self::all().into_iter().find(|question| plan.path == question.scenario && plan.overrides.is_empty())
+    }
+}

@@ -1,0 +1,304 @@
+//! The Scheduler view's table of nodes: their bars, their scores for one task, and how those scores decided.
+
+use super::gauges::{Gauge, Nodes, usage};
+use super::{WIDE, hidden_rows};
+use crate::i18n::{Text, t};
+use crate::observe::WorldView;
+use crate::observe::decision::NodeScores;
+use crate::scenario::compare::Settings;
+use crate::session::Session;
+use crate::swarm::object::{Availability, Node, NodeKey, NodeState};
+use crate::swarm::scheduler::Verdict;
+use crate::swarm::world::{DaemonState, World};
+use crate::tui::canvas::{Canvas, Subject, columns, fitting};
+use crate::tui::messages::Messages;
+use crate::tui::table::{below, indented};
+use crate::tui::text::wrap_line;
+use crate::tui::theme::StyleRole;
+use crate::tui::view::ViewContext;
+use ratatui::layout::Rect;
+
+/// The rows of the border and the header.
+const CHROME_ROWS: usize = 3;
+/// The rows of nodes that the notes on a score never take.
+const LEAST_NODE_ROWS: usize = 3;
+const COUNT_WIDTH: u16 = 6;
+/// The least width of the scores, in a wide table and in a narrow one.
+const SCORE_WIDTHS: [u16; 2] = [12, 5];
+
+/// One run.
+#[derive(Clone, Copy)]
+pub(super) struct Side<'a> {
+    /// Empty unless there are two.
+    label: &'a str,
+    pub session: &'a Session,
+    task: Option<&'a str>,
+    scores: Option<&'a NodeScores>,
+    /// The bars are those of the moment at which the task was assigned.
+    is_past: bool,
+}
+
+impl<'a> Side<'a> {
+    /// A row shows one moment. For a task that the user selected, that is the moment of its assignment.
+    pub fn alone(cx: &ViewContext<'a>, task: Option<&'a str>, scores: Option<&'a NodeScores>) -> Self {
+        let is_past = cx.task.is_some() && scores.is_some_and(|scores| scores.decided.is_some());
+        Self { label: "", session: cx.timeline.session(), task, scores, is_past }
+    }
+
+    /// Two runs are always compared at the displayed time.
+    pub fn paired(label: &'a str, session: &'a Session, task: Option<&'a str>, scores: Option<&'a NodeScores>) -> Self {
+        Self { label, session, task, scores, is_past: false }
+    }
+
+    /// The height of a pane of this width that shows everything.
+    pub fn rows(&self, cx: &ViewContext<'_>, width: u16) -> u16 {
+        let notes = self.notes(cx.words, width.saturating_sub(3));
+        u16::try_from(cx.picture.hosts.len() + CHROME_ROWS + notes.len()).unwrap_or(u16::MAX)
+    }
+
+    /// `None` without a leader.
+    fn nodes(&self) -> Option<Nodes<'a>> {
+        let world = self.session.world();
+        let (_, leader) = WorldView(world).leader()?;
+        Some(match self.scores {
+            Some(scores) if self.is_past => Nodes { state: &scores.state, world: None },
+            _ => Nodes { state: &leader.state, world: Some(world) },
+        })
+    }
+
+    /// The lines that name the parts of the score, and say how a tie was broken.
+    fn notes(&self, labels: &Messages, width: u16) -> Vec<String> {
+        let Some(scores) = self.scores else { return Vec::new() };
+        let mut notes = Vec::new();
+        if !scores.parts.is_empty() && scores.verdicts.values().any(|verdict| matches!(verdict, Verdict::Rank(_))) {
+            notes.push(t!(score_rules, rules = Text::join(scores.parts.iter().map(|part| &part.rule), " / ")));
+        }
+        notes.extend(scores.tie_break.clone());
+        let together = labels.render(&Text::join(&notes, ". "));
+        if !notes.is_empty() && columns(&together) <= width {
+            return vec![together];
+        }
+        notes.iter().flat_map(|note| wrap_line(&labels.render(note), width.max(1).into())).collect()
+    }
+
+    /// Draws the border, and returns the area inside it. The policy's name is shortened so that "(not Swarm)" fits.
+    fn draw_frame(&self, cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
+        let labels = cx.words;
+        let spaced = |text: Text| format!(" {}", labels.render(&text));
+        let is_swarm = Settings::of(self.session.world()) == Settings::swarm();
+        let warning = if is_swarm { String::new() } else { spaced(t!(scheduler_not_swarm)) };
+        let moment = match self.scores.and_then(|scores| scores.decided) {
+            Some(time) if self.is_past => spaced(t!(scheduler_nodes_at, time)),
+            _ => String::new(),
+        };
+        let policy = labels.render(&self.session.policy_label());
+        let mut titles = vec![policy.clone(), policy.replace("swarm + ", "").replace(" + ", "+")];
+        let mut label = format!("{} ", self.label);
+        if self.label.is_empty() {
+            titles.insert(0, labels.render(&t!(scheduler_nodes_title, policy)));
+            label.clear();
+        }
+        let room = area.width.saturating_sub(4 + columns(&label) + columns(&warning) + columns(&moment));
+        let mut title = fitting(titles, room);
+        if columns(&title) > room {
+            title = title.chars().take(room.saturating_sub(1).into()).collect::<String>() + canvas.theme.glyphs.more;
+        }
+        let spans = [
+            (&*label, StyleRole::Strong),
+            (&*title, StyleRole::Plain),
+            (&*warning, StyleRole::Differs),
+            (&*moment, StyleRole::Waiting),
+        ];
+        canvas.pane(area, &spans, cx.focused)
+    }
+}
+
+/// Where the columns of a table start.
+struct Table {
+    is_wide: bool,
+    gauges: Vec<Gauge>,
+    name: u16,
+    first_gauge: u16,
+    /// The width of a bar, and of its column.
+    bar: u16,
+    gauge: u16,
+    count: u16,
+    score: u16,
+    end: u16,
+}
+
+impl Table {
+    /// Both sides get the same columns.
+    fn new(sides: &[Side<'_>], longest_name: u16, inside: Rect) -> Self {
+        let is_wide = inside.width >= WIDE;
+        let tables: Vec<Nodes<'_>> = sides.iter().filter_map(Side::nodes).collect();
+        let first_gauge = inside.x + 2 + longest_name.min(inside.width / 4).max(4);
+        let room = inside.right().saturating_sub(first_gauge + COUNT_WIDTH + SCORE_WIDTHS[usize::from(!is_wide)]);
+        let mut bar = (inside.width / 10).clamp(4, 20) + u16::from(!is_wide && inside.width > 34) * 2;
+        let gap = if is_wide { 6 } else { 1 };
+        // A narrow table has two gauges, and widens them for the headers that tell use from reservation.
+        let gauges = Gauge::choose(&tables, if is_wide { usize::from(room / (bar + gap)).max(2) } else { 2 });
+        if !is_wide && gauges.iter().any(Gauge::is_use) {
+            bar = (room / 2).saturating_sub(gap).clamp(bar, 8);
+        }
+        let gauge = bar + gap;
+        let count = first_gauge + gauge * gauges.len() as u16;
+        let score = count + COUNT_WIDTH;
+        Self { is_wide, gauges, name: inside.x + 1, first_gauge, bar, gauge, count, score, end: inside.right() }
+    }
+
+    /// Each gauge with its first column.
+    fn gauges(&self) -> impl Iterator<Item = (&Gauge, u16)> {
+        self.gauges.iter().zip((0..).map(|index| self.first_gauge + self.gauge * index))
+    }
+
+    /// Writes a cell that ends before the column `next`.
+    fn cell(&self, canvas: &mut Canvas<'_>, [x, next]: [u16; 2], y: u16, text: &str, style: StyleRole) {
+        canvas.text(x, y, (next - 1).min(self.end), text, style);
+    }
+
+    fn draw_headers(&self, labels: &Messages, side: &Side<'_>, canvas: &mut Canvas<'_>, y: u16) {
+        let result = match side.scores.and_then(|scores| scores.decided) {
+            _ if !self.is_wide => t!(policy_column_score),
+            Some(time) if !side.is_past => t!(scheduler_column_at, column = t!(scheduler_column_result), time),
+            _ => t!(scheduler_column_result),
+        };
+        let mut headers = vec![
+            ([self.name, self.first_gauge], [t!(why_column_node), t!(why_column_node)]),
+            ([self.count, self.score], [t!(scheduler_column_tasks), t!(scheduler_column_tasks)]),
+            ([self.score, self.end + 1], [result, t!(policy_column_score)]),
+        ];
+        let shows_use = self.gauges.iter().any(Gauge::is_use);
+        headers.extend(self.gauges().map(|(gauge, x)| ([x, x + self.gauge], gauge.headers(shows_use))));
+        for ([x, next], forms) in headers {
+            let header = fitting(forms.map(|form| labels.render(&form)), next.saturating_sub(x + 1));
+            self.cell(canvas, [x, next], y, &header, StyleRole::Strong);
+        }
+    }
+
+    fn draw_bar(&self, canvas: &mut Canvas<'_>, x: u16, y: u16, percent: usize) {
+        let length = usize::from(self.bar);
+        let filled = ((length * percent + 50) / 100).clamp(usize::from(percent > 0), length);
+        let [full, empty] = canvas.theme.glyphs.bar;
+        let number = if self.is_wide { format!("{percent:>4}%") } else { String::new() };
+        let style = if percent >= 90 { StyleRole::Waiting } else { StyleRole::Good };
+        let spans = [
+            (&*full.repeat(filled), style),
+            (&*empty.repeat(length - filled), StyleRole::Ghost),
+            (&*number, StyleRole::Plain),
+        ];
+        canvas.row(Rect { x, y, width: self.gauge.min(self.end.saturating_sub(x)), height: 1 }, 0, &spans);
+    }
+
+    fn draw_score(&self, labels: &Messages, side: &Side<'_>, node: NodeKey, canvas: &mut Canvas<'_>, y: u16) {
+        let Some(scores) = side.scores else { return };
+        let Some((forms, style)) = verdict(scores, node, self.is_wide, scores.decided.is_none() || side.is_past) else {
+            return;
+        };
+        let (mark, style) = if scores.selected == Some(node) {
+            (canvas.theme.glyphs.current, StyleRole::Focus)
+        } else if scores.obstacles.contains_key(&node) {
+            (canvas.theme.glyphs.down, style)
+        } else {
+            ("", style)
+        };
+        canvas.text(self.score - 2, y, self.end, mark, style);
+        let text = fitting(forms.iter().map(|form| labels.render(form)), self.end.saturating_sub(self.score));
+        canvas.text(self.score, y, self.end, &text, style);
+    }
+}
+
+/// Draws the pane of `sides[index]`.
+pub(super) fn draw(cx: &ViewContext<'_>, sides: &[Side<'_>], index: usize, canvas: &mut Canvas<'_>, area: Rect) {
+    let side = &sides[index];
+    let (labels, env) = (cx.words, &side.session.world().env);
+    let inside = side.draw_frame(cx, canvas, area);
+    let Some(shown) = side.nodes() else {
+        canvas.row(indented(inside), 0, &[(&labels.render(&t!(scheduler_no_leader)), StyleRole::Bad)]);
+        return;
+    };
+    if inside.height == 0 {
+        return;
+    }
+    let is_shown = |name: &str| cx.filter.is_none() || cx.picture.hosts.iter().any(|host| *host.name == *name);
+    let nodes: Vec<_> = shown.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
+    let subjects: Vec<_> = nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
+    let table = Table::new(sides, nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0), inside);
+    table.draw_headers(labels, side, canvas, inside.y);
+
+    let body = below(inside, 1);
+    let mut notes = side.notes(labels, indented(body).width);
+    if notes.len() + nodes.len().min(LEAST_NODE_ROWS) > usize::from(body.height) {
+        notes.clear();
+    }
+    let list = Rect { height: body.height - notes.len() as u16, ..body };
+    for (y, note) in (list.height..).zip(&notes) {
+        canvas.row(indented(body), y, &[(note, StyleRole::Quiet)]);
+    }
+    let selected = subjects.iter().position(|subject| Some(subject) == cx.selected);
+    let chosen = side.scores.and_then(|scores| nodes.iter().position(|node| Some(node.key) == scores.selected));
+    let subject = |index: usize| subjects[index].clone();
+    canvas.long_list(list, (nodes.len(), selected.or(chosen), None), subject, |canvas, line, index| {
+        let node = nodes[index];
+        let style = if node.is_ready() { StyleRole::Strong } else { StyleRole::Bad };
+        table.cell(canvas, [table.name, table.first_gauge], line.y, env.name(node.host), style);
+        if let Some(status) = status(cx, shown.world, node) {
+            let text = format!("{} {status}", canvas.theme.glyphs.down);
+            table.cell(canvas, [table.first_gauge, table.count], line.y, &text, StyleRole::Bad);
+        } else {
+            for (gauge, x) in table.gauges() {
+                if let Some(percent) = gauge.percent(shown, node) {
+                    table.draw_bar(canvas, x, line.y, percent);
+                }
+            }
+        }
+        let (_, task_count) = usage(shown.state, node);
+        table.cell(canvas, [table.count, table.score], line.y, &format!("{task_count:>3}"), StyleRole::Plain);
+        table.draw_score(labels, side, node.key, canvas, line.y);
+    });
+    let x = hidden_rows(cx, canvas, body, nodes.len() + notes.len());
+    if let (Some(task), Some(scores)) = (side.task, side.scores) {
+        let caption = match scores.decided {
+            Some(time) => t!(scheduler_scored_at, task, policy = scores.policy, time),
+            None => t!(scheduler_scored_now, task),
+        };
+        let caption = format!(" {} ", labels.render(&caption));
+        canvas.text_right(inside.right(), inside.bottom(), x, &caption, StyleRole::Quiet);
+    }
+}
+
+/// The status label that replaces the bars of a node that cannot run tasks. `world` is `None` for a past state.
+fn status(cx: &ViewContext<'_>, world: Option<&World>, node: &Node) -> Option<&'static str> {
+    if node.status.state == NodeState::Down {
+        Some("Down")
+    } else if world.is_some_and(|world| world.host(node.host).daemon == DaemonState::Off) {
+        Some(cx.words.no_power)
+    } else {
+        (node.spec.availability == Availability::Drain).then_some("Drain")
+    }
+}
+
+/// A node's score or the filter that rejected it, in forms from the longest to the shortest. The filter's figures are
+/// omitted beside bars of another moment.
+fn verdict(scores: &NodeScores, node: NodeKey, wide: bool, is_same_moment: bool) -> Option<(Vec<Text>, StyleRole)> {
+    let detailed = |head: Text, detail: Text| vec![if wide { Text::join([head, detail], ": ") } else { head }];
+    Some(match (scores.verdicts.get(&node)?, scores.scores.get(&node)?) {
+        (Verdict::Stopped(filter), _) if !is_same_moment => (vec![filter.name().into()], StyleRole::Waiting),
+        (Verdict::Stopped(filter), _) => {
+            (detailed(filter.name().into(), scores.obstacles.get(&node)?.clone()), StyleRole::Waiting)
+        }
+        (Verdict::Rank(_), Err(error)) => (detailed(t!(policy_score_error), error.as_str().into()), StyleRole::Bad),
+        (Verdict::Rank(_), Ok(values)) if values.is_empty() => (vec!["-".into()], StyleRole::Plain),
+        (Verdict::Rank(rank), Ok(values)) => {
+            let mut forms = Vec::new();
+            // An expression that chooses between lists has one name for several values.
+            if values.len() == scores.parts.len() {
+                let named =
+                    scores.parts.iter().zip(values).map(|(part, value)| t!(score_part, name = part.name, value));
+                forms.push(t!(scheduler_ranked, score = Text::join(named, ", "), rank));
+            }
+            forms.extend([t!(scheduler_ranked, score = values.join("/"), rank), values.join("/").into()]);
+            (forms, StyleRole::Plain)
+        }
+    })
+}

@@ -1,0 +1,93 @@
+//! The questions of the Policy lab.
+
+use super::live::Ui;
+use crate::support::sandbox::Sandbox;
+use crate::support::seeds::assert_repeats;
+use crate::support::terminal::Pty;
+use crate::support::{full_run, snapshot_settings};
+use serde_json::json;
+
+/// Each question, with a metric that soon differs, and the row with which its summary starts.
+const QUESTIONS: [(&str, &str, &str); 4] = [
+    ("spread-or-pack", "Failed requests", "Failed requests"),
+    ("unequal-hosts", "Failed tasks", "Failed tasks"),
+    ("keep-apart", "Latency p95, ms", "batch tasks beside web"),
+    ("who-goes-next", "Pending time, s", "wide"),
+];
+
+fn open(name: &str, locale: &str, size: (u16, u16)) -> Ui {
+    Ui::open(json!({ "scenario": { "name": name } }), locale, size)
+}
+
+#[test]
+#[ignore = "slow"]
+fn each_question_shows_a_difference_within_ten_seconds() {
+    let mut screens = String::new();
+    for (name, metric, _) in QUESTIONS {
+        let mut ui = open(name, "en", (80, 24));
+        ui.watch(8);
+        let screen = ui.screen();
+        let row = screen.lines().find(|line| line.contains(metric)).unwrap_or_else(|| panic!("{screen}"));
+        let cells: Vec<_> = row.split_whitespace().rev().collect();
+        assert_ne!(cells[1], cells[2], "{screen}");
+        screens += &(screen + "\n");
+        ui.request(json!({ "locale": "ru" }));
+        for size in [[40, 12], [56, 13], [60, 18], [120, 30], [200, 60]] {
+            ui.input(json!({ "resize": size }));
+        }
+    }
+    snapshot_settings().bind(|| insta::assert_snapshot!("policy_questions", screens));
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_command_of_a_question_needs_no_file_and_gives_the_same_figures() {
+    for (name, _, leading) in &QUESTIONS[..if full_run() { QUESTIONS.len() } else { 1 }] {
+        let mut ui = open(name, "en", (120, 40));
+        // Neither the viewed time nor a read-only command changes the experiment.
+        ui.press("end i");
+        ui.enter("docker service ls");
+        ui.watch(1);
+        ui.press("esc S");
+        ui.watch(1);
+        let screen = ui.screen();
+        let command = ui.press("y")["copied"].take();
+        let report = assert_repeats(&Sandbox::empty("question-command"), command.as_str().unwrap(), &screen);
+        assert!(report.lines().nth(3).unwrap().contains(leading) && screen.contains(" ±"), "{report}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_question_in_which_the_user_has_typed_is_run_as_a_session() {
+    let mut ui = open("spread-or-pack", "en", (120, 40));
+    ui.watch(1);
+    ui.press("F i");
+    ui.enter("docker service scale -d web=6");
+    ui.watch(1);
+    ui.press("esc S");
+    ui.watch(1);
+    let (screen, sandbox) = (ui.screen(), Sandbox::empty("question-changed"));
+    let file = ui.press("s")["downloads"][0].take();
+    sandbox.write(file[0].as_str().unwrap(), file[1].as_str().unwrap());
+    assert!(file[1].as_str().unwrap().contains("web=6") && !file[1].as_str().unwrap().contains("kill"));
+    assert_repeats(&sandbox, ui.press("y")["copied"].as_str().unwrap(), &screen);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_start_menu_leads_to_a_question_and_back() {
+    let home = Sandbox::empty("question-menu");
+    let program = Pty::start_in(&home.0, &home.0, &[]);
+    program.wait_for_text("Policy lab");
+    program.send("/policy lab: compare\r");
+    program.wait_for_text("Questions (4)");
+    program.send("j\r");
+    program.wait_for_text("B most-free");
+    program.send("S");
+    program.wait_for_text(" of 30 seeds");
+    program.send("q");
+    program.send("q");
+    program.wait_for_text("Questions (4)");
+    assert_eq!(program.exit_with("q"), 0);
+}
