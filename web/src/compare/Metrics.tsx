@@ -4,6 +4,20 @@ import type { Lab } from "../lab/lab";
 import { t } from "../messages";
 import { SIDE_NAMES } from "./Comparison";
 
+/** The built-in scenarios of the Policy lab. Each opens with its two policies side by side. */
+const QUESTIONS = ["spread-or-pack", "unequal-hosts", "who-goes-next", "keep-apart"] as const;
+
+const Questions = () => (
+  <nav class="questions" aria-label={t("compare_questions")}>
+    {`${t("compare_questions")}:`}
+    {QUESTIONS.map((name) => (
+      <a key={name} href={`#scenario=${name}`}>
+        {t(`question_${name}`)}
+      </a>
+    ))}
+  </nav>
+);
+
 export function Metrics({ lab }: { lab: Lab }) {
   const comparison = lab.picture.value?.comparison;
   if (!comparison) return null;
@@ -11,6 +25,7 @@ export function Metrics({ lab }: { lab: Lab }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
     <section class="metrics" aria-label={t("compare_metrics")} tabIndex={0}>
+      {!lab.lesson && <Questions />}
       <table>
         <thead>
           <tr>
