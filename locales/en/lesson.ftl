@@ -122,7 +122,7 @@ lesson_draft_done = Explain the result.
 
 ## Help, results and the student id
 
-lesson_recall = If you need the commands, `solution` is free.
+lesson_recall = Type `solution` for the commands. It is free.
 lesson_now_assisted = This step now counts as assisted.
 lesson_hint_has_answer = The next hint shows the answer. If you open it, the challenge does not count as solved unaided.
 lesson_no_hint_in_challenge = There are no more hints. `solution` shows the answer, and the challenge then counts as assisted.

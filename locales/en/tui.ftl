@@ -39,6 +39,7 @@ ui_leader_isolated = { $leader } cannot reach a majority: it cannot commit and w
 ui_leader_paused = The leader { $leader } is paused and sends no heartbeats.
 ui_leader_alone = { $leader } is the only manager (term { $term }), so the swarm cannot tolerate a manager failure.
 ui_leader_elected_by_majority = { $leader } won the election for term { $term } at { $time }.
+ui_log_entry_superseded = Entry { $index } of term { $term } is uncommitted, and will be overwritten. Data: { $content }
 
 ## Hints, titles and errors
 

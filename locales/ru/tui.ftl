@@ -31,6 +31,7 @@ ui_leader_isolated = { $leader } потерял связь с большинст
 ui_leader_paused = Лидер { $leader } заморожен и не отправляет heartbeat-сообщения.
 ui_leader_alone = { $leader } — единственный менеджер (term { $term }): при его сбое кластер останется без управления.
 ui_leader_elected_by_majority = { $leader } выиграл выборы (term { $term }) в { $time }.
+ui_log_entry_superseded = Запись { $index } (term { $term }) не зафиксирована и будет перезаписана. Данные: { $content }
 
 ## Hints, titles and errors
 

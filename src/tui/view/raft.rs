@@ -8,7 +8,7 @@ use super::ViewContext;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::entries;
-use crate::raft::{Log, MemberId, NONE, Role};
+use crate::raft::{EntryKind, Log, MemberId, NONE, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::RaftMember;
@@ -268,13 +268,20 @@ fn summary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
             let started = cx.time(election.asked.unwrap_or(election.at));
             let voters: Vec<_> =
                 members.iter().filter(|voter| voter.voted_for(member)).map(|voter| &voter.name).collect();
-            // Voters may have stopped, and managers may have joined, since the election.
-            match voters.len() >= needed {
+            // Voters may have stopped, and managers may have joined or left, since the election.
+            match voters.len() >= needed && has_same_members(member, term) {
                 true => t!(ui_leader_elected, leader, term, time, started, voters = Text::list(&voters), needed),
                 false => t!(ui_leader_elected_by_majority, leader, term, time),
             }
         }
     }
+}
+
+/// Whether a leader's log shows that the membership has not changed in its term.
+fn has_same_members(leader: &MemberRow<'_>, term: u64) -> bool {
+    let Some(log) = leader.manager().map(|manager| manager.raft.log()) else { return false };
+    let mut indexes = (1..=log.last_index()).rev().take_while(|index| log.term(*index) == Some(term));
+    indexes.all(|index| log.entry(index).is_some_and(|entry| !matches!(entry.kind, EntryKind::ConfChange(_))))
 }
 
 /// Draws the managers as a table. Used when the diagram does not fit.

@@ -106,6 +106,20 @@ fn quorum_loss_is_explained_and_disappears_on_rewind() {
 }
 
 #[test]
+fn the_raft_view_does_not_judge_the_past_by_the_present() {
+    let wide = (160, 45);
+    let mut lab = swarm();
+    run(&mut lab, CREATE, 15);
+    run(&mut lab, "isolate m1; docker service scale -d web=7", 60);
+    press(&mut lab, "esc 2");
+    shows(&mut lab, wide, &["will be overwritten", "received them from"]);
+    run(&mut lab, "heal; on m2; wait 1m; docker node promote w1", 120);
+    press(&mut lab, "esc 2");
+    let screen = shows(&mut lab, wide, &["won the election"]);
+    assert!(!screen.contains("received them from") && !screen.contains("will be overwritten"), "{screen}");
+}
+
+#[test]
 fn the_diagram_follows_a_partition_through_the_election() {
     let mut lab = swarm();
     run(&mut lab, "cut m2 -> m3", 2);

@@ -1,7 +1,7 @@
 //! The Raft log pane: each entry's state on each manager, and the leader's `matchIndex` and `nextIndex`.
 
 use super::{MemberRow, ViewContext};
-use crate::i18n::t;
+use crate::i18n::{Text, t};
 use crate::observe::entries::{self, EntryState, entry_state};
 use crate::raft::{Entry, Log};
 use crate::swarm::store::Proposal;
@@ -227,14 +227,18 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
     }
     let described = centre.unwrap_or(last);
     if let Some(entry) = entry_at(members, described).filter(|_| inside.height > 1) {
-        let content = entries::summary(cx.world, entry);
-        let line = labels.render(&t!(
-            ui_log_entry,
-            index = described,
-            count = holders(members, described, Some(entry.term)),
-            needed = members.len() / 2 + 1,
-            content
-        ));
+        let line = labels.render(&describe(cx, members, described, entry));
         canvas.row(row(inside, inside.height - 1), 0, &[(&line, StyleRole::Plain)]);
     }
+}
+
+fn describe(cx: &ViewContext<'_>, members: &[MemberRow<'_>], index: u64, entry: &Entry<Arc<Proposal>>) -> Text {
+    let content = entries::summary(cx.world, entry);
+    let mut copies = members.iter().filter_map(|member| entry_state(member.log_holder()?, index));
+    let is_superseded =
+        copies.any(|(term, state)| term != entry.term && matches!(state, EntryState::Committed | EntryState::Applied));
+    if is_superseded {
+        return t!(ui_log_entry_superseded, index, term = entry.term, content);
+    }
+    t!(ui_log_entry, index, count = holders(members, index, Some(entry.term)), needed = members.len() / 2 + 1, content)
 }
