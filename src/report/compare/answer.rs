@@ -66,6 +66,11 @@ fn leading<'a, 'c>(charts: &'a [Chart<'c>]) -> Vec<&'a Chart<'c>> {
 
 impl Answer {
     pub(super) fn of(comparison: &Comparison, charts: &[Chart]) -> Self {
+        Self::referring_to(comparison, charts, "the charts have the rest")
+    }
+
+    /// `rest` says where the reader finds the differences that it leaves out.
+    pub(super) fn referring_to(comparison: &Comparison, charts: &[Chart], rest: &str) -> Self {
         let mut rows = Vec::new();
         for chart in leading(charts) {
             for row in findings(chart) {
@@ -83,7 +88,7 @@ impl Answer {
         let heading = if seeds < MIN_SEEDS {
             format!("Too few seeds to tell a difference from noise: at least {MIN_SEEDS} are needed")
         } else if clear > rows.len() {
-            format!("{certainty} differences from {baseline} ({} of {clear}; the charts have the rest)", rows.len())
+            format!("{certainty} differences from {baseline} ({} of {clear}; {rest})", rows.len())
         } else if clear > 0 {
             format!("{certainty} differences from {baseline}")
         } else if count(Evidence::Small) > 0 {

@@ -33,7 +33,7 @@ pub fn text(comparison: &Comparison) -> String {
 
 /// The summary with which [`text`] starts, for two variants. It leaves out the column that names the second one.
 pub(crate) fn summary(comparison: &Comparison) -> String {
-    let mut answer = Answer::of(comparison, &Chart::all(comparison));
+    let mut answer = Answer::referring_to(comparison, &Chart::all(comparison), "the full report has the rest");
     for row in &mut answer.rows {
         row.remove(1);
     }

@@ -66,6 +66,10 @@ impl<'a> Side<'a> {
         })
     }
 
+    fn rejects(&self, node: NodeKey) -> bool {
+        self.scores.is_some_and(|scores| matches!(scores.verdicts.get(&node), Some(Verdict::Stopped(_))))
+    }
+
     /// The lines that name the parts of the score, and say how a tie was broken.
     fn notes(&self, labels: &Messages, width: u16) -> Vec<String> {
         let Some(scores) = self.scores else { return Vec::new() };
@@ -221,7 +225,13 @@ pub(super) fn draw(cx: &ViewContext<'_>, sides: &[Side<'_>], index: usize, canva
         return;
     }
     let is_shown = |name: &str| cx.filter.is_none() || cx.picture.hosts.iter().any(|host| *host.name == *name);
-    let nodes: Vec<_> = shown.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
+    let mut nodes: Vec<_> = shown.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
+    let all_nodes = nodes.len();
+    let note_rows = side.notes(labels, indented(inside).width).len();
+    if sides.len() > 1 && 1 + all_nodes + note_rows > usize::from(inside.height) {
+        // No policy chooses a drained node, so it says nothing about the two runs.
+        nodes.retain(|node| node.spec.availability != Availability::Drain);
+    }
     let subjects: Vec<_> = nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
     let table = Table::new(sides, nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0), inside);
     table.draw_headers(labels, side, canvas, inside.y);
@@ -242,7 +252,8 @@ pub(super) fn draw(cx: &ViewContext<'_>, sides: &[Side<'_>], index: usize, canva
         let node = nodes[index];
         let style = if node.is_ready() { StyleRole::Strong } else { StyleRole::Bad };
         table.cell(canvas, [table.name, table.first_gauge], line.y, env.name(node.host), style);
-        if let Some(status) = status(cx, shown.world, node) {
+        let status = status(cx, shown.world, node);
+        if let Some(status) = status {
             let text = format!("{} {status}", canvas.theme.glyphs.down);
             table.cell(canvas, [table.first_gauge, table.count], line.y, &text, StyleRole::Bad);
         } else {
@@ -254,9 +265,12 @@ pub(super) fn draw(cx: &ViewContext<'_>, sides: &[Side<'_>], index: usize, canva
         }
         let (_, task_count) = usage(shown.state, node);
         table.cell(canvas, [table.count, table.score], line.y, &format!("{task_count:>3}"), StyleRole::Plain);
-        table.draw_score(labels, side, node.key, canvas, line.y);
+        // Without its explanation, the filter `ready` would seem to contradict the status.
+        if table.is_wide || status.is_none() || !side.rejects(node.key) {
+            table.draw_score(labels, side, node.key, canvas, line.y);
+        }
     });
-    let x = hidden_rows(cx, canvas, body, nodes.len() + notes.len());
+    let x = hidden_rows(cx, canvas, body, all_nodes + notes.len());
     if let (Some(task), Some(scores)) = (side.task, side.scores) {
         let caption = match scores.decided {
             Some(time) => t!(scheduler_scored_at, task, policy = scores.policy, time),
