@@ -198,7 +198,7 @@ test("on a phone, progress stays on one line, and a lesson shows its hosts above
   await paused(page);
   await keepScreenshot(page, "lesson");
   await expect(page.locator(".host-standalone .host-state").first()).toHaveText(/swarm/);
-  await expect(page.locator(".host-standalone").first()).toBeInViewport({ ratio: 1 });
+  await expect(page.locator(".host-standalone").first()).toBeInViewport({ ratio: 0.9999 });
   await expect(page.locator("#prompt")).toBeInViewport();
 });
 

@@ -50,6 +50,13 @@ function restingTop(log: HTMLElement): number {
   return span ? Math.min(Math.max(start, span.bottom - log.clientHeight), span.top) : start;
 }
 
+/** The height of the last command with its output. */
+function lastOutputHeight(log: HTMLElement): number {
+  const command = [...log.querySelectorAll<HTMLElement>(".console-command")].at(-1);
+  const last = log.querySelector<HTMLElement>(":scope > :last-child");
+  return command && last ? last.offsetTop + last.offsetHeight - command.offsetTop + 2 * MARGIN_PX : 0;
+}
+
 function Output({ lab }: { lab: Lab }) {
   const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
@@ -59,6 +66,7 @@ function Output({ lab }: { lab: Lab }) {
   const scroll = () => {
     if (!log.current) return;
     const span = evidenceSpan(log.current);
+    log.current.style.setProperty("--output-height", `${lastOutputHeight(log.current)}px`);
     log.current.style.setProperty("--evidence-height", `${span ? span.bottom - span.top : 0}px`);
     log.current.scrollTo(0, lab.prompt.peek()?.busy ? log.current.scrollHeight : restingTop(log.current));
   };
