@@ -86,7 +86,7 @@ fn the_partition_shows_the_uncommitted_entry_and_the_election() {
         })
     };
     assert_eq!([uncommitted(2), uncommitted(5)], [[1, 0, 0], [0, 0, 0]]);
-    assert!(stops[2].0.contains(" .2.") && stops[2].0.contains("stored on 1 manager"), "{}", stops[2].0);
+    assert!(stops[2].0.contains(" .2.") && stops[2].0.contains("will be overwritten"), "{}", stops[2].0);
     assert!(stops[3].0.contains("won the election"), "{}", stops[3].0);
     assert!(stops[4].0.contains("[1 Cluster]") && stops[4].1["logs"].is_null());
 }

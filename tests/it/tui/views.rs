@@ -110,10 +110,10 @@ fn the_raft_view_does_not_judge_the_past_by_the_present() {
     let wide = (160, 45);
     let mut lab = swarm();
     run(&mut lab, CREATE, 15);
-    run(&mut lab, "isolate m1; docker service scale -d web=7", 60);
+    run(&mut lab, "partition m1 | m2 m3 w1 w2 w3; docker service scale -d web=7", 60);
     press(&mut lab, "esc 2");
     shows(&mut lab, wide, &["will be overwritten", "received them from"]);
-    run(&mut lab, "heal; on m2; wait 1m; docker node promote w1", 120);
+    run(&mut lab, "heal; on m2; wait 3m; docker node promote w1", 200);
     press(&mut lab, "esc 2");
     let screen = shows(&mut lab, wide, &["won the election"]);
     assert!(!screen.contains("received them from") && !screen.contains("will be overwritten"), "{screen}");
