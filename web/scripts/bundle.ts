@@ -6,8 +6,8 @@ import { gzipSync } from "node:zlib";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 import subsetFont from "subset-font";
 
-/** Latin, Cyrillic, punctuation, arrows, mathematics, box drawing and symbols. */
-const CHARACTERS = /[ -\u017f\u0400-\u0481\u0490-\u04ff\u2010-\u2027\u2116\u2190-\u2265\u2500-\u2717]/u;
+/** Latin, Cyrillic, punctuation, arrows, mathematics, box drawing, shapes and the terminal UI's four other symbols. */
+const CHARACTERS = /[ -\u017f\u0400-\u0481\u0490-\u04ff\u2010-\u2027\u2116\u2190-\u2265\u2500-\u25ff★♥✓✗]/u;
 
 /** Keeps only the characters and weights that the page uses. */
 const fonts: Plugin = {
