@@ -4,7 +4,6 @@
 //! It is plain data, so a clone is a checkpoint, even in the middle of an attached `service create`. The model itself
 //! is in `swarm`. See docs/internals/architecture.md §4.
 
-mod admin;
 mod autoscale;
 mod background;
 mod calls;
@@ -16,17 +15,14 @@ mod diagnosis;
 pub(crate) mod directive;
 mod failures;
 mod files;
-mod firewall;
 pub(crate) mod folder;
 mod hint;
 pub mod history;
-mod hostname;
+mod host;
 mod interpreter;
-mod ip;
-mod journal;
 mod left_out;
 pub(crate) mod lesson_limits;
-mod machine;
+mod lookup;
 mod output;
 mod pace;
 #[cfg(feature = "native")]
@@ -40,13 +36,10 @@ pub(crate) mod rerun;
 mod restriction;
 mod sandbox;
 pub mod scheduling;
-mod scp;
 mod share;
 pub mod shell;
-mod ssh;
 mod terminal;
 mod timeline;
-mod vagrant;
 mod verbs;
 mod waiting;
 mod writes;
@@ -132,7 +125,7 @@ pub struct Session {
     /// For each terminal, the number of model assumptions that it has already displayed or that predate it.
     announced: Vec<usize>,
     /// The hosts on which `ufw` has been used.
-    firewalls: BTreeMap<HostId, firewall::Firewall>,
+    firewalls: BTreeMap<HostId, host::firewall::Firewall>,
     editing: interpreter::editor::Editing,
     restriction: Option<restriction::Restriction>,
     lesson_limits: lesson_limits::LessonLimits,

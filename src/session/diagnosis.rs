@@ -102,7 +102,8 @@ impl Session {
         // Only a rerun asks without a trace, and nobody reads its answers.
         let shows_repair = self.world.env.trace.is_on() && !self.is_in_challenge();
         let lab = shows_repair.then_some(self as &dyn Sandbox);
-        answer(&Question { world: &self.world, here, commands: &commands, ufw: &self.closed_by_ufw(), lab })
+        let ufw = super::host::firewall::closed_ports(&self.firewalls);
+        answer(&Question { world: &self.world, here, commands: &commands, ufw: &ufw, lab })
     }
 
     fn summary<'a>(&self, command: &'a CompletedCommand) -> Option<Command<'a>> {

@@ -2,16 +2,14 @@
 
 mod dial;
 pub(super) mod editor;
-mod host;
 mod process;
-mod users;
+mod system;
 mod watch;
 
-pub(super) use host::{USER, host_system, login};
+pub(super) use system::{USER, host_system, login};
 
-use super::admin;
 use super::hint::not_simulated_hint;
-use super::machine::selected_machine;
+use super::host::{self, Context};
 use super::shell::verb::expand_variables;
 use super::shell::{NETWORK_CLIENTS, join_lines};
 use super::terminal::{PipelineStart, Process};
@@ -24,8 +22,8 @@ use crate::swarm::api::call::Reply;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
-use host::HostSystem;
 use std::sync::Arc;
+use system::HostSystem;
 
 /// The timer that polls a condition on the time, which can become true without any event.
 pub(super) const POLL: u64 = 1;
@@ -57,7 +55,7 @@ pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
         "why",
     ]
     .into_iter()
-    .chain(admin::PROGRAMS)
+    .chain(host::ADMIN_PROGRAMS)
     .chain(NETWORK_CLIENTS.iter().copied())
 }
 
@@ -252,7 +250,7 @@ impl Session {
             exec.argv.splice(..1, ["docker", "compose"].map(str::to_owned));
         }
         self.log_start(id, exec.argv.clone());
-        if self.print_plugin_version(id, &exec.argv) {
+        if host::run(&mut Context::new(self, id), &exec) {
             return;
         }
         let is_restricted = self.is_restricted();
@@ -265,14 +263,7 @@ impl Session {
         }
         match exec.argv[0].as_str() {
             "docker" => self.start_docker(id, exec),
-            "docker-machine" | "ssh" => self.run_remote_command(id, &exec),
-            "eval" => self.switch_machine(id, selected_machine(&exec.argv).unwrap_or_default()),
-            "ip" => self.ip(id, args),
-            "journalctl" => self.journalctl(id, args),
-            "hostnamectl" if self.world.env.rules.project_commands_run => self.hostnamectl(id, args),
-            "scp" if self.world.env.rules.project_commands_run => self.scp(id, args),
             "share" if self.world.env.rules.project_commands_run => self.share(id, args),
-            "vagrant" if self.world.env.rules.project_commands_run => self.vagrant(id, &exec),
             "watch" => self.watch(id, args),
             name @ ("queue" | "why") if is_restricted => terminal.reject(1, super::restriction::refused(name)),
             "autoscale" | "queue" => self.execute_verb(id, &exec.argv.join(" ")),
@@ -281,13 +272,7 @@ impl Session {
             "clear" => {}
             // Released scenarios match on this format.
             "date" => terminal.print(&(rfc3339(self.world.host(terminal.host).wall(self.world.now()).nanos()) + "\n")),
-            "sudo" => self.sudo(id, &exec),
-            "sg" | "sshpass" | "su" if self.world.env.rules.project_commands_run => self.run_as(id, &exec),
-            "newgrp" if exec.stdin.is_some() && self.world.env.rules.project_commands_run => self.run_as(id, &exec),
             program if editor::EDITORS.contains(&program) && self.may_edit(id) => self.start_editor(id, exec),
-            program if admin::PROGRAMS.contains(&program) || admin::installer_download(&exec.argv).is_some() => {
-                self.administer(id, &exec)
-            }
             program => {
                 if !self.start_network_client(id, &exec.argv, exec.stdin.as_deref().unwrap_or_default()) {
                     let terminal = &mut self.terminals[id.0];
@@ -301,7 +286,7 @@ impl Session {
     }
 
     /// Lets the shell run another command in place of the running one.
-    fn delegate(&mut self, id: TerminalId, argv: &[String], text: Arc<str>, env: Option<Environment>) {
+    pub(super) fn delegate(&mut self, id: TerminalId, argv: &[String], text: Arc<str>, env: Option<Environment>) {
         let terminal = &mut self.terminals[id.0];
         (terminal.running, terminal.blocked) = (None, false);
         if let Some(pid) = terminal.foreground.take() {

@@ -1,5 +1,6 @@
 //! Executes lab commands against the world.
 
+use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
 use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text};
 use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command};
@@ -10,7 +11,7 @@ use crate::docker::{Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::{HostId, LinkSpec};
-use crate::observe::{Root, View, WorldView, look, nearest, reach};
+use crate::observe::{Root, View, WorldView, look, reach};
 use crate::predicate::{Condition, Verdict, Watcher};
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::ContainerId;
@@ -38,7 +39,7 @@ impl Session {
                 self.verb(id, &verb, text).inspect(|_| self.set_cpu_keys(&verb, &keys))
             }
             Ok(LabCommand::Background(command)) => return self.run_background(id, &command),
-            Ok(LabCommand::Ssh(destination)) => return self.ssh(id, &[&destination], None),
+            Ok(LabCommand::Ssh(destination)) => return ssh::run(&mut Context::new(self, id), &[&destination], None),
             Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
             Ok(LabCommand::Heartbeats(skip)) => {
                 self.skip_idle_rounds(skip);
@@ -85,14 +86,6 @@ impl Session {
             }
         }
         self.terminals[id.0].status = status;
-    }
-
-    pub(super) fn host(&self, name: &str) -> Result<HostId, Text> {
-        self.find_host(name).ok_or_else(|| {
-            let names = self.world.hosts().iter().map(|host| &*host.name);
-            let error = t!(verb_no_host, name);
-            Text::join([error].into_iter().chain(nearest(name, names).map(|near| t!(session_did_you_mean, near))), "; ")
-        })
     }
 
     fn hosts(&self, names: &[impl AsRef<str>]) -> Result<Vec<HostId>, Text> {

@@ -3,7 +3,7 @@
 //! `nano FILE` waits while the front end shows an editor. Each save is one recorded input that holds the whole file, and
 //! the end of input closes the editor. A replay applies the saves without showing anything.
 
-use super::host::HostSystem;
+use super::system::HostSystem;
 use crate::docker::compose;
 use crate::i18n::{Text, t};
 use crate::net::HostId;

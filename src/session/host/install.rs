@@ -1,8 +1,8 @@
 //! The commands that install Docker and prepare a host. A lab host has Docker already, so most of them only leave a note.
 
+use super::Context;
 use crate::docker::VERSION;
 use crate::i18n::t;
-use crate::session::{Session, TerminalId};
 
 /// Docker's packages, what its installation guides ask for first, and the packages of the shell's tools.
 const PACKAGES: &str = "apt-transport-https ca-certificates containerd containerd.io curl device-mapper-persistent-data \
@@ -47,7 +47,7 @@ pub(in crate::session) fn system_file(path: &str) -> Option<&'static str> {
 }
 
 /// The stand-in for a part of Docker's installation, if a `curl` or `wget` command downloads one.
-pub(in crate::session) fn installer_download(argv: &[String]) -> Option<&'static str> {
+pub(super) fn installer_download(argv: &[String]) -> Option<&'static str> {
     if !matches!(argv[0].as_str(), "curl" | "wget") {
         return None;
     }
@@ -144,116 +144,111 @@ fn changes_setting(words: &[&str]) -> bool {
     }
 }
 
-impl Session {
-    /// Writes `content` to where the options of `curl`, `wget` or `gpg` send the output.
-    pub(super) fn download(&mut self, id: TerminalId, words: &[&str], content: &str) -> bool {
-        if content == COMPOSE_PROGRAM {
-            self.add_plugins(id);
-        }
-        let is_wget = words[0] == "wget";
-        let letter = if is_wget { 'O' } else { 'o' };
-        let long = if is_wget { "--output-document" } else { "--output" };
-        let named = words.iter().enumerate().find_map(|(index, word)| {
-            let attached = match word.strip_prefix(long) {
-                Some(rest) => rest.trim_start_matches('='),
-                None => word.strip_prefix('-').filter(|letters| !letters.starts_with('-'))?.split_once(letter)?.1,
-            };
-            if attached.is_empty() { words.get(index + 1).copied() } else { Some(attached) }
-        });
-        let remote_name = words.iter().find_map(|word| Some(word.split_once("://")?.1.rsplit_once('/')?.1));
-        let default = if is_wget { remote_name.filter(|name| !name.is_empty()).unwrap_or("index.html") } else { "-" };
-        match named.unwrap_or(default) {
-            "-" => self.terminals[id.0].print(content),
-            file => {
-                let path = self.path_at(id, file);
-                if let Err(error) = self.write_file(id, self.terminals[id.0].host, &path, false, content) {
-                    self.terminals[id.0].fail(&error.replacen("bash", words[0], 1));
-                }
+/// Writes `content` to where the options of `curl`, `wget` or `gpg` send the output.
+pub(super) fn download(context: &mut Context, words: &[&str], content: &str) -> bool {
+    if content == COMPOSE_PROGRAM {
+        add_plugins(context);
+    }
+    let is_wget = words[0] == "wget";
+    let letter = if is_wget { 'O' } else { 'o' };
+    let long = if is_wget { "--output-document" } else { "--output" };
+    let named = words.iter().enumerate().find_map(|(index, word)| {
+        let attached = match word.strip_prefix(long) {
+            Some(rest) => rest.trim_start_matches('='),
+            None => word.strip_prefix('-').filter(|letters| !letters.starts_with('-'))?.split_once(letter)?.1,
+        };
+        if attached.is_empty() { words.get(index + 1).copied() } else { Some(attached) }
+    });
+    let remote_name = words.iter().find_map(|word| Some(word.split_once("://")?.1.rsplit_once('/')?.1));
+    let default = if is_wget { remote_name.filter(|name| !name.is_empty()).unwrap_or("index.html") } else { "-" };
+    match named.unwrap_or(default) {
+        "-" => context.terminal().print(content),
+        file => {
+            let path = context.absolute_path(file);
+            if let Err(error) = context.write_file(&path, content) {
+                context.terminal().fail(&error.replacen("bash", words[0], 1));
             }
         }
-        true
     }
+    true
+}
 
-    /// Package managers and the other steps of Docker's installation guides. Returns false for any other use.
-    pub(super) fn install(&mut self, id: TerminalId, words: &[&str], stdin: &[u8]) -> bool {
-        if let Some(output) = query(words) {
-            self.terminals[id.0].print(&output);
-            return true;
-        }
-        if changes_setting(words) && self.world.env.rules.project_commands_run {
-            self.world.env.assume(t!(shell_setting_ignored, command = words[0]));
-            return true;
-        }
-        if reads_key(words) && stdin.is_empty() {
-            self.terminals[id.0].fail("gpg: no valid OpenPGP data found.\n");
-            self.terminals[id.0].status = 2;
-            return true;
-        }
-        let operands = operands(words);
-        let is_about_docker = operands.iter().any(|word| word.contains("docker"));
-        match (words[0], &operands[..]) {
-            ("gpg", _) if reads_key(words) => return self.download(id, words, REPOSITORY_FILE),
-            ("apt-key", ["add", ..]) => self.terminals[id.0].print("OK\n"),
-            ("apt-key", ["adv" | "fingerprint", ..]) | ("apt-mark", ["hold" | "unhold", _, ..]) => {}
-            ("add-apt-repository" | "apt-add-repository", [_, ..]) => {}
-            ("dnf", ["config-manager", ..]) if is_about_docker => {}
-            ("adduser" | "gpasswd" | "groupadd" | "newgrp" | "usermod" | "yum-config-manager", _)
-                if is_about_docker => {}
-            ("apt" | "apt-get" | "dnf" | "yum", [action, packages @ ..]) => match *action {
-                "autoclean" | "autoremove" | "check-update" | "clean" | "dist-upgrade" | "full-upgrade"
-                | "makecache" | "update" | "upgrade" => {}
-                "install" if !packages.is_empty() => self.install_packages(id, packages),
-                "remove" | "purge" => self.remove_packages(id, packages),
-                _ => return false,
-            },
+/// Package managers and the other steps of Docker's installation guides. Returns false for any other use.
+pub(super) fn run(context: &mut Context, words: &[&str], stdin: &[u8]) -> bool {
+    if let Some(output) = query(words) {
+        context.terminal().print(&output);
+        return true;
+    }
+    if changes_setting(words) && context.rules().project_commands_run {
+        context.assume(t!(shell_setting_ignored, command = words[0]));
+        return true;
+    }
+    if reads_key(words) && stdin.is_empty() {
+        context.terminal().fail("gpg: no valid OpenPGP data found.\n");
+        context.terminal().status = 2;
+        return true;
+    }
+    let operands = operands(words);
+    let is_about_docker = operands.iter().any(|word| word.contains("docker"));
+    match (words[0], &operands[..]) {
+        ("gpg", _) if reads_key(words) => return download(context, words, REPOSITORY_FILE),
+        ("apt-key", ["add", ..]) => context.terminal().print("OK\n"),
+        ("apt-key", ["adv" | "fingerprint", ..]) | ("apt-mark", ["hold" | "unhold", _, ..]) => {}
+        ("add-apt-repository" | "apt-add-repository", [_, ..]) => {}
+        ("dnf", ["config-manager", ..]) if is_about_docker => {}
+        ("adduser" | "gpasswd" | "groupadd" | "newgrp" | "usermod" | "yum-config-manager", _) if is_about_docker => {}
+        ("apt" | "apt-get" | "dnf" | "yum", [action, packages @ ..]) => match *action {
+            "autoclean" | "autoremove" | "check-update" | "clean" | "dist-upgrade" | "full-upgrade" | "makecache"
+            | "update" | "upgrade" => {}
+            "install" if !packages.is_empty() => install_packages(context, packages),
+            "remove" | "purge" => remove_packages(context, packages),
             _ => return false,
-        }
-        if self.terminals[id.0].status == 0 {
-            self.world.env.assume(t!(tools_install_assumed, version = VERSION));
-            self.add_plugins(id);
-        }
-        true
+        },
+        _ => return false,
     }
-
-    fn add_plugins(&mut self, id: TerminalId) {
-        let host = self.terminals[id.0].host;
-        let at = self.world.host(host).wall(self.world.now());
-        self.world.paths_of(host).put_folder(PLUGINS, at);
-        self.note_write(id);
+    if context.terminal().status == 0 {
+        context.assume(t!(tools_install_assumed, version = VERSION));
+        add_plugins(context);
     }
+    true
+}
 
-    /// Answers the version checks with which installation scripts end. Returns whether `argv` is one.
-    pub(in crate::session) fn print_plugin_version(&mut self, id: TerminalId, argv: &[String]) -> bool {
-        let [program, plugin, action] = argv else { return false };
-        let text = match (program.as_str(), plugin.as_str(), action.as_str()) {
-            ("docker", "compose", "version" | "--version" | "-v") => "Docker Compose version (swarmlab stand-in)\n",
-            ("docker", "buildx", "version") => "github.com/docker/buildx (swarmlab stand-in)\n",
-            _ => return false,
-        };
-        let terminal = &mut self.terminals[id.0];
-        let is_installed = self.world.host(terminal.host).engine.paths.has(PLUGINS);
-        if is_installed {
-            terminal.print(text);
-        }
-        is_installed
+fn add_plugins(context: &mut Context) {
+    let host = context.host();
+    let at = context.world().host(host).wall(context.world().now());
+    context.world_mut().paths_of(host).put_folder(PLUGINS, at);
+    context.note_write();
+}
+
+/// Answers the version checks with which installation scripts end. Returns whether `argv` is one.
+pub(super) fn print_plugin_version(context: &mut Context, argv: &[String]) -> bool {
+    let [program, plugin, action] = argv else { return false };
+    let text = match (program.as_str(), plugin.as_str(), action.as_str()) {
+        ("docker", "compose", "version" | "--version" | "-v") => "Docker Compose version (swarmlab stand-in)\n",
+        ("docker", "buildx", "version") => "github.com/docker/buildx (swarmlab stand-in)\n",
+        _ => return false,
+    };
+    let is_installed = context.world().host(context.host()).engine.paths.has(PLUGINS);
+    if is_installed {
+        context.terminal().print(text);
     }
+    is_installed
+}
 
-    fn install_packages(&mut self, id: TerminalId, packages: &[&str]) {
-        let others: Vec<&str> = packages.iter().copied().filter(|package| !is_listed(PACKAGES, package)).collect();
-        let skips_utilities = self.world.env.rules.project_commands_run;
-        if let Some(package) = others.iter().find(|package| !skips_utilities || !is_listed(UTILITIES, package)) {
-            self.terminals[id.0].reject(100, t!(tools_package_missing, package));
-        } else if !others.is_empty() {
-            self.world.env.assume(t!(tools_packages_skipped, packages = others.join(", ")));
-        }
+fn install_packages(context: &mut Context, packages: &[&str]) {
+    let others: Vec<&str> = packages.iter().copied().filter(|package| !is_listed(PACKAGES, package)).collect();
+    let skips_utilities = context.rules().project_commands_run;
+    if let Some(package) = others.iter().find(|package| !skips_utilities || !is_listed(UTILITIES, package)) {
+        context.terminal().reject(100, t!(tools_package_missing, package));
+    } else if !others.is_empty() {
+        context.assume(t!(tools_packages_skipped, packages = others.join(", ")));
     }
+}
 
-    /// The guides first remove older packages, which a lab host does not have.
-    fn remove_packages(&mut self, id: TerminalId, packages: &[&str]) {
-        if let Some(package) =
-            packages.iter().find(|package| is_engine_package(package) || crate::shell::provides(package))
-        {
-            self.terminals[id.0].reject(100, t!(tools_package_missing, package));
-        }
+/// The guides first remove older packages, which a lab host does not have.
+fn remove_packages(context: &mut Context, packages: &[&str]) {
+    if let Some(package) = packages.iter().find(|package| is_engine_package(package) || crate::shell::provides(package))
+    {
+        context.terminal().reject(100, t!(tools_package_missing, package));
     }
 }

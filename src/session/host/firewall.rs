@@ -2,13 +2,13 @@
 //!
 //! Only the ports on which the host itself listens are blocked. Docker's rules for published ports precede ufw's.
 
+use super::Context;
 use super::ssh::SSH_PORT;
-use super::{Session, TerminalId};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
 use crate::swarm::world::Fault;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 const MAX_RULES: usize = 1_000;
@@ -25,7 +25,7 @@ struct Rule {
 
 /// The state of `ufw` on one host.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Firewall {
+pub(in crate::session) struct Firewall {
     active: bool,
     allows_by_default: bool,
     rules: Vec<Rule>,
@@ -234,76 +234,74 @@ impl Firewall {
     }
 }
 
-impl Session {
-    /// The ports that `ufw` has closed, each with the rule that opens it.
-    pub(super) fn closed_by_ufw(&self) -> Vec<(HostId, u16, String)> {
-        let firewalls = self.firewalls.iter();
-        firewalls.flat_map(|(host, own)| own.blocked.iter().map(|port| (*host, *port, own.opening(*port)))).collect()
-    }
+/// The ports that `ufw` has closed, each with the rule that opens it.
+pub(in crate::session) fn closed_ports(firewalls: &BTreeMap<HostId, Firewall>) -> Vec<(HostId, u16, String)> {
+    let firewalls = firewalls.iter();
+    firewalls.flat_map(|(host, own)| own.blocked.iter().map(|port| (*host, *port, own.opening(*port)))).collect()
+}
 
-    /// Runs `ufw` with the words after its name. Returns false if the command is not modelled.
-    pub(super) fn ufw(&mut self, id: TerminalId, args: &[&str]) -> bool {
-        let host = self.terminals[id.0].host;
-        let args: Vec<&str> = args.iter().copied().filter(|word| *word != "--force").collect();
-        let mut firewall = self.firewalls.get(&host).cloned().unwrap_or_default();
-        match firewall.run(&args) {
-            None => {
-                let Some(error) = rule_error(&args) else { return false };
-                self.terminals[id.0].fail(&error);
-                return true;
-            }
-            Some(Ok(output)) => self.terminals[id.0].print(&output),
-            Some(Err(error)) => self.terminals[id.0].fail(error),
+/// Runs `ufw` with the words after its name. Returns false if the command is not modelled.
+pub(super) fn ufw(context: &mut Context, args: &[&str]) -> bool {
+    let host = context.host();
+    let args: Vec<&str> = args.iter().copied().filter(|word| *word != "--force").collect();
+    let mut firewall = context.firewall().clone();
+    match firewall.run(&args) {
+        None => {
+            let Some(error) = rule_error(&args) else { return false };
+            context.terminal().fail(&error);
+            return true;
         }
-        if args[0] != "status" {
-            self.apply_firewall(id, host, &mut firewall);
-            self.firewalls.insert(host, firewall);
-            self.note_write(id);
-        }
-        true
+        Some(Ok(output)) => context.terminal().print(&output),
+        Some(Err(error)) => context.terminal().fail(error),
     }
+    if args[0] != "status" {
+        apply_firewall(context, host, &mut firewall);
+        *context.firewall() = firewall;
+        context.note_write();
+    }
+    true
+}
 
-    fn apply_firewall(&mut self, id: TerminalId, host: HostId, firewall: &mut Firewall) {
-        let tcp = [SSH_PORT, 2375, 2376, self.world.env.swarm_port(host)].map(|port| (port, "tcp"));
-        let listeners = [&tcp[..], &[(GOSSIP_PORT, "udp"), (DATA_PORT, "udp"), (ESP_PROTOCOL, "esp")]].concat();
-        if firewall.active {
-            self.world.env.assume(t!(tools_ufw_scope));
-            if !firewall.allows(SSH_PORT, "tcp") {
-                let note = t!(tools_ufw_lockout, host = self.world.env.name(host).to_string());
-                self.world.env.assume(note);
-            }
-            if firewall.allows(GOSSIP_PORT, "tcp") != firewall.allows(GOSSIP_PORT, "udp") {
-                self.world.env.assume(t!(tools_ufw_gossip));
-            }
-            for rule in firewall.rules.iter().filter(|rule| !rule.allows) {
-                if !listeners.iter().any(|(port, protocol)| rule.matches(*port, protocol)) {
-                    let port = rule.destination();
-                    let note = if self.is_restricted() {
-                        t!(restricted_ufw_other_port, port)
-                    } else {
-                        t!(tools_ufw_other_port, port)
-                    };
-                    self.world.env.assume(note);
-                }
+fn apply_firewall(context: &mut Context, host: HostId, firewall: &mut Firewall) {
+    let tcp = [SSH_PORT, 2375, 2376, context.world().env.swarm_port(host)].map(|port| (port, "tcp"));
+    let listeners = [&tcp[..], &[(GOSSIP_PORT, "udp"), (DATA_PORT, "udp"), (ESP_PROTOCOL, "esp")]].concat();
+    if firewall.active {
+        context.assume(t!(tools_ufw_scope));
+        if !firewall.allows(SSH_PORT, "tcp") {
+            let note = t!(tools_ufw_lockout, host = context.world().env.name(host).to_string());
+            context.assume(note);
+        }
+        if firewall.allows(GOSSIP_PORT, "tcp") != firewall.allows(GOSSIP_PORT, "udp") {
+            context.assume(t!(tools_ufw_gossip));
+        }
+        for rule in firewall.rules.iter().filter(|rule| !rule.allows) {
+            if !listeners.iter().any(|(port, protocol)| rule.matches(*port, protocol)) {
+                let port = rule.destination();
+                let note = if context.is_restricted() {
+                    t!(restricted_ufw_other_port, port)
+                } else {
+                    t!(tools_ufw_other_port, port)
+                };
+                context.assume(note);
             }
         }
-        let name = self.world.env.name(host).to_string();
-        for (port, protocol) in listeners {
-            let is_blocked = self.world.env.net.blocked().any(|rule| rule == (host, port));
-            // The fault's text is a lab command, because `why` runs it again.
-            let (fault, text) = match firewall.allows(port, protocol) {
-                false if !is_blocked => {
-                    firewall.blocked.insert(port);
-                    (Fault::Block { host, port }, format!("block {name} {port}"))
-                }
-                true if firewall.blocked.remove(&port) && is_blocked => {
-                    (Fault::UnblockPort { host, port }, format!("unblock {name} {port}"))
-                }
-                _ => continue,
-            };
-            if let Err(error) = self.inject(id, fault, &text) {
-                self.terminals[id.0].reject(1, error);
+    }
+    let name = context.world().env.name(host).to_string();
+    for (port, protocol) in listeners {
+        let is_blocked = context.world().env.net.blocked().any(|rule| rule == (host, port));
+        // The fault's text is a lab command, because `why` runs it again.
+        let (fault, text) = match firewall.allows(port, protocol) {
+            false if !is_blocked => {
+                firewall.blocked.insert(port);
+                (Fault::Block { host, port }, format!("block {name} {port}"))
             }
+            true if firewall.blocked.remove(&port) && is_blocked => {
+                (Fault::UnblockPort { host, port }, format!("unblock {name} {port}"))
+            }
+            _ => continue,
+        };
+        if let Err(error) = context.inject(fault, &text) {
+            context.terminal().reject(1, error);
         }
     }
 }

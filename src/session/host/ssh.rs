@@ -5,17 +5,17 @@
 //!
 //! Source: ssh(1) of OpenSSH 9.
 
-use super::interpreter::USER;
-use super::terminal::notice;
-use super::{Session, TerminalId};
+use super::Context;
 use crate::docker::DOCKER_HOST;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
+use crate::session::interpreter::USER;
+use crate::session::lookup::Destination;
+use crate::session::terminal::notice;
 use crate::shell::Exec;
 use crate::swarm::world::DaemonState;
-use std::net::Ipv4Addr;
 
-pub(super) const SSH_PORT: u16 = 22;
+pub(in crate::session) const SSH_PORT: u16 = 22;
 /// The exit status of ssh's own errors.
 pub(super) const FAILURE: i32 = 255;
 const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name] [-o option] [-p port]\n           \
@@ -85,77 +85,56 @@ impl<'a> Arguments<'a> {
     }
 }
 
-/// The result of looking for a host by name or address.
-pub(super) enum Destination {
-    Host(HostId),
-    UnknownName,
-    UnknownAddress,
+/// Runs `ssh` with these arguments. Without a command, piped input is the script.
+pub(in crate::session) fn run(context: &mut Context, args: &[&str], exec: Option<&Exec>) {
+    let connected = Arguments::parse(args).and_then(|arguments| Ok((connect(context, &arguments)?, arguments)));
+    let home = context.path_from_home(".");
+    let is_piped = exec.is_some_and(|exec| exec.stdin.is_some());
+    let terminal = context.terminal();
+    match connected {
+        Err(error) => {
+            terminal.fail_with(error);
+            terminal.status = FAILURE;
+        }
+        Ok((host, Arguments { command, .. })) if !command.is_empty() => {
+            context.delegate_script(&command.join(" "), Some(context.login_on(host)));
+        }
+        Ok((_, Arguments { no_input: true, .. })) => {}
+        Ok((host, _)) if is_piped => context.delegate_script("bash", Some(context.login_on(host))),
+        Ok((host, _)) => {
+            if let Some(pid) = terminal.foreground {
+                terminal.shell.open_session(pid);
+                terminal.shell.environment_of(pid).unset(DOCKER_HOST);
+            }
+            (terminal.host, terminal.dir) = (host, home);
+        }
+    }
 }
 
-impl Session {
-    pub(super) fn destination(&self, from: HostId, name: &str) -> Destination {
-        let host = match name.parse::<Ipv4Addr>() {
-            Ok(address) if address.is_loopback() => Some(from),
-            Ok(address) => {
-                return self.world.env.net.host_at(address).map_or(Destination::UnknownAddress, Destination::Host);
-            }
-            Err(_) if name == "localhost" => Some(from),
-            Err(_) => self.find_host(name),
-        };
-        host.map_or(Destination::UnknownName, Destination::Host)
-    }
+/// The host that `ssh` reaches with these arguments.
+pub(super) fn target_host(context: &mut Context, args: &[&str]) -> Result<HostId, Text> {
+    connect(context, &Arguments::parse(args)?)
+}
 
-    /// Runs `ssh` with these arguments. Without a command, piped input is the script.
-    pub(super) fn ssh(&mut self, id: TerminalId, args: &[&str], exec: Option<&Exec>) {
-        let connected = Arguments::parse(args).and_then(|arguments| Ok((self.connect(id, &arguments)?, arguments)));
-        let home = self.home();
-        let is_piped = exec.is_some_and(|exec| exec.stdin.is_some());
-        let terminal = &mut self.terminals[id.0];
-        match connected {
-            Err(error) => {
-                terminal.fail_with(error);
-                terminal.status = FAILURE;
-            }
-            Ok((host, Arguments { command, .. })) if !command.is_empty() => {
-                self.delegate_script(id, &command.join(" "), Some(self.login_on(host)));
-            }
-            Ok((_, Arguments { no_input: true, .. })) => {}
-            Ok((host, _)) if is_piped => self.delegate_script(id, "bash", Some(self.login_on(host))),
-            Ok((host, _)) => {
-                if let Some(pid) = terminal.foreground {
-                    terminal.shell.open_session(pid);
-                    terminal.shell.environment_of(pid).unset(DOCKER_HOST);
-                }
-                (terminal.host, terminal.dir) = (host, home.to_owned());
-            }
+fn connect(context: &mut Context, arguments: &Arguments<'_>) -> Result<HostId, Text> {
+    let name = arguments.host.ok_or(USAGE)?;
+    let port = match arguments.port {
+        Some(text) => text.parse().ok().filter(|port| *port > 0).ok_or_else(|| format!("Bad port '{text}'\n"))?,
+        None => SSH_PORT,
+    };
+    let failed = |reason: &str| Err(format!("ssh: connect to host {name} port {port}: {reason}\n").into());
+    let host = match context.destination(name) {
+        Destination::Host(host) if context.world().host(host).daemon != DaemonState::Off => host,
+        Destination::Host(_) | Destination::UnknownAddress => return failed("No route to host"),
+        Destination::UnknownName => {
+            return Err(format!("ssh: Could not resolve hostname {name}: Name or service not known\n").into());
         }
+    };
+    if port != SSH_PORT {
+        return failed("Connection refused");
     }
-
-    /// The host that `ssh` reaches with these arguments.
-    pub(super) fn ssh_host(&mut self, id: TerminalId, args: &[&str]) -> Result<HostId, Text> {
-        self.connect(id, &Arguments::parse(args)?)
+    if let Some(user) = arguments.user.filter(|user| *user != USER) {
+        context.assume(t!(hosts_user_assumed, user, account = USER));
     }
-
-    fn connect(&mut self, id: TerminalId, arguments: &Arguments<'_>) -> Result<HostId, Text> {
-        let name = arguments.host.ok_or(USAGE)?;
-        let port = match arguments.port {
-            Some(text) => text.parse().ok().filter(|port| *port > 0).ok_or_else(|| format!("Bad port '{text}'\n"))?,
-            None => SSH_PORT,
-        };
-        let failed = |reason: &str| Err(format!("ssh: connect to host {name} port {port}: {reason}\n").into());
-        let host = match self.destination(self.terminals[id.0].host, name) {
-            Destination::Host(host) if self.world.host(host).daemon != DaemonState::Off => host,
-            Destination::Host(_) | Destination::UnknownAddress => return failed("No route to host"),
-            Destination::UnknownName => {
-                return Err(format!("ssh: Could not resolve hostname {name}: Name or service not known\n").into());
-            }
-        };
-        if port != SSH_PORT {
-            return failed("Connection refused");
-        }
-        if let Some(user) = arguments.user.filter(|user| *user != USER) {
-            self.world.env.assume(t!(hosts_user_assumed, user, account = USER));
-        }
-        Ok(host)
-    }
+    Ok(host)
 }

@@ -1,13 +1,13 @@
 //! `journalctl -u docker`: the events of the trace that a host's daemon logs, with dockerd's messages.
 
-use super::{Session, TerminalId};
+use super::Context;
 use crate::engine::{Duration, Record, Time};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::api::time::{date, parse_rfc3339, rfc3339_fixed};
 use crate::swarm::object::{NodeState, TaskState};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{DaemonState, Fault, World};
+use crate::swarm::world::{Fault, World};
 
 /// The options of `journalctl` that are modelled.
 #[derive(Default)]
@@ -119,34 +119,33 @@ fn entry<'a>(
     })
 }
 
-impl Session {
-    pub(super) fn journalctl(&mut self, id: TerminalId, args: &[String]) {
-        let (host, now) = (self.world.host(self.terminals[id.0].host), self.world.now());
-        if host.daemon == DaemonState::Off {
-            return self.terminals[id.0].reject(255, t!(session_host_off, name = host.name));
-        }
-        let Some(query) = Query::parse(args, host.wall(now)).filter(|_| self.world.env.trace.is_on()) else {
-            return self.terminals[id.0].reject(2, t!(journal_usage));
-        };
-        let mut leader = None;
-        let line = |record: &Record<TraceEvent>| {
-            if let TraceEvent::Elected { host, .. } = record.what {
-                leader = Some(host);
-            }
-            let (level, message, error) = entry(&self.world, host.id, leader, &record.what)?;
-            let at =
-                Some(host.wall(now) - (now - record.at)).filter(|at| query.since.is_none_or(|since| since <= *at))?;
-            let prefix = format!("{} {} dockerd: ", date(at.nanos(), "%b %d %T"), host.name);
-            let (prefix, time) = (if query.messages_only { "" } else { &prefix }, rfc3339_fixed(at.nanos()));
-            let error = error.map(|error| format!(" error={error:?}")).unwrap_or_default();
-            Some(format!("{prefix}time=\"{time}\" level={level} msg={message:?}{error}\n"))
-        };
-        let mut lines: Vec<String> = self.world.env.trace.iter().filter_map(line).collect();
-        lines.drain(..lines.len().saturating_sub(query.lines.unwrap_or(usize::MAX)));
-        if query.is_reversed {
-            lines.reverse();
-        }
-        self.world.env.assume(t!(journal_partial));
-        self.terminals[id.0].print(&if lines.is_empty() { "-- No entries --\n".into() } else { lines.concat() });
+/// Runs `journalctl` with the words after its name.
+pub(super) fn run(context: &mut Context, args: &[String]) {
+    if context.refuse_if_off() {
+        return;
     }
+    let host = context.world().host(context.host());
+    let now = context.world().now();
+    let Some(query) = Query::parse(args, host.wall(now)).filter(|_| context.world().env.trace.is_on()) else {
+        return context.terminal().reject(2, t!(journal_usage));
+    };
+    let mut leader = None;
+    let line = |record: &Record<TraceEvent>| {
+        if let TraceEvent::Elected { host, .. } = record.what {
+            leader = Some(host);
+        }
+        let (level, message, error) = entry(context.world(), host.id, leader, &record.what)?;
+        let at = Some(host.wall(now) - (now - record.at)).filter(|at| query.since.is_none_or(|since| since <= *at))?;
+        let prefix = format!("{} {} dockerd: ", date(at.nanos(), "%b %d %T"), host.name);
+        let (prefix, time) = (if query.messages_only { "" } else { &prefix }, rfc3339_fixed(at.nanos()));
+        let error = error.map(|error| format!(" error={error:?}")).unwrap_or_default();
+        Some(format!("{prefix}time=\"{time}\" level={level} msg={message:?}{error}\n"))
+    };
+    let mut lines: Vec<String> = context.world().env.trace.iter().filter_map(line).collect();
+    lines.drain(..lines.len().saturating_sub(query.lines.unwrap_or(usize::MAX)));
+    if query.is_reversed {
+        lines.reverse();
+    }
+    context.assume(t!(journal_partial));
+    context.terminal().print(&if lines.is_empty() { "-- No entries --\n".into() } else { lines.concat() });
 }
