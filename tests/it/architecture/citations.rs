@@ -79,6 +79,19 @@ fn broken_citations_are_reported() {
 }
 
 #[test]
+fn pictures_are_in_the_folder_that_a_release_ships() {
+    let picture = Regex::new(r"\]\(([^):]+\.(?:svg|png|cast))\)").unwrap();
+    let mut linked = std::collections::BTreeSet::new();
+    for page in pages(&[".", "docs", "docs/internals", "docs/reference"]) {
+        for found in picture.captures_iter(&std::fs::read_to_string(&page).unwrap()) {
+            linked.insert(page.with_file_name(&found[1]).canonicalize().unwrap());
+        }
+    }
+    let stored = std::fs::read_dir(root().join("docs/images")).unwrap();
+    assert_eq!(linked, stored.map(|entry| entry.unwrap().path().canonicalize().unwrap()).collect());
+}
+
+#[test]
 fn relative_links_resolve() {
     let link = Regex::new(r"\]\(([^):# ]*)(?:#([^) ]+))?\)").unwrap();
     let mut problems = Vec::new();
