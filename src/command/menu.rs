@@ -56,12 +56,14 @@ pub fn welcome() -> u8 {
 
 /// Offers the questions of the Policy lab, and returns to them when one is closed.
 fn policy_lab(config: &Config) -> u8 {
+    let mut last: Option<PathBuf> = None;
     loop {
         let Some(mut screen) = screen::open() else { return 2 };
-        let chosen = screen.menu(&Welcome::questions(config));
+        let chosen = screen.menu(&Welcome::questions(config, last.as_deref()));
         drop(screen);
         let status = match chosen {
             Ok(Some(MenuItem::Open(Choice::File(name)))) => {
+                last = Some(name.clone());
                 play::play(&PlayArgs { file: Some(name), ..PlayArgs::default() })
             }
             Ok(Some(_)) => return welcome(),

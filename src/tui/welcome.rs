@@ -22,7 +22,7 @@ use crate::lesson::incident::MAX_LEVEL;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::ops::ControlFlow::{self, Break, Continue};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use unicode_width::UnicodeWidthStr;
 
 /// A lab that can be opened.
@@ -136,15 +136,17 @@ impl Welcome {
         Self::with_entries(config, Page::Start, entries)
     }
 
-    /// The menu of the Policy lab. It chooses [`MenuItem::PolicyLab`] when the user goes back.
-    pub(crate) fn questions(config: &Config) -> Self {
+    /// The menu of the Policy lab. It chooses [`MenuItem::PolicyLab`] when the user goes back. The question
+    /// of the scenario `last` is selected.
+    pub(crate) fn questions(config: &Config, last: Option<&Path>) -> Self {
+        let selected = Question::all().iter().position(|question| last == Some(Path::new(question.scenario)));
         let entries = Question::all().map(|question| Entry {
             item: MenuItem::Open(Choice::File(question.scenario.into())),
             group: config.words.render(&t!(question_group)),
             title: config.words.render(&question.title),
             description: config.words.render(&question.sides),
         });
-        Self::with_entries(config, Page::Questions, entries.into())
+        Self { selected: selected.unwrap_or(0), ..Self::with_entries(config, Page::Questions, entries.into()) }
     }
 
     fn with_entries(config: &Config, page: Page, entries: Vec<Entry>) -> Self {

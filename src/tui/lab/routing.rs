@@ -186,6 +186,10 @@ impl Lab {
     }
 
     fn route_click(&mut self, at: Position) {
+        // A stray click must not discard the runs or their result.
+        if matches!(self.popup, Some(Popup::Seeds(_))) {
+            return;
+        }
         self.footer.message = None;
         self.popup = None;
         let drawn = self.positions();

@@ -89,5 +89,10 @@ fn the_start_menu_leads_to_a_question_and_back() {
     program.send("q");
     program.send("q");
     program.wait_for_text("Questions (4)");
+    // The selection is kept, so one step down reaches the third question.
+    program.send("j\r");
+    program.wait_for_text("Narrow jobs");
+    program.send("q");
+    program.wait_for_text("Questions (4)");
     assert_eq!(program.exit_with("q"), 0);
 }

@@ -3,6 +3,7 @@
 use super::view::{press, rerun, run};
 use crate::support::sandbox::Sandbox;
 use crate::support::seeds::assert_repeats;
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::cell::Cell;
@@ -72,8 +73,10 @@ fn the_runs_show_their_progress_and_can_be_cancelled() {
     press(&mut lab, "S");
     assert!(screen(&mut lab).contains(" 0 of 30"));
     run_slices(&mut lab, 12);
-    // A stray key does not discard the runs.
+    // A stray key or click does not discard the runs.
     press(&mut lab, "x space down");
+    let kind = MouseEventKind::Down(MouseButton::Left);
+    lab.mouse(&MouseEvent { kind, column: 60, row: 20, modifiers: KeyModifiers::NONE });
     let text = screen(&mut lab);
     assert!(text.contains(" of 30") && !text.contains(" 0 of 30") && !text.contains('→'), "{text}");
     press(&mut lab, "esc");
