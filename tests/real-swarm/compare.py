@@ -44,6 +44,24 @@ def is_read_only(line: str) -> bool:
     )
 
 
+class Elections:
+    """Follows the leaders that two runs of a script show."""
+
+    def __init__(self) -> None:
+        # The last leader of the first run, unless an election has been due since.
+        self.incumbent: str | None = "m1"
+
+    def observe(self, line: str, first: Answer, second: Answer) -> tuple[str, str] | None:
+        """Returns the two winners if the runs have elected different new leaders. They trade roles from now on."""
+        expected = leader(first.text)
+        actual = leader(second.text)
+        previous = self.incumbent
+        self.incumbent = None if "does not have a leader" in first.text else expected or previous
+        if expected and actual and len({expected, actual, previous}) == 3 and is_read_only(line):
+            return expected, actual
+        return None
+
+
 @dataclass(frozen=True, order=True)
 class Age:
     """The range of seconds that Docker prints as `text`."""

@@ -15,14 +15,13 @@ from pathlib import Path
 import script
 from client import Client
 from cluster import Cluster, HostError, search_path
-from script import Assign, Command, Fault, InputError, Join, Leader, Loop, Script, Step, Wait, rename
+from script import LEADER_QUERY, Assign, Command, Fault, InputError, Join, Leader, Loop, Script, Step, Wait, rename
 
 # The judge lets swarmlab settle for as long before the first step.
 SETTLE_SECONDS = 5
 # A run in which a process waited longer than this for a CPU is discarded, whatever it shows.
 MAX_DELAY_MS = 1000
 ATTEMPTS = 3
-LEADER_QUERY = "timeout 20 docker node ls --filter role=manager --format '{{.Hostname}} {{.ManagerStatus}}'"
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 Row = dict[str, object]

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from compare import Comparison, is_read_only, leader
+from compare import Comparison, Elections, is_read_only
 from placement import Placement
 from recording import Answer, Recording, Row
 from script import Assign, Command, Fault, Loop, host_names
@@ -20,6 +20,12 @@ class Difference:
     row: Row
     command: Command
     lines: list[str]
+
+
+@dataclass(frozen=True)
+class Suspect(Difference):
+    """A difference that may vanish when the command is repeated at a nearby time."""
+
     # When the command started, when the last change before it ended, and who played whom at the time.
     start_ms: int
     last_change_ms: int
@@ -59,25 +65,24 @@ class Outcome:
 
 
 class Replay:
-    def __init__(self, recording: Recording, simulator: Simulator) -> None:
+    def __init__(self, recording: Recording, simulator: Simulator, repeats: bool = True) -> None:
         self.recording, self.simulator = recording, simulator
         self.placement = Placement.initial(host_names(recording.managers, recording.workers))
-        # The last leader that Docker showed, unless an election has been due since.
-        self.incumbent: str | None = "m1"
+        # Whether a command that differs is repeated within the tolerance.
+        self.repeats = repeats
+        self.elections = Elections()
         self.last_change_ms = 0
         self.loops: list[tuple[Row, LoopRun]] = []
 
     def follow_election(self, command: Command, real: Answer) -> Answer:
         """Runs a command. If both sides have elected a new leader, the two winners trade roles."""
         answer = self.simulator.run(command.host, command.line)
-        expected, actual = leader(real.text), leader(answer.text)
-        if expected and actual and len({expected, actual, self.incumbent}) == 3 and is_read_only(command.line):
-            self.simulator.swap(expected, actual)
+        if winners := self.elections.observe(command.line, real, answer):
+            self.simulator.swap(*winners)
             answer = self.simulator.run(command.host, command.line)
-        self.incumbent = None if "does not have a leader" in real.text else expected or self.incumbent
         return answer
 
-    def play(self, row: Row) -> Difference | None:
+    def play(self, row: Row) -> Suspect | None:
         """Plays a row after the recorded pause, and lets it take at least the recorded time."""
         simulator, difference = self.simulator, None
         simulator.wait(row.gap_ms)
@@ -89,7 +94,7 @@ class Replay:
                 lines = comparison.differences(line, row.answer, self.follow_election(command, row.answer))
                 if lines and counted:
                     roles = dict(simulator.roles)
-                    difference = Difference(row, command, lines, start, self.last_change_ms, roles, comparison)
+                    difference = Suspect(row, command, lines, start, self.last_change_ms, roles, comparison)
             case Assign(name, host, line):
                 simulator.assign(name, host, line)
             case Loop() as loop:
@@ -103,10 +108,10 @@ class Replay:
         simulator.wait(start + row.answer.duration_ms - simulator.now_ms)
         return difference
 
-    def agrees_nearby(self, difference: Difference) -> bool:
+    def agrees_nearby(self, difference: Suspect) -> bool:
         """Repeats a command every second of the tolerance, in a branch that has none of the later steps."""
         simulator, command = self.simulator, difference.command
-        if not is_read_only(command.line):
+        if not self.repeats or not is_read_only(command.line):
             return False
         simulator.roles = difference.roles
         simulator.branch_at(max(difference.start_ms - TOLERANCE_MS, difference.last_change_ms))

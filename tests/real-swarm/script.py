@@ -6,6 +6,9 @@ from pathlib import Path
 
 HOST = r"[mw][1-9]"
 HOST_NAME = re.compile(rf"\b{HOST}\b")
+ADDRESS = re.compile(r"\b10\.90\.0\.\d+\b")
+# The set-up command that `! leader` leaves in a recording.
+LEADER_QUERY = "timeout 20 docker node ls --filter role=manager --format '{{.Hostname}} {{.ManagerStatus}}'"
 HOSTS = rf"{HOST}(?: {HOST})*"
 PORT = r"[1-9]\d{0,3}"
 FAULT = re.compile(

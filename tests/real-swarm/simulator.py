@@ -10,10 +10,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from recording import Answer
-from script import Loop, address, host_names, rename
+from script import ADDRESS, Loop, address, host_names, rename
 from traffic import Failures
 
-ADDRESS = re.compile(r"\b10\.90\.0\.\d+\b")
 WALL_CLOCK_LIMIT_SECONDS = 600
 TIES = ("natural", "shuffled")
 # The report of a loop appears when the loop ends, which may be amid the output of any command.
