@@ -559,12 +559,13 @@ impl<'a> ShellFrontend<'a> {
     /// Runs a read-only command in a copy of the past session.
     fn run_in_past(&mut self, mut session: Session, terminal: TerminalId) {
         let mut deadline = session.world().now() + COMMAND_LIMIT;
+        let mut has_failed_to_save = false;
         loop {
             let now = session.world().now();
             let stop = session.run_terminal(terminal, now + Duration::from_secs(1));
             self.show(&session.take_output(terminal));
             for file in session.take_saves() {
-                self.save(Path::new(&file));
+                has_failed_to_save |= !self.save(Path::new(&file));
             }
             match stop {
                 Stop::Idle => break,
@@ -581,6 +582,6 @@ impl<'a> ShellFrontend<'a> {
             }
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);
-        self.status = Some(session.terminal(terminal).status);
+        self.status = Some(if has_failed_to_save { 1 } else { session.terminal(terminal).status });
     }
 }

@@ -233,6 +233,11 @@ impl Terminal {
         !self.untrusted
     }
 
+    /// Denies the running line access to real files. A line that is entered once it has ended is not affected.
+    pub(super) fn distrust_running_line(&mut self) {
+        self.untrusted = true;
+    }
+
     /// Whether the terminal is at its prompt.
     pub fn is_idle(&self) -> bool {
         self.inputs.is_empty()

@@ -30,12 +30,19 @@ impl Timeline {
         session.set_locale(self.locale);
         // The past can be viewed only after a restriction has ended.
         session.drop_restriction();
+        // A recorded line that is still running must not save its file a second time.
+        session.terminals.iter_mut().for_each(Terminal::distrust_running_line);
         shell.width = self.head.terminal(id).width;
         shell.id = session.open(shell.host, shell.width);
         shell.output.clear();
         let terminal = shell.id;
         session.terminals[terminal.0] = shell;
         (session, terminal)
+    }
+
+    /// Moves the pending saves of a copy to the present, where [`Self::take_saves`] finds them.
+    pub(crate) fn keep_saves(&mut self, copy: &mut Session) {
+        self.head.saves.append(&mut copy.saves);
     }
 
     /// Keeps the effects of a line that was entered at `id` and ran in the copy from [`super::EnterOutcome::Aside`].

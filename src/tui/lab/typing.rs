@@ -155,6 +155,7 @@ impl Lab {
     fn run_in_past(&mut self, mut session: Session, terminal: TerminalId) {
         let until = session.world().now() + PAST_COMMAND_TIMEOUT;
         while session.run_terminal(terminal, until) == Stop::Wants {
+            self.timeline.keep_saves(&mut session);
             session.refuse_file_requests(&self.labels.render(&t!(ui_no_input_in_past)));
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);

@@ -172,3 +172,10 @@ fn a_failed_save_fails_its_line_in_a_script() {
     assert_eq!((result.status, result.stdout.as_str()), (Some(1), ""));
     assert_eq!(sandbox.ok("shell", "save no/such/x\necho rc $?\nsave x.rec\necho rc $?\n"), "rc 1\nrc 0\n");
 }
+
+#[test]
+fn a_failed_save_in_the_past_fails_too() {
+    let sandbox = Sandbox::empty("failed-save-past");
+    assert_eq!(sandbox.run("shell", "wait 10s\nseek 5s\nsave no/such/x\n").status, Some(1));
+    assert_eq!(sandbox.run("shell", "wait 10s\nseek 5s\nsave x.rec\n").status, Some(0));
+}

@@ -381,6 +381,20 @@ fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
 }
 
 #[test]
+fn a_save_in_the_past_is_requested_once() {
+    let mut lab = lab(SIZES[0]);
+    // The requests cause enough events for a checkpoint within the line.
+    lab.enter("on w1; load http://w1:8080/ rate=500/s for=20s; save earlier.rec");
+    lab.pass(Duration::from_secs(60));
+    assert_eq!(lab.timeline_mut().take_saves(), ["earlier.rec"]);
+    lab.enter("seek 44s");
+    // The recorded line reaches its own `save` during this `sleep`.
+    lab.enter("save a.rec; sleep 1m; save b.toml");
+    assert!(lab.timeline().is_past());
+    assert_eq!(lab.timeline_mut().take_saves(), ["a.rec", "b.toml"]);
+}
+
+#[test]
 fn a_frame_depends_only_on_state_and_size() {
     let (mut first, mut second) = (lab(SIZES[0]), lab(SIZES[1]));
     for view in 0..VIEWS.len() {

@@ -76,6 +76,21 @@ fn a_question_in_which_the_user_has_typed_is_run_as_a_session() {
 
 #[test]
 #[ignore = "slow"]
+fn a_question_that_is_playing_can_be_saved_and_swept() {
+    let mut ui = open("unequal-hosts", "en", (80, 24));
+    ui.watch(1);
+    ui.press("i");
+    let file = ui.enter("save lab.rec")["downloads"][0].take();
+    assert_eq!(file, json!(["lab.rec", ui.recording().to_text()]));
+    let sandbox = Sandbox::empty("question-saved");
+    sandbox.write("lab.rec", file[1].as_str().unwrap());
+    sandbox.ok("new mine --from lab.rec", "");
+    assert!(sandbox.read("mine.toml").contains("app-10"));
+    sandbox.ok("sweep mine.toml --seeds 1..2", "");
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_start_menu_leads_to_a_question_and_back() {
     let home = Sandbox::empty("question-menu");
     let program = Pty::start_in(&home.0, &home.0, &[]);
