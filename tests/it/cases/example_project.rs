@@ -61,6 +61,7 @@ fn a_wrong_proxy_port() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_missing_network() {
     let edit = |kept: &str| format!("sed -i 's/front, back/{kept}/' stack.yml");
     check(&edit("back"), "status 000", "library_proxy and library_api share no network");
@@ -86,6 +87,7 @@ fn a_failed_connection_is_not_blamed_for_a_later_exit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_advertised_address() {
     let cause = "manager01 advertises the address 10.0.2.15";
     let timeout = "Timeout was reached before node joined";

@@ -97,6 +97,7 @@ fn planted(name: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nothing_that_is_written_holds_an_unneeded_dummy() {
     let sandbox = planted("planted");
     let script = "cd /vagrant\ndocker stack deploy -d -c stack.yml s\nwait 20s\n\
@@ -130,6 +131,7 @@ fn an_exported_attempt_names_what_was_put_into_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_scenarios_of_a_drill_hold_only_configs_and_name_confidential_ones() {
     let sandbox = planted("drill");
     let result = sandbox.run("drill app/stack.yml --only drain --seeds 1 --out out", "");

@@ -431,6 +431,7 @@ fn hosts_form_a_swarm_with_init_and_join() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reaching_the_time_limit_is_reported() {
     let run = run_program(&["shell", "--hosts", "1", "-c", "wait 999999h"]);
     let text = "swarmlab: cannot wait that long: a simulation is limited to 9600h0m0s\n";

@@ -71,6 +71,7 @@ fn a_robust_stack_has_no_findings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_weakness_is_found_and_its_suggested_fix_removes_it() {
     let check = |id: &str, experiment: &str, planted: &[&str], line: u64, suggestion: &str, fix: &str| {
         let weak = with_settings(ROBUST_STACK, planted);

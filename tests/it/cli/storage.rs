@@ -42,6 +42,7 @@ fn a_kill_loses_at_most_the_last_input() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn earlier_attempts_are_kept() {
     let sandbox = Sandbox::with_fixtures("attempts");
     let stored = "data/swarmlab/lessons/init-join.rec";

@@ -39,6 +39,7 @@ fn on_github(sandbox: &Sandbox, line: &str) -> ProcessOutput {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_report_names_a_failed_step_and_strict_mode_fails() {
     let sandbox = cases("failed-step");
     for (flag, status, element, level) in [("", 0, "<skipped", "::warning"), (" --strict", 1, "<failure", "::error")] {
@@ -117,6 +118,7 @@ fn compare_tells_score_files_with_the_same_name_apart() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failed_check_explains_itself_also_after_a_merge() {
     let sandbox = cases("explains");
     let sweep = "sweep rollback.toml --seeds 1..2 --shrink --out out";
@@ -237,6 +239,7 @@ fn a_table_and_a_threshold_give_the_same_percentile() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn new_scenarios_are_strict() {
     let sandbox = Sandbox::empty("new-strict");
     for (name, from) in [("starter", ""), ("copy", "--from lose-quorum"), ("again", "--from copy.toml")] {

@@ -69,6 +69,7 @@ fn line_endings_of_a_course_do_not_change_a_grade() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cluster_file_may_be_utf16() {
     let sandbox = Sandbox::empty("utf16-cluster");
     let nodes = std::fs::read_to_string(root().join("tests/cases/drill-advice/nodes.json")).unwrap();

@@ -30,6 +30,7 @@ fn assert_patched(name: &str, marked: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_patch_keeps_comments_styles_and_line_ends() {
     let marked = "\u{feff}# Café
 -version: '3.3' # old

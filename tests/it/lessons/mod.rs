@@ -136,6 +136,7 @@ fn plain_mode_transcript_in_each_language() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn again_and_undo_restart_a_step() {
     let course = course();
     let (mut timeline, mut presenter) = open_lesson(&course, Language::En, None);

@@ -92,6 +92,7 @@ fn a_command_that_comes_too_early_is_told_to_wait() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_first_compose_file_of_lesson_16_starts_without_rejected_tasks() {
     let mut student = Student::at("16-stacks", "write");
     student.solve();

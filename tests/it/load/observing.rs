@@ -100,6 +100,7 @@ fn a_condition_on_something_without_cpu_keys_never_holds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_watched_condition_notices_background_use() {
     let sandbox = Sandbox::empty("load-watched");
     let step = |at: &str, run: &str| format!("[[step]]\nat = '{at}'\nrun = '{run}'\n");

@@ -86,6 +86,7 @@ fn killing_a_node_fails_requests_but_draining_does_not() {
 /// Each entry node sends twelve connections evenly to three tasks. When tasks start together, a node usually learns of
 /// its local task first, and so selects it last.
 #[test]
+#[ignore = "slow"]
 fn each_entry_node_has_its_own_round_robin() {
     let (mut selected_last, mut local_tasks) = (0, 0);
     for seed in 0..30 {

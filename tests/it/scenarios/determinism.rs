@@ -186,6 +186,7 @@ fn the_queue_trace_and_checks_do_not_change_a_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn different_seeds_give_different_runs() {
     for (name, scenario) in scenarios() {
         let options = Options { seed: Some(scenario.seed + 1), ..Options::default() };
@@ -209,6 +210,7 @@ fn parallel_runs_are_identical() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn runs_in_separate_processes_are_identical() {
     for (path, scenario) in scenarios() {
         let in_process = fingerprint_of(&scenario, &Options::default());

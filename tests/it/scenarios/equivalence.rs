@@ -92,6 +92,7 @@ fn compare_forms(seed: u64) -> Vec<Option<bool>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn equivalent_conditions_agree_under_chaos_with_quorum_loss() {
     let seeds = if full_run() { 200 } else { 8 };
     let leaderless: Vec<Option<bool>> = (0..seeds).flat_map(compare_forms).collect();

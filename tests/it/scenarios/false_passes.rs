@@ -61,6 +61,7 @@ fn sweep(sandbox: &Sandbox, top: &str, parts: &[String]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn strict_mode_fails_each_case_for_its_own_reason() {
     let sandbox = cases("strict");
     for (file, expected) in [

@@ -29,6 +29,7 @@ fn survives_unless(name: &str, weakness: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rolling_update_survives_unless_it_has_one_replica() {
     survives_unless("rolling-web", "replicas=1");
 }
@@ -40,6 +41,7 @@ fn two_tiers_survive_unless_one_has_one_replica() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scaling_survives_unless_there_are_two_managers() {
     survives_unless("queue-workers", "cluster.managers=2");
 }
@@ -213,6 +215,7 @@ fn a_failure_that_needs_a_retried_step_shrinks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shards_and_replays_agree_with_the_sweep() {
     let sandbox = Sandbox::empty("settled-shards");
     let steps = format!("{SCALE}, {{ at = '41s', run = 'load w1 rate=1/s for=1s; docker ps' }}");

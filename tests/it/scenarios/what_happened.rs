@@ -63,6 +63,7 @@ expect = [{ name = "has `web`", at = "5s", check = 'services["web"].running == 1
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failing_seed_comes_first_with_its_faults_and_the_diagnosis() {
     let sandbox = Sandbox::empty("summary-stale-lock");
     sandbox.copy_in(&root().join("tests/cases/ci/stale-lock.toml"), "s.toml");

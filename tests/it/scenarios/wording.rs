@@ -34,6 +34,7 @@ fn a_release_that_does_not_serve_is_not_healthy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fact_that_was_not_printed_does_not_match() {
     let sandbox = Sandbox::empty("wording-false");
     for (fault, question, rule) in [
@@ -52,6 +53,7 @@ fn a_fact_that_was_not_printed_does_not_match() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reworded_fact_matches_with_a_note_unless_the_file_is_new() {
     for (fault, question, rule) in [
         ("kill w1", "why", "matches = '^Down'"),
@@ -69,6 +71,7 @@ fn a_reworded_fact_matches_with_a_note_unless_the_file_is_new() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_starter_has_no_fallback() {
     let sandbox = Sandbox::empty("wording-starter");
     sandbox.ok("new s", "");

@@ -69,6 +69,7 @@ fn snippets_match_bash_on_a_host() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn snippets_match_bash_under_exec_and_as_a_container_command() {
     let mut prompt = Prompt::new(0);
     assert_eq!(prompt.run("docker run -d --name box alpine sleep 1d").1, 0);

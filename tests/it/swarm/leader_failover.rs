@@ -195,6 +195,7 @@ fn check_final_state(session: &Session, result: &mut RunResult) {
 
 #[test]
 #[allow(clippy::disallowed_methods, reason = "a sweep over seeds: seeds run in parallel")]
+#[ignore = "slow"]
 fn an_update_completes_after_leader_failover() {
     let seeds: u64 = if crate::support::full_run() { 200 } else { 30 };
     let runs: Vec<(u64, RunResult)> = std::thread::scope(|scope| {

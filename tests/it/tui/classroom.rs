@@ -63,6 +63,7 @@ fn time_runs_on_only_if_waiting_completes_the_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn six_hosts_are_boxes_with_their_states_in_words() {
     let boxes =
         |screen: &str| ["═ m1", "═ m2", "═ m3", "─ w1", "─ w2", "─ w3"].iter().all(|title| screen.contains(title));

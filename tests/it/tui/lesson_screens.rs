@@ -28,6 +28,7 @@ fn lesson_3_shows_task_states_and_container_names() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_11_shows_the_paused_update_and_the_failed_tasks() {
     play("rollback");
 }

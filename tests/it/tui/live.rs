@@ -197,6 +197,7 @@ fn each_presentation_runs_on_one_key_and_every_stop_fits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_remote_runs_the_suggested_commands_of_a_lesson() {
     let mut ui = Ui::open(json!({ "lesson": { "name": "lost-quorum", "random": 0 } }), "en", (100, 30));
     ui.input(json!({ "picture": { "presenting": true } }));

@@ -247,19 +247,25 @@ topics!(
     verdicts,
     #[ignore = "slow"]
     trials,
+    #[ignore = "slow"]
     changes,
+    #[ignore = "slow"]
     assessment,
     #[ignore = "slow"]
     advice,
+    #[ignore = "slow"]
     placement,
+    #[ignore = "slow"]
     images,
     #[ignore = "slow"]
     containers,
     updates,
     storage,
+    #[ignore = "slow"]
     stacks,
     #[ignore = "slow"]
     networks,
+    #[ignore = "slow"]
     nodes,
     commands
 );

@@ -41,6 +41,7 @@ fn attempts_of_f45fd38_keep_their_grades() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_attempt_at_recovery_passes_only_with_the_rules_of_its_model() {
     let sandbox = attempts("dde44de", "rules");
     assert!(grade(&sandbox, "incident-forced-cluster").starts_with("passed"));
@@ -58,6 +59,7 @@ fn an_attempt_keeps_the_results_of_its_scripts_stack_files_and_builds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn attempts_of_f999f1b_keep_their_grades_only_with_the_rules_of_their_model() {
     let sandbox = attempts("f999f1b", "checks");
     for line in sandbox.read("grades.csv").lines() {

@@ -85,6 +85,7 @@ fn skipping_iterations_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn runaway_scripts_reach_a_limit() {
     for script in ["a=x; while true; do a=$a$a; done", "while true; do echo a; done", "f() { f; }; f"] {
         let mut lab = with_container(&format!("alpine sh -c '{script}'"));

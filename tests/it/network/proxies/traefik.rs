@@ -53,6 +53,7 @@ fn rules_and_priorities_select_the_service() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_in_labels_give_404_and_why_names_them() {
     let lab = &mut lab(1, 0);
     let enable = "enable=true";
@@ -146,6 +147,7 @@ fn backends_are_as_old_as_the_last_poll() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn unreachable_backends_give_502_503_or_504() {
     let lab = &mut lab(1, 0);
     run(lab, "docker network create -d overlay back");

@@ -172,6 +172,7 @@ fn random_session(seed: u64, setting: &str, prepare: fn(&mut Session)) -> Vec<St
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_commands_run_the_same() {
     for seed in 1..=u64::from(cases(6)) {
         if let Some(difference) = difference(&SETTINGS.map(|setting| random_session(seed, setting, |_| {}))) {

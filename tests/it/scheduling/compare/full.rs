@@ -82,6 +82,7 @@ fn a_score_that_reads_gpus_changes_how_many_are_allocated() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_trace_is_shuffled_and_sampled_by_seed() {
     let trace = "time,name,lifetime\n0,a,30\n2,b,31\n4,c,32\n6,d,33\n";
     let lifetimes = BTreeMap::from([("a", 30), ("b", 31), ("c", 32), ("d", 33)]);

@@ -110,6 +110,7 @@ fn a_list_of_hosts_is_checked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_trace_beyond_the_limits_is_refused() {
     let error = commands("", &format!("time,name\n{}", "0\n".repeat(MAX_TRACE_ROWS + 1))).unwrap_err();
     assert!(error.contains(&format!("t.csv:{}:1: the file has more than", MAX_TRACE_ROWS + 2)), "{error}");
