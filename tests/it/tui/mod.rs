@@ -384,8 +384,9 @@ fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
 fn a_save_in_the_past_is_requested_once() {
     let mut lab = lab(SIZES[0]);
     // The requests cause enough events for a checkpoint within the line.
-    lab.enter("on w1; load http://w1:8080/ rate=500/s for=20s; save earlier.rec");
+    lab.enter("on w1; load http://w1:8080/ rate=1000/s for=20s; save earlier.rec");
     lab.pass(Duration::from_secs(60));
+    assert!(lab.timeline().checkpoints() > 1);
     assert_eq!(lab.timeline_mut().take_saves(), ["earlier.rec"]);
     lab.enter("seek 44s");
     // The recorded line reaches its own `save` during this `sleep`.
