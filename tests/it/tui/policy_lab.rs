@@ -7,12 +7,12 @@ use crate::support::terminal::Pty;
 use crate::support::{full_run, snapshot_settings};
 use serde_json::json;
 
-/// Each question, with a metric that soon differs, and the row with which its summary starts.
-const QUESTIONS: [(&str, &str, &str); 4] = [
-    ("spread-or-pack", "Failed requests", "Failed requests"),
-    ("unequal-hosts", "Failed tasks", "Failed tasks"),
-    ("keep-apart", "Latency p95, ms", "batch tasks beside web"),
-    ("who-goes-next", "Pending time, s", "wide"),
+/// Each question, with a metric that soon differs, and the rows with which its summary starts.
+const QUESTIONS: [(&str, &str, &[&str]); 4] = [
+    ("spread-or-pack", "Failed requests", &["Failed requests"]),
+    ("unequal-hosts", "Failed tasks", &["Failed tasks"]),
+    ("keep-apart", "Latency p95, ms", &["batch tasks beside web"]),
+    ("who-goes-next", "Pending time, s", &["Pending time of narrow", "Pending time of wide"]),
 ];
 
 fn open(name: &str, locale: &str, size: (u16, u16)) -> Ui {
@@ -53,7 +53,10 @@ fn the_command_of_a_question_needs_no_file_and_gives_the_same_figures() {
         let screen = ui.screen();
         let command = ui.press("y")["copied"].take();
         let report = assert_repeats(&Sandbox::empty("question-command"), command.as_str().unwrap(), &screen);
-        assert!(report.lines().nth(3).unwrap().contains(leading) && screen.contains(" ±"), "{report}");
+        for (index, metric) in leading.iter().enumerate() {
+            assert!(report.lines().nth(3 + index).unwrap().contains(metric), "{report}");
+        }
+        assert!(screen.contains(" ±"), "{screen}");
     }
 }
 
