@@ -133,6 +133,8 @@ impl Rules {
         address_commands_run: true,
     };
 
+    const MODEL_1_7: Self = Self { ..Self::CURRENT };
+
     const MODEL_1_6: Self = Self {
         services_outlast_leader: false,
         why_has_one_answer: false,
@@ -144,7 +146,7 @@ impl Rules {
         containers_keep_cr: false,
         nginx_checks_placement: false,
         address_commands_run: false,
-        ..Self::CURRENT
+        ..Self::MODEL_1_7
     };
 
     const MODEL_1_5: Self = Self {
@@ -188,6 +190,7 @@ impl Rules {
             "0.1.0" | "1.0" | "1.1" | "1.2" | "1.3" | "1.4" => Self::MODEL_1_4,
             "1.5" => Self::MODEL_1_5,
             "1.6" => Self::MODEL_1_6,
+            "1.7" => Self::MODEL_1_7,
             _ => Self::CURRENT,
         }
     }
