@@ -1,4 +1,4 @@
-# Copy to .github/workflows/swarmlab.yml. Replace OWNER/swarmlab with swarmlab's repository, and v0.5.0 with a tag or a commit.
+# Copy to .github/workflows/swarmlab.yml. Replace OWNER/swarmlab with swarmlab's repository, and v0.6.0 with a tag or a commit.
 # The action downloads the binary of that release. Without one, it builds swarmlab once and caches it.
 name: swarmlab
 on: [push, pull_request]
@@ -11,7 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - id: sweep
-        uses: OWNER/swarmlab@v0.5.0
+        uses: OWNER/swarmlab@v0.6.0
         with:
           scenarios: scenarios
           seeds: 1..2000

@@ -4,7 +4,7 @@ swarmlab:
   image: rust:1-bookworm
   variables:
     # A tag or a commit. With a branch, the cache would keep its first version.
-    SWARMLAB_VERSION: v0.5.0
+    SWARMLAB_VERSION: v0.6.0
     SCENARIOS: scenarios
     SEEDS: "1..2000"
   cache:

@@ -112,3 +112,26 @@ test("a shared link of f999f1b opens with its project", async ({ page }) => {
   await openSandbox(page, fixture("link-fragment.txt", "f999f1b").trim());
   await expectProject(page);
 });
+
+async function expectLostWorker(page: Page) {
+  await run(page, "docker node ls --filter name=w3 --format '{{.Hostname}}={{.Status}}'");
+  await shows(page, "w3=Down");
+}
+
+test("the four labs of 2db997a are listed, and its free lab opens", async ({ page }) => {
+  await restoreStorage(page, "2db997a");
+  const labs = page.locator("#saved a");
+  await expect(labs).toHaveCount(4);
+  for (const score of ["76 of 76", "121 of 126", "44 of 76"]) {
+    await expect(labs.filter({ hasText: score })).toHaveCount(1);
+  }
+  await labs.filter({ hasText: "Sandbox" }).click();
+  await click(page, "Pause");
+  await paused(page);
+  await expectLostWorker(page);
+});
+
+test("a shared link of 2db997a opens with its state", async ({ page }) => {
+  await openSandbox(page, fixture("link-fragment.txt", "2db997a").trim());
+  await expectLostWorker(page);
+});

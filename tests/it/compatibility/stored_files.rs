@@ -1,6 +1,7 @@
 //! Files and flags of released versions keep working, also after the model or a lesson changes.
 
 mod earlier_rules;
+mod release_2db997a;
 mod release_993ca13;
 mod release_dde44de;
 mod release_f45fd38;
@@ -47,6 +48,8 @@ fn assert_compatible(old: &Value, new: &Value, key: &str, is_stable: &dyn Fn(&st
             assert_eq!(items.len(), new.as_array().unwrap().len(), "{key}");
             items.iter().enumerate().for_each(|(index, old)| assert_compatible(old, &new[index], key, is_stable));
         }
+        // Some fixtures were reformatted, which turned 2.0 into 2.
+        Value::Number(old) if is_stable(key) && new.is_f64() => assert_eq!(old.as_f64(), new.as_f64(), "{key}"),
         _ if is_stable(key) => assert_eq!(old, new, "{key}"),
         _ => {}
     }
@@ -90,6 +93,14 @@ fn assert_state(sandbox: &Sandbox, recording: &str, name: &str) {
     sandbox.write("lab.rec", recording);
     let result = sandbox.run("play lab.rec --plain", &sandbox.read("questions.txt"));
     assert_eq!(result.stdout, sandbox.read(&format!("expected/state-{name}.txt")), "{}", result.stderr);
+}
+
+/// Runs a command that opens a lab, types `script`, and checks the answers to the questions about that lab.
+fn assert_answers(sandbox: &Sandbox, command: &str, script: &str, lab: &str) {
+    let questions = sandbox.read(&format!("shell/{lab}-questions.txt"));
+    let output = sandbox.ok(command, &format!("{script}{questions}"));
+    let answers: Vec<&str> = output.lines().filter(|line| line.starts_with("= ")).collect();
+    assert_eq!(answers.join("\n") + "\n", sandbox.read(&format!("expected/state-{lab}.txt")), "{command}");
 }
 
 fn assert_fields(sandbox: &Sandbox) {

@@ -1,7 +1,9 @@
 //! Tests for each row of tests/compat/f999f1b/README.md. The `web/` row is in `saved_work` and in
 //! web/tests/compatibility.spec.ts.
 
-use super::{STABLE, assert_compatible, assert_csv_rows, assert_flags, assert_grade_columns, assert_report};
+use super::{
+    STABLE, assert_answers, assert_compatible, assert_csv_rows, assert_flags, assert_grade_columns, assert_report,
+};
 use crate::support::sandbox::Sandbox;
 use crate::support::{full_run, root};
 use serde_json::Value;
@@ -15,14 +17,6 @@ fn fixtures(name: &str) -> Sandbox {
         sandbox.edit(&format!("data/swarmlab/lessons/{file}"), "@HOME@", &home);
     }
     sandbox
-}
-
-/// Runs a command that opens a lab, types `script`, and checks the answers to the questions about that lab.
-fn assert_answers(sandbox: &Sandbox, command: &str, script: &str, lab: &str) {
-    let questions = sandbox.read(&format!("shell/{lab}-questions.txt"));
-    let output = sandbox.ok(command, &format!("{script}{questions}"));
-    let answers: Vec<&str> = output.lines().filter(|line| line.starts_with("= ")).collect();
-    assert_eq!(answers.join("\n") + "\n", sandbox.read(&format!("expected/state-{lab}.txt")), "{command}");
 }
 
 #[test]
