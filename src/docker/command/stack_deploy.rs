@@ -9,10 +9,11 @@ use crate::docker::compose::expose::ExposedPorts;
 use crate::docker::format;
 use crate::docker::script::{Context, Finish, Stop, Wait};
 use crate::swarm::api::{
-    ConfigReference, FileKind, FileTarget, Filters, Request, Response, SecretReference, ServiceSpec,
+    ConfigReference, FileKind, FileTarget, Filters, Request, Response, SecretReference, Service, ServiceSpec,
 };
 use serde_json::{Map, Value};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 
 /// Value of `--resolve-image`: when to query the registry for an image's digest.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,26 +41,25 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
              In a future release, --detach=false will become the default.\n",
         );
     }
-    if !context.info()??.swarm.control_available {
+    if !*context.once(|context| Ok(context.info()??.swarm.control_available))? {
         let text = "this node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this \
                     node to swarm and try again";
         return Err(Stop::Failed(text.into()));
     }
     if context.flags.is_set("prune") {
-        prune(context, name, &project)?;
+        context.once(|context| prune(context, name, &project))?;
     }
-    deploy_networks(context, name, &project)?;
-    deploy_files(context, FileKind::Secret, name, &project)?;
-    deploy_files(context, FileKind::Config, name, &project)?;
+    context.once(|context| deploy_networks(context, name, &project))?;
+    context.once(|context| deploy_files(context, FileKind::Secret, name, &project))?;
+    context.once(|context| deploy_files(context, FileKind::Config, name, &project))?;
     let specs = specs(context, name, &project)?;
-    for (key, service) in &project.services {
-        context.exposed.push(ExposedPorts::of(convert::scoped(name, key), service));
-    }
-    let ids = deploy_services(context, name, specs, resolve)?;
+    let existing = context.once(|context| Ok(stack::services_of(context, name)??))?;
+    super::distribution::forward_credentials(context)?;
+    let ids = context.map(&specs, |context, spec, _| deploy_service(context, spec.clone(), &existing, resolve))?;
     let mut waits = VecDeque::new();
     if detach == Some(false) {
         let quiet = context.flags.is_set("quiet");
-        waits.extend(ids.into_iter().map(|service| Wait::Service { service, quiet, named: true }));
+        waits.extend(ids.iter().cloned().map(|service| Wait::Service { service, quiet, named: true }));
     }
     Ok(Finish { errors: Vec::new(), waits })
 }
@@ -143,18 +143,23 @@ fn deploy_files(context: &mut Context, kind: FileKind, name: &str, project: &Pro
     Ok(())
 }
 
-/// Builds the service specs, keyed by stack-qualified name.
-fn specs(context: &mut Context, name: &str, project: &Project) -> Result<BTreeMap<String, ServiceSpec>, Stop> {
-    let mut specs = BTreeMap::new();
-    for (key, service) in &project.services {
+/// Builds the service specs, sorted by name, and reports the ports that they expose.
+fn specs(context: &mut Context, name: &str, project: &Project) -> Result<Arc<Vec<ServiceSpec>>, Stop> {
+    let services = Vec::from_iter(&project.services);
+    let specs = context.map(&services, |context, &(key, service), _| {
         let service_error = |error: String| Stop::Failed(format!("service {key}: {error}"));
         let secrets = resolve_files(context, FileKind::Secret, name, (key, service), project)?;
         let secrets = secrets.into_iter().map(|(id, name, file)| SecretReference { file, id, name }).collect();
         let configs = resolve_files(context, FileKind::Config, name, (key, service), project)?;
         let configs = configs.into_iter().map(|(id, name, file)| ConfigReference { file, id, name }).collect();
-        let spec = convert::service(name, key, service, project, secrets, configs).map_err(service_error)?;
-        specs.insert(spec.name.clone(), spec);
-    }
+        convert::service(name, key, service, project, secrets, configs).map_err(service_error)
+    })?;
+    context.once(|context| {
+        for (key, service) in &services {
+            context.exposed.push(ExposedPorts::of(convert::scoped(name, key), service));
+        }
+        Ok(())
+    })?;
     Ok(specs)
 }
 
@@ -185,53 +190,46 @@ fn resolve_files(
     Ok(resolved)
 }
 
-/// Creates or updates the services and returns their IDs.
-fn deploy_services(
+/// Creates or updates a service, and returns its ID.
+fn deploy_service(
     context: &mut Context,
-    name: &str,
-    specs: BTreeMap<String, ServiceSpec>,
+    mut spec: ServiceSpec,
+    existing: &[Service],
     resolve: ResolveImage,
-) -> Result<Vec<String>, Stop> {
-    let existing = stack::services_of(context, name)??;
-    super::distribution::forward_credentials(context)?;
-    let mut ids = Vec::new();
-    for (name, mut spec) in specs {
-        let image = spec.task_template.container_spec.image.clone();
-        let Some(service) = existing.iter().find(|service| service.spec.name == name) else {
-            context.out(format!("Creating service {name}\n"));
-            spec.task_template.container_spec.image = format::with_default_tag(&image);
-            let request =
-                Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != ResolveImage::Never };
-            let created = context.request(&request)?;
-            match created.map_err(|error| format!("failed to create service {name}: {}", error.text))? {
-                // Like Docker, print the daemon's warnings only for updates.
-                Response::ServiceCreated { id, .. } => ids.push(id),
-                _ => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
-            }
-            continue;
+) -> Result<String, Stop> {
+    let name = spec.name.clone();
+    let image = spec.task_template.container_spec.image.clone();
+    let Some(service) = existing.iter().find(|service| service.spec.name == name) else {
+        context.out(format!("Creating service {name}\n"));
+        spec.task_template.container_spec.image = format::with_default_tag(&image);
+        let request = Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != ResolveImage::Never };
+        let created = context.request(&request)?;
+        return match created.map_err(|error| format!("failed to create service {name}: {}", error.text))? {
+            // Like Docker, print the daemon's warnings only for updates.
+            Response::ServiceCreated { id, .. } => Ok(id),
+            _ => Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
         };
-        context.out(format!("Updating service {name} (id: {})\n", service.id));
-        let same_image = service.spec.labels.get(IMAGE) == Some(&image);
-        let stored = &service.spec.task_template;
-        let container = &mut spec.task_template.container_spec;
-        container.image = match resolve != ResolveImage::Always && same_image {
-            true => stored.container_spec.image.clone(),
-            false => format::with_default_tag(&image),
-        };
-        spec.task_template.force_update = stored.force_update;
-        let request = Request::ServiceUpdate {
-            id: service.id.clone(),
-            version: service.version.index,
-            spec: Box::new(spec),
-            rollback: false,
-            query_registry: resolve == ResolveImage::Always || (resolve == ResolveImage::Changed && !same_image),
-        };
-        let response = context.request(&request)?;
-        let response = response.map_err(|error| format!("failed to update service {name}: {}", error.text))?;
-        if let Response::ServiceUpdated { warnings } = response {
-            service_create::warn(context, &warnings);
-        }
-        ids.push(service.id.clone());
+    };
+    context.out(format!("Updating service {name} (id: {})\n", service.id));
+    let same_image = service.spec.labels.get(IMAGE) == Some(&image);
+    let stored = &service.spec.task_template;
+    let container = &mut spec.task_template.container_spec;
+    container.image = match resolve != ResolveImage::Always && same_image {
+        true => stored.container_spec.image.clone(),
+        false => format::with_default_tag(&image),
+    };
+    spec.task_template.force_update = stored.force_update;
+    let request = Request::ServiceUpdate {
+        id: service.id.clone(),
+        version: service.version.index,
+        spec: Box::new(spec),
+        rollback: false,
+        query_registry: resolve == ResolveImage::Always || (resolve == ResolveImage::Changed && !same_image),
+    };
+    let response = context.request(&request)?;
+    let response = response.map_err(|error| format!("failed to update service {name}: {}", error.text))?;
+    if let Response::ServiceUpdated { warnings } = response {
+        service_create::warn(context, &warnings);
     }
-    Ok(ids)
+    Ok(service.id.clone())
 }

@@ -7,6 +7,7 @@ use crate::docker::format::quote;
 use crate::docker::script::{Context, Stop};
 use crate::swarm::api::time::rfc3339;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Parses the files in `--compose-file`. Also returns the base directory for relative paths.
 pub fn documents(context: &mut Context) -> Result<(Vec<Document>, String), Stop> {
@@ -44,8 +45,19 @@ pub fn load(
     skip_interpolation: bool,
 ) -> Result<Loaded, LoadError> {
     let variables = context.environment.variables.clone();
-    let mut load_context =
-        LoadContext { directory, variables: &variables, skip_interpolation, read: &mut |path| context.file(path) };
+    // Each read reruns the loader, and many services may name the same `env_file`.
+    let mut files = BTreeMap::new();
+    let mut load_context = LoadContext {
+        directory,
+        variables: &variables,
+        skip_interpolation,
+        read: &mut |path| {
+            if !files.contains_key(path) {
+                files.insert(path.to_owned(), context.file(path)?);
+            }
+            Ok(files[path].clone())
+        },
+    };
     let loaded = compose::load(documents, &mut load_context)?;
     let timestamp = rfc3339(context.clock());
     let whole_seconds = timestamp.split(['.', 'Z']).next().unwrap_or_default().to_owned();
@@ -56,20 +68,25 @@ pub fn load(
 }
 
 /// Loads the project to deploy. Warns about ignored options and rejects forbidden ones.
-pub fn project(context: &mut Context) -> Result<Project, Stop> {
-    let (documents, directory) = documents(context)?;
-    let loaded = load(context, &documents, &directory, false).map_err(|error| match error {
+pub fn project(context: &mut Context) -> Result<Arc<Project>, Stop> {
+    let parsed = context.once(documents)?;
+    let (documents, directory) = &*parsed;
+    context.once(|context| checked_project(context, documents, directory))
+}
+
+fn checked_project(context: &mut Context, documents: &[Document], directory: &str) -> Result<Project, Stop> {
+    let loaded = load(context, documents, directory, false).map_err(|error| match error {
         LoadError::Stop(stop) => stop,
         LoadError::Forbidden(keys) => {
             Stop::Failed(format!("compose file contains unsupported options:\n\n{}\n", reasons(&keys)))
         }
         LoadError::Text(text) => Stop::Failed(text),
     })?;
-    let unsupported = compose::unsupported(&documents);
+    let unsupported = compose::unsupported(documents);
     if !unsupported.is_empty() {
         context.err(format!("Ignoring unsupported options: {}\n\n", unsupported.join(", ")));
     }
-    let deprecated = compose::deprecated(&documents);
+    let deprecated = compose::deprecated(documents);
     if !deprecated.is_empty() {
         context.err(format!("Ignoring deprecated options:\n\n{}\n\n", reasons(&deprecated)));
     }

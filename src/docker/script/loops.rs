@@ -62,6 +62,12 @@ impl Context<'_> {
         outcome
     }
 
+    /// Runs `body` until it has finished once. Later runs of the command reuse its result, as for [`Self::map`].
+    pub fn once<T: Saved>(&mut self, mut body: impl FnMut(&mut Context) -> Result<T, Stop>) -> Result<Arc<T>, Stop> {
+        let results = self.map(&[()], |context, (), _| body(context).map(Arc::new))?;
+        Ok(results[0].clone())
+    }
+
     /// Like [`Self::map`] over the arguments, with the values and the error messages separated.
     pub fn each_argument<T: Saved + Clone>(
         &mut self,
