@@ -294,7 +294,7 @@ pub struct TestArgs {
     /// Fail if part of a scenario did not happen, such as a step whose command was refused.
     #[arg(long)]
     pub strict: bool,
-    /// Print only failures and warnings.
+    /// Print only failures, warnings and notes.
     #[arg(long, short)]
     pub quiet: bool,
 }
@@ -368,7 +368,7 @@ pub struct MergeArgs {
     /// Fail if part of a scenario did not happen, such as a step whose command was refused.
     #[arg(long)]
     pub strict: bool,
-    /// Print only failures and warnings.
+    /// Print only failures, warnings and notes.
     #[arg(long, short)]
     pub quiet: bool,
 }

@@ -20,6 +20,8 @@ pub(crate) struct Case {
     pub(crate) status: Status,
     pub(crate) message: String,
     pub(crate) details: String,
+    /// What a reader should know whatever the status. CI servers show it as the output of the test.
+    pub(crate) notes: Vec<String>,
     /// File and line.
     pub(crate) location: Option<(String, usize)>,
     pub(crate) seconds: Option<i64>,
@@ -40,7 +42,7 @@ impl Case {
         let (file, line) = self.location.clone().unzip();
         json!({
             "name": name, "tag": tag, "message": self.message, "details": self.details,
-            "file": file, "line": line, "seconds": self.seconds,
+            "file": file, "line": line, "seconds": self.seconds, "output": self.notes.join("\n"),
         })
     }
 }

@@ -6,9 +6,12 @@
     <testcase name="{{ case.name }}" classname="{{ suite.name }}"
     {%- if case.file %} file="{{ case.file }}" line="{{ case.line }}"{% endif %}
     {%- if case.seconds is not none %} time="{{ case.seconds }}"{% endif %}
-    {%- if not case.tag %}/>
-    {% elif case.details %}><{{ case.tag }} message="{{ case.message }}">{{ case.details }}</{{ case.tag }}></testcase>
-    {% else %}><{{ case.tag }} message="{{ case.message }}"/></testcase>
+    {%- if not case.tag and not case.output %}/>
+    {% else %}>
+      {%- if case.tag and case.details %}<{{ case.tag }} message="{{ case.message }}">{{ case.details }}</{{ case.tag }}>
+      {%- elif case.tag %}<{{ case.tag }} message="{{ case.message }}"/>
+      {%- endif %}
+      {%- if case.output %}<system-out>{{ case.output }}</system-out>{% endif %}</testcase>
     {% endif %}
   {% endfor %}
   </testsuite>

@@ -118,7 +118,8 @@ const SERVICE: Object = Object {
     fields: &[
         field("name", Kind::Text, "name"),
         field("id", Kind::Text, "ID"),
-        field("image", Kind::Text, "image in the service spec"),
+        field("image", Kind::Text, "image in the service spec, with the digest if Swarm has pinned one"),
+        field("image_name", Kind::Text, "name and tag of the image without a digest, such as nginx:1.27"),
         field("mode", Kind::Text, "`replicated`, `global`, `replicated-job` or `global-job`"),
         field("replicas", Kind::Int, "desired number of replicas"),
         field(
@@ -167,7 +168,8 @@ const TASK: Object = Object {
         ),
         field("message", Kind::Text, "task status message"),
         field("error", Kind::Text, "error message; empty if there is none"),
-        field("image", Kind::Text, "image reference"),
+        field("image", Kind::Text, "image reference, with the digest if Swarm has pinned one"),
+        field("image_name", Kind::Text, "name and tag of the image without a digest, such as nginx:1.27"),
         field("version", Kind::Int, "version of the service spec"),
         field("addresses", Kind::Labels, "IP addresses by network"),
     ],
@@ -228,7 +230,8 @@ const CONTAINER: Object = Object {
         field("service", Kind::Text, "service name; empty for a standalone container"),
         field("task", Kind::Text, "task name, such as `web.1`"),
         field("node", Kind::Text, "host name"),
-        field("image", Kind::Text, "image reference"),
+        field("image", Kind::Text, "image reference, with the digest if Swarm has pinned one"),
+        field("image_name", Kind::Text, "name and tag of the image without a digest, such as nginx:1.27"),
         field("running", Kind::Bool, "whether the container is running"),
         field("exit_code", Kind::IntOrNull, "exit code; null until the container exits"),
         field("state", Kind::Text, "`created`, `running`, `paused`, `exited`"),
@@ -252,7 +255,11 @@ pub(crate) const REQUESTS: Object = Object {
         field("latency_max", Kind::Double, "highest latency"),
         field("latency_mean", Kind::Double, "mean latency"),
         field("retries", Kind::Int, "number of attempts after the first of each request"),
-        field("longest_outage", Kind::Double, "longest period with failures less than 2 s apart, in seconds"),
+        field(
+            "longest_outage",
+            Kind::Double,
+            "longest time from a failed request until requests succeed for 2 s, in seconds",
+        ),
     ],
 };
 

@@ -2,6 +2,7 @@
 //!
 //! Values share their data through `Arc`. The field names match the schema in `fields`, which a test checks.
 
+use crate::swarm::daemon::image::tagged;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -90,6 +91,7 @@ impl ObjectRef {
                     "name" => text(&service.name),
                     "id" => text(&service.id),
                     "image" => text(&service.image),
+                    "image_name" => FieldValue::Text(tagged(&service.image).into()),
                     "mode" => text(&service.mode),
                     "replicas" => int(service.replicas),
                     "running" => int(service.running),
@@ -183,6 +185,7 @@ fn task_field(task: &Task, field: &str) -> Option<FieldValue> {
         "message" => text(&task.message),
         "error" => text(&task.error),
         "image" => text(&task.image),
+        "image_name" => FieldValue::Text(tagged(&task.image).into()),
         "version" => int(task.version),
         "addresses" => FieldValue::Labels(Arc::clone(&task.addresses)),
         _ => return None,
@@ -233,6 +236,7 @@ fn container_field(container: &Container, field: &str) -> Option<FieldValue> {
         "task" => text(&container.task),
         "node" => text(&container.node),
         "image" => text(&container.image),
+        "image_name" => FieldValue::Text(tagged(&container.image).into()),
         "running" => FieldValue::Bool(container.running),
         "exit_code" => container.exit_code.map_or(FieldValue::Null, FieldValue::Int),
         "state" => text(&container.state),

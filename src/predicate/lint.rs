@@ -22,6 +22,8 @@ pub(crate) enum NameKind {
     Host,
     Network,
     Image,
+    /// An image with its tag and without a digest.
+    ImageName,
     /// A name that `resolve` looks up. One that is unknown on purpose is no mistake.
     Dns,
 }
@@ -173,7 +175,7 @@ pub(crate) fn fixed_values(field: FieldName<'_>) -> Option<&'static [&'static st
         ("member", "role") => &["leader", "candidate", "follower", "down"],
         ("container", "state") => &["created", "running", "paused", "restarting", "removing", "exited", "dead"],
         ("container", "health") => &["", "starting", "healthy", "unhealthy"],
-        ("answer", _) => &["ok", "refused", "timeout", "no route", "hangs", "reset", "unreachable"],
+        ("answer", _) => &["ok", "error", "empty", "refused", "timeout", "no route", "hangs", "reset", "unreachable"],
         _ => return None,
     })
 }
@@ -308,6 +310,7 @@ pub(super) fn names(tree: &Node) -> Vec<(NameKind, TextTest)> {
             ("network", "name") => NameKind::Network,
             ("resolve", _) => NameKind::Dns,
             (_, "image") => NameKind::Image,
+            (_, "image_name") => NameKind::ImageName,
             _ => return,
         };
         for test in tests.into_iter().filter(|test| !test.literal.is_empty()) {
@@ -353,7 +356,7 @@ mod tests {
             "nodes.all(n, n.status in ['ready', 'unreachable'])",
             "services['web'].update.state.startsWith('rolled')",
             "raft.members.all(m, m.role != 'manager')",
-            "answer('m1', 80) != 'error'",
+            "answer('m1', 80) != 'failed'",
             "requests.failed / requests.total < 0.01",
             "load('a').failed / load('a').total == 0",
             "0.5 > services['web'].live / services['web'].replicas",

@@ -19,7 +19,9 @@ pub fn junit(summaries: &[Summary]) -> String {
                 &check.message,
             )
         };
-        (summary.name().to_owned(), summary.checks().into_iter().map(case).collect())
+        let mut cases: Vec<Case> = summary.checks().into_iter().map(case).collect();
+        summary.attach_notes(&mut cases);
+        (summary.name().to_owned(), cases)
     };
     junit::document("swarmlab", &summaries.iter().map(suite).collect::<Vec<_>>())
 }

@@ -2,6 +2,7 @@
 
 use super::summary::Summary;
 use super::text::hanging_indent;
+use crate::markup::junit::Case;
 use crate::scenario::run::notes::Note;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -52,6 +53,15 @@ impl Summary {
 
     pub(super) fn notes(&self) -> Vec<String> {
         self.note_groups().map(|group| group.sentence(self.trials.len())).collect()
+    }
+
+    /// Adds each note to the test case at its line. A measure or a step may have none, and its note goes to the last case.
+    pub(super) fn attach_notes(&self, cases: &mut [Case]) {
+        let Some(last) = cases.len().checked_sub(1) else { return };
+        for group in self.note_groups() {
+            let own = cases.iter().position(|case| case.location.as_ref().map(|(_, line)| *line) == group.worst.line);
+            cases[own.unwrap_or(last)].notes.push(group.sentence(self.trials.len()));
+        }
     }
 
     /// A section of a text report; empty if there are no notes.

@@ -91,10 +91,11 @@ impl Summary {
         if unmet.is_empty() { unmet } else { format!("\n{unmet}") }
     }
 
-    /// Only the warnings, and the checks that failed or were inconclusive; empty if there are none.
+    /// Only the warnings, the notes, and the checks that failed or were inconclusive; empty if there are none.
     pub fn to_quiet_text(&self) -> String {
-        let problems: String =
+        let mut problems: String =
             self.checks().iter().filter(|check| check.is_problem()).map(CheckResult::to_text).collect();
+        problems.extend(self.notes().iter().map(|note| hanging_indent("  note     ", note)));
         if problems.is_empty() { problems } else { format!("{}, {}\n{problems}", escaped(self.name()), self.scope()) }
     }
 

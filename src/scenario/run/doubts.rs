@@ -28,10 +28,20 @@ pub(crate) fn mistakes(condition: &Condition) -> impl Iterator<Item = Doubt> + u
     })
 }
 
-/// The names in a condition that nothing had.
+/// The names in a condition that nothing had, or that a digest keeps from matching.
 pub(crate) fn unknown_names(condition: &Condition, ledger: &Ledger, session: &Session) -> Vec<Doubt> {
-    let reasons = condition.names().into_iter().filter_map(|(kind, test)| ledger.unknown_name(kind, &test, session));
-    reasons.map(|reason| Doubt { kind: WarningKind::UnknownName, at: session.world().now(), reason }).collect()
+    let at = session.world().now();
+    let mut doubts = Vec::new();
+    for (kind, test) in condition.names() {
+        if let Some(reason) = ledger.unknown_name(kind, &test, session) {
+            doubts.push(Doubt { kind: WarningKind::UnknownName, at, reason });
+        } else if kind == NameKind::Image
+            && let Some(reason) = ledger.hidden_by_digest(&test, session)
+        {
+            doubts.push(Doubt { kind: WarningKind::InvalidComparison, at, reason });
+        }
+    }
+    doubts
 }
 
 /// Whether a condition that holds would be false with the replicas that really run, because all hosts of a service are off.

@@ -4,7 +4,7 @@ use super::doubts::{self, Doubt, Relapse, StaleCount};
 use super::ledger::{Disturbance, Ledger};
 use super::notes::UnknownTime;
 use crate::engine::{Duration, Time};
-use crate::observe::{View, WorldView};
+use crate::observe::{View, WorldView, live};
 use crate::predicate::{Claim, Condition, Verdict, Watcher};
 use crate::scenario::warning::WarningKind;
 use crate::session::Session;
@@ -66,6 +66,8 @@ pub(crate) struct Evidence {
     /// The total length of the earlier periods in which it was unknown, and the start and reason of the last one.
     unknown_before: (Duration, Option<(Time, String)>),
     was_known: bool,
+    /// The first time that it stayed unknown because something that it reads was missing, with the reason.
+    missing: Option<(Time, String)>,
     last_verdict: Time,
     /// The number of completed requests at the first and the last verdict.
     requests: Option<(u64, u64)>,
@@ -91,6 +93,7 @@ impl Evidence {
     /// Records a new verdict of `watcher`.
     pub(crate) fn observe(&mut self, verdict: &Verdict, watcher: &mut Watcher, view: &WorldView<'_>) {
         let (now, total, always) = (view.now(), view.0.requests().total, self.period.is_some());
+        self.note_missing(now, watcher.condition());
         self.last_verdict = now;
         self.requests.get_or_insert((total, total)).1 = total;
         if let Verdict::Unknown { reason } = verdict {
@@ -112,6 +115,23 @@ impl Evidence {
             self.traffic.iter_mut().for_each(|(claim, hidden)| *hidden = doubts::hidden_failures(claim, *view));
             self.was_stale = self.was_stale.take().or_else(|| self.stale_count.as_ref()?.check(*view));
         }
+    }
+
+    /// An election hides the state for a moment, and a period may begin before its service or its first request exists.
+    /// Anything else that is missing, such as a label or a port, may be the very failure that the check is about.
+    fn note_missing(&mut self, now: Time, condition: &Condition) {
+        let (Some((from, _)), Some((_, reason))) = (self.period, &self.unknown) else { return };
+        let is_starting = !self.was_known && (from == Time::ZERO || condition.reads_requests());
+        if self.missing.is_none() && now > self.last_verdict && reason != live::NO_LEADER && !is_starting {
+            self.missing = Some((self.last_verdict, format!("it was unknown from {} ({reason})", self.last_verdict)));
+        }
+    }
+
+    /// When an `always` became unknown for the rest of its period, and a clause that says so.
+    pub(super) fn unknown_end(&self) -> Option<(Time, String)> {
+        let (_, until) = self.period?;
+        let (since, reason) = self.unknown.as_ref().filter(|(since, _)| *since < until)?;
+        Some((*since, format!("it was unknown from {since} to the end of its period ({reason})")))
     }
 
     /// Goes on evaluating a condition that held at once, for as long as a relapse matters.
@@ -144,6 +164,12 @@ impl Evidence {
         (length > Duration::ZERO).then_some((*at, time))
     }
 
+    /// Whether an `always` was unknown for more than half of its period, which fails a strict run.
+    pub(super) fn is_mostly_unknown(&self) -> bool {
+        let unknown = self.period.and_then(|(from, until)| self.unknown_time(from, until));
+        unknown.is_some_and(|(_, time)| time.length * 2 > time.period)
+    }
+
     /// Returns a time and reason if `condition` lacked data.
     fn gap(&self, condition: &Condition) -> Option<(Time, String)> {
         if self.vacuous.is_some() || !self.was_known {
@@ -151,9 +177,12 @@ impl Evidence {
         }
         let (from, until) = self.period.filter(|(from, until)| from < until)?;
         if let Some((at, time)) = self.unknown_time(from, until)
-            && time.length * 2 > time.period
+            && self.is_mostly_unknown()
         {
             return Some((at, time.to_string()));
+        }
+        if let Some(unseen) = self.unknown_end().or_else(|| self.missing.clone()) {
+            return Some(unseen);
         }
         let idle = condition.reads_requests() && self.requests.is_some_and(|(first, last)| first == last && last > 0);
         idle.then(|| (from, format!("no request completed between {from} and {until}")))

@@ -113,6 +113,8 @@ impl<'a> Execution<'a> {
         let measured = runner.finish_measures();
         let held_at = runner.held_at();
         let mut judgements = runner.finish_expectations(&session);
+        let notes = runner.notes(plan, &session, &judgements);
+        runner.withhold_unseen(plan, &mut judgements);
         let mut fired: BTreeMap<String, u64> =
             plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect();
         let mut moments: BTreeMap<String, u64> = BTreeMap::new();
@@ -144,7 +146,7 @@ impl<'a> Execution<'a> {
         let observations = Observations {
             margins: Some(runner.finish_margins(&held_at, first_fault)),
             control: None,
-            notes: runner.notes(plan, &session, &judgements),
+            notes,
             warnings: Some(warnings),
             assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions(), interruptions]
                 .concat(),

@@ -7,9 +7,10 @@ use crate::observe::events::role_of;
 use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
 use crate::session::{CompletedCommand, Session};
-use crate::swarm::daemon::image::{canonical, familiar, repository, without_registry};
+use crate::swarm::daemon::image::{familiar, repository, tagged, without_registry};
 use crate::swarm::world::{AnyFault, Fault, FaultRole};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// A fault, a repair, or a docker command that changes the cluster.
 #[derive(Clone, Debug)]
@@ -49,6 +50,8 @@ pub(crate) struct Ledger {
     images: BTreeSet<String>,
     /// The images of services and containers.
     deployed: BTreeSet<String>,
+    /// The images with which services were created. Their tasks may be gone before the end.
+    created_images: BTreeSet<Arc<str>>,
     /// An image was built, so any other may have been its base.
     has_built: bool,
     changes: Vec<Disturbance>,
@@ -93,7 +96,12 @@ impl Ledger {
         let values = || arguments().filter(|word| !word.starts_with('-')).map(str::to_owned);
         match name {
             "service create" => match arguments().skip_while(|word| *word != "--name").nth(1) {
-                Some(service) => _ = self.services.insert(service.to_owned()),
+                Some(service) => {
+                    self.services.insert(service.to_owned());
+                    let created =
+                        session.world().last_committed().into_iter().flat_map(|state| state.services_called(service));
+                    self.created_images.extend(created.map(|created| created.spec.task.image.clone()));
+                }
                 None => self.add_objects(session),
             },
             "stack deploy" if command.status != 0 => self.failed_stacks.extend(values()),
@@ -171,6 +179,7 @@ impl Ledger {
             NameKind::Task => return None,
             NameKind::Dns => return misspelt_service(name.trim_start_matches("tasks."), &self.services),
             NameKind::Network => ("network", name, self.networks.iter().cloned().collect()),
+            NameKind::ImageName => ("image", name, self.images.iter().map(|image| tagged(image)).collect()),
             NameKind::Image => {
                 ("image", name, self.images.iter().flat_map(|image| [image.clone(), tagged(image)]).collect())
             }
@@ -187,6 +196,24 @@ impl Ledger {
         let near = in_stack.or_else(|| nearest(name, known.iter().map(String::as_str)));
         let fix = near.map(|near| format!("; did you mean {near:?}?")).unwrap_or_default();
         Some(format!("no {noun} in this run matches {name:?}{fix}"))
+    }
+
+    /// Describes a test of the field `image` that a digest keeps from matching the image that it names.
+    pub(super) fn hidden_by_digest(&self, test: &TextTest, session: &Session) -> Option<String> {
+        let mut images =
+            self.deployed.iter().map(String::as_str).chain(self.created_images.iter().map(|image| &**image));
+        let missed = if images.clone().any(|image| test.accepts(image)) {
+            // The image also ran without a digest, so only one that still runs with it makes the test misleading.
+            let containers = session.world().hosts().iter().flat_map(|host| host.engine.containers.values());
+            containers.filter(|it| it.runs()).map(|it| &*it.image).find(|image| misses_pinned(test, image))?
+        } else {
+            images.find(|image| misses_pinned(test, image))?
+        };
+        let name = tagged(missed);
+        Some(format!(
+            "{:?} can never match `image`, which is \"{name}@sha256:...\"; compare `image_name` with {name:?}",
+            test.literal
+        ))
     }
 
     /// Whether every service was defined before `fault`, and no command, autoscaler or fault of a manager could have
@@ -250,9 +277,12 @@ fn misspelt_service(name: &str, known: &BTreeSet<String>) -> Option<String> {
     Some(format!("no service in this run is named {name:?}; did you mean {near:?}?"))
 }
 
-/// The familiar form of a reference, with its tag.
-fn tagged(image: &str) -> String {
-    familiar(&canonical(image)).to_owned()
+/// Whether a test names an image, but fails on its reference because that has a digest.
+fn misses_pinned(test: &TextTest, image: &str) -> bool {
+    let name = tagged(image);
+    let is_named =
+        test.accepts(&name) || (test.is_exact() && !test.literal.contains('@') && tagged(&test.literal) == name);
+    image.contains('@') && is_named && !test.accepts(image)
 }
 
 /// Whether a definition can apply to an image, as in `Catalogue::behaviour`.

@@ -408,6 +408,11 @@ pub fn repository(reference: &str) -> &str {
     }
 }
 
+/// The familiar form of a reference, with its tag and without a digest.
+pub(crate) fn tagged(reference: &str) -> String {
+    familiar(&canonical(reference)).to_owned()
+}
+
 /// The tag of a reference, or `latest`.
 pub(crate) fn tag(reference: &str) -> &str {
     let name = without_digest(reference);

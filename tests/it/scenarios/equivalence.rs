@@ -154,8 +154,11 @@ fn every_report_says_how_long_a_check_was_unknown() {
     sandbox.write("s.toml", scenario);
     sandbox.ok("sweep s.toml --seeds 1..2 --shard 1/2 --json 1.json", "");
     sandbox.ok("sweep s.toml --seeds 1..2 --shard 2/2 --json 2.json", "");
-    for command in ["run s.toml --strict", "sweep s.toml --seeds 1..2", "merge 1.json 2.json"] {
-        let text = sandbox.ok(&format!("{command} --json r.json --report r.html"), "");
+    for (command, status) in [("run s.toml --strict", 3), ("sweep s.toml --seeds 1..2", 0), ("merge 1.json 2.json", 0)]
+    {
+        let result = sandbox.run(&format!("{command} --json r.json --report r.html"), "");
+        assert_eq!(result.status, Some(status), "{command}");
+        let text = result.stdout;
         let report: Value = sandbox.read("r.json").parse().unwrap();
         let times: Vec<&Value> = report["notes"].as_array().unwrap().iter().map(|note| &note["unknown_for"]).collect();
         assert_eq!(times, [30_000_000_000_i64; 2], "{command}");

@@ -2,6 +2,7 @@
 
 use super::Runner;
 use crate::scenario::run::notes::Note;
+use crate::scenario::warning::WarningKind;
 use crate::scenario::{ExpectationOutcome, Judge, Plan, StepRun, When};
 use crate::session::{Marker, Session, Transcript, Wording};
 
@@ -22,6 +23,21 @@ impl Runner<'_> {
             {
                 tracked.gauge.ran(&StepRun { output: &earlier, ..*run });
                 tracked.matched_earlier_wording = !tracked.gauge.awaits_step(run.step);
+            }
+        }
+    }
+
+    /// In strict mode, an `always` that ends unknown is inconclusive. Otherwise it passes with the warning `no_data`.
+    pub(in crate::scenario::run) fn withhold_unseen(&self, plan: &Plan, outcomes: &mut [ExpectationOutcome]) {
+        if !plan.strict || plan.accepted.contains(&WarningKind::NoData) {
+            return;
+        }
+        for (outcome, evidence) in outcomes.iter_mut().zip(&self.evidence) {
+            if *outcome == ExpectationOutcome::Held
+                && let Some((_, reason)) = evidence.unknown_end()
+                && !evidence.is_mostly_unknown()
+            {
+                *outcome = ExpectationOutcome::Unknown { reason };
             }
         }
     }
