@@ -17,6 +17,7 @@ mod object;
 pub(crate) mod queue;
 pub mod reach;
 pub(crate) mod reservations;
+pub(crate) mod serving;
 pub(crate) mod topology;
 mod usage;
 pub mod why;

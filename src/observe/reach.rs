@@ -10,10 +10,10 @@ use crate::i18n::{Locale, Text, ToText, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
-use crate::swarm::network::path::{PacketOutcome, RequestSource};
+use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::network::view::NetworkView;
-use crate::swarm::world::dataplane::{dns, follow};
+use crate::swarm::world::dataplane::dns;
 use crate::swarm::world::load::Load;
 use crate::swarm::world::{DaemonState, Host, World};
 
@@ -204,24 +204,13 @@ pub(crate) fn load_text(world: &World, load: &Load, offers_why: bool) -> Text {
     Text::lines(lines)
 }
 
-/// The result of connecting to a host's port from outside the cluster.
+/// The result of a request to a host's port from outside the cluster.
 ///
 /// # Errors
 /// There is no such host.
 pub fn answer(world: &World, host: &str, port: u16) -> Result<Arc<str>, String> {
     let id = world.host_named(host).ok_or_else(|| format!("there is no host {host:?}"))?;
-    let to = (world.host(id).interface, port);
-    let (outcome, _) = follow(world.hosts(), &world.env, RequestSource::Outside, to, None, false);
-    Ok(match outcome {
-        PacketOutcome::Taken { .. } => "ok",
-        PacketOutcome::Held => "hangs",
-        PacketOutcome::Refused | PacketOutcome::Echo => "refused",
-        PacketOutcome::Silence => "timeout",
-        PacketOutcome::NoRoute => "no route",
-        PacketOutcome::Reset => "reset",
-        PacketOutcome::Unreachable => "unreachable",
-    }
-    .into())
+    Ok(super::serving::answer(world, id, port).into())
 }
 
 /// Resolves a name inside a task's container. Returns the sorted addresses, `NXDOMAIN` or `SERVFAIL`.

@@ -12,6 +12,8 @@ pub(crate) enum Subject {
     Named(String),
     Leader,
     Requests,
+    /// The cause may lie anywhere on the path of a request.
+    Swarm,
 }
 
 pub(super) fn subjects(tree: &Node, view: &dyn View) -> Vec<Subject> {
@@ -69,11 +71,9 @@ impl Search<'_> {
         let name = match &node.kind {
             Kind::Root(Root::Raft) => return self.add(Subject::Leader),
             Kind::Call(Function::Requests, _) => return self.add(Subject::Requests),
+            Kind::Call(Function::Answer, _) => return self.add(Subject::Swarm),
             Kind::Index(list, name) if matches!(list.kind, Kind::Root(_)) => Some(&**name),
-            Kind::Call(
-                Function::Spread | Function::Live | Function::Answer | Function::Resolve | Function::Usage,
-                args,
-            ) => args.first(),
+            Kind::Call(Function::Spread | Function::Live | Function::Resolve | Function::Usage, args) => args.first(),
             Kind::Binary(Operator::Equal, a, b) if is_name(a) => Some(&**b),
             Kind::Binary(Operator::Equal, a, b) if is_name(b) => Some(&**a),
             _ => None,

@@ -182,8 +182,8 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
     doc(
         "answer",
         "answer(HOST, PORT)",
-        "what an external client would get now: ok, refused, timeout, no route or hangs; does not advance the \
-         load balancer",
+        "what the next external client would get: ok, error (such as status 502), refused, timeout, no route, hangs, \
+         reset or empty; a proxy is ok only if all its routes are; does not advance the load balancer",
     ),
     doc(
         "resolve",

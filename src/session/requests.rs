@@ -108,6 +108,12 @@ impl Session {
         self.world.env.asking.traffic.track(id.0, step);
     }
 
+    /// Like [`Self::track_loads`], and also keeps each period in which every request failed.
+    pub(crate) fn track_streaks(&mut self, id: TerminalId, step: &str) {
+        self.track_loads(id, step);
+        self.world.env.asking.traffic.keep_streaks(id.0);
+    }
+
     /// Starts sending requests to a comma-separated list of hosts, or from a container to a name. Returns the ID of the
     /// load, which is also that of its client.
     ///

@@ -149,6 +149,8 @@ pub(crate) struct Route {
     pub path: String,
     /// The backend's DNS name or service name.
     pub backend: String,
+    /// The host and the path are enough to select it. Otherwise, its rule also has a header or a pattern, for example.
+    pub is_exact: bool,
 }
 
 /// A running proxy.
@@ -187,6 +189,13 @@ impl Proxy {
         routes.sort();
         routes.dedup();
         routes
+    }
+
+    /// Whether it has the same routes and backends as `other`.
+    pub fn routes_like(&self, other: &Self) -> bool {
+        self.pools.keys().eq(other.pools.keys())
+            && self.pools.values().zip(other.pools.values()).all(|(a, b)| a.backends().eq(b.backends()))
+            && self.routes() == other.routes()
     }
 
     /// Formats a message of the error log. `at` is the time on the host's clock.

@@ -65,6 +65,8 @@ pub(crate) struct Rules {
     pub unallocated_networks_fail_inspect: bool,
     /// A condition knows which services exist while there is no leader.
     pub services_outlast_leader: bool,
+    /// `answer` follows a request to its response, and only a successful request ends an outage.
+    pub requests_decide_serving: bool,
     /// A check on the output of `why` sees only the answer that was printed.
     pub why_has_one_answer: bool,
     /// An update's worker may take the next slot before the failure of its task is evaluated.
@@ -122,6 +124,7 @@ impl Rules {
         health_outlives_daemon: true,
         unallocated_networks_fail_inspect: true,
         services_outlast_leader: true,
+        requests_decide_serving: true,
         why_has_one_answer: true,
         worker_races_failure: true,
         overlays_take_time: true,
@@ -133,7 +136,7 @@ impl Rules {
         address_commands_run: true,
     };
 
-    const MODEL_1_7: Self = Self { ..Self::CURRENT };
+    const MODEL_1_7: Self = Self { requests_decide_serving: false, ..Self::CURRENT };
 
     const MODEL_1_6: Self = Self {
         services_outlast_leader: false,

@@ -48,7 +48,7 @@ pub use fault::Flaps;
 pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
-pub(crate) use requests::probe::{Probe, ProbeResult, Prober};
+pub(crate) use requests::probe::{Obstacle, Probe, ProbeReply, ProbeResult, Prober, packet_word};
 pub(crate) use requests::step_process;
 pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
 pub use setup::{HostSpec, WorldConfig};

@@ -28,7 +28,7 @@ pub(super) fn outcomes(world: &World) -> Vec<Outcomes> {
     let is_in_load = |at: Time| table.loads().map(|load| load.span()).any(|(from, to)| (from..=to).contains(&at));
     let traces = table.recent_traces().filter(|request| !request.for_another && !is_in_load(request.begun));
     let single = traces.map(|request| {
-        let is_served = matches!(&request.outcome, Some(Outcome::Answered(page)) if !page.is_error());
+        let is_served = request.outcome.as_ref().is_some_and(Outcome::is_success);
         Outcomes {
             from: request.begun,
             to: request.begun,

@@ -37,6 +37,7 @@ fn explain(session: &Session, condition: &Condition) -> String {
     let world = session.world();
     let name = |subject| match subject {
         Subject::Named(name) => Some(name),
+        Subject::Swarm => Some(String::new()),
         Subject::Leader => Some("leader".to_owned()),
         Subject::Requests => {
             let failed = world.env.requests().loads().filter_map(|load| load.last_failed()).max();

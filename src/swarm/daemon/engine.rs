@@ -493,7 +493,6 @@ impl Engine {
     }
 
     /// Whether the agent is stopping the container.
-    #[deprecated(note = "the simulator does not use it")]
     pub fn is_stopping(&self, id: ContainerId) -> bool {
         self.stopping.contains_key(&id)
     }

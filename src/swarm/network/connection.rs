@@ -54,6 +54,11 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// Whether the client was served. Loads, probes and views all count by this.
+    pub(crate) fn is_success(&self) -> bool {
+        matches!(self, Outcome::Answered(page) if !page.is_error())
+    }
+
     /// The name of the outcome in conditions.
     pub fn word(&self) -> &'static str {
         match self {

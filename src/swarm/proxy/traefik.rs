@@ -55,6 +55,11 @@ impl Proxy {
         Some(traefik.settings.swarm.as_ref()?.get("endpoint").unwrap_or("unix:///var/run/docker.sock"))
     }
 
+    /// Whether it is a Traefik that picks one of a backend's networks at random at each poll.
+    pub fn guesses_networks(&self) -> bool {
+        matches!(&self.kind, Kind::Traefik(traefik) if !traefik.routing.warnings.is_empty())
+    }
+
     /// Applies the result of a poll: the leader's store, or the API's error.
     pub fn polled(&mut self, store: Result<&State, String>, now: Time, random: Key, report: &mut Report) {
         let Kind::Traefik(traefik) = &mut self.kind else { return };
@@ -96,14 +101,25 @@ impl Traefik {
 
     pub fn routes(&self) -> Vec<Route> {
         let mut routes = Vec::new();
-        for router in self.routing.routers.iter().filter(|router| !router.service.ends_with("@internal")) {
-            let Ok(rule) = &router.rule else { continue };
+        for router in self
+            .routing
+            .routers
+            .iter()
+            .filter(|router| router.expects_clients && !router.service.ends_with("@internal"))
+        {
             let backend = self.routing.owners.get(&router.service).unwrap_or(&router.origin);
             let redirects = |name: &str| self.middleware(name).is_some_and(|options| options.has("redirectscheme"));
-            for entry in self.settings.entry_points.iter().filter(|entry| self.listens(router, entry)) {
+            let all = &self.settings.entry_points;
+            let mut entries: Vec<_> = all.iter().filter(|entry| self.listens(router, entry)).collect();
+            // Clients still come for a router whose entry point or rule is wrong.
+            if entries.is_empty() {
+                entries.extend(all.iter().filter(|entry| entry.name != INTERNAL_ENTRY_POINT));
+            }
+            for entry in entries {
                 if !entry.options.has("http.redirections") && !router.options.list("middlewares").any(redirects) {
-                    let (host, path) = rule.sample();
-                    routes.push(Route { port: entry.port, host, path, backend: backend.clone() });
+                    let (host, path) = router.rule.as_ref().map_or((None, "/".into()), rule::Rule::sample);
+                    let is_exact = router.rule.iter().all(rule::Rule::has_exact_sample);
+                    routes.push(Route { port: entry.port, host, path, backend: backend.clone(), is_exact });
                 }
             }
         }

@@ -273,18 +273,40 @@ impl Load {
         *self.served_by.entry(endpoint).or_default() += 1;
     }
 
-    pub(crate) fn record_failure(&mut self, sent_at: Time, kind: &'static str, traffic: &mut Traffic) {
-        self.record(RequestResult::Failed { sent: sent_at, next: sent_at + self.parameters.every }, traffic);
-        // Requests can finish out of order.
-        let near = |outage: &&mut Outage| sent_at >= outage.first - OUTAGE_GAP && sent_at <= outage.last + OUTAGE_GAP;
-        let outage = match self.outages.iter_mut().rev().find(near) {
-            Some(outage) => outage,
-            None => {
-                self.outages.push(Outage { first: sent_at, last: sent_at, kinds: BTreeMap::new() });
-                self.outages.last_mut().expect("pushed just now")
+    /// The latest request that failed, if its outage has not ended when `next` starts to request the same page.
+    pub(crate) fn failure_before(&self, next: &Self) -> Option<Time> {
+        let failed = self.outages.last()?.last;
+        (self.stats.last_served < Some(failed) && failed < next.started).then_some(failed)
+    }
+
+    /// Whether it started before `other`, with requests for the same page.
+    pub(crate) fn precedes(&self, other: &Self) -> bool {
+        self.started < other.started
+            && (self.parameters.to, &self.name) == (other.parameters.to, &other.name)
+            && (&self.details.host, &self.details.proxy_path) == (&other.details.host, &other.details.proxy_path)
+    }
+
+    /// See [`RequestResult::Failed`].
+    pub(crate) fn record_failure(
+        &mut self,
+        (sent_at, next): (Time, Time),
+        continues: Option<Time>,
+        kind: &'static str,
+        traffic: &mut Traffic,
+    ) {
+        self.record(RequestResult::Failed { sent: sent_at, next, continues }, traffic);
+        // Requests can finish out of order, so this one may join earlier outages.
+        let Some(&(start, end)) = self.stats.outages.iter().rfind(|(start, _)| *start <= sent_at) else { return };
+        let first = self.outages.partition_point(|outage| outage.first < start);
+        let after = self.outages.partition_point(|outage| outage.first <= end);
+        let mut joined = Outage { first: sent_at, last: sent_at, kinds: [(kind, 1)].into() };
+        for outage in self.outages.drain(first..after) {
+            joined.first = joined.first.min(outage.first);
+            joined.last = joined.last.max(outage.last);
+            for (kind, count) in outage.kinds {
+                *joined.kinds.entry(kind).or_default() += count;
             }
-        };
-        (outage.first, outage.last) = (outage.first.min(sent_at), outage.last.max(sent_at));
-        *outage.kinds.entry(kind).or_default() += 1;
+        }
+        self.outages.insert(first, joined);
     }
 }

@@ -196,4 +196,11 @@ impl RequestTable {
     pub(crate) fn recent_traces(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
         self.traces.iter()
     }
+
+    /// The last request of the load before this one, if it was for the same page and failed.
+    pub(crate) fn unended_outage(&self, number: u32) -> Option<Time> {
+        let load = self.loads.get(&number)?;
+        let previous = self.loads().filter(|other| other.precedes(load)).max_by_key(|other| other.span().1)?;
+        previous.failure_before(load)
+    }
 }

@@ -125,7 +125,8 @@ impl World {
             self.env.kernel.schedule(load.span().1.min(next_check), Event::Client(number));
         }
         if request_due {
-            let attempt = Attempt { index: load.sent, ..Attempt::default() };
+            let gap = if self.env.rules.requests_decide_serving { load.span().1 - now } else { load.parameters.every };
+            let attempt = Attempt { index: load.sent, gap, ..Attempt::default() };
             self.send_attempt(number, attempt);
             self.maintain_load(number);
         }
@@ -212,13 +213,21 @@ impl World {
                 load.last_failed = load.last_failed.max(trace);
                 self.env.kernel.schedule(at, Event::Client(number));
             }
-            None => self.record_load_failure(number, first_sent, outcome.word(), trace),
+            None => self.record_load_failure(number, (attempt, first_sent), outcome.word(), trace),
         }
     }
 
-    fn record_load_failure(&mut self, number: u32, sent: Time, kind: &'static str, trace: Option<u64>) {
+    fn record_load_failure(
+        &mut self,
+        number: u32,
+        (attempt, sent): (Attempt, Time),
+        kind: &'static str,
+        trace: Option<u64>,
+    ) {
+        let is_first = attempt.index == 1 && self.env.rules.requests_decide_serving;
+        let continues = if is_first { self.env.asking.unended_outage(number) } else { None };
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        load.record_failure(sent, kind, &mut self.env.asking.traffic);
+        load.record_failure((sent, sent + attempt.gap), continues, kind, &mut self.env.asking.traffic);
         load.last_failed = load.last_failed.max(trace);
         self.finish_load_if_done(number);
     }

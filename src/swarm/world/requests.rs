@@ -504,7 +504,7 @@ impl World {
         self.env.forwards.remove(&number);
         let (started, now) = (open.connection.begun, self.now());
         let latency = now - started;
-        let served = matches!(&outcome, Outcome::Answered(page) if !page.is_error());
+        let served = outcome.is_success();
         let keeps_trace = match open.origin {
             RequestOrigin::Load(load) if !open.traced => {
                 !served && self.env.asking.loads.get_mut(&load).is_some_and(|load| load.samples_failure(now))

@@ -5,14 +5,15 @@ use super::context::Context;
 use super::finding::{Finding, Severity, argument, message_id};
 use super::harm::{Part, Parts};
 use super::replicas::Replicas;
-use super::serving::{self, ServiceStatus, Serving};
+use super::status::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
 use super::{Question, command, failure, link, membership, network, node, ports, quorum, replicas, request, service};
 use crate::i18n::{Text, t};
+use crate::net::HostId;
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
-use crate::swarm::world::{DaemonState, Host, Prober};
+use crate::swarm::world::{DaemonState, Host, Probe, Prober, World};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -133,6 +134,14 @@ impl Entry {
     }
 }
 
+/// Why a request fails. The texts may quote commands.
+pub(crate) struct Cause {
+    pub(crate) summary: Text,
+    pub(crate) advice: Option<Text>,
+    /// The failure rests on a guess about an image.
+    pub(crate) is_guess: bool,
+}
+
 /// The state of one swarm.
 #[derive(Clone, Debug)]
 pub(crate) struct Assessment {
@@ -168,13 +177,23 @@ impl Assessment {
     pub(crate) fn verdicts_of(question: &Question<'_>, swarm: &Swarm) -> [Verdict; 2] {
         let world = question.world.only(swarm);
         let cx = &Context::new(question, &world, swarm);
-        [Verdict::of_services(cx, &serving::statuses(cx, |_| true)), Verdict::of_control_plane(cx)]
+        [Verdict::of_services(cx, &status::statuses(cx, |_| true)), Verdict::of_control_plane(cx)]
+    }
+
+    /// Why a probe fails, as `why request` would say. `world` must be [restricted](World::only) to the swarm.
+    pub(crate) fn cause_of(world: &World, swarm: &Swarm, probe: &Probe) -> Option<Cause> {
+        let question = Question { world, here: HostId(0), commands: &[], ufw: &[], lab: None };
+        let cx = &Context::new(&question, world, swarm);
+        let mut traces =
+            [Prober::patient(world), Prober::new(world)].into_iter().filter_map(|prober| prober.trace(probe));
+        let finding = traces.find_map(|traced| diagnose_probe(cx, &traced))?;
+        Some(Cause { summary: finding.summary(), is_guess: finding.is_guess(), advice: finding.advice })
     }
 
     pub(super) fn new(cx: &Context<'_>) -> Self {
         let (mut entries, earlier): (Vec<Entry>, _) =
             entries(cx).into_iter().partition(|entry| is_current(cx, &entry.finding));
-        let statuses = serving::statuses(cx, |_| true);
+        let statuses = status::statuses(cx, |_| true);
         if entries.iter().all(|entry| matches!(entry.level, Level::Healthy | Level::AtRisk) || entry.is_quorum_loss()) {
             let mut probed = probe_failures(cx, &statuses);
             for risk in entries.iter().filter(|entry| entry.level == Level::AtRisk) {
@@ -337,12 +356,16 @@ pub(super) fn probe_failures<'s>(
 }
 
 fn probe_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
-    let world = Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?;
-    let question = Question { world: &world, here: cx.here, commands: cx.commands, ufw: cx.ufw, lab: None };
-    let probed = Context::new(&question, &world, cx.swarm);
-    let trace = request::newest_failure(&probed, &|trace| !trace.for_another)?;
-    let finding = request::diagnose(&probed, &trace);
+    let finding = diagnose_probe(cx, &Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?)?;
     (finding.severity == Severity::Error).then(|| Entry::new(&status.name, Topic::Request, finding))
+}
+
+/// Explains the failure of the probe in a [traced](Prober::trace) world.
+fn diagnose_probe(cx: &Context<'_>, world: &World) -> Option<Finding> {
+    let question = Question { world, here: cx.here, commands: cx.commands, ufw: cx.ufw, lab: None };
+    let probed = Context::new(&question, world, cx.swarm);
+    let trace = request::newest_failure(&probed, &|trace| !trace.for_another)?;
+    Some(request::diagnose(&probed, &trace))
 }
 
 fn is_current(cx: &Context<'_>, finding: &Finding) -> bool {

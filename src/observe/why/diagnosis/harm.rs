@@ -3,7 +3,7 @@
 use super::caution::has_files;
 use super::context::Context;
 use super::finding::Severity;
-use super::serving::{self, ServiceStatus, Serving};
+use super::status::{self, ServiceStatus, Serving};
 use super::verdict::accepts_writes;
 use super::{command, proxy, replicas, service};
 use crate::i18n::{Text, t};
@@ -128,7 +128,7 @@ impl Expected {
     /// The harm to the services of these parts, and to everything that is not a service.
     pub(super) fn survey(&self, cx: &Context<'_>, parts: &Parts) -> Harm {
         let names: BTreeSet<&Arc<str>> = parts.iter().filter_map(Part::service).collect();
-        let statuses = serving::statuses(cx, |service| names.contains(service.name()));
+        let statuses = status::statuses(cx, |service| names.contains(service.name()));
         let mut harm = self.harm(cx, &statuses);
         for part in parts.intersection(&self.services).filter(|part| is_given_up(cx, &statuses, part)) {
             harm.raise(part.clone(), TOTAL);
@@ -158,7 +158,7 @@ impl Expected {
             harm.raise(tasks, usize::from(has_task_trouble(cx, &status.name)));
         }
         let mut prober = Prober::new(cx.world);
-        for request in self.requests.iter().filter(|request| prober.send(request) == ProbeResult::Failed) {
+        for request in self.requests.iter().filter(|request| prober.send(request).result == ProbeResult::Failed) {
             harm.raise(Part::Requests(request.to.1), TOTAL);
         }
         for (name, volumes) in &self.volumes {

@@ -2,16 +2,13 @@
 
 use super::context::Context;
 use super::finding::Finding;
-use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::reach::readable;
+use crate::observe::serving::overload::excessive_wait;
 use crate::swarm::cpu::{CORE, HostCpu, Server};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::object::{Mode, Service};
 use crate::swarm::world::Host;
-
-/// A server counts as overloaded once its oldest request has waited this long, or its backlog is full.
-const LONG_WAIT: Duration = Duration::from_millis(500);
 
 /// Whether `used` is at least 95 % of `available`.
 fn is_exhausted(used: i64, available: i64) -> bool {
@@ -44,15 +41,12 @@ pub(super) fn of_container(cx: &Context<'_>, container: &Container) -> Option<Fi
 }
 
 /// Names the resource that an overloaded container has run out of.
-pub(super) fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding> {
+fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding> {
     let (now, mut hosts) = (cx.world.now(), cx.world.env.requests().servers.hosts());
     let (host, cpu, server) =
         hosts.find_map(|(host, cpu)| Some((cx.world.host(host), cpu, cpu.server(container.id)?)))?;
-    let (times, _) = server.times(server.requests().next()?, now)?;
-    let (waited, (in_progress, backlog)) = (times.queued + times.stalled, server.occupancy());
-    if server.cgroup.frozen || (waited < LONG_WAIT && !server.is_full()) {
-        return None;
-    }
+    let waited = excessive_wait(server, now)?;
+    let (in_progress, backlog) = server.occupancy();
     let (name, service, used) = (name(container), cx.owner(container), server.meter.cores(now));
     let scale = service.and_then(|service| match service.spec.mode {
         Mode::Replicated { replicas } => {

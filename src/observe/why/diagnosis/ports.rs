@@ -11,6 +11,8 @@ use crate::swarm::object::{Mode, PortConfig, Protocol, Service, Task};
 use crate::swarm::world::Host;
 use std::collections::BTreeSet;
 
+pub(super) use crate::observe::serving::published;
+
 /// The usual ports of web servers.
 const WEB_PORTS: [u16; 6] = [80, 443, 3000, 5000, 8000, 8080];
 
@@ -30,10 +32,6 @@ pub(super) fn open(container: &Container) -> Vec<u16> {
     let mentioned = words.filter_map(|number| number.parse().ok()).chain(container.published_target_ports());
     let candidates: BTreeSet<u16> = mentioned.chain(declared(container)).chain(container.exposed()).collect();
     candidates.into_iter().filter(|port| container.listens(u32::from(*port))).collect()
-}
-
-pub(super) fn published(service: &Service) -> &[PortConfig] {
-    service.endpoint.ports.as_deref().unwrap_or_default()
 }
 
 /// A service publishes a port on which its containers do not listen, and none on which they do.

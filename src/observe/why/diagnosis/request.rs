@@ -93,7 +93,7 @@ const RULES: &[fn(&Context<'_>, &Attempt<'_>) -> Option<Finding>] = &[
 type Selector<'s> = &'s dyn Fn(&RequestTrace) -> bool;
 
 pub(super) fn has_failed(trace: &RequestTrace) -> bool {
-    trace.outcome.as_ref().is_some_and(|outcome| outcome.word() != "ok")
+    trace.outcome.as_ref().is_some_and(|outcome| !outcome.is_success())
 }
 
 /// The recent requests, newest first.

@@ -3,7 +3,7 @@
 use super::assessment::Assessment;
 use super::candidate::{self, Candidate, Disruption};
 use super::harm::{Harm, Part, Parts};
-use super::serving;
+use super::status;
 use super::trial::{Abort, Trial, Trials};
 use super::verdict::Verdict;
 use crate::engine::Duration;
@@ -59,7 +59,7 @@ impl<'a> Search<'a> {
     /// Surveys the whole swarm at the end of a trial.
     pub(super) fn outcome(&self, trial: &Trial) -> (Harm, [Verdict; 2]) {
         self.trials.examine(trial, |cx| {
-            let statuses = serving::statuses(cx, |_| true);
+            let statuses = status::statuses(cx, |_| true);
             let mut harm = self.trials.expected.harm(cx, &statuses);
             harm.merge(&trial.harm);
             (harm, [Verdict::of_services(cx, &statuses), Verdict::of_control_plane(cx)])

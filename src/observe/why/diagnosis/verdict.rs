@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::finding::some_of;
 use super::link;
-use super::serving::{self, ServiceStatus, Serving};
+use super::status::{self, ServiceStatus, Serving};
 use crate::i18n::{Text, t};
 use crate::swarm::object::TaskState;
 use crate::swarm::world::quorum::Quorum;
@@ -97,12 +97,12 @@ impl Verdict {
     /// The verdict on a swarm in which nothing but jobs is meant to run.
     fn of_jobs(cx: &Context<'_>) -> Self {
         let subject = t!(verdict_services);
-        let running = serving::running_jobs(cx);
+        let running = status::running_jobs(cx);
         if !running.is_empty() {
             let details = vec![t!(verdict_running_jobs, count = running.len(), names = some_of(&running))];
             return Self { tone: Tone::Good, subject, state: t!(verdict_running), details };
         }
-        let completed = serving::completed_jobs(cx);
+        let completed = status::completed_jobs(cx);
         let mut details = Vec::new();
         if !completed.is_empty() {
             details.push(t!(verdict_completed_jobs, count = completed.len(), names = some_of(&completed)));

@@ -277,6 +277,7 @@ impl Config {
                         host: host.clone(),
                         path: path.to_owned(),
                         backend: backend.clone(),
+                        is_exact: true,
                     };
                     routes.extend(server.listens.iter().map(route));
                 }

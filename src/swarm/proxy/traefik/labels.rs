@@ -53,6 +53,8 @@ pub(super) struct Router {
     pub service: String,
     /// Why Traefik does not use it.
     pub problem: Option<Text>,
+    /// Its service asks to be routed to, whether or not that works.
+    pub expects_clients: bool,
 }
 
 impl Router {
@@ -94,15 +96,20 @@ pub(super) fn discover(
     for service in store.services.values() {
         let (name, labels) = (service.name(), traefik_labels(&service.spec.api.labels));
         let problem = discovery.add_backends(service, &labels).err();
-        discovery.add_routers(name, &labels, problem);
+        discovery.add_routers(service, &labels, problem);
         let misplaced = traefik_labels(&service.spec.task.api.container_spec.labels);
         if misplaced.has("http.routers") && !labels.has("http.routers") {
-            discovery.add_routers(name, &misplaced, Some(t!(proxy_container_labels, service = name)));
+            discovery.add_routers(service, &misplaced, Some(t!(proxy_container_labels, service = name)));
         }
     }
     discovery.check_references();
     discovery.routing.routers.sort_by_key(|router| Reverse(router.priority));
     (discovery.routing, discovery.pools)
+}
+
+fn runs_traefik(service: &Service) -> bool {
+    let name = service.spec.task.image.rsplit('/').next().unwrap_or_default();
+    name.split([':', '@']).next() == Some("traefik")
 }
 
 fn traefik_labels(labels: &Labels) -> Options {
@@ -236,7 +243,9 @@ impl Discovery<'_> {
         endpoints.into_iter().filter_map(&mut choose).collect()
     }
 
-    fn add_routers(&mut self, origin: &str, labels: &Options, problem: Option<Text>) {
+    fn add_routers(&mut self, service: &Service, labels: &Options, problem: Option<Text>) {
+        let origin = &**service.name();
+        let expects_clients = self.expects_clients(service, labels, problem.as_ref());
         let (mut routers, services) = (labels.sections("http.routers"), balancers(origin, labels));
         // A service without any label is not meant for Traefik, unless it is exposed by default.
         let is_unrelated = problem.is_some() && labels.names().is_empty();
@@ -262,8 +271,28 @@ impl Discovery<'_> {
             let problem = problem.clone().or_else(|| error.map(|error| self.error(origin, error)));
             let priority = options.get("priority").and_then(|text| text.parse().ok()).filter(|priority| *priority != 0);
             let (priority, origin) = (priority.unwrap_or(text.len() as i64), origin.to_owned());
-            self.routing.routers.push(Router { name, origin, options, text, rule, syntax, priority, service, problem });
+            self.routing.routers.push(Router {
+                name,
+                origin,
+                options,
+                text,
+                rule,
+                syntax,
+                priority,
+                service,
+                problem,
+                expects_clients,
+            });
         }
+    }
+
+    fn expects_clients(&self, service: &Service, labels: &Options, problem: Option<&Text>) -> bool {
+        if matches!(problem, Some(Text::Message("proxy_constrained", _))) {
+            // The labels may be meant for another Traefik.
+            return self.store.services.values().filter(|other| runs_traefik(other)).count() < 2;
+        }
+        // Traefik's own service gets a default router from the dummy port with which it declares middlewares.
+        labels.flag("enable") != Some(false) && (labels.has("http.routers") || !runs_traefik(service))
     }
 
     fn default_rule(&mut self, service: &str) -> String {

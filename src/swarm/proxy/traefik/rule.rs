@@ -64,6 +64,18 @@ impl Rule {
         (first(["host", "hostheader"]), first(["path", "pathprefix"]).unwrap_or_else(|| "/".into()))
     }
 
+    /// Whether it has only the matchers that [`Self::sample`] reads, without patterns or negations.
+    pub fn has_exact_sample(&self) -> bool {
+        match self {
+            Self::Call(name, args) => {
+                let has_pattern = args.iter().any(|argument| argument.contains('{'));
+                matches!(name.as_str(), "host" | "hostheader" | "path" | "pathprefix") && !has_pattern
+            }
+            Self::Not(_) => false,
+            Self::All(rules) | Self::Any(rules) => rules.iter().all(Self::has_exact_sample),
+        }
+    }
+
     /// Returns `None` if the result depends on a matcher that `call` cannot evaluate.
     fn evaluate(&self, call: &impl Fn(&str, &[String]) -> Option<bool>) -> Option<bool> {
         let combine = |rules: &[Rule], decisive: bool| {

@@ -12,6 +12,8 @@ pub(crate) struct Attempt {
     pub retry: u32,
     /// The time from the first attempt until this one.
     pub delay: Duration,
+    /// The time from the first attempt until the load's next request.
+    pub gap: Duration,
 }
 
 /// When failed requests are sent again, and those that wait for it.

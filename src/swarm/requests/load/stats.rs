@@ -19,13 +19,15 @@ pub struct RequestStats {
     pub failed: u64,
     /// The length of the longest of [`Self::outages`].
     pub longest_outage: Duration,
-    /// Periods in which requests failed, in order. A failure covers the time from its request to the next one of its
-    /// load, and periods less than two seconds apart are joined.
+    /// Periods in which requests failed, in order. A failure lasts until the next request for the same page, so only
+    /// a success ends an outage. Periods less than two seconds apart are joined.
     pub outages: Vec<(Time, Time)>,
     /// Attempts after the first. A request counts once in the other fields, with the latency of all its attempts.
     pub retries: u64,
     /// When the last successful request was sent.
     pub(crate) last_served: Option<Time>,
+    /// The periods in which every request failed, in order, if they are [kept](Traffic::keep_streaks).
+    pub(crate) streaks: Option<Vec<(Time, Time)>>,
     /// The sum of the latencies of successful requests, in nanoseconds.
     latency_sum: i128,
     /// Latencies of successful requests in microseconds, shared between checkpoints.
@@ -54,17 +56,29 @@ impl RequestStats {
                     || Arc::new(Histogram::new_with_bounds(1, MAX_LATENCY_MICROS, 2).expect("the bounds are valid"));
                 Arc::make_mut(self.latencies.get_or_insert_with(empty)).saturating_record(latency_micros(latency));
             }
-            RequestResult::Failed { sent, next } => {
+            RequestResult::Failed { sent, next, continues } => {
                 self.failed += 1;
-                // Timeouts are reported later than refusals, so one failure can join two earlier outages.
-                let first = self.outages.partition_point(|(_, end)| *end + OUTAGE_GAP <= sent);
-                let after = self.outages.partition_point(|(start, _)| *start < next + OUTAGE_GAP);
-                let joined = self.outages.drain(first..after).fold((sent, next), |a, b| (a.0.min(b.0), a.1.max(b.1)));
-                self.outages.insert(first, joined);
-                self.longest_outage = self.longest_outage.max(joined.1.since(joined.0));
+                // The earlier failure may belong to other totals.
+                let earlier =
+                    continues.filter(|at| self.outages.iter().rev().any(|(start, end)| start <= at && at < end));
+                let (start, end) = join(&mut self.outages, (earlier.unwrap_or(sent), next), OUTAGE_GAP);
+                self.longest_outage = self.longest_outage.max(end.since(start));
+                if let Some(streaks) = &mut self.streaks {
+                    join(streaks, (sent, next), Duration::from_nanos(1));
+                }
             }
         }
     }
+}
+
+/// Adds a period to sorted ones, joined with those that are less than `gap` away, and returns the result. Timeouts are
+/// reported later than refusals, so one failure can join two earlier periods.
+fn join(periods: &mut Vec<(Time, Time)>, (from, to): (Time, Time), gap: Duration) -> (Time, Time) {
+    let first = periods.partition_point(|(_, end)| *end + gap <= from);
+    let after = periods.partition_point(|(start, _)| *start < to + gap);
+    let joined = periods.drain(first..after).fold((from, to), |a, b| (a.0.min(b.0), a.1.max(b.1)));
+    periods.insert(first, joined);
+    joined
 }
 
 /// A latency in the unit and the range of the histograms.
@@ -82,6 +96,8 @@ pub(super) enum RequestResult {
     Failed {
         sent: Time,
         next: Time,
+        /// A failed request of an earlier load, since which none has succeeded.
+        continues: Option<Time>,
     },
 }
 
@@ -107,6 +123,13 @@ impl Traffic {
         self.steps.entry(terminal).or_insert_with(|| (step.into(), RequestStats::default()));
     }
 
+    /// Keeps the streaks of a tracked terminal. There can be one for every second request, so others do without.
+    pub(crate) fn keep_streaks(&mut self, terminal: usize) {
+        if let Some((_, stats)) = self.steps.get_mut(&terminal) {
+            stats.streaks.get_or_insert_default();
+        }
+    }
+
     /// The totals of a step. There are none before its first request, so naming the wrong step cannot pass a check.
     pub(crate) fn of_step(&self, step: &str) -> Option<&RequestStats> {
         self.steps.values().find(|(name, stats)| &**name == step && stats.total > 0).map(|(_, stats)| stats)
@@ -128,7 +151,7 @@ mod tests {
         let at = |seconds| Time::ZERO + Duration::from_secs(seconds);
         let mut stats = RequestStats::default();
         for sent in [14, 10, 30, 12] {
-            stats.record(RequestResult::Failed { sent: at(sent), next: at(sent + 1) });
+            stats.record(RequestResult::Failed { sent: at(sent), next: at(sent + 1), continues: None });
         }
         assert_eq!(stats.outages, [(at(10), at(15)), (at(30), at(31))]);
         assert_eq!(stats.longest_outage, Duration::from_secs(5));

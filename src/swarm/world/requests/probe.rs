@@ -5,13 +5,16 @@
 
 use super::{OpenRequest, RequestOrigin, responds_alone};
 use crate::engine::{Duration, Kernel, QueueKind};
+use crate::i18n::Text;
 use crate::net::{HostId, LinkSpec};
 use crate::swarm::client::ClientId;
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::path::{IpvsEntry, PacketOutcome, RequestSource};
+use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::table::RequestTable;
+use crate::swarm::requests::trace::Target;
 use crate::swarm::world::dataplane::follow;
 use crate::swarm::world::event::Event;
 use crate::swarm::world::{ClientEvent, World};
@@ -20,8 +23,12 @@ use std::sync::Arc;
 
 /// A response that takes longer counts as a failure.
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// Outlasts the default timeouts of nginx and Traefik.
+const PATIENT_TIMEOUT: Duration = Duration::from_secs(65);
 /// A response that takes longer is slow.
 const SLOW: Duration = Duration::from_secs(2);
+/// Maximum number of times that a probe is sent in order to trace its failure.
+const MAX_TRACED: usize = 16;
 
 /// A request that a client could send.
 #[derive(Clone, Debug)]
@@ -41,17 +48,59 @@ pub(crate) enum ProbeResult {
     Failed,
 }
 
+/// What a probe got.
+#[derive(Clone, Debug)]
+pub(crate) struct ProbeReply {
+    pub(crate) result: ProbeResult,
+    /// The [name of its outcome](Outcome::word).
+    pub(crate) outcome: &'static str,
+    /// The containers that worked on it.
+    pub(crate) servers: Vec<Endpoint>,
+    pub(crate) obstacle: Option<Obstacle>,
+}
+
+/// What kept a request, or a call that it caused, from the server that was meant to answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Obstacle {
+    /// A connection to this port was refused.
+    Refused(u16),
+    Unresolved(String),
+    /// None of a proxy's routers matches it.
+    NoRouter,
+    /// The lab does not have a proxy's backend, so a placeholder page answered.
+    AssumedBackend,
+}
+
+/// The [name](Outcome::word) of the outcome that a connection's first packet leads to, if the server answers.
+pub(crate) fn packet_word(outcome: PacketOutcome) -> &'static str {
+    match outcome {
+        PacketOutcome::Taken { .. } => "ok",
+        PacketOutcome::Held => "hangs",
+        PacketOutcome::Refused | PacketOutcome::Echo => "refused",
+        PacketOutcome::Silence => "timeout",
+        PacketOutcome::NoRoute => "no route",
+        PacketOutcome::Reset => "reset",
+        PacketOutcome::Unreachable => "unreachable",
+    }
+}
+
 /// Sends probes. The load balancers behind the first one rotate from each probe to the next.
 pub(crate) struct Prober<'a> {
     world: &'a World,
     /// The frozen copy, once a probe has needed it.
     copy: Option<World>,
+    timeout: Duration,
     work: u64,
 }
 
 impl<'a> Prober<'a> {
     pub(crate) fn new(world: &'a World) -> Self {
-        Self { world, copy: None, work: 0 }
+        Self { world, copy: None, timeout: TIMEOUT, work: 0 }
+    }
+
+    /// Waits until a proxy has given up on its backend, and has said why.
+    pub(crate) fn patient(world: &'a World) -> Self {
+        Self { timeout: PATIENT_TIMEOUT, ..Self::new(world) }
     }
 
     /// The probes so far, and the events that they took.
@@ -59,12 +108,21 @@ impl<'a> Prober<'a> {
         self.work
     }
 
-    pub(crate) fn send(&mut self, probe: &Probe) -> ProbeResult {
+    pub(crate) fn send(&mut self, probe: &Probe) -> ProbeReply {
         let world = self.world;
         self.work += 1;
         let (outcome, walk) = follow(&world.hosts, &world.env, probe.from, probe.to, probe.entry, false);
-        let PacketOutcome::Taken { by, .. } = outcome else { return ProbeResult::Failed };
-        let Some(container) = world.running_container(by) else { return ProbeResult::Failed };
+        let mut reply = ProbeReply {
+            result: ProbeResult::Failed,
+            outcome: packet_word(outcome),
+            servers: Vec::new(),
+            obstacle: None,
+        };
+        if outcome == PacketOutcome::Refused {
+            reply.obstacle = Some(Obstacle::Refused(probe.to.1));
+        }
+        let PacketOutcome::Taken { by, .. } = outcome else { return reply };
+        let Some(container) = world.running_container(by) else { return reply };
         let net = &world.env.net;
         let legs = walk.legs.into_iter().flatten().filter(|(a, b)| a != b);
         let mut links = legs.map(|(a, b)| net.link(a, b)).chain([net.default_link()]);
@@ -72,28 +130,71 @@ impl<'a> Prober<'a> {
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
         let is_lossy = links.any(|link| link.loss_per_million > 0);
         let is_simple = responds_alone(container, walk.narrow) && transit + container.behaviour.answers_after < SLOW;
-        match if is_simple { ProbeResult::Served } else { self.simulate(probe) } {
-            ProbeResult::Served if is_lossy => ProbeResult::Slow,
-            result => result,
+        if is_simple {
+            reply.result = ProbeResult::Served;
+            reply.servers.push(by);
+        } else {
+            reply = self.simulate(probe);
         }
+        if is_lossy && reply.result == ProbeResult::Served {
+            reply.result = ProbeResult::Slow;
+        }
+        reply
     }
 
-    /// A frozen copy of the world whose request table holds only this probe and its subrequests.
+    /// A frozen copy of the world whose request table holds only this probe and its subrequests. It may fail only for
+    /// some of the tasks behind a proxy, so it is repeated until it does.
     pub(crate) fn trace(mut self, probe: &Probe) -> Option<World> {
-        self.simulate(probe);
+        for _ in 0..MAX_TRACED {
+            if self.simulate(probe).result == ProbeResult::Failed {
+                break;
+            }
+        }
         self.copy
     }
 
-    fn simulate(&mut self, probe: &Probe) -> ProbeResult {
+    fn simulate(&mut self, probe: &Probe) -> ProbeReply {
         let world = self.world;
         let copy = self.copy.get_or_insert_with(|| world.without_packet_loss());
         copy.env.kernel = Kernel::new(world.now(), QueueKind::Heap, world.env.kernel.limits());
-        let latency = copy.run_alone(probe);
+        let (outcome, latency) = copy.run_alone(probe, self.timeout).unwrap_or((Outcome::NoAnswer, self.timeout));
         self.work += copy.env.kernel.handled();
-        let Some(latency) = latency else { return ProbeResult::Failed };
-        let mut links = copy.env.asking.traffic.activity.latest.iter().filter_map(|each| overlay_link(each.route));
-        let is_lossy = links.any(|(a, b)| world.env.net.link(a, b).loss_per_million > 0);
-        if is_lossy || latency > SLOW { ProbeResult::Slow } else { ProbeResult::Served }
+        let routes = copy.env.asking.traffic.activity.latest.iter().map(|each| each.route);
+        let mut links = routes.clone().filter_map(overlay_link);
+        let result = if !outcome.is_success() {
+            ProbeResult::Failed
+        } else if latency > SLOW || links.any(|(a, b)| world.env.net.link(a, b).loss_per_million > 0) {
+            ProbeResult::Slow
+        } else {
+            ProbeResult::Served
+        };
+        let servers = routes.filter_map(|route| route.backend).collect();
+        ProbeReply { result, outcome: outcome.word(), servers, obstacle: obstacle(copy, &outcome) }
+    }
+}
+
+/// Reads the obstacle from a copy in which a probe has just had this outcome.
+fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
+    if outcome.is_success() {
+        let is_assumed = copy.env.assumptions.iter().any(|text| {
+            matches!(
+                text,
+                Text::Message("proxy_external_backend" | "proxy_provider_assumed" | "proxy_value_assumed", _)
+            )
+        });
+        return is_assumed.then_some(Obstacle::AssumedBackend);
+    }
+    // The innermost call ends first, and those around it only pass its failure on.
+    let table = &copy.env.asking;
+    let trace = table.recent_traces().find(|trace| trace.outcome.as_ref().is_some_and(|own| !own.is_success()))?;
+    match (&trace.to, trace.outcome.as_ref()?) {
+        (Target::Name(name), _) => Some(Obstacle::Unresolved(name.to_string())),
+        (Target::Address(_, port), Outcome::Refused) => Some(Obstacle::Refused(*port)),
+        _ => match &table.paths(trace.number).last()?.last()?.description {
+            Text::Message("proxy_not_resolved", name) => Some(Obstacle::Unresolved(name.first()?.1.to_string())),
+            Text::Message("proxy_no_router", _) => Some(Obstacle::NoRouter),
+            _ => None,
+        },
     }
 }
 
@@ -117,21 +218,22 @@ impl World {
         copy
     }
 
-    /// Replaces all requests with the probe, and handles only its events. Returns its latency if it succeeds.
-    fn run_alone(&mut self, probe: &Probe) -> Option<Duration> {
+    /// Replaces all requests with the probe, and handles only its events. Returns its outcome and its latency.
+    fn run_alone(&mut self, probe: &Probe, timeout: Duration) -> Option<(Outcome, Duration)> {
         self.env.asking = RequestTable::default();
         self.env.forwards.clear();
         self.env.told.clear();
+        self.env.assumptions = Arc::default();
         for host in &self.hosts {
             self.env.sync_cpu(host);
         }
-        let mut connection = Connection::new(probe.from, probe.to, self.now(), Some(TIMEOUT));
+        let mut connection = Connection::new(probe.from, probe.to, self.now(), Some(timeout));
         connection.entry = probe.entry;
         let open = OpenRequest::new(connection, RequestOrigin::Client(ClientId(0)));
         self.start_request(OpenRequest { details: probe.details.clone(), ..open });
         loop {
             if let Some(ClientEvent::Heard { outcome, took, .. }) = self.env.told.pop() {
-                return matches!(outcome, Outcome::Answered(page) if !page.is_error()).then_some(took);
+                return Some((outcome, took));
             }
             if let Event::Asking(number) = self.env.kernel.pop()?.event {
                 self.on_request_timer(number);

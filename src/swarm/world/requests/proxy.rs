@@ -68,6 +68,9 @@ impl World {
         let Some(endpoint) = proxy.swarm_endpoint() else { return };
         let store = self.docker_api(at, container, endpoint, &mut report).and_then(|host| self.store_through(host));
         proxy.polled(store, now, self.network_of(at).random("traefik.network", now), &mut report);
+        if container.proxy().is_some_and(|old| !old.routes_like(&proxy)) {
+            self.env.changes.network += 1;
+        }
         self.apply_report(at, &proxy, report);
         let (host, env) = self.host_mut(at.host);
         host.engine_do(env, |engine, _, out| engine.install_proxy(at.container, Some(proxy), out));

@@ -1,0 +1,157 @@
+//! Chooses the probes that stand for a service's clients.
+
+use super::{Containers, Survey, Target, published};
+use crate::net::HostId;
+use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::engine::networking::bound_ports;
+use crate::swarm::network::path::{IpvsEntry, RequestSource};
+use crate::swarm::object::{Mode, PortConfig, Protocol, Service};
+use crate::swarm::requests::RequestDetails;
+use crate::swarm::world::dataplane::follow;
+use crate::swarm::world::{Host, Probe};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Up to this many pairs of a node and a backend are all probed. Beyond it, each node and each backend is probed once.
+const MAX_PAIRS: usize = 256;
+/// Maximum number of a service's ports that are probed.
+const MAX_PORTS: usize = 16;
+/// Maximum number of times that a path is probed in order to reach each task behind it.
+const MAX_ROUNDS: usize = 16;
+
+impl Survey<'_> {
+    /// A request from outside to each node that should answer on a port.
+    pub(super) fn clients(
+        &self,
+        service: &Service,
+        port: &PortConfig,
+        containers: &Containers<'_>,
+        details: &Arc<RequestDetails>,
+    ) -> Vec<Probe> {
+        let probe = |host: &Host, published: u16| Probe {
+            from: RequestSource::Outside,
+            to: (host.interface, published),
+            entry: None,
+            details: details.clone(),
+        };
+        if port.ingress {
+            return self.entry_nodes.iter().map(|host| probe(host, port.published)).collect();
+        }
+        let bound = |(host, container): &(&Host, &Container)| {
+            let binding = bound_ports(container).find(|each| each.target == port.target && each.protocol == "tcp")?;
+            Some(probe(host, binding.published))
+        };
+        let mut probes: Vec<Probe> = containers.iter().filter_map(bound).collect();
+        if service.spec.mode == Mode::Global && port.published > 0 {
+            let occupied: BTreeSet<HostId> = containers.iter().map(|(host, _)| host.id).collect();
+            let expected = self.global_hosts(service);
+            let vacant =
+                self.entry_nodes.iter().filter(|host| expected.contains(&host.id) && !occupied.contains(&host.id));
+            probes.extend(vacant.map(|host| probe(host, port.published)));
+        }
+        probes
+    }
+
+    /// The hosts on which clients expect a global service: it has had a task there, and its constraints still allow one.
+    fn global_hosts(&self, service: &Service) -> BTreeSet<HostId> {
+        let nodes = self.state.tasks_of_service(service.key).filter_map(|task| self.state.nodes.get(task.node?));
+        let constraints = &service.spec.task.constraints;
+        nodes
+            .filter(|node| constraints.iter().all(|constraint| constraint.matches(node)))
+            .map(|node| node.host)
+            .collect()
+    }
+
+    /// The requests of running loads that have a single address, even that of a node that is off.
+    pub(super) fn loads(&self, service: &Service, containers: &Containers<'_>) -> Vec<Probe> {
+        let env = &self.world.env;
+        let mut probes = Vec::new();
+        for load in env.requests().loads.values().filter(|load| load.balancer.is_none()) {
+            let (address, port) = load.parameters.to;
+            let from = load.parameters.from;
+            let is_node = env.net.host_at(address).is_some_and(|host| self.swarm.contains(host));
+            let is_published = is_node && published(service).iter().any(|each| each.published == port);
+            let is_inside = matches!(from, RequestSource::Container(client) if self.swarm.contains(client.host));
+            let is_vip = is_inside && service.endpoint.vips.iter().any(|vip| vip.address == Some(address));
+            if is_published || is_vip {
+                probes.push(Probe { from, to: (address, port), entry: None, details: load.details.clone() });
+            }
+        }
+        self.through_each_backend(&probes, containers)
+    }
+
+    /// Repeats each client's request for the backends that its load balancer could choose.
+    pub(super) fn through_each_backend(&self, clients: &[Probe], containers: &Containers<'_>) -> Vec<Probe> {
+        let world = self.world;
+        let mut probes = Vec::new();
+        for (index, client) in clients.iter().enumerate() {
+            let (_, walk) = follow(world.hosts(), &world.env, client.from, client.to, None, false);
+            let balancer = |entry: IpvsEntry| {
+                world.host(entry.host).network.network(entry.network)?.balancers().get(entry.indices.0)
+            };
+            let Some((entry, balancer)) = walk.entry.zip(walk.entry.and_then(balancer)) else {
+                probes.push(client.clone());
+                continue;
+            };
+            let backends = balancer.backends();
+            let stride = if clients.len() * backends.len() > MAX_PAIRS { clients.len() } else { 1 };
+            let share = backends.iter().skip(index % stride).step_by(stride).filter(|backend| backend.weight > 0);
+            let chosen: BTreeSet<_> = share.map(|backend| backend.endpoint).chain([entry.backend]).collect();
+            let through = |backend| Probe { entry: Some(IpvsEntry { backend, ..entry }), ..client.clone() };
+            probes.extend(chosen.into_iter().map(through));
+        }
+        // Consecutive probes of one task rotate through the tasks that it calls.
+        probes.sort_by_key(|probe| probe.entry.map(|entry| entry.backend));
+        let rounds = fan_out(containers).div_ceil(probes.len().max(1)).clamp(1, MAX_ROUNDS);
+        probes.into_iter().flat_map(|probe| std::iter::repeat_n(probe, rounds)).collect()
+    }
+}
+
+/// The number of requests with which each of these containers reaches every task of any service that it may call.
+fn fan_out(containers: &Containers<'_>) -> usize {
+    let calls = |container: &Container| container.proxy().is_some() || container.behaviour.asks().next().is_some();
+    let widest = |host: &Host| {
+        let balancers = host.network.networks().flat_map(|view| view.balancers());
+        balancers.map(|balancer| balancer.backends().len()).max().unwrap_or(1)
+    };
+    let callers = containers.iter().filter(|(_, container)| calls(container));
+    callers.map(|(host, _)| widest(host)).sum::<usize>().min(MAX_PAIRS)
+}
+
+/// The published TCP ports. Images often leave one, such as 443, unused, so that counts only if all of them are.
+pub(super) fn probed_ports<'s>(service: &'s Service, containers: &Containers<'_>) -> Vec<&'s PortConfig> {
+    let mut ports: Vec<_> = published(service).iter().filter(|port| port.protocol == Protocol::Tcp).collect();
+    let is_open = |container: &Container, port: u16| container.listens(port.into());
+    let is_routed = |container: &Container, port: u16| container.proxy_routes().iter().any(|route| route.port == port);
+    for uses in [is_open, is_routed] {
+        let is_used = |port: &&PortConfig| containers.iter().any(|(_, container)| uses(container, port.target));
+        if ports.iter().any(is_used) {
+            ports.retain(is_used);
+        }
+    }
+    ports.truncate(MAX_PORTS);
+    ports
+}
+
+/// Each route that these containers forward from one of their ports, or else `/`.
+pub(super) fn targets(port: u16, containers: &Containers<'_>) -> Vec<Target> {
+    let routes = containers.iter().flat_map(|(_, container)| container.proxy_routes());
+    let routes: BTreeSet<_> = routes.filter(|route| route.port == port).collect();
+    let mut targets: Vec<Target> = Vec::new();
+    for route in routes {
+        match targets.last_mut().filter(|last| last.host == route.host && last.path == route.path) {
+            Some(last) => last.backends.push(route.backend),
+            None => targets.push(Target {
+                port,
+                host: route.host,
+                path: route.path,
+                backends: vec![route.backend],
+                is_exact: route.is_exact,
+            }),
+        }
+    }
+    if targets.is_empty() {
+        targets.push(Target::root(port));
+    }
+    targets
+}

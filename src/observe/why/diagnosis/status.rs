@@ -1,0 +1,147 @@
+//! The status of each service for the verdict: what [its clients get](crate::observe::serving), and what its tasks do.
+
+use super::context::Context;
+use super::{names, service};
+use crate::net::HostId;
+use crate::observe::serving::{self, Containers, Replies, Survey};
+use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::health::HealthStatus;
+use crate::swarm::network::record::Endpoint;
+use crate::swarm::object::{Mode, Service, TaskState};
+use crate::swarm::requests::activity::Ending;
+use crate::swarm::store::State;
+use crate::swarm::world::Probe;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// What a service's clients get, best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Serving {
+    /// It has a running task, but no port to probe.
+    Running,
+    All,
+    /// Its first tasks are on their way.
+    Starting,
+    Slowly,
+    Partly,
+    Nothing,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct ServiceStatus {
+    pub(super) name: Arc<str>,
+    pub(super) serving: Serving,
+    pub(super) has_clients: bool,
+    /// The state in which its tasks keep ending, if a slot is in a restart loop.
+    pub(super) restarts: Option<TaskState>,
+    /// The nodes at which every request fails, if none fails at any other.
+    pub(super) failing_nodes: Vec<HostId>,
+    pub(super) failed_probe: Option<Probe>,
+}
+
+/// The status of each selected service that is meant to run, or that publishes a port.
+pub(super) fn statuses(cx: &Context<'_>, selects: impl Fn(&Service) -> bool) -> Vec<ServiceStatus> {
+    let Some(mut survey) = Survey::new(cx.world, cx.swarm) else { return Vec::new() };
+    let services = survey.state.services.values().filter(|service| !service.spec.mode.is_job() && selects(service));
+    let statuses = services.filter_map(|service| status(cx, &mut survey, service)).collect();
+    cx.probing.set(cx.probing.get() + survey.work());
+    statuses
+}
+
+/// The names of the jobs that have a running container.
+pub(super) fn running_jobs<'a>(cx: &Context<'a>) -> Vec<&'a Arc<str>> {
+    let running = serving::running_containers(cx.world, cx.swarm);
+    let services = serving::known_state(cx.world, cx.swarm).into_iter().flat_map(|state| state.services.values());
+    services.filter(|job| job.spec.mode.is_job() && running.contains_key(&job.id)).map(|job| job.name()).collect()
+}
+
+/// The names of the jobs whose current iteration has completed.
+pub(super) fn completed_jobs<'a>(cx: &Context<'a>) -> Vec<&'a Arc<str>> {
+    let Some(state) = serving::known_state(cx.world, cx.swarm) else { return Vec::new() };
+    state.services.values().filter(|job| has_completed(state, job)).map(|job| job.name()).collect()
+}
+
+fn has_completed(state: &State, job: &Service) -> bool {
+    let Some(status) = job.job_status else { return false };
+    let mut completed = 0;
+    for task in state.tasks_of_service(job.key).filter(|task| task.job_iteration == Some(status.iteration)) {
+        if task.status.state == TaskState::Complete {
+            completed += 1;
+        } else if task.desired <= TaskState::Complete {
+            return false;
+        }
+    }
+    match job.spec.mode {
+        Mode::ReplicatedJob { total, .. } => completed >= total,
+        _ => completed > 0,
+    }
+}
+
+fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Option<ServiceStatus> {
+    let mut replies = survey.traffic(service);
+    let routes = survey.routes(service);
+    let has_clients = !routes.is_empty() || !replies.answering.is_empty() || !replies.failed.is_empty();
+    for route in routes {
+        replies.merge(route.replies);
+    }
+    let Replies { answering, failed, is_slow, .. } = replies;
+    let containers = survey.containers(service);
+    let serving = if !answering.is_empty() {
+        let whole = if is_slow { Serving::Slowly } else { Serving::All };
+        if failed.is_empty() { whole } else { Serving::Partly }
+    } else if !has_clients && containers.iter().any(|(_, container)| is_ready(cx, container)) {
+        Serving::Running
+    } else if !has_clients && is_idle(survey.state, service) {
+        return None;
+    } else if is_starting(cx, survey.state, service) {
+        Serving::Starting
+    } else {
+        Serving::Nothing
+    };
+    let failing: BTreeSet<_> = failed.iter().map(|failure| failure.probe.to.0).collect();
+    let mut failing_nodes = Vec::new();
+    if failing.is_disjoint(&answering) {
+        failing_nodes.extend(failing.into_iter().filter_map(|address| cx.world.env.net.host_at(address)));
+    }
+    Some(ServiceStatus {
+        name: service.name().clone(),
+        serving: under_overload(cx, containers).map_or(serving, |loaded| loaded.max(serving)),
+        has_clients,
+        restarts: service::restart_loop(cx, service),
+        failing_nodes,
+        failed_probe: failed.into_iter().next().map(|failure| failure.probe),
+    })
+}
+
+fn under_overload(cx: &Context<'_>, containers: &Containers<'_>) -> Option<Serving> {
+    let servers: Vec<_> = containers.iter().map(|(host, container)| Endpoint::new(host.id, container.id)).collect();
+    let endings = serving::overload::latest_endings(cx.world, &servers)?;
+    Some(match endings.iter().filter(|ending| **ending != Ending::Served).count() {
+        0 => Serving::Slowly,
+        failed if failed < endings.len() => Serving::Partly,
+        _ => Serving::Nothing,
+    })
+}
+
+fn is_ready(cx: &Context<'_>, container: &Container) -> bool {
+    container.paused.is_none() && cx.health(container).is_none_or(|health| health.status() == HealthStatus::Healthy)
+}
+
+/// Whether a service has completed and is not restarted, or is scaled to zero while no other is set up to use it.
+fn is_idle(state: &State, service: &Service) -> bool {
+    if service.spec.mode == (Mode::Replicated { replicas: 0 }) {
+        return !names::has_configured_client(state, service);
+    }
+    let tasks = || state.tasks_of_service(service.key);
+    let has_completed = tasks().max_by_key(|task| task.key).is_some_and(|it| it.status.state == TaskState::Complete);
+    has_completed && tasks().all(|task| task.desired > TaskState::Running)
+}
+
+/// Whether no task of a service has run or failed yet, and one is on its way.
+fn is_starting(cx: &Context<'_>, state: &State, service: &Service) -> bool {
+    let tasks = || state.tasks_of_service(service.key);
+    let is_new = tasks().next().is_none() && matches!(service.spec.mode, Mode::Replicated { replicas: 1.. });
+    cx.leader.is_some()
+        && tasks().all(|task| task.status.state < TaskState::Running)
+        && (is_new || tasks().any(|task| task.status.err.is_none() && task.desired == TaskState::Running))
+}
