@@ -1,11 +1,27 @@
 # Copy to .github/workflows/swarmlab.yml. Replace OWNER/swarmlab with swarmlab's repository, and v0.6.0 with a tag or a commit.
 # The action downloads the binary of that release. Without one, it builds swarmlab once and caches it.
+# The folder deploy/ holds the stack file and its scenarios, as in examples/deploy. Without scenarios, delete the second job.
 name: swarmlab
 on: [push, pull_request]
 permissions:
   contents: read
 
 jobs:
+  drill:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v7
+      - id: drill
+        uses: OWNER/swarmlab@v0.6.0
+        with:
+          files: deploy/stack.yml
+          args: --fail-on data,outage
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: drill
+          path: ${{ steps.drill.outputs.results }}
+
   sweep:
     runs-on: ubuntu-latest
     steps:
@@ -13,7 +29,7 @@ jobs:
       - id: sweep
         uses: OWNER/swarmlab@v0.6.0
         with:
-          scenarios: scenarios
+          scenarios: deploy
           seeds: 1..2000
           args: --strict --shrink
       - uses: actions/upload-artifact@v7

@@ -5,7 +5,9 @@ swarmlab:
   variables:
     # A tag or a commit. With a branch, the cache would keep its first version.
     SWARMLAB_VERSION: v0.6.0
-    SCENARIOS: scenarios
+    STACK: deploy/stack.yml
+    # A scenario stands beside the stack file that it deploys. Without scenarios, delete the last command.
+    SCENARIOS: deploy
     SEEDS: "1..2000"
   cache:
     key: swarmlab-$SWARMLAB_VERSION
@@ -16,10 +18,13 @@ swarmlab:
     - root=.swarmlab/$SWARMLAB_VERSION
     - test -x "$root/bin/swarmlab" || cargo install --locked --root "$root" --git "$SWARMLAB_GIT" --rev "$SWARMLAB_VERSION" swarmlab
     - >-
+      "$root/bin/swarmlab" drill "$STACK" --fail-on data,outage
+      --junit results/drill.xml --report results/drill.html --patch results/fixes.patch
+    - >-
       "$root/bin/swarmlab" sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shrink --out results/failures
       --json results/sweep.json --junit results/junit.xml --report results/report.html
   artifacts:
     when: always
     paths: [results]
     reports:
-      junit: results/junit.xml
+      junit: results/*.xml

@@ -1,3 +1,4 @@
+# Begin with `swarmlab drill` on your stack file, which needs only one machine. This is for sweeps that need more.
 # Needs a ReadWriteMany volume claim named swarmlab that holds a Linux `swarmlab` executable and a `scenarios` folder.
 # The image's C library must be at least as new as the one that the executable was built with.
 # kubernetes.sh runs the two Jobs in order and exits with the verdict. The reports are in the volume's `results` folder;

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs a sweep as a Slurm job array, merges the shards, and exits with the status of the merge.
+# Begin with `swarmlab drill` on your stack file, which needs only one machine. This is for sweeps that need more.
 # Start it in a folder that the compute nodes share, with swarmlab on the PATH:
 #
 #   SHARDS=16 CPUS=8 ./slurm.sh scenarios --seeds 1..100000

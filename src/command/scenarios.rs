@@ -24,7 +24,10 @@ fn built_in(name: &Path) -> Option<&'static str> {
 /// Whether an argument names a scenario rather than a recording, which may end in `.toml` too.
 pub fn is_scenario(path: &Path) -> bool {
     let recorded = || read_text(path, MAX_RECORDING_BYTES as u64).is_ok_and(|text| text.starts_with(RECORDING_HEAD));
-    path.extension().map_or_else(|| !path.exists() || path.is_dir(), |extension| extension == "toml" && !recorded())
+    path.extension().map_or_else(
+        || !path.exists() || path.is_dir(),
+        |extension| (extension == "toml" || has_yaml_name(path)) && !recorded(),
+    )
 }
 
 /// Whether a text is a recording, even a damaged one.
@@ -35,6 +38,26 @@ fn is_recording(text: &str) -> bool {
 /// Whether a regular file is a recording. A pipe could be read only once.
 pub fn is_recording_file(path: &Path) -> bool {
     path.is_file() && read_text(path, MAX_RECORDING_BYTES as u64).is_ok_and(|text| is_recording(&text))
+}
+
+fn has_yaml_name(path: &Path) -> bool {
+    path.extension().is_some_and(|it| it.eq_ignore_ascii_case("yml") || it.eq_ignore_ascii_case("yaml"))
+}
+
+/// Whether a file is YAML. A scenario may have any name, and may contain a stack file in one of its steps.
+fn is_stack_file(path: &Path, text: &str) -> bool {
+    let mut lines = text.trim_start_matches('\u{feff}').lines();
+    let has_services = lines.clone().any(|line| line.starts_with("services:"));
+    let has_format = lines.any(|line| line.split_once('=').is_some_and(|(key, _)| key.trim() == "format"));
+    (has_yaml_name(path) || has_services) && !has_format && !is_recording(text)
+}
+
+fn not_toml(path: &Path) -> String {
+    format!(
+        "this is YAML, not a scenario; test a stack file with `swarmlab drill {}`, or see `swarmlab docs ci` for a \
+         scenario that deploys it",
+        super::output::shell_word(&path.to_string_lossy())
+    )
 }
 
 fn not_a_scenario(path: &Path) -> String {
@@ -79,6 +102,9 @@ impl Source {
                 None => problem,
             }
         })?;
+        if is_stack_file(path, &text) {
+            return Err(not_toml(path));
+        }
         Ok(Self { text, folder: Some(path.parent().unwrap_or(Path::new(".")).to_owned()) })
     }
 
@@ -114,7 +140,7 @@ impl Source {
             return found.map(|(_, text)| text.to_owned()).ok_or_else(|| "is not built in".into());
         };
         if escapes(folder, &folder.join(name)) {
-            return Err("links to a file outside the scenario's folder; copy the file into the folder".into());
+            return Err("links to a file outside the scenario's folder; move the scenario beside that file, or copy the file into the folder".into());
         }
         read_text(&folder.join(name), limit)
     }

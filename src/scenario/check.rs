@@ -250,7 +250,9 @@ fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
         let outside = local.text.starts_with('/') || local.text.split(['/', '\\']).any(|part| part == "..");
         if local.text.is_empty() || outside {
             let problem = Problem::new(local.span, format!("{:?} is not inside the scenario's directory", local.text));
-            file.problem(problem.label("outside").help("use a path relative to the scenario file, without `..`"));
+            file.problem(problem.label("outside").help(
+                "use a relative path without `..`; to test a stack file, keep the scenario in its folder or above it",
+            ));
         }
         if files.len() >= MAX_FILES {
             file.problem(Problem::new(local.span, format!("more than {MAX_FILES} files")).label("exceeds the limit"));

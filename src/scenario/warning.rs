@@ -77,7 +77,7 @@ impl WarningKind {
                 "such a node or task ranks last; test for a label with has(node.labels.KEY) or has(task.labels.KEY)"
             }
             Self::InterruptedStep => {
-                "give each change a step of its own with --detach, and check its result with an [[expect]]"
+                "repeat a deploy script with `until bash deploy.sh; do sleep 5; done`, or give each change a step of its own with --detach"
             }
             Self::Unsettled => {
                 "fix what keeps the swarm from recovering; if it only needs more time, increase `until` and `duration`"

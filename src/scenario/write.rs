@@ -89,7 +89,7 @@ fn steps(recording: &Recording, timeline: &Timeline, head: &str, omit_invalid: b
                 return Err("Ctrl-C was pressed, which a scenario cannot express".into());
             }
             Input::Put { .. } | Input::HandIn { .. } => {
-                return Err("the session used imported files or interactive answers".into());
+                return Err("the session used imported files or interactive answers; `swarmlab docs ci` shows a scenario that reads files".into());
             }
         }
     }

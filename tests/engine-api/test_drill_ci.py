@@ -173,12 +173,20 @@ class Action(Repository):
         self.assertEqual([result["ruleId"] for result in self.results], ["invalid-input"])
         self.assertIn("::error file=deploy/stacks/web.prod.yml,line=2,", self.log)
 
+    def test_the_github_template_begins_with_a_drill(self):
+        job, _ = yaml.safe_load((ROOT / "ci-templates/github-actions.yml").read_text())["jobs"].values()
+        inputs = job["steps"][1]["with"]
+        inputs["args"] += " --seeds 1..1"
+        for text, status in ((WEB, 0), (LOSES_DATA, 1)):
+            self.create(self.repository, {"deploy/stack.yml": text})
+            self.assertEqual(self.run_action(**inputs), status, self.log)
+
     def test_the_github_template_sweeps_with_the_released_binary(self):
-        (job,) = yaml.safe_load((ROOT / "ci-templates/github-actions.yml").read_text())["jobs"].values()
+        _, job = yaml.safe_load((ROOT / "ci-templates/github-actions.yml").read_text())["jobs"].values()
         inputs = job["steps"][1]["with"] | {"seeds": "1..3"}
         self.assertEqual(self.run_action(**inputs), 2, self.log)
         for text, status in ((SCENARIO, 0), (SCENARIO + FAULT, 1)):
-            self.create(self.repository, {"scenarios/my hosts.toml": text})
+            self.create(self.repository, {"deploy/my hosts.toml": text})
             self.assertEqual(self.run_action(**inputs), status, self.log)
             self.assertTrue(self.outputs["report"].exists() and self.outputs["json"].exists())
             self.assertEqual("<failure" in (self.outputs["results"] / "junit.xml").read_text(), status == 1)
@@ -190,13 +198,12 @@ class Action(Repository):
     def test_the_gitlab_template_builds_its_pinned_version_once(self):
         (job,) = yaml.safe_load((ROOT / "ci-templates/gitlab-ci.yml").read_text()).values()
         env = self.env | job["variables"] | {"SEEDS": "1..3", "GITHUB_ACTIONS": "false"}
-        (self.repository / "scenarios").mkdir()
-        for text, status in ((SCENARIO + FAULT, 1), (SCENARIO, 0)):
-            (self.repository / "scenarios/hosts.toml").write_text(text)
+        for stack, text, status in ((LOSES_DATA, SCENARIO, 1), (WEB, SCENARIO + FAULT, 1), (WEB, SCENARIO, 0)):
+            self.create(self.repository, {"deploy/stack.yml": stack, "deploy/hosts.toml": text})
             command = ["bash", "-eo", "pipefail", "-c", "\n".join(job["script"])]
             ended = subprocess.run(command, cwd=self.repository, env=env, capture_output=True, text=True)
             self.assertEqual(ended.returncode, status, ended.stderr)
-            self.assertTrue((self.repository / job["artifacts"]["reports"]["junit"]).exists())
+            self.assertTrue(list(self.repository.glob(job["artifacts"]["reports"]["junit"])))
         (build,) = (self.folder / "built").read_text().splitlines()
         self.assertIn(f"--rev {job['variables']['SWARMLAB_VERSION']}", build)
         self.assertIn(f"--root {job['cache']['paths'][0]}/", build)
