@@ -17,14 +17,17 @@ mod findings;
 mod fix;
 mod images;
 mod measure;
+mod ports;
 mod redact;
 mod report;
 mod role;
+mod routes;
 mod run;
 mod service;
 mod source;
 mod stack;
 mod stand_in;
+mod untested;
 
 pub use experiment::Experiment;
 pub use fix::RunAll;
@@ -78,11 +81,15 @@ pub struct Drill {
     pub experiments: Vec<Experiment>,
     /// How many there were before the caller removed any.
     experiment_count: usize,
+    /// `broken-update` for a stack of several services: it breaks each in turn. It can be played and exported, whereas
+    /// the drill runs one experiment for each service.
+    pub(crate) tour: Option<Experiment>,
     stack: Stack,
     previous: Option<Stack>,
     cluster: Cluster,
     assumptions: BTreeSet<String>,
     baseline_findings: Vec<findings::Finding>,
+    untested: BTreeSet<untested::Untested>,
     /// The services that do not converge, each with the cause if its containers show one.
     failed: BTreeMap<String, Option<String>>,
 }
@@ -105,7 +112,7 @@ impl Drill {
         let may_grow = fixed.is_none() && options.workers.is_none() && options.managers.is_none();
         let (mut doublings, mut stand_ins) = (0, BTreeMap::new());
         // Each round adds a stand-in or enlarges the nodes, until the stack needs neither.
-        let (mut stack, previous, cluster, baseline, old_baseline, mut assumptions) = loop {
+        let (mut stack, previous, cluster, mut baseline, old_baseline, mut assumptions) = loop {
             let mut loader = stack::Loader::new(options, read);
             loader.stand_ins.clone_from(&stand_ins);
             if let Some(cluster) = &fixed {
@@ -137,24 +144,42 @@ impl Drill {
         }
         let old = previous.zip(old_baseline);
         let is_repaired = |name: &String| !baseline.failed.contains_key(name);
+        let mut tour = None;
         let (rehearsals, stack, previous, baseline) = match old {
             _ if !baseline.can_rehearse() => (Vec::new(), stack, None, baseline),
             // The change would start from a state that the real swarm is probably not in.
             Some((mut old, mut before)) if !before.can_rehearse() || before.failed.keys().any(is_repaired) => {
                 before.findings.clear();
+                before.untested.clear();
                 old.source.extension.ignores.clear();
                 (Vec::new(), old, None, before)
             }
             Some((old, before)) => {
+                baseline.compare_routes(&before);
                 (vec![experiment::change(&stack, &cluster, &baseline, &old, &before)?], stack, Some(old), baseline)
             }
-            None => (experiment::all(&stack, &cluster, &baseline)?, stack, None, baseline),
+            None => {
+                let (rehearsals, in_turn) = experiment::all(&stack, &cluster, &baseline)?;
+                tour = in_turn;
+                (rehearsals, stack, None, baseline)
+            }
         };
-        let Baseline { experiment, failed, findings: baseline_findings, .. } = baseline;
+        let Baseline { experiment, failed, findings: baseline_findings, untested, .. } = baseline;
         let deployment = (rehearsals.is_empty() || !failed.is_empty()).then_some(experiment);
         let experiments: Vec<Experiment> = deployment.into_iter().chain(rehearsals).collect();
         let experiment_count = experiments.len();
-        Ok(Self { experiments, experiment_count, stack, previous, cluster, assumptions, baseline_findings, failed })
+        Ok(Self {
+            experiments,
+            experiment_count,
+            tour,
+            stack,
+            previous,
+            cluster,
+            assumptions,
+            baseline_findings,
+            untested,
+            failed,
+        })
     }
 
     /// Whether there is any experiment but the deployment.
@@ -183,7 +208,9 @@ impl Drill {
     pub fn files(&self) -> BTreeMap<String, String> {
         let mut files = self.stack.files.clone();
         files.extend(self.previous.iter().flat_map(|old| old.files.clone()));
-        files.extend(self.experiments.iter().map(|it| (format!("{}.toml", it.name), it.scenario.clone())));
+        files.extend(
+            self.experiments.iter().chain(&self.tour).map(|it| (format!("{}.toml", it.name), it.scenario.clone())),
+        );
         files
     }
 

@@ -107,6 +107,7 @@ fn select(drill: &mut Drill, prefixes: &[String]) -> Result<(), String> {
         return Err(unknown_experiment(drill, name));
     }
     drill.experiments.retain(|it| it.fixed_seed().is_some() || prefixes.iter().any(|name| it.name.starts_with(name)));
+    drill.tour.take_if(|tour| !prefixes.iter().any(|name| tour.name.starts_with(name)));
     Ok(())
 }
 
@@ -226,6 +227,7 @@ fn play(drill: &Drill, name: &str, seed: Option<u64>) -> Result<u8, String> {
     let experiment = drill
         .experiments
         .iter()
+        .chain(&drill.tour)
         .find(|candidate| candidate.name == name)
         .ok_or_else(|| unknown_experiment(drill, name))?;
     let folder = tempfile::tempdir().map_err(|error| format!("cannot create a temporary folder: {error}"))?;

@@ -1,25 +1,23 @@
 //! Deploys the stack without faults, to learn how long its services take to start and which ports answer requests.
 
 use super::cause;
-use super::clients::probed_port;
 use super::cluster::Cluster;
-use super::data::is_config;
 use super::experiment::{self, Experiment};
 use super::findings::Finding;
 use super::images;
 use super::measure::ServiceResult;
+use super::ports;
+use super::routes::{self, Route, RouteCheck, Verdict, running_container};
 use super::stack::{Service, Stack};
 use super::stand_in::{self, Part, StandIn};
+use super::untested::{self, Reason, Untested};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::net::HostId;
 use crate::observe::{View, WorldView};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
-use crate::swarm::daemon::engine::Gap;
-use crate::swarm::daemon::image::{familiar, tag, without_registry};
-use crate::swarm::object::Protocol;
-use std::collections::BTreeMap;
+use crate::swarm::daemon::image::tag;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The stack must be stable throughout the second half of one of these periods.
 const PERIODS: [Duration; 2] = [Duration::from_minutes(2), Duration::from_minutes(20)];
@@ -30,27 +28,33 @@ pub(super) const SEED: u64 = 1;
 /// A restart delay of this length is a schedule for a task that exits.
 const TIMER_DELAY: Duration = Duration::from_minutes(5);
 
-/// Ports of one service that are tried.
-const MAX_PORTS: usize = 8;
-
-/// How requests reach a service.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Route {
-    /// From outside the cluster, to a published port.
-    Published(u16),
-    /// Like that, with the path and the `Host` header of one of a reverse proxy's routes.
-    Proxy { port: u16, request: String },
-    /// From a container on an overlay network, to the service's name.
-    Overlay { network: String, port: u16 },
-}
-
 /// A long-running service.
 #[derive(Clone)]
 pub(super) struct Profile {
     pub service: Service,
     pub startup: Duration,
+    /// The time from the start of its server until it opens its ports.
+    listens_after: Duration,
     pub tasks: usize,
+    pub checks: Vec<RouteCheck>,
+    /// The one that gets traffic.
     pub route: Option<Route>,
+}
+
+impl Profile {
+    pub fn send_traffic(&mut self, check: Option<RouteCheck>) {
+        self.service.port = check.as_ref().map(|check| check.port);
+        self.route = check.and_then(|check| check.traffic);
+    }
+
+    /// The time until it answers. Without a health check, a task is ready before that.
+    pub fn time_to_answer(&self) -> Duration {
+        if self.service.has_health_check() {
+            self.startup.max(self.listens_after)
+        } else {
+            self.startup + self.listens_after
+        }
+    }
 }
 
 pub(super) struct Baseline {
@@ -64,6 +68,7 @@ pub(super) struct Baseline {
     pub assumptions: Vec<String>,
     /// What is wrong even without faults.
     pub findings: Vec<Finding>,
+    pub untested: BTreeSet<Untested>,
     /// Further stand-ins that the stack needs. If there are any, the other results are void.
     pub stand_ins: Vec<StandIn>,
     results: Vec<ServiceResult>,
@@ -87,7 +92,7 @@ impl Baseline {
 
     /// When every service has started, with a margin for other seeds.
     pub fn settled(&self) -> Duration {
-        self.profiles.iter().map(|profile| profile.startup).max().unwrap_or(Duration::ZERO) * 3 / 2
+        self.profiles.iter().map(Profile::time_to_answer).max().unwrap_or(Duration::ZERO) * 3 / 2
     }
 
     fn over(period: Duration, stack: &Stack, cluster: &Cluster) -> Result<Self, String> {
@@ -103,25 +108,23 @@ impl Baseline {
         let failed = results().filter(|(_, result)| !result.converged);
         let failed = failed.map(|(it, _)| (it.name.clone(), cause::of(stack, it, session.world()))).collect();
         let (mut profiles, mut findings, mut assumptions) = (Vec::new(), Vec::new(), session.world().assumptions());
+        let mut guessed = BTreeSet::new();
+        let mut idle = Vec::new();
         for (service, result) in results().filter(|(_, result)| result.converged && stand_ins.is_empty()) {
             let name = &service.name;
             let running =
-                running_container(&session, service).filter(|_| !result.one_shot && !is_setup(cluster, service));
-            let Some((host, container)) = running else {
+                running_container(session.world(), service).filter(|_| !result.one_shot && !is_setup(cluster, service));
+            let Some(container) = running else {
                 assumptions.push(format!("service {name} has no long-running task, so it is not measured"));
+                if !service.is_job() && !is_setup(cluster, service) {
+                    idle.push(service.clone());
+                }
                 continue;
             };
-            findings.extend(closed_port(stack, service, &container));
-            findings.extend(old_api_client(&session, service, &container));
-            let (route, port) = route(&mut session, service, &host, &container).unzip();
-            if route.is_none() && service.has_clients() {
-                assumptions.push(format!("service {name} gets no traffic, because no port is known to answer"));
-            }
-            if route.is_some() && images::starts_late(cluster, service) {
-                let time = container.contents.server.listens_after;
-                assumptions.push(format!(
-                    "service {name} has no health check in its image, and listens {time} after it starts"
-                ));
+            findings.extend(ports::closed_port(stack, service, container));
+            findings.extend(old_api_client(&session, service, container));
+            if ports::are_guessed(container) && cluster.catalogue.contents(&service.image).stated_ports.is_none() {
+                guessed.insert(name.clone());
             }
             if service.is_single_writer() {
                 assumptions
@@ -129,20 +132,130 @@ impl Baseline {
             } else if service.role.auxiliary {
                 assumptions.push(format!("service {name} serves no end users, so a short outage is not a finding"));
             }
-            let (speaks_http, runs_server) = (container.contents.speaks_http(), container.program.own);
-            let forwards = !container.proxy_routes().is_empty();
-            let service = Service { forwards, port, speaks_http, runs_server, ..service.clone() };
+            let service = Service {
+                forwards: !container.proxy_routes().is_empty(),
+                port: ports::overlay_port(service, container),
+                speaks_http: container.contents.speaks_http(),
+                runs_server: container.program.own,
+                ..service.clone()
+            };
             profiles.push(Profile {
                 service,
                 startup: result.recovery.unwrap_or(period),
+                listens_after: container.contents.server.listens_after,
                 tasks: result.hosts.len(),
-                route,
+                checks: Vec::new(),
+                route: None,
             });
         }
         let leader = WorldView(session.world()).raft().leader.to_string();
         let (is_deployed, results) = (measurement.error.is_none(), measurement.services);
-        Ok(Self { experiment, is_deployed, failed, leader, profiles, assumptions, findings, stand_ins, results })
+        let untested = BTreeSet::new();
+        let mut baseline = Self {
+            experiment,
+            is_deployed,
+            failed,
+            leader,
+            profiles,
+            assumptions,
+            findings,
+            untested,
+            stand_ins,
+            results,
+        };
+        let checked: Vec<&Service> = baseline.profiles.iter().map(|it| &it.service).chain(&idle).collect();
+        let checks = routes::check_deployment(&mut session, &stack.services, &checked);
+        baseline.choose_traffic(cluster, &checks);
+        baseline.add_failures(stack, cluster, &checks);
+        baseline.untested = untested::of_deployment(&baseline.profiles, &checks, &guessed);
+        Ok(baseline)
     }
+
+    /// Notes the published routes that only the previous version has. Removing one is taken to be deliberate, unless it
+    /// leaves a proxy without any route while the backend stays.
+    pub fn compare_routes(&mut self, before: &Self) {
+        let checks: Vec<&RouteCheck> = self.profiles.iter().flat_map(|profile| &profile.checks).collect();
+        for old in before.profiles.iter().flat_map(|profile| &profile.checks) {
+            if old.is_internal || old.verdict != Verdict::Served {
+                continue;
+            }
+            let proxy = self.profiles.iter().find(|it| it.service.name == old.service);
+            let backend = self.profiles.iter().map(|it| &it.service.name).find(|name| old.backends.contains(name));
+            if let (Some(proxy), Some(backend)) = (proxy, backend)
+                && proxy.checks.iter().any(|new| new.verdict == Verdict::Untested(Reason::NoRoutes))
+            {
+                let message =
+                    format!("fails requests on {} after the change: {backend} no longer has a route", old.label);
+                let advice = format!("restore the proxy labels of {backend}");
+                self.findings.push(Finding::new("not-serving", &proxy.service, message).with_hint("", advice));
+            } else if checks.iter().all(|new| new.is_internal || new.label != old.label)
+                && !self.failed.contains_key(&old.service)
+            {
+                self.untested.insert(Untested::route(Reason::Removed, old));
+            }
+        }
+    }
+
+    fn choose_traffic(&mut self, cluster: &Cluster, checks: &[RouteCheck]) {
+        for profile in &mut self.profiles {
+            let name = profile.service.name.clone();
+            profile.checks = checks.iter().filter(|check| check.service == name).cloned().collect();
+            profile.service.backends = profile.checks.iter().flat_map(|check| check.backends.clone()).collect();
+            profile.service.fails_from_start = profile.checks.iter().any(RouteCheck::fails);
+            // One broken route does not make a proxy unavailable, and only a forwarded request tests a backend.
+            let usable = profile.checks.iter().filter(|check| check.traffic.is_some());
+            let best = usable.min_by_key(|check| (check.is_internal, check.fails(), check.backends.is_empty()));
+            profile.send_traffic(best.cloned());
+            if profile.route.is_none() && profile.service.has_clients() {
+                self.assumptions.push(format!("service {name} gets no traffic, because no port is known to answer"));
+            }
+            if profile.route.is_some() && images::starts_late(cluster, &profile.service) {
+                let time = profile.listens_after;
+                self.assumptions.push(format!(
+                    "service {name} has no health check in its image, and listens {time} after it starts"
+                ));
+            }
+        }
+    }
+
+    /// Reports each failing route once, at the service in which its cause lies.
+    fn add_failures(&mut self, stack: &Stack, cluster: &Cluster, checks: &[RouteCheck]) {
+        for (service, result) in stack.services.iter().zip(&self.results) {
+            let mut unexplained = Vec::new();
+            for check in checks.iter().filter(|check| check.service == service.name && check.fails()) {
+                let servers =
+                    if check.backends.is_empty() { std::slice::from_ref(&service.name) } else { &check.backends };
+                let closed =
+                    self.findings.iter_mut().find(|it| it.id == "closed-port" && servers.contains(&it.service));
+                let has_failing_backend = check.backends.iter().any(|name| {
+                    self.failed.contains_key(name)
+                        || checks.iter().any(|it| it.service == *name && it.fails() && it.backends.is_empty())
+                });
+                match closed {
+                    Some(finding) if check.is_refused => finding.always_fails = Some(true),
+                    _ if has_failing_backend => {}
+                    _ => unexplained.push(check),
+                }
+            }
+            let Some(mut finding) = routes::finding("not-serving", service, &unexplained, "") else { continue };
+            if service.is_traefik() && is_on_guessed_worker(cluster, service, result) {
+                finding.always_fails = Some(false);
+                finding.declaration = Some("if your swarm has no workers, set their number to 0".into());
+            }
+            self.findings.push(finding);
+        }
+    }
+}
+
+/// Whether a service that could run on a manager runs on a worker, which the real swarm may not have.
+fn is_on_guessed_worker(cluster: &Cluster, service: &Service, result: &ServiceResult) -> bool {
+    let managers = cluster.managers();
+    cluster.is_generated
+        && result.hosts.iter().any(|host| !managers.contains(&host.as_str()))
+        && cluster
+            .hosts
+            .iter()
+            .any(|host| managers.contains(&host.name.as_str()) && super::fix::is_eligible(host, service))
 }
 
 /// Whether a service that keeps running here is meant to exit. A stand-in for a script is a server, too.
@@ -159,58 +272,6 @@ fn is_setup(cluster: &Cluster, service: &Service) -> bool {
             && !service.has_health_check())
 }
 
-/// One of a service's containers, and its host.
-fn running_container(session: &Session, service: &Service) -> Option<(String, Container)> {
-    session.world().hosts().iter().find_map(|host| {
-        let is_own =
-            |it: &&Container| it.runs() && it.task().is_some_and(|task| *task.service_name == service.spec.name);
-        Some((host.name.to_string(), host.engine.containers.values().find(is_own)?.clone()))
-    })
-}
-
-/// The published and the target port of each TCP port.
-fn published_ports(container: &Container) -> Vec<(u16, u16)> {
-    let ports = container.task().into_iter().flat_map(|task| task.ports.iter());
-    ports.filter(|port| port.protocol == Protocol::Tcp).map(|port| (port.published, port.target)).collect()
-}
-
-/// The way that clients most likely take, and the container port at its end.
-fn route(session: &mut Session, service: &Service, host: &str, container: &Container) -> Option<(Route, u16)> {
-    let open = || published_ports(container).into_iter().filter(|(_, target)| container.listens((*target).into()));
-    let is_plain = |text: &str| text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
-    for forwarded in container.proxy_routes().iter().take(MAX_PORTS) {
-        let Some((port, target)) = open().find(|(_, target)| *target == forwarded.port) else { continue };
-        let (path, header) = (forwarded.path.trim_start_matches('/'), forwarded.host.as_deref().unwrap_or(host));
-        let request = format!("{path} host={header}");
-        if is_plain(path) && is_plain(header) && answers(session, &format!("{host}:{port}/{request}")) {
-            return Some((Route::Proxy { port, request }, target));
-        }
-    }
-    if let Some((port, target)) = open().take(MAX_PORTS).find(|(port, _)| answers(session, &format!("{host}:{port}/")))
-    {
-        return Some((Route::Published(port), target));
-    }
-    // It may answer `/` with an error.
-    if container.proxy().is_some() && (service.clients.routed.is_empty() || container.contents.name == "traefik") {
-        return None;
-    }
-    let probed = container.health.as_ref().and_then(|health| probed_port(&health.check().test));
-    let is_known = !container.has_unknown_ports() || service.clients.exist;
-    let own = if is_known { container.server_ports().first() } else { None };
-    let mut ports = service.clients.routed.iter().chain(&service.clients.named).chain(&probed).chain(own).copied();
-    let port = ports.find(|port| container.listens((*port).into()))?;
-    Some((Route::Overlay { network: service.overlay.clone()?, port }, port))
-}
-
-fn answers(session: &mut Session, target: &str) -> bool {
-    let served = |session: &Session| session.world().requests().total - session.world().requests().failed;
-    let (before, terminal) = (served(session), session.open(HostId(0), None));
-    if session.type_lines(terminal, &format!("load http://{target} rate=1/s for=1s")).is_ok() {
-        session.run_terminal(terminal, session.world().now() + Duration::from_secs(10));
-    }
-    served(session) > before
-}
-
 /// A Traefik that finds its routes here only because the daemons are assumed to accept its API version.
 fn old_api_client(session: &Session, service: &Service, container: &Container) -> Option<Finding> {
     container.proxy()?.swarm_endpoint()?;
@@ -221,46 +282,4 @@ fn old_api_client(session: &Session, service: &Service, container: &Container) -
     let message = "answers 404 for every Swarm route: its Traefik uses API 1.24, which Docker 29 rejects by default";
     let fix = "use Traefik 2.11.31, 3.6.1 or later, or set \"min-api-version\" in the managers' daemon.json";
     Some(Finding::new("engine-incompatible", service, message.into()).with_hint("image", fix.into()))
-}
-
-/// A port that clients are sent to, although it is certain that nothing listens there.
-fn closed_port(stack: &Stack, service: &Service, container: &Container) -> Option<Finding> {
-    let published = published_ports(container).into_iter().map(|(_, target)| (target, "ports"));
-    let offered: Vec<_> = published.chain(service.clients.routed.iter().map(|port| (*port, "deploy.labels"))).collect();
-    let is_closed = |(port, _): &&(u16, &str)| !container.listens((*port).into());
-    let &(port, key) = offered.iter().find(is_closed)?;
-    let all_closed = offered.iter().all(|it| is_closed(&it));
-    let sent = format!("is sent requests on port {port} by its {}", if key == "ports" { key } else { "proxy labels" });
-    let (spec, contents) = (container.spec(), &container.contents);
-    if !container.program.own {
-        let is_in_stack = |name: &str| stack.services.iter().any(|it| it.is_called(name));
-        let name = container.runtime.gaps.iter().find_map(|(_, gap)| match gap {
-            Gap::Unresolved(name) if all_closed && !is_in_stack(name) => Some(name),
-            _ => None,
-        })?;
-        let message = format!("{sent}, but never starts its server: the name {name} does not resolve");
-        return Some(Finding::new("closed-port", service, message).with_hint("command", "correct the name".into()));
-    }
-    // A copy in another registry may be a custom build, and a setting that the catalogue lacks may open the port.
-    let image = familiar(&service.image);
-    let is_original = without_registry(image) == image && !container.behaviour.guesses_ports;
-    let is_mentioned = |text: &str| text.split(|c: char| !c.is_ascii_digit()).any(|number| number.parse() == Ok(port));
-    let is_configured = spec.env.iter().chain(&spec.command).chain(&spec.args).any(|text| is_mentioned(text))
-        || spec
-            .env
-            .iter()
-            .any(|variable| variable.contains("value-") && !contents.complete && variable.contains("ADDR"))
-        || container.files.iter().any(|file| is_mentioned(&String::from_utf8_lossy(&file.content)))
-        || spec.mounts.iter().any(|mount| mount.kind == "volume" && is_config(&mount.target, contents))
-        || service.unknown_paths.iter().any(|path| is_config(path, contents));
-    // The catalogue lists the main ports of a server, and all ports only if it is complete.
-    if !is_original || is_configured || container.runtime.assumed_server || !(all_closed || contents.complete) {
-        return None;
-    }
-    let open = container.server_ports().first()?;
-    let fix = match all_closed {
-        true => format!("change the container port from {port} to {open}"),
-        false => format!("configure the server to listen on port {port}, or remove that port"),
-    };
-    Some(Finding::new("closed-port", service, format!("{sent}, but listens on port {open}")).with_hint(key, fix))
 }

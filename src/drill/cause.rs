@@ -1,7 +1,8 @@
-//! Finds in a service's containers why it does not start.
+//! Finds in a service's containers why it does not start, and removes possible passwords from a cause.
 
 use super::clients::addresses;
 use super::stack::{Service, Stack};
+use crate::i18n::Text;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::exec::is_standard_utility;
 use crate::swarm::requests::NOTICE;
@@ -12,6 +13,34 @@ pub(super) const UNUSED_MOUNT: &str = "(unused mount/volume)";
 const MAX_QUOTED_CHARS: usize = 240;
 /// A shorter word is masked only if an argument has it as a whole word.
 const MIN_FRAGMENT_CHARS: usize = 6;
+/// The arguments of the messages of `why` that name an object or an address, and so quote no command.
+const PUBLIC_ARGUMENTS: &str =
+    "client host image location name network networks node path proxy router server service similar url";
+
+/// A sentence of `why`, without the words of the stack's commands that it may quote.
+pub(super) fn redacted(mut text: Text, stack: &[Service]) -> String {
+    let words: Vec<String> = stack.iter().flat_map(|service| arguments(stack, service)).collect();
+    mask_quotations(&mut text, &words);
+    text.to_string()
+}
+
+fn mask_quotations(text: &mut Text, words: &[String]) {
+    match text {
+        Text::Message(_, arguments) => {
+            for (name, value) in arguments {
+                if *name == "command" {
+                    let command = value.to_string();
+                    *value = format!("{} ...", command.split([' ', '=']).next().unwrap_or_default()).into();
+                } else if PUBLIC_ARGUMENTS.split(' ').all(|public| public != *name) {
+                    mask_quotations(value, words);
+                }
+            }
+        }
+        Text::Joined(parts, _) => parts.iter_mut().for_each(|part| mask_quotations(part, words)),
+        Text::Number(_) => {}
+        _ => *text = mask(&text.to_string(), words).into(),
+    }
+}
 
 /// A clause that quotes the output of a failed health check, or else the last error in a container's log.
 pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<String> {
@@ -27,7 +56,7 @@ pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<Stri
         let probe = probe_output(container).map(|output| ("its health check prints", output));
         probe.or_else(|| Some(("its log says", last_error(container)?)))
     })?;
-    let output = mask(&output.split_whitespace().collect::<Vec<_>>().join(" "), &arguments(stack, service));
+    let output = mask(&output.split_whitespace().collect::<Vec<_>>().join(" "), &arguments(&stack.services, service));
     let end = output.char_indices().nth(MAX_QUOTED_CHARS).map_or(output.len(), |(at, _)| at);
     Some(format!("{source}: {}{}", &output[..end], if end < output.len() { "..." } else { "" }))
 }
@@ -47,12 +76,11 @@ fn last_error(container: &Container) -> Option<String> {
 }
 
 /// The words of its command and its health check that may be a password.
-fn arguments(stack: &Stack, service: &Service) -> Vec<String> {
+fn arguments(stack: &[Service], service: &Service) -> Vec<String> {
     let spec = &service.spec.task_template.container_spec;
     let texts = spec.command.iter().chain(&spec.args).chain(spec.healthcheck.iter().flat_map(|check| &check.test));
-    let is_public = |word: &str| {
-        is_standard_utility(word) || word == "localhost" || stack.services.iter().any(|it| it.is_called(word))
-    };
+    let is_public =
+        |word: &str| is_standard_utility(word) || word == "localhost" || stack.iter().any(|it| it.is_called(word));
     let words = texts.flat_map(|text| text.split([' ', '\n', '\'', '"', ';'])).filter(|word| !word.starts_with('/'));
     let names = words.flat_map(addresses).map(|(name, _)| name).filter(|name| !is_public(name));
     let parts = names.flat_map(|name| name.split(|c: char| !c.is_alphanumeric()));

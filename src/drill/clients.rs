@@ -2,7 +2,7 @@
 
 use crate::docker::compose::{Project, convert};
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The settings in which a service names others.
 const ADDRESS_KEYS: [&str; 6] = ["command", "depends_on", "entrypoint", "environment", "healthcheck", "links"];
@@ -16,6 +16,9 @@ pub(super) struct Clients {
     pub named: Vec<u16>,
     /// A proxy or another service connects to it.
     pub exist: bool,
+    pub has_proxy_labels: bool,
+    /// The services whose settings name it.
+    pub services: BTreeSet<String>,
 }
 
 /// The strings of a value, separated by spaces. The keys of a mapping are left out.
@@ -85,6 +88,7 @@ fn routing(service: &Map<String, Value>) -> Clients {
             continue;
         }
         clients.exist = true;
+        clients.has_proxy_labels = true;
     }
     clients
 }
@@ -119,6 +123,7 @@ pub(super) fn of_project<'a>(
             if let Some(server) = owners.get(name).filter(|owner| **owner != client).and_then(|it| clients.get_mut(*it))
             {
                 server.exist = true;
+                server.services.insert((*client).to_owned());
                 server.named.extend(port.filter(|port| !server.named.contains(port)));
             }
         }

@@ -10,6 +10,7 @@ pub(super) use rules::{RULES, Rule};
 use super::Drill;
 use super::experiment::{Experiment, Kind};
 use super::measure::{Measurement, ServiceResult};
+use super::routes;
 use super::stack::Service;
 use crate::engine::Duration;
 
@@ -39,6 +40,8 @@ pub(super) struct Finding {
     pub hint: Option<(&'static str, String)>,
     /// The fact that would make it false, and how to declare that. It starts with "if".
     pub declaration: Option<String>,
+    /// Replaces [`Rule::is_error`] where the evidence is stronger or weaker than usual.
+    pub always_fails: Option<bool>,
 }
 
 pub(super) fn seconds(duration: Duration) -> String {
@@ -51,7 +54,7 @@ pub(super) fn seconds(duration: Duration) -> String {
 
 impl Finding {
     pub fn new(id: &'static str, service: &Service, message: String) -> Self {
-        Self { id, service: service.name.clone(), message, hint: None, declaration: None }
+        Self { id, service: service.name.clone(), message, hint: None, declaration: None, always_fails: None }
     }
 
     pub fn with_hint(self, key: &'static str, fix: String) -> Self {
@@ -69,7 +72,7 @@ impl Finding {
 
     /// Whether it always fails the drill.
     pub fn is_error(&self) -> bool {
-        self.rule().is_error
+        self.always_fails.unwrap_or(self.rule().is_error)
     }
 
     /// The finding that would explain this one, if the same service has it too.
@@ -101,7 +104,10 @@ pub(super) fn of_run(
         return vec![deploy_failed(drill, error)];
     }
     let mut findings = Vec::new();
-    for (service, result) in experiment.services.iter().zip(&measurement.services) {
+    for (service, result) in experiment.results(measurement) {
+        let id = if experiment.kind == Kind::Change { "not-serving" } else { "stops-serving" };
+        let failing = Vec::from_iter(&result.failing_routes);
+        findings.extend(routes::finding(id, service, &failing, &format!(" after {}", event(drill, experiment))));
         let found = of_service(drill, experiment, service, result);
         // An old version may not understand data that the new one has migrated, so a rollback is the operator's
         // decision, unless the service has to stay within a limit.
@@ -178,6 +184,7 @@ fn deploy_failed(drill: &Drill, error: &str) -> Finding {
         message: format!("{subject}cannot be deployed: {error}"),
         hint: Some(("", fix)),
         declaration: None,
+        always_fails: None,
     }
 }
 
@@ -191,6 +198,7 @@ fn of_service(drill: &Drill, experiment: &Experiment, service: &Service, result:
     match experiment.kind {
         Kind::Deploy => None,
         Kind::Update | Kind::Change => update(service, result),
+        Kind::BrokenUpdate if experiment.broken.as_ref() != Some(&service.name) => None,
         Kind::BrokenUpdate => broken_update(service, result),
         _ => node_failure(drill, experiment, service, result),
     }
@@ -200,9 +208,9 @@ fn reason(result: &ServiceResult) -> &str {
     if result.problem.is_empty() { "its tasks do not become healthy in time" } else { &result.problem }
 }
 
-/// Whether a short outage both matters and can be prevented.
+/// Whether a short outage matters, can be prevented, and can be told from the failures that it has anyway.
 fn should_stay_up(service: &Service) -> bool {
-    !service.is_single_writer() && !service.role.auxiliary
+    !service.fails_from_start && !service.is_single_writer() && !service.role.auxiliary
 }
 
 fn update(service: &Service, result: &ServiceResult) -> Option<Finding> {
@@ -215,7 +223,7 @@ fn update(service: &Service, result: &ServiceResult) -> Option<Finding> {
         return should_stay_up(service).then(|| Finding::new("update-downtime", service, message));
     }
     // A host-mode port closes with its task, and only the balancer in front of the nodes can hide that.
-    if result.failed_requests == 0 || service.role.auxiliary || service.has_host_port() {
+    if result.failed_requests == 0 || service.fails_from_start || service.role.auxiliary || service.has_host_port() {
         return None;
     }
     let during = format!("{} during an update", failures(result));

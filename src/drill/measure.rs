@@ -1,7 +1,8 @@
-//! Measures each service by its actual containers, which the managers may not know about.
+//! Measures each service by its requests and by its actual containers, which the managers may not know about.
 
 use super::data::DataMount;
 use super::experiment::{BROKEN_IMAGE, Experiment, Kind, traffic_step};
+use super::routes::RouteCheck;
 use super::stack::Service;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
@@ -14,6 +15,8 @@ use std::collections::BTreeMap;
 
 /// A service that exits successfully and waits at least this long to restart is a periodic job.
 const PERIODIC_DELAY: Duration = Duration::from_secs(30);
+/// With several tasks behind a port, a shorter streak of failures is the share of a lost task, and no outage.
+const MIN_SHARED_OUTAGE: Duration = Duration::from_secs(1);
 /// No event marks the moment when a server opens its port, so starting servers are polled.
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -39,11 +42,11 @@ pub(super) struct ServiceResult {
     pub converged: bool,
     /// Its tasks are meant to exit.
     pub one_shot: bool,
-    /// Total time without a ready task that accepts connections.
+    /// Total time in which every request failed. Without traffic, that without a task that would accept one.
     pub outage: Duration,
-    /// It has no such task at the end.
+    /// The outage has not ended.
     pub down: bool,
-    /// It had no ready task for some time, whether or not they accepted connections.
+    /// It had an outage, and for some time no ready task, whether or not they accepted connections.
     pub interrupted: bool,
     /// A task was ready before its server accepted connections.
     pub ready_too_early: bool,
@@ -51,6 +54,8 @@ pub(super) struct ServiceResult {
     pub recovery: Option<Duration>,
     pub requests: u64,
     pub failed_requests: u64,
+    /// The routes on which requests keep failing at the end, although the tasks behind them have recovered.
+    pub failing_routes: Vec<RouteCheck>,
     pub update_state: String,
     /// The scheduler finds no node for a task.
     pub pending: bool,
@@ -88,6 +93,8 @@ struct Snapshot {
     ready: Vec<(HostId, ContainerId)>,
     /// How many of the ready ones accept connections.
     serving: usize,
+    /// How many of those are being stopped, and so get no new connections from a load balancer.
+    stopping: usize,
 }
 
 #[derive(Clone, Default)]
@@ -104,7 +111,7 @@ struct Tracker {
 
 impl Tracker {
     fn is_down(&self) -> bool {
-        self.current.serving == 0 && !self.before.is_empty()
+        self.current.serving == self.current.stopping && !self.before.is_empty()
     }
 
     fn outage_until(&self, elapsed: Duration) -> Duration {
@@ -112,7 +119,8 @@ impl Tracker {
     }
 
     fn update(&mut self, new: Snapshot, elapsed: Duration) {
-        if (&new.ready, new.serving) != (&self.current.ready, self.current.serving) {
+        if (&new.ready, new.serving, new.stopping) != (&self.current.ready, self.current.serving, self.current.stopping)
+        {
             self.interrupted |= self.current.ready.is_empty() && elapsed > self.changed;
             (self.outage, self.changed) = (self.outage_until(elapsed), elapsed);
             self.ready_too_early |= new.serving < new.ready.len();
@@ -200,6 +208,7 @@ impl<'a> Meter<'a> {
                     self.next_poll = now + POLL_INTERVAL;
                 } else {
                     snapshot.serving += 1;
+                    snapshot.stopping += usize::from(host.engine.is_stopping(container.id));
                 }
             }
         }
@@ -274,7 +283,11 @@ impl<'a> Meter<'a> {
 
     /// The failed requests of the services that are up.
     pub fn avoidable_failures(&self, world: &World) -> u64 {
-        let services = self.trackers.iter().zip(&self.experiment.services).filter(|(tracker, _)| !tracker.is_down());
+        let services = self
+            .trackers
+            .iter()
+            .zip(&self.experiment.services)
+            .filter(|(tracker, service)| !tracker.is_down() && !service.fails_from_start);
         services.map(|(_, service)| requests(world, service).1).sum()
     }
 
@@ -296,7 +309,8 @@ impl<'a> Meter<'a> {
                 _ => {}
             }
         }
-        if !nodes.iter().all(is_known) || self.next_poll != Time::MAX {
+        let is_stopping = self.trackers.iter().any(|tracker| tracker.current.stopping > 0);
+        if !nodes.iter().all(is_known) || is_stopping || self.next_poll != Time::MAX {
             return false;
         }
         for task in view.tasks().unwrap_or_default().iter().filter(|it| matches!(&*it.desired, "running" | "ready")) {
@@ -310,6 +324,23 @@ impl<'a> Meter<'a> {
             }
         }
         running.iter().zip(&self.trackers).all(|(count, it)| count.is_none_or(|count| count == it.current.ready.len()))
+    }
+
+    /// A service's outage and whether it lasts, as its clients saw it. `None` if it got no traffic.
+    fn outage_of_clients(&self, service: &Service, tracker: &Tracker, world: &World) -> Option<(Duration, bool)> {
+        let stats = world.env.requests().traffic.of_step(&traffic_step(service))?;
+        let start = Time::ZERO + self.experiment.start;
+        let is_alone = tracker.before.len() == 1 && !service.forwards && !service.has_host_port();
+        let mut outage = Duration::ZERO;
+        let mut lasts = false;
+        for (from, to) in stats.streaks.iter().flatten().filter(|(_, to)| *to > start) {
+            let length = *to - start.max(*from);
+            if is_alone || length >= MIN_SHARED_OUTAGE {
+                outage += length;
+                lasts = stats.last_served < Some(*from);
+            }
+        }
+        Some((outage, lasts))
     }
 
     pub fn finish(self, seed: u64, world: &World, error: Option<String>) -> Measurement {
@@ -354,6 +385,8 @@ impl<'a> Meter<'a> {
         let is_stuck = kind != Kind::BrokenUpdate && &*reported.update.state == "updating";
         let recovery = (ready.len() >= desired && !is_stuck).then_some(tracker.changed);
         let (total, failures) = requests(world, service);
+        let of_tasks = (tracker.outage_until(elapsed), tracker.is_down());
+        let (outage, down) = self.outage_of_clients(service, tracker, world).unwrap_or(of_tasks);
         ServiceResult {
             converged: match kind {
                 Kind::Deploy => one_shot || recovery.is_some_and(|took| took <= elapsed / 2),
@@ -361,9 +394,12 @@ impl<'a> Meter<'a> {
                 _ => tracker.before.len() >= service.replicas().unwrap_or(1),
             },
             one_shot,
-            outage: tracker.outage_until(elapsed),
-            down: tracker.is_down(),
-            interrupted: !tracker.before.is_empty() && (tracker.interrupted || ready.is_empty()),
+            outage,
+            down,
+            interrupted: outage > Duration::ZERO
+                && !tracker.before.is_empty()
+                && (tracker.interrupted || ready.is_empty()),
+            failing_routes: Vec::new(),
             ready_too_early: tracker.ready_too_early,
             recovery,
             requests: total - tracker.requests_before.0,

@@ -191,8 +191,7 @@ impl<'a> Report<'a> {
         if measurement.error.is_some() {
             return self.changes.clear();
         }
-        for (service, result) in experiment.services.iter().zip(&measurement.services).filter(|_| kind != Kind::Deploy)
-        {
+        for (service, result) in experiment.results(measurement).filter(|_| kind != Kind::Deploy) {
             if let Some(change) =
                 self.changes.get_mut(&service.name).filter(|it| *it != "created" && *it != "restarted")
             {
@@ -335,7 +334,11 @@ impl<'a> Report<'a> {
             (errors, warnings) => format!("{} and {}", counted(errors, "error"), counted(warnings, "warning")),
         };
         let ignored = if ignored == 0 { String::new() } else { format!(" ({ignored} ignored)") };
-        format!("{} with {counts}{ignored}.", if self.passed() { "Passed" } else { "Failed" })
+        format!(
+            "{} with {counts}{ignored}.{}",
+            if self.passed() { "Passed" } else { "Failed" },
+            self.untested_summary()
+        )
     }
 
     fn assumptions(&self) -> BTreeSet<String> {
@@ -399,6 +402,7 @@ fn stray_dollars(drill: &Drill) -> Vec<Entry> {
                 message,
                 hint: None,
                 declaration: None,
+                always_fails: None,
             },
             advice: Advice::without_fix(&first.key, fix),
             file: first.file.clone(),

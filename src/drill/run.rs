@@ -3,11 +3,12 @@
 
 use super::experiment::{Experiment, Kind, Step};
 use super::measure::{Measurement, Meter, POLL_INTERVAL};
+use super::routes;
 use crate::engine::{Duration, Time};
 use crate::scenario::Plan;
 use crate::scenario::run::{Execution, Options, Run};
 use crate::session::{Session, Stop, TerminalId};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::{Mutex, PoisonError};
 
@@ -85,7 +86,7 @@ fn advance(session: &mut Session, until: Time, mut observe: impl FnMut(&Session)
 fn start(session: &mut Session, step: &Step) -> Result<TerminalId, String> {
     let host = session.world().host_named(&step.host).ok_or_else(|| format!("there is no node {}", step.host))?;
     let terminal = session.open(host, None);
-    session.track_loads(terminal, &step.name);
+    session.track_streaks(terminal, &step.name);
     session.type_lines(terminal, &step.commands).map_err(|error| error.to_string())?;
     Ok(terminal)
 }
@@ -105,7 +106,34 @@ impl Experiment {
         if let (None, Some((disruption, traffic))) = (&error, self.steps.split_last()) {
             error = self.disrupt(&mut session, &mut meter, traffic, disruption).err();
         }
-        (meter.finish(seed, session.world(), error), session)
+        let mut measurement = meter.finish(seed, session.world(), error);
+        if self.kind != Kind::Deploy && measurement.error.is_none() {
+            self.check_routes(&mut session, &mut measurement);
+        }
+        (measurement, session)
+    }
+
+    /// Finds the routes that keep failing, unless a service that has not recovered explains that.
+    fn check_routes(&self, session: &mut Session, measurement: &mut Measurement) {
+        let short = self.results(measurement).filter(|(_, result)| result.recovery.is_none());
+        let explained: BTreeSet<&str> =
+            short.flat_map(|(service, _)| service.with_dependents(&self.services)).collect();
+        let mut suspects = Vec::new();
+        for (service, result) in self.services.iter().zip(&measurement.services) {
+            // Traffic takes only one of a proxy's routes, and none that a change adds.
+            let is_suspect = result.down || service.forwards || self.kind == Kind::Change;
+            if is_suspect && !service.fails_from_start && !explained.contains(&*service.name) {
+                suspects.push(service);
+            }
+        }
+        if suspects.is_empty() {
+            return;
+        }
+        let checks = routes::check_settled(session, &self.deployed, &suspects);
+        for (service, result) in self.services.iter().zip(&mut measurement.services) {
+            result.failing_routes =
+                checks.iter().filter(|it| it.service == service.name && it.fails()).cloned().collect();
+        }
     }
 
     fn disrupt(

@@ -1,7 +1,7 @@
 //! A service of the stack: its spec, and what the drill has learnt about it.
 
 use super::clients::Clients;
-use super::data::DataMount;
+use super::data::{DataMount, last_name};
 use super::extension::Facts;
 use super::role::Role;
 use super::stand_in::Part;
@@ -10,6 +10,8 @@ use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::health::HealthCheck;
 use crate::swarm::daemon::image::facts::data::{SqliteFile, Store};
 use crate::swarm::daemon::image::facts::has_word;
+use crate::swarm::daemon::image::repository;
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Service {
@@ -51,6 +53,10 @@ pub(super) struct Service {
     pub speaks_http: bool,
     /// It is a reverse proxy, so its requests also fail when its backends do.
     pub forwards: bool,
+    /// The services to which it forwards requests.
+    pub backends: BTreeSet<String>,
+    /// Some of its requests fail even without a disruption.
+    pub fails_from_start: bool,
     /// Its command starts a server, rather than being a script throughout.
     pub runs_server: bool,
 }
@@ -65,6 +71,25 @@ impl Service {
     /// Whether a DNS name refers to it.
     pub fn is_called(&self, name: &str) -> bool {
         [&self.name, &self.spec.name].iter().any(|own| own.eq_ignore_ascii_case(name.trim_start_matches("tasks.")))
+    }
+
+    /// Its own name, and those of the services that forward to it or name it, directly or through others.
+    pub fn with_dependents<'a>(&'a self, services: &'a [Self]) -> BTreeSet<&'a str> {
+        let mut names = BTreeSet::new();
+        let mut pending = vec![self];
+        while let Some(used) = pending.pop() {
+            if names.insert(used.name.as_str()) {
+                let users = services
+                    .iter()
+                    .filter(|it| it.backends.contains(&used.name) || used.clients.services.contains(&it.name));
+                pending.extend(users);
+            }
+        }
+        names
+    }
+
+    pub fn is_traefik(&self) -> bool {
+        last_name(repository(&self.image)) == "traefik"
     }
 
     pub fn is_job(&self) -> bool {

@@ -61,7 +61,7 @@ fn has_word(text: &str, list: &str) -> bool {
 }
 
 /// Whether a text has the placeholder of a confidential value, or of an external secret or config.
-fn is_placeholder(text: &str) -> bool {
+pub(super) fn is_placeholder(text: &str) -> bool {
     text.contains("placeholder") || (text.contains("value-") && text.contains("-of-"))
 }
 

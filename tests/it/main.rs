@@ -22,6 +22,7 @@ mod network;
 mod replay;
 mod scenarios;
 mod scheduling;
+mod serving;
 mod shell;
 mod support;
 mod swarm;

@@ -279,7 +279,7 @@ impl Verifier<'_> {
     /// The fixes to reject, each with the reason.
     fn judge(&self, subjects: &[Subject], chosen: &[usize], seen: &[Seen]) -> BTreeMap<usize, String> {
         let (mut rejections, mut judged) = (BTreeMap::new(), BTreeSet::new());
-        for seen in seen {
+        for seen in seen.iter().filter(|it| !self.lacks_backend(&it.finding, seen)) {
             let Finding { id, service, .. } = &seen.finding;
             let was_tested = seen.kind.is_none_or(|kind| self.ran.values().any(|ran| is_alike(*ran, kind)));
             if let Some(index) = chosen.iter().find(|it| key(subjects[**it].finding) == key(&seen.finding)) {
@@ -291,6 +291,15 @@ impl Verifier<'_> {
             }
         }
         rejections
+    }
+
+    /// Whether a proxy fails to start only because a fix has broken one of its backends. Its own fixes are tried again.
+    fn lacks_backend(&self, finding: &Finding, seen: &[Seen]) -> bool {
+        let Some(proxy) = self.drill.stack.services.iter().find(|it| it.name == finding.service) else { return false };
+        let mut broken =
+            seen.iter().map(|it| &it.finding).filter(|it| it.id == "not-converged" && !self.known.contains(&key(it)));
+        finding.id == "not-converged"
+            && broken.any(|it| it.service != proxy.name && proxy.backends.contains(&it.service))
     }
 
     /// The fixes to give up for a new finding. There are none if it is less harmful than what its cause fixes.

@@ -2,9 +2,11 @@
 
 use super::Report;
 use super::text::{MAX_LIST_CHARS, some_of};
+use crate::drill::experiment::Kind;
 use crate::drill::findings;
 use crate::drill::fix::is_eligible;
 use crate::drill::service::Service;
+use crate::engine::Duration;
 use crate::swarm::daemon::image::facts::tags::has_no_registry;
 use std::collections::BTreeSet;
 
@@ -35,7 +37,56 @@ impl Report<'_> {
             self.local_images(),
         ];
         let ignores = listing("Ignored, but not found:", unused, "");
-        notes.into_iter().chain(self.guessed_data()).chain([ignores]).flatten().collect()
+        let others = notes.into_iter().chain(self.guessed_data()).chain([self.proxy_outages(), ignores]).flatten();
+        self.untested_notes().into_iter().chain(others).collect()
+    }
+
+    /// The sentence that follows the verdict, with a space before it. It is empty if everything was tested.
+    pub(super) fn untested_summary(&self) -> String {
+        let all = Vec::from_iter(&self.drill.untested);
+        let mut parts = Vec::new();
+        for group in all.chunk_by(|a, b| a.reason.subject() == b.reason.subject()) {
+            let names: BTreeSet<&str> = group.iter().map(|it| it.service.as_str()).collect();
+            parts.push(format!(
+                "{} {}",
+                group[0].reason.subject(),
+                some_of(&Vec::from_iter(names), MAX_LIST_CHARS / 2)
+            ));
+        }
+        if parts.is_empty() { String::new() } else { format!(" Not tested: {}.", parts.join("; ")) }
+    }
+
+    fn untested_notes(&self) -> Vec<String> {
+        let all = Vec::from_iter(&self.drill.untested);
+        let mut notes = Vec::new();
+        for group in all.chunk_by(|a, b| a.reason == b.reason) {
+            let lead = format!("Not tested, because {}:", group[0].reason.explanation());
+            notes.extend(listing(&lead, group.iter().map(|it| it.label()), ""));
+        }
+        notes
+    }
+
+    /// A proxy's clients can have an outage while tasks run throughout, as when Traefik has yet to find the new ones.
+    fn proxy_outages(&self) -> Option<String> {
+        let mut outages = Vec::new();
+        for proxy in self.drill.stack.services.iter().filter(|it| it.forwards && !it.fails_from_start) {
+            let entries = self
+                .entries
+                .iter()
+                .filter(|it| it.finding.service == proxy.name || proxy.backends.contains(&it.finding.service));
+            let reported: Vec<&Kind> =
+                entries.flat_map(|it| &it.evidence).flat_map(|evidence| &evidence.kinds).collect();
+            let rows = self.rows.iter().filter(|row| row.service == proxy.name && row.outage > Duration::ZERO);
+            // A short outage in a restart is a finding for no service.
+            let rows = rows
+                .filter(|row| !reported.contains(&&row.kind) && !row.kind.is_restart() && !row.kind.stops_managers());
+            if let Some(row) = rows.max_by_key(|row| row.outage) {
+                let length =
+                    if row.outage == Duration::MAX { "to the end".into() } else { findings::seconds(row.outage) };
+                outages.push(format!("{} ({}, {length})", proxy.name, row.kind.name()));
+            }
+        }
+        listing("For a time, every request failed at", outages, " --max-outage makes that a finding.")
     }
 
     fn local_images(&self) -> Option<String> {

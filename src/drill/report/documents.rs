@@ -3,6 +3,7 @@
 use super::{Entry, Report};
 use crate::drill::changes::Setting;
 use crate::drill::extension::Ignore;
+use crate::drill::untested::Untested;
 use crate::engine::Duration;
 use crate::i18n::Locale;
 use crate::markup::junit::{self, Case, Status};
@@ -12,6 +13,10 @@ use serde_json::{Map, Value, json};
 fn ignore_json(ignore: &Ignore) -> Value {
     let Ignore { service, id, reason, file, line } = ignore;
     json!({ "id": id, "service": service, "reason": reason, "file": file, "line": line })
+}
+
+fn untested_json(untested: &Untested) -> Value {
+    json!({ "service": untested.service, "route": untested.route, "reason": untested.reason.explanation() })
 }
 
 fn setting_json(Setting { key, change, values }: Setting) -> Value {
@@ -68,6 +73,7 @@ impl Report<'_> {
             "unused_ignores": self.unused_ignores().into_iter().map(ignore_json).collect::<Value>(),
             "revealed_by_patch": revealed.collect::<Value>(),
             "also_in_patch": follow_ups.collect::<Value>(),
+            "not_tested": self.drill.untested.iter().map(untested_json).collect::<Value>(),
             "caveats": self.caveats(),
         })
     }
@@ -91,7 +97,10 @@ impl Report<'_> {
         for name in self.drill.stack.services.iter().map(|service| &service.name) {
             let is_clean = self.entries.iter().all(|it| it.finding.service != *name);
             if is_clean && self.rows.iter().any(|row| row.service == *name) {
-                cases.push(Case::new(name, Status::Passed, ""));
+                let untested = self.drill.untested.iter().filter(|it| it.service == *name);
+                let notes =
+                    untested.map(|it| format!("Not tested, because {}: {}.", it.reason.explanation(), it.label()));
+                cases.push(Case { notes: notes.collect(), ..Case::new(name, Status::Passed, "") });
             }
         }
         cases

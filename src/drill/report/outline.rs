@@ -8,7 +8,8 @@ use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// Advice that names a flag, and its wording for the page, which has fields instead.
-const PAGE_WORDING: [(&str, &str); 4] = [
+const PAGE_WORDING: [(&str, &str); 5] = [
+    (" --max-outage makes that a finding.", ""),
     (GIVE_CLUSTER, "Set the numbers of managers and workers under Options."),
     ("add --stand-in ", "add a stand-in under Options for "),
     ("use --stand-in", "add a stand-in under Options"),

@@ -23,7 +23,7 @@ use case;
 pub const SLOW_RESTARTS: &str = "restart_policy: { delay: 25s }";
 
 /// Prepares a drill on one manager and two workers. `files` has stack.yml, and may have old.yml and cluster.toml.
-fn prepare(files: &[(&str, &str)]) -> Drill {
+pub fn prepare(files: &[(&str, &str)]) -> Drill {
     prepare_on((1, 2), files)
 }
 
@@ -41,7 +41,7 @@ fn prepare_on((managers, workers): (usize, usize), files: &[(&str, &str)]) -> Dr
 }
 
 /// The JSON report of the experiments whose names start with `only`.
-fn run(drill: &Drill, only: &str) -> Value {
+pub fn run(drill: &Drill, only: &str) -> Value {
     let mut report = Report::new(drill);
     for experiment in drill.experiments.iter().filter(|it| it.name.starts_with(only) || it.fixed_seed().is_some()) {
         report.add(experiment, &experiment.run(1), "");
@@ -49,12 +49,12 @@ fn run(drill: &Drill, only: &str) -> Value {
     report.to_json()
 }
 
-fn report(stack: &str, only: &str) -> Value {
+pub fn report(stack: &str, only: &str) -> Value {
     run(&prepare(&[("stack.yml", stack)]), only)
 }
 
 /// Each finding as `SERVICE ID`.
-fn ids(report: &Value) -> Vec<String> {
+pub fn ids(report: &Value) -> Vec<String> {
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     report["findings"]
         .as_array()
@@ -65,7 +65,7 @@ fn ids(report: &Value) -> Vec<String> {
 }
 
 #[track_caller]
-fn assert_findings(stack: &str, only: &str, expected: &[&str]) {
+pub fn assert_findings(stack: &str, only: &str, expected: &[&str]) {
     let report = report(stack, only);
     assert_eq!(ids(&report), expected, "{stack}\n{:#}", report["findings"]);
 }

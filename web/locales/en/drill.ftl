@@ -30,6 +30,7 @@ drill_impact_hardening = Hardening
 drill_fix_verified = Verified fix:
 drill_fix_unverified = Fix, not verified:
 drill_advice = Advice:
+drill_tried = Tried: { $fix }; but { $reason }.
 drill_manual = Apply it by hand: { $reason }.
 drill_show = Watch it happen
 drill_ignored = Ignored findings

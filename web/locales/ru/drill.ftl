@@ -30,6 +30,7 @@ drill_impact_hardening = Повышение надёжности
 drill_fix_verified = Проверенное исправление:
 drill_fix_unverified = Непроверенное исправление:
 drill_advice = Совет:
+drill_tried = Проверено: { $fix }. Причина отказа: { $reason }.
 drill_manual = Примените его вручную: { $reason }.
 drill_show = Посмотреть на схеме
 drill_ignored = Игнорируемые замечания

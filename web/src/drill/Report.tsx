@@ -95,6 +95,8 @@ function FindingCard({ finding, onLine, onShow }: { finding: FindingView } & Act
           <Prose text={finding.fix} />
         </span>
       </p>
+      {!finding.yaml &&
+        finding.rejected.map(({ fix, reason }, index) => <p key={index}>{t("drill_tried", { fix, reason })}</p>)}
       {finding.manual && <p class="warning">{t("drill_manual", { reason: finding.manual })}</p>}
       {finding.yaml && <pre>{finding.yaml.trimEnd()}</pre>}
       <div class="buttons">

@@ -1,0 +1,295 @@
+//! Asks [`serving`](crate::observe::serving) whether a stack's clients are served, and sets aside the failures that the
+//! drill's own stand-ins and placeholders may have caused.
+
+use super::findings::Finding;
+use super::stack::Service;
+use super::stand_in::is_placeholder;
+use super::untested::Reason;
+use super::{cause, ports};
+use crate::engine::Duration;
+use crate::observe::assessment::Assessment;
+use crate::observe::serving::{External, Failure, RouteResult, RouteStatus, Survey};
+use crate::session::Session;
+use crate::swarm::daemon::Container;
+use crate::swarm::proxy::Proxy;
+use crate::swarm::world::swarms::Swarm;
+use crate::swarm::world::{Obstacle, World};
+
+/// How often Traefik asks for the tasks of its backends.
+pub(super) const PROXY_DISCOVERY: Duration = Duration::from_secs(15);
+/// A failure is lasting after this many of those periods, which cover Traefik's longest wait after a failed poll.
+const LASTING_POLLS: usize = 5;
+/// Traefik picks a task's second network in one poll of eight, so this many miss a wrong pick once in 3,000 drills.
+const RANDOM_POLLS: usize = 60;
+/// The longest wait for a server to open its ports.
+const MAX_WARM_UP: Duration = Duration::from_minutes(20);
+/// The labels and flags of Traefik whose value decides where a request goes. A host name may be anything.
+const ROUTING_KEYS: [&str; 9] =
+    [".address", ".enable", ".endpoint", ".entrypoints", ".middlewares", ".network", ".port", ".scheme", ".service"];
+
+/// How requests reach a service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Route {
+    /// From outside the cluster, to a published port.
+    Published(u16),
+    /// Like that, with the path and the `Host` header of one of a reverse proxy's routes.
+    Proxy { port: u16, request: String },
+    /// From a container on an overlay network, to the service's name.
+    Overlay { network: String, port: u16 },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Served,
+    /// With the sentences of `why`, from which confidential values are removed.
+    Failed {
+        cause: String,
+        advice: Option<String>,
+    },
+    Untested(Reason),
+}
+
+/// The result for one route of one port.
+#[derive(Clone, Debug)]
+pub(super) struct RouteCheck {
+    pub service: String,
+    /// Such as `port 80 for shop.example.org/api`.
+    pub label: String,
+    /// The container's port.
+    pub port: u16,
+    /// It is not published.
+    pub is_internal: bool,
+    /// The services of the stack to which it is forwarded.
+    pub backends: Vec<String>,
+    /// How to send it traffic, if the results would mean anything.
+    pub traffic: Option<Route>,
+    pub is_refused: bool,
+    pub verdict: Verdict,
+}
+
+impl RouteCheck {
+    pub fn fails(&self) -> bool {
+        matches!(self.verdict, Verdict::Failed { .. })
+    }
+
+    /// Whether the same requests lead to it and to `other`. A published port may pass to another service.
+    pub fn has_clients_of(&self, other: &Self) -> bool {
+        self.traffic == other.traffic && (!self.is_internal || self.service == other.service)
+    }
+}
+
+/// One finding for the failing routes of a service. `when` is empty, or starts with a space.
+pub(super) fn finding(id: &'static str, service: &Service, failing: &[&RouteCheck], when: &str) -> Option<Finding> {
+    let (first, others) = failing.split_first()?;
+    let Verdict::Failed { cause, advice } = &first.verdict else { return None };
+    let others = match others {
+        [] => String::new(),
+        [second] => format!(" and on {}", second.label),
+        _ => format!(" and on {} other routes", others.len()),
+    };
+    let message = format!("fails requests on {}{others}{when}: {}", first.label, cause.trim_end_matches('.'));
+    let advice = advice.clone().unwrap_or_else(|| "deploy the stack in a lab, and ask `why` for the details".into());
+    let key = if first.is_internal || !first.backends.is_empty() { "" } else { "ports" };
+    Some(Finding::new(id, service, message).with_hint(key, advice))
+}
+
+fn running_containers(world: &World) -> impl Iterator<Item = &Container> {
+    world.hosts().iter().flat_map(|host| host.engine.containers.values()).filter(|container| container.runs())
+}
+
+/// One of a service's containers.
+pub(super) fn running_container<'a>(world: &'a World, service: &Service) -> Option<&'a Container> {
+    running_containers(world).find(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name))
+}
+
+fn await_poll(session: &mut Session) {
+    session.run(session.world().now() + PROXY_DISCOVERY, |_| true);
+}
+
+/// Checks some services of a stack that has been deployed and left alone.
+pub(super) fn check_deployment(session: &mut Session, stack: &[Service], services: &[&Service]) -> Vec<RouteCheck> {
+    let mut checks = check_settled(session, stack, services);
+    if running_containers(session.world()).filter_map(Container::proxy).any(Proxy::guesses_networks) {
+        for _ in 0..RANDOM_POLLS {
+            if checks.iter().any(RouteCheck::fails) {
+                break;
+            }
+            await_poll(session);
+            checks = check(session.world(), stack, services);
+        }
+    }
+    checks
+}
+
+/// Checks some services of a stack, and lets time pass to tell a lasting failure from one that ends by itself.
+pub(super) fn check_settled(session: &mut Session, stack: &[Service], services: &[&Service]) -> Vec<RouteCheck> {
+    let limit = session.world().now() + MAX_WARM_UP;
+    let mut polls = 0;
+    loop {
+        let world = session.world();
+        let checks = check(world, stack, services);
+        if polls == LASTING_POLLS || !checks.iter().any(|check| check.fails() || check.is_refused) {
+            return checks;
+        }
+        let is_warming_up = running_containers(world).any(|container| container.is_warming_up(world.now()));
+        if !is_warming_up || world.now() > limit || session.broken().is_some() {
+            polls += 1;
+        }
+        await_poll(session);
+    }
+}
+
+fn check(world: &World, stack: &[Service], services: &[&Service]) -> Vec<RouteCheck> {
+    let swarm = &world.swarms().pop().unwrap_or_default();
+    let Some(mut survey) = Survey::new(world, swarm) else { return Vec::new() };
+    survey.avoid_drained_nodes();
+    let mut checks = Vec::new();
+    for service in services {
+        let Some(deployed) = survey.state.services_called(&service.spec.name).next() else { continue };
+        let mut routes = survey.routes(deployed);
+        if let Some(port) = service.port
+            && !routes.iter().any(RouteStatus::answers)
+        {
+            // Without such clients, the overlay network only carries the drill's own traffic.
+            let has_clients = routes.is_empty() && service.has_clients();
+            routes.extend(survey.overlay_routes(deployed, port).into_iter().filter(|it| has_clients || it.answers()));
+        }
+        for route in &routes {
+            let named: Vec<_> = route.target.backends.iter().flat_map(|name| survey.services_named(name)).collect();
+            let backends = stack.iter().filter(|own| named.iter().any(|it| **it.name() == *own.spec.name)).collect();
+            checks.push(Case { world, swarm, stack, service, backends, route }.check());
+        }
+    }
+    checks
+}
+
+struct Case<'a> {
+    world: &'a World,
+    swarm: &'a Swarm,
+    stack: &'a [Service],
+    service: &'a Service,
+    backends: Vec<&'a Service>,
+    route: &'a RouteStatus,
+}
+
+impl Case<'_> {
+    fn check(&self) -> RouteCheck {
+        let RouteStatus { published, target, replies, .. } = self.route;
+        let verdict = self.verdict();
+        let mut label = format!("port {}", published.unwrap_or(target.port));
+        if target.host.is_some() || target.path != "/" {
+            label += &format!(" for {}{}", target.host.as_deref().unwrap_or_default(), target.path);
+        }
+        let is_meaningful = self.route.answers() || matches!(verdict, Verdict::Failed { .. });
+        RouteCheck {
+            service: self.service.name.clone(),
+            label,
+            port: target.port,
+            is_internal: published.is_none(),
+            backends: self.backends.iter().map(|backend| backend.name.clone()).collect(),
+            traffic: if is_meaningful { self.traffic() } else { None },
+            is_refused: replies.failed.iter().any(|it| matches!(it.obstacle, Some(Obstacle::Refused(_)))),
+            verdict,
+        }
+    }
+
+    fn traffic(&self) -> Option<Route> {
+        let target = &self.route.target;
+        let Some(port) = self.route.published else {
+            return Some(Route::Overlay { network: self.service.overlay.clone()?, port: target.port });
+        };
+        let path = target.path.trim_start_matches('/');
+        let request = match &target.host {
+            None if path.is_empty() => return Some(Route::Published(port)),
+            None => path.to_owned(),
+            Some(host) if is_plain(host) => format!("{path} host={host}"),
+            Some(_) => return None,
+        };
+        (path.is_empty() || is_plain(path)).then_some(Route::Proxy { port, request })
+    }
+
+    fn verdict(&self) -> Verdict {
+        match self.route.result() {
+            RouteResult::Served => Verdict::Served,
+            RouteResult::External(external) => Verdict::Untested(match external {
+                External::Name | External::Backend => Reason::ExternalBackend,
+                External::OtherStacks => Reason::NoRoutes,
+                External::Rule => Reason::Rule,
+                External::Configuration => Reason::Configuration,
+            }),
+            RouteResult::Failed(_) if self.is_parked() => Verdict::Untested(Reason::NoReplicas),
+            RouteResult::Failed(None) => Verdict::Failed { cause: "it has no running task".into(), advice: None },
+            RouteResult::Failed(Some(failure)) => {
+                self.doubt(failure).map_or_else(|| self.explain(failure), Verdict::Untested)
+            }
+        }
+    }
+
+    /// Whether it is scaled to zero beside others that have clients, as a standby is.
+    fn is_parked(&self) -> bool {
+        self.service.replicas() == Some(0) && self.stack.iter().any(|it| it.has_port() && it.replicas() != Some(0))
+    }
+
+    fn explain(&self, failure: &Failure) -> Verdict {
+        let Some(found) = Assessment::cause_of(self.world, self.swarm, &failure.probe) else {
+            return Verdict::Failed { cause: "only some of its tasks or backends answer".into(), advice: None };
+        };
+        if found.is_guess {
+            return Verdict::Untested(Reason::UnknownPorts);
+        }
+        let advice = found.advice.map(|advice| cause::redacted(advice, self.stack));
+        Verdict::Failed { cause: cause::redacted(found.summary, self.stack), advice }
+    }
+
+    /// Why a request that fails here may succeed on a real swarm.
+    fn doubt(&self, failure: &Failure) -> Option<Reason> {
+        let mut involved = self.backends.iter().chain([&self.service]);
+        if involved.any(|service| routes_by_unknown_value(service)) {
+            return Some(Reason::UnknownValue);
+        }
+        let proxy = running_container(self.world, self.service).and_then(Container::proxy);
+        let ignores_labels = proxy.is_some_and(|proxy| !proxy.is_nginx() && proxy.swarm_endpoint().is_none());
+        if ignores_labels && !self.stack.iter().any(has_traefik_labels) {
+            return Some(Reason::NoRoutes);
+        }
+        match failure.obstacle.as_ref()? {
+            Obstacle::Unresolved(name) if is_placeholder(name) => Some(Reason::UnknownValue),
+            Obstacle::Refused(port) => self.may_be_open(*port).then_some(Reason::UnknownPorts),
+            _ => None,
+        }
+    }
+
+    /// Whether the real server may accept the connection that was refused on a port.
+    fn may_be_open(&self, refused: u16) -> bool {
+        let mut servers = vec![(self.service, self.route.target.port)];
+        servers.extend(self.backends.iter().map(|backend| (*backend, refused)));
+        servers.into_iter().any(|(service, port)| {
+            let container = running_container(self.world, service);
+            container.is_some_and(|it| !it.listens(port.into()) && ports::may_open(service, it, port))
+        })
+    }
+}
+
+/// Whether a text can stand in a `load` command as it is.
+fn is_plain(text: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c))
+}
+
+fn has_traefik_labels(service: &Service) -> bool {
+    let mut keys = service.spec.labels.keys().chain(service.spec.task_template.container_spec.labels.keys());
+    keys.any(|key| key.starts_with("traefik.http."))
+}
+
+/// Whether a setting of Traefik comes from a variable that is unset here, or whose value is a placeholder.
+fn routes_by_unknown_value(service: &Service) -> bool {
+    let labels = service.spec.labels.iter().filter(|(key, _)| key.starts_with("traefik."));
+    let flags = service.spec.task_template.container_spec.args.iter().filter_map(|flag| flag.split_once('='));
+    labels.map(|(key, value)| (key.as_str(), value.as_str())).chain(flags).any(|(key, value)| {
+        let key = key.to_lowercase();
+        let decides = key.contains("constraint") || ROUTING_KEYS.iter().any(|end| key.ends_with(end));
+        let is_whole_rule = key.ends_with(".rule") && !value.contains("Host(");
+        key.contains("..")
+            || value.contains("``")
+            || ((decides || is_whole_rule) && (value.is_empty() || is_placeholder(value)))
+    })
+}

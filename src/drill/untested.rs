@@ -1,0 +1,89 @@
+//! What a drill could not test about a stack's clients. It fails nothing, but the verdict names it.
+
+use super::baseline::Profile;
+use super::routes::{RouteCheck, Verdict};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Reason {
+    NoRoutes,
+    ExternalBackend,
+    Configuration,
+    Rule,
+    UnknownValue,
+    Removed,
+    NoProxy,
+    NoReplicas,
+    UnknownPorts,
+}
+
+impl Reason {
+    /// Precedes the names of the services in the verdict.
+    pub fn subject(self) -> &'static str {
+        match self {
+            Self::NoProxy => "the routing to",
+            Self::NoReplicas | Self::UnknownPorts => "ports of",
+            _ => "routes of",
+        }
+    }
+
+    /// Completes "Not tested, because ...".
+    pub fn explanation(self) -> &'static str {
+        match self {
+            Self::NoRoutes => "no service of this stack has a route in the proxy",
+            Self::ExternalBackend => "a backend is outside the stack",
+            Self::Configuration => "the proxy or its configuration is not simulated",
+            Self::Rule => "the rule needs more than a host and a path",
+            Self::UnknownValue => "the route depends on a variable that is unset or confidential",
+            Self::Removed => "the change removes the port or the route",
+            Self::NoProxy => "no proxy of this stack forwards to the labelled service",
+            Self::NoReplicas => "the service has no replicas",
+            Self::UnknownPorts => "the drill cannot know where the server listens",
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Untested {
+    pub reason: Reason,
+    pub service: String,
+    /// The [label](RouteCheck::label) of a route, unless it is about the whole service.
+    pub route: Option<String>,
+}
+
+impl Untested {
+    pub fn route(reason: Reason, check: &RouteCheck) -> Self {
+        Self { reason, service: check.service.clone(), route: Some(check.label.clone()) }
+    }
+
+    pub fn label(&self) -> String {
+        match &self.route {
+            Some(route) => format!("{} ({route})", self.service),
+            None => self.service.clone(),
+        }
+    }
+}
+
+/// `guessed` are the services whose ports are only assumed to be open.
+pub(super) fn of_deployment(
+    profiles: &[Profile],
+    checks: &[RouteCheck],
+    guessed: &BTreeSet<String>,
+) -> BTreeSet<Untested> {
+    let mut untested = BTreeSet::new();
+    for check in checks {
+        if let Verdict::Untested(reason) = check.verdict {
+            untested.insert(Untested::route(reason, check));
+        }
+    }
+    for service in profiles.iter().map(|profile| &profile.service) {
+        let is_backend = checks.iter().any(|check| check.backends.contains(&service.name));
+        if guessed.contains(&service.name) && (is_backend || service.has_port()) {
+            untested.insert(Untested { reason: Reason::UnknownPorts, service: service.name.clone(), route: None });
+        }
+        if !is_backend && !service.is_traefik() && service.clients.has_proxy_labels {
+            untested.insert(Untested { reason: Reason::NoProxy, service: service.name.clone(), route: None });
+        }
+    }
+    untested
+}

@@ -1,0 +1,330 @@
+//! Disrupts generated stacks under `curl`, and compares everything that judges their clients with its status codes.
+//!
+//! `SWARMLAB_SERVING_CASES=FIRST..LAST` sets the seeds. It uses only released items, so it also compiles against earlier releases.
+
+use super::stacks::{SITE, Stack, pick};
+use crate::support::full_run;
+use crate::support::sandbox::Sandbox;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use swarmlab::drill::{self, Drill, Experiment, Report};
+use swarmlab::engine::{Duration, Seed, Time};
+use swarmlab::i18n::Locale;
+use swarmlab::observe::WorldView;
+use swarmlab::predicate::{Condition, Verdict};
+use swarmlab::scenario::{Plan, run};
+use swarmlab::session::{Session, TerminalId};
+use swarmlab::swarm::world::DaemonState;
+
+/// The node at which clients enter. It is never disrupted.
+const ENTRY: &str = "w2";
+const DISRUPTIONS: [&str; 8] =
+    ["update", "update", "broken-update", "broken-update", "node-loss", "drain", "engine-restart", "host-reboot"];
+/// The interval and the timeout of a drill's requests.
+const INTERVAL: Duration = Duration::from_millis(200);
+const TIMEOUT: Duration = Duration::from_secs(3);
+/// Ends a request before TCP sends its first packet again, into a later state.
+const SHORT_TIMEOUT: Duration = Duration::from_millis(900);
+/// Enough to reach every pair of a proxy's task and an application's task.
+const REQUESTS_PER_NODE: usize = 6;
+/// Two series of requests differ in their latencies, and so may see each end of an outage a few requests apart.
+const TOLERANCE: Duration = Duration::from_millis(1_500);
+
+type Period = (Time, Time);
+
+fn pass(session: &mut Session, time: Duration) {
+    session.run(session.world().now() + time, |_| true);
+}
+
+fn start(session: &mut Session, host: &str, line: &str) -> TerminalId {
+    let terminal = session.open(session.world().host_named(host).unwrap(), None);
+    session.type_lines(terminal, line).unwrap();
+    terminal
+}
+
+fn curl(session: &mut Session, node: &str, timeout: Duration) -> TerminalId {
+    let seconds = timeout.as_millis() as f64 / 1e3;
+    start(
+        session,
+        ENTRY,
+        &format!("curl -s -m {seconds} -H 'Host: {SITE}' -o /dev/null -w '%{{http_code}}' http://{node}/"),
+    )
+}
+
+fn succeeded(session: &mut Session, terminal: TerminalId) -> bool {
+    assert!(session.is_idle(terminal));
+    session.take_output(terminal).iter().any(|chunk| chunk.text == "200")
+}
+
+/// Whether each of a burst of requests to these nodes succeeds, on a copy and after a delay.
+fn burst(session: &Session, delay: Duration, nodes: &[&str], count: usize) -> Vec<bool> {
+    let mut copy = session.clone();
+    pass(&mut copy, delay);
+    let terminals: Vec<_> = nodes.repeat(count).iter().map(|node| curl(&mut copy, node, SHORT_TIMEOUT)).collect();
+    pass(&mut copy, SHORT_TIMEOUT + INTERVAL);
+    terminals.into_iter().map(|terminal| succeeded(&mut copy, terminal)).collect()
+}
+
+/// Whether any request succeeds, and whether any fails, at the nodes that are in service.
+fn truth(session: &Session, delay: Duration) -> (bool, bool) {
+    let hosts = session.world().hosts().iter().filter(|host| {
+        host.daemon == DaemonState::Running || (host.daemon != DaemonState::Off && host.network.ingress().is_some())
+    });
+    let results = burst(session, delay, &Vec::from_iter(hosts.map(|host| &*host.name)), REQUESTS_PER_NODE);
+    (results.contains(&true), results.contains(&false))
+}
+
+/// Whether a verdict on the services, such as "not serving (app)", allows this truth.
+fn allows(verdict: &str, (some_succeed, some_fail): (bool, bool)) -> bool {
+    if verdict.starts_with("serving slowly") {
+        // A proxy waits for a lost task and then asks another, so the client's timeout decides.
+        some_fail
+    } else if verdict.starts_with("serving") {
+        some_succeed && !some_fail
+    } else if verdict.starts_with("partly serving") {
+        some_succeed && (some_fail || verdict.contains(" is down"))
+    } else {
+        !some_succeed
+    }
+}
+
+/// Joins the periods that are less than `gap` apart.
+fn joined(periods: &[Period], gap: Duration) -> Vec<Period> {
+    let groups = periods.chunk_by(|a, b| b.0 - a.1 < gap);
+    groups.map(|group| (group[0].0, group[group.len() - 1].1)).collect()
+}
+
+/// The periods of a second or more in which every request failed.
+fn total_outages(failures: &[Period]) -> Vec<Period> {
+    joined(failures, INTERVAL).into_iter().filter(|(from, to)| *to - *from >= Duration::from_secs(1)).collect()
+}
+
+/// Each verdict on the services in a run's summary, with its time.
+fn summary_verdicts(report: &str) -> Vec<(Time, String)> {
+    let (_, summary) = report.split_once("What happened").expect(report);
+    let mut verdicts = Vec::new();
+    let row = summary.split("Services").nth(1).unwrap().split("Control plane").next().unwrap();
+    for (verdict, time) in row.split(';').filter_map(|item| item.trim().rsplit_once(" at ")) {
+        verdicts.push((Time::ZERO + Duration::parse(time).expect(row), verdict.to_owned()));
+    }
+    verdicts
+}
+
+#[derive(Default)]
+struct Tally {
+    agreed: BTreeMap<&'static str, usize>,
+    disagreed: BTreeMap<&'static str, usize>,
+    details: String,
+}
+
+impl Tally {
+    fn add(&mut self, subject: &'static str, agrees: bool, detail: String) {
+        let counts = if agrees { &mut self.agreed } else { &mut self.disagreed };
+        *counts.entry(subject).or_default() += 1;
+        if !agrees {
+            self.details += &format!("{subject}: {detail}\n");
+        }
+    }
+
+    fn check_moment(&mut self, session: &Session) {
+        let now = session.world().now();
+        let actual = truth(session, Duration::ZERO);
+        let answer = session.diagnose("").unwrap().render(Locale::ENGLISH);
+        let verdict = answer.lines().next().unwrap().strip_prefix("Services: ").expect(&answer);
+        let is_ok =
+            Condition::parse(&format!("answer('{ENTRY}', 80) == 'ok'")).unwrap().judge(&WorldView(session.world()));
+        let next = burst(session, Duration::ZERO, &[ENTRY], 1)[0];
+        self.add("verdict", allows(verdict, actual), format!("{verdict} at {now}, but {actual:?}"));
+        let agrees = (is_ok == Verdict::True) == next || verdict.starts_with("serving slowly");
+        self.add("answer", agrees, format!("{is_ok:?} at {now}, {verdict}"));
+    }
+}
+
+/// A stack and one of its drill's experiments. The experiment's scenario gives only the cluster and the commands.
+struct Case<'a> {
+    seed: u64,
+    stack: &'a Stack,
+    experiment: &'a Experiment,
+    scenario: toml::Table,
+}
+
+impl Case<'_> {
+    fn disruption(&self) -> &str {
+        self.scenario["step"].as_array().unwrap().last().unwrap()["run"].as_str().unwrap()
+    }
+
+    /// A scenario that deploys the original files, and runs some lines at the time of the disruption.
+    fn scenario(&self, lines: &[&str], duration: Duration) -> String {
+        let mut scenario = self.scenario.clone();
+        scenario.retain(|key, _| !matches!(key, "expect" | "measure" | "output"));
+        scenario["duration"] = duration.to_string().into();
+        let steps = scenario["step"].as_array_mut().unwrap();
+        steps.retain(|step| {
+            step["name"].as_str().is_some_and(|name| name == "deploy" || name.starts_with("drill-client"))
+        });
+        for &line in lines {
+            let at = self.experiment.start.to_string();
+            steps.push(BTreeMap::from([("at", at.as_str()), ("run", line)]).into());
+        }
+        scenario["seed"] = (self.seed as i64).into();
+        scenario["files"] = BTreeMap::from(self.files().map(|(path, _)| (path, path))).into();
+        scenario.to_string()
+    }
+
+    fn files(&self) -> [(&str, &str); 2] {
+        [("files/stack.yml", &self.stack.yaml), ("files/site.conf", &self.stack.site)]
+    }
+
+    fn run(&self, lines: &[&str], duration: Duration) -> Session {
+        let mut plan = Plan::parse("oracle", &self.scenario(lines, duration)).unwrap();
+        plan.files = self.files().map(|(path, text)| (path.into(), text.into())).into();
+        plan.run(&run::Options { trace: false, ..Default::default() }).session.clone()
+    }
+
+    /// What `swarmlab run` prints.
+    fn report(&self, lines: &[&str], duration: Duration) -> String {
+        let sandbox = Sandbox::empty("serving-oracle");
+        self.files().iter().for_each(|(path, text)| sandbox.write(path, text));
+        sandbox.write("case.toml", &self.scenario(lines, duration));
+        sandbox.ok("run case.toml", "")
+    }
+
+    /// Sends requests through the disruption, and returns the interval of each that failed.
+    fn failures(&self, mut session: Session, count: u64, moments: [u64; 3], tally: &mut Tally) -> Vec<Period> {
+        start(&mut session, "m1", self.disruption());
+        let mut sent = Vec::new();
+        for index in 0..count {
+            if moments.contains(&index) {
+                tally.check_moment(&session);
+            }
+            sent.push((session.world().now(), curl(&mut session, ENTRY, TIMEOUT)));
+            pass(&mut session, INTERVAL);
+        }
+        pass(&mut session, TIMEOUT);
+        sent.retain(|(_, terminal)| !succeeded(&mut session, *terminal));
+        sent.into_iter().map(|(at, _)| (at, at + INTERVAL)).collect()
+    }
+
+    fn check_loads(&self, failures: &[Period], length: Duration, tally: &mut Tally) {
+        let load = format!("load http://{ENTRY}/ host={SITE} for={length}");
+        let duration = self.experiment.start + length + TIMEOUT + INTERVAL;
+        let steady = self.run(&[&format!("{load} rate=5/s"), self.disruption()], duration);
+        let measured = steady.world().requests().longest_outage;
+        let longest =
+            joined(failures, Duration::from_secs(2)).iter().map(|(from, to)| *to - *from).max().unwrap_or_default();
+        tally.add(
+            "longest_outage",
+            measured.max(longest) - measured.min(longest) <= TOLERANCE,
+            format!("{measured}, but {longest}"),
+        );
+
+        let lines = [&format!("{load} rate=1/s arrivals=poisson"), self.disruption()];
+        let sparse = self.run(&lines, duration);
+        let reported = &sparse.world().requests().outages;
+        let verdicts = summary_verdicts(&self.report(&lines, duration));
+        for (from, to) in total_outages(failures) {
+            let inside = from + TOLERANCE..to - TOLERANCE;
+            tally.add(
+                "sparse load",
+                reported.iter().all(|(_, end)| !inside.contains(end)),
+                format!("{reported:?} in {inside:?}"),
+            );
+            let stated = verdicts.iter().rfind(|(at, _)| *at <= from + (to - from) / 2);
+            tally.add(
+                "summary",
+                stated.is_some_and(|(_, it)| it != "serving"),
+                format!("{verdicts:?} in {from} to {to}"),
+            );
+        }
+        let actual = truth(&sparse, Duration::ZERO);
+        tally.add(
+            "summary",
+            verdicts.last().is_some_and(|(_, it)| allows(it, actual)),
+            format!("{verdicts:?}, but {actual:?}"),
+        );
+    }
+}
+
+fn check_drill(report: &Value, row: &Value, failures: &[Period], end: Time, tally: &mut Tally) {
+    let outages = total_outages(failures);
+    let total = outages.iter().fold(Duration::ZERO, |sum, (from, to)| sum + (*to - *from));
+    let stays_down = outages.last().is_some_and(|(_, to)| *to == end);
+    let agrees = match row["outage_seconds"].as_f64().map(|seconds| Duration::from_millis((seconds * 1e3) as i64)) {
+        Some(measured) => !stays_down && measured.max(total) - measured.min(total) <= TOLERANCE,
+        None => stays_down,
+    };
+    tally.add("drill's outage", agrees, format!("{row}, but {outages:?}"));
+    let ids: Vec<&str> = report["findings"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
+    let claims_outage = ids.iter().any(|id| id.ends_with("-serving"));
+    let keeps_failing = failures.last().is_some_and(|(_, to)| end - *to < Duration::from_secs(15));
+    let is_mentioned = !ids.is_empty() || report["caveats"].to_string().contains("every request failed");
+    let is_restart = ["engine-restart", "host-reboot"].iter().any(|kind| report["services"].to_string().contains(kind));
+    let agrees = (!stays_down || !ids.is_empty())
+        && (!claims_outage || keeps_failing)
+        && (is_mentioned || is_restart || total <= TOLERANCE);
+    tally.add("drill's findings", agrees, format!("{ids:?}, but {outages:?}"));
+}
+
+fn prepare(stack: &Stack, managers: usize) -> Drill {
+    let mut options = drill::Options::default();
+    options.name = "shop".into();
+    options.directory = "/project".into();
+    options.files = vec!["stack.yml".into()];
+    options.managers = Some(managers);
+    options.workers = Some(2);
+    let read = |path: &str| Ok(if path.ends_with(".yml") { &stack.yaml } else { &stack.site }.clone().into_bytes());
+    Drill::prepare(&options, &read).unwrap_or_else(|error| panic!("{error}\n{}", stack.yaml))
+}
+
+/// Returns a description of the case.
+fn check(seed: u64, tally: &mut Tally) -> String {
+    let random = &mut Seed(seed).stream("serving", &0u8);
+    let stack = &Stack::draw(random);
+    let drill = prepare(stack, pick(random, &[1, 1, 3]));
+    let kind = pick(random, &DISRUPTIONS);
+    let alike = drill
+        .experiments
+        .iter()
+        .filter(|it| it.name.replace("leader", "node").starts_with(kind) && !it.name.ends_with(ENTRY));
+    let experiment = drill.experiments.iter().find(|it| it.fixed_seed().is_some());
+    let experiment = experiment.unwrap_or_else(|| pick(random, &Vec::from_iter(alike)));
+    let scenario = drill.files()[&format!("{}.toml", experiment.name)].parse().unwrap();
+    let case = Case { seed, stack, experiment, scenario };
+    let mut report = Report::new(&drill);
+    report.add(experiment, &experiment.run(seed), "");
+    let report = report.to_json();
+
+    let settled = if experiment.fixed_seed().is_some() { Duration::from_minutes(1) } else { experiment.start };
+    let session = case.run(&[], settled);
+    let (_, some_fail) = truth(&session, Duration::from_secs(30));
+    tally.check_moment(&session);
+    let subject = if some_fail { "drill of a failing stack" } else { "drill of a serving stack" };
+    tally.add(subject, report["passed"] != some_fail, format!("{} {}", report["findings"], report["caveats"]));
+    if let Some(row) = report["services"][stack.front].as_object().and_then(|rows| rows.values().next()) {
+        // The requests go on after the drill's, which may have stopped too early.
+        let count = row["requests"].as_u64().unwrap() + 100;
+        let length = INTERVAL * count as i64;
+        let moments = [1 + random.below(25), 25 + random.below(75), 1 + random.below(count)];
+        let failures = case.failures(session, count, moments, tally);
+        check_drill(&report, row, &failures, Time::ZERO + settled + length, tally);
+        case.check_loads(&failures, length, tally);
+    }
+    format!("== seed {seed}, {}\n{}{}", experiment.name, stack.yaml, stack.site)
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_judge_agrees_with_plain_requests() {
+    let usual = if full_run() { "1..100" } else { "1..16" };
+    let seeds = std::env::var_os("SWARMLAB_SERVING_CASES").unwrap_or_else(|| usual.into());
+    let (first, last) = seeds.to_str().and_then(|seeds| seeds.split_once("..")).expect("FIRST..LAST");
+    let mut tally = Tally::default();
+    for seed in first.parse().unwrap()..=last.parse().unwrap() {
+        let case = check(seed, &mut tally);
+        if !tally.details.is_empty() {
+            println!("{case}{}", std::mem::take(&mut tally.details));
+        }
+    }
+    println!("agreed: {:?}", tally.agreed);
+    assert!(tally.disagreed.is_empty(), "disagreed: {:?}", tally.disagreed);
+}
