@@ -115,7 +115,7 @@ impl Summary {
     /// A pass completes the lesson, even if the student has left before its summary. Only a solution costs points.
     fn state(&self) -> State {
         match self.score {
-            Some(Score { passed: true, points, most }) if !self.is_finished() => {
+            Some(Score { passed: true, points, most, .. }) if !self.is_finished() => {
                 if points < most {
                     State::Assisted
                 } else {

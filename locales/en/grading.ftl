@@ -69,6 +69,7 @@ grade_export_choose_lesson = Not written. Choose one of the graded lessons with 
 grade_export_nothing = Not written, because no recording was graded.
 grade_export_scaled = `{ $column }` has the grades of { $lesson }, scaled to { $maximum }.
 grade_export_unscaled = `{ $column }` has the points of { $lesson }. They are not scaled, because the roster has no maximum grade.
+grade_export_mixed_maxima = These grades cannot be compared: their revisions of the lesson have different maxima ({ $maxima }). Use a roster with a maximum grade to scale them.
 grade_export_none = { $student }: no new grade ({ $reason }).
 grade_export_namesakes = several rows have this name; add a column of ids
 grade_export_unlisted = not on the roster

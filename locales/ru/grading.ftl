@@ -69,6 +69,7 @@ grade_export_choose_lesson = Файл не записан. Выберите од
 grade_export_nothing = Файл не записан: нет ни одной оценённой записи.
 grade_export_scaled = Столбец `{ $column }` содержит оценки за { $lesson }, приведённые к максимуму { $maximum }.
 grade_export_unscaled = Столбец `{ $column }` содержит баллы за { $lesson } без пересчёта: в списке группы нет максимальной оценки.
+grade_export_mixed_maxima = Эти оценки нельзя сравнивать: у редакций урока разные максимумы ({ $maxima }). Для пересчёта возьмите список группы с максимальной оценкой.
 grade_export_none = { $student }: без новой оценки ({ $reason }).
 grade_export_namesakes = это имя есть в нескольких строках; добавьте столбец идентификаторов
 grade_export_unlisted = нет в списке группы

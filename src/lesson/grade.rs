@@ -12,6 +12,7 @@ mod gradebook;
 mod group;
 mod incident;
 pub mod marks;
+mod ranking;
 #[cfg(feature = "native")]
 mod roster;
 #[cfg(feature = "native")]
@@ -28,6 +29,7 @@ use serde::{Deserialize, Serialize};
 pub use self::personal_seed as own_seed;
 pub use attempt::{Attempt, Grader};
 pub(crate) use challenges::Challenges;
+pub(crate) use ranking::Score;
 #[cfg(feature = "native")]
 pub(crate) use {
     export::{GradeColumn, Measure},
@@ -68,26 +70,6 @@ impl Outcome {
             }
             _ => "",
         }
-    }
-}
-
-/// The outcome and the points of a grade. A better result compares as greater.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Score {
-    pub passed: bool,
-    pub points: u32,
-    pub most: u32,
-}
-
-impl Score {
-    pub(super) fn of(grade: &Grade) -> Self {
-        Self { passed: grade.outcome == Outcome::Passed, points: grade.points, most: grade.most }
-    }
-
-    /// Grades the text of a recording. `None` if it is refused or cannot be graded.
-    pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
-        let grade = Grader::new(course, sources).grade("", text).grade;
-        matches!(grade.outcome, Outcome::Passed | Outcome::Open).then(|| Self::of(&grade))
     }
 }
 

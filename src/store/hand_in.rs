@@ -75,7 +75,7 @@ impl Store {
         floor: Option<Score>,
     ) -> Option<Entry> {
         self.add_files(&mut related, except);
-        related.retain(|entry| entry.summary.score.is_none() || entry.summary.score > floor);
+        related.retain(|entry| entry.summary.score.is_none_or(|score| Some(score.upper_bound()) > floor));
         related.retain(|entry| entry.recording().is_some_and(|other| is_same_exercise(&other, recording)));
         self.best_above(related, floor)
     }
@@ -93,7 +93,7 @@ impl Store {
     /// scores select what is graded.
     fn best_above(&self, mut versions: Vec<Entry>, mut floor: Option<Score>) -> Option<Entry> {
         for entry in &mut versions {
-            entry.summary.score = self.score(entry);
+            entry.summary.score = self.score(entry).map(Score::upper_bound);
         }
         versions.sort_by_cached_key(|entry| {
             let cost = entry.recording().map(|recording| ReplayCost::of(&recording));

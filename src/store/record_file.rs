@@ -102,6 +102,19 @@ impl RecordFile {
         facts.stored = stored.as_ref().and_then(|version| version.score);
 
         let action = facts.decide();
+        let kept = match action {
+            FileAction::Write | FileAction::Replace => facts.present,
+            FileAction::Restore => facts.stored,
+            FileAction::Keep => facts.in_file,
+            FileAction::UseOtherFile => None,
+        };
+        if let Some(kept) = kept {
+            // An open retake may still win the file itself.
+            let passed = facts.present.is_some_and(|score| score.passed).then_some(present);
+            for version in found.version.iter().chain(passed) {
+                self.keep_if_more_unaided(version, kept)?;
+            }
+        }
         if matches!(action, FileAction::Replace | FileAction::Restore) && !self.has_copy(&found, present, store) {
             let backup = back_up(&*self.files.disk, &self.path).map_err(write_failed)?;
             self.backups.retain(|earlier| *earlier != backup);
@@ -126,6 +139,41 @@ impl RecordFile {
             Some(_) => Holds::Present,
         };
         Ok(())
+    }
+
+    /// The second file to hand in, for a version with fewer points but more unaided challenges.
+    fn unaided_path(&self, recording: &Recording) -> PathBuf {
+        let stem = self.path.file_stem().unwrap_or_default().to_string_lossy();
+        let first = self.path.with_file_name(format!("{stem}-unaided.rec"));
+        let path = numbered(&first).find(|path| {
+            !self.files.disk.exists(path)
+                || self.files.recording(path).is_some_and(|old| is_same_exercise(&old, recording))
+        });
+        path.expect("the sequence is endless")
+    }
+
+    /// One file cannot hold the best result under both scores, and the student need not know which is graded.
+    fn keep_if_more_unaided(&self, version: &Version, kept: Score) -> Result<(), Text> {
+        let Some(score) = version.score.filter(|score| score.has_more_unaided_than(kept)) else { return Ok(()) };
+        let path = self.unaided_path(&version.recording);
+        if self.files.score(&path).is_some_and(|old| !score.has_more_unaided_than(old)) {
+            return Ok(());
+        }
+        if self.files.disk.exists(&path) {
+            back_up(&*self.files.disk, &path).map_err(write_failed)?;
+        }
+        let is_private = !version.recording.confidential_files().is_empty();
+        self.files.disk.write(&path, version.text.as_bytes(), is_private).map_err(write_failed)
+    }
+
+    /// The name of the second file, while it has more unaided challenges than this one.
+    pub fn more_unaided(&self) -> Option<String> {
+        let last = self.last.as_ref()?;
+        let path = self.unaided_path(&last.recording);
+        if !self.files.disk.exists(&path) {
+            return None;
+        }
+        self.files.score(&path)?.has_more_unaided_than(last.score?).then(|| self.files.shown(&path))
     }
 
     fn write(&mut self, version: Version) -> Result<(), Text> {

@@ -34,7 +34,7 @@ pub(crate) fn with_id_warning(student: Option<&str>, text: Text) -> Text {
 /// What a recording earns if it is handed in.
 fn grade(score: Option<Score>) -> Text {
     match score {
-        Some(Score { passed: true, points, most }) => t!(store_result_passed, points, most),
+        Some(Score { passed: true, points, most, .. }) => t!(store_result_passed, points, most),
         Some(Score { points, most, .. }) => t!(store_result_failed, points, most),
         None => t!(store_result_ungraded),
     }
@@ -118,7 +118,9 @@ impl Autosave {
             Holds::Better => t!(store_submit_better, result),
             _ => t!(store_submit_result, result),
         };
-        let text = Text::join([score, t!(store_submit, file = file.shown())], "\n");
+        let mut lines = vec![score, t!(store_submit, file = file.shown())];
+        lines.extend(file.more_unaided().map(|file| t!(store_submit_unaided, file)));
+        let text = Text::join(lines, "\n");
         Some(with_id_warning(presenter.student().as_deref(), text))
     }
 
@@ -215,7 +217,11 @@ impl Store {
             return FileResult::AsListed;
         }
         let score = self.score(&in_file.entry);
-        match score.cmp(&entry.summary.score) {
+        let listed = match entry.summary.score {
+            old @ Some(Score { challenges: None, .. }) => self.verified(&entry.text, old),
+            listed => listed,
+        };
+        match score.cmp(&listed) {
             Ordering::Less => FileResult::Stale,
             Ordering::Equal => FileResult::AsListed,
             Ordering::Greater => FileResult::Better(score),
@@ -260,7 +266,15 @@ impl Store {
                 _ => None,
             }
         };
-        attempts.iter().filter(is_better).filter_map(remark).collect()
+        attempts.iter().filter(is_better).filter_map(remark).chain(self.more_unaided(attempts, best)).collect()
+    }
+
+    /// Names the student's version that is listed with the most unaided challenges, unless `best` has as many.
+    fn more_unaided(&self, attempts: &[Entry], best: &Entry) -> Option<Text> {
+        let own = attempts.iter().filter(|it| it.group == best.group && it.summary.student == best.summary.student);
+        let most = own.max_by_key(|entry| entry.summary.score.map(|score| (score.unaided_share(), score)))?;
+        let has_more = most.summary.score?.has_more_unaided_than(best.summary.score?);
+        has_more.then(|| t!(store_passed_over_unaided, entry = self.location(most)))
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::lesson::Flow;
 use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Challenges {
     /// Those that were completed before their answer was shown.
     pub unaided: u32,

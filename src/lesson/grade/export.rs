@@ -147,7 +147,13 @@ impl<'a> GradeColumn<'a> {
         if measure == Measure::Unaided {
             notes.push(t!(grade_export_unaided));
         }
-        let mut gradebook = Gradebook::of(attempts);
+        let mut gradebook = match measure {
+            Measure::Points => Gradebook::of(attempts),
+            Measure::Unaided => {
+                Gradebook::ranked_by(attempts, |it| it.score().map(|score| (score.unaided_share(), score)))
+            }
+        };
+        let mut maxima = BTreeSet::new();
         let mut numbers = Vec::new();
         for listed in &self.roster.students {
             let student = listed.id.as_str();
@@ -167,6 +173,7 @@ impl<'a> GradeColumn<'a> {
                 notes.push(t!(grade_export_none, student, reason = t!(grade_export_no_challenges)));
                 continue;
             };
+            maxima.insert(most);
             if grade.outcome == Outcome::Open {
                 notes.push(t!(grade_export_open, student, points = grade.points, most = grade.most));
             }
@@ -193,6 +200,9 @@ impl<'a> GradeColumn<'a> {
         notes.extend(
             gradebook.0.keys().map(|student| t!(grade_export_none, student, reason = t!(grade_export_unlisted))),
         );
+        if self.maximum.is_none() && maxima.len() > 1 {
+            notes.push(t!(grade_export_mixed_maxima, maxima = Text::join(maxima.iter().map(u32::to_string), ", ")));
+        }
         notes.push(t!(grade_export_total, count = numbers.len()));
         Ok(Export { bytes: self.roster.document.with_numbers(self.index, numbers), notes })
     }

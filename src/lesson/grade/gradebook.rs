@@ -46,7 +46,7 @@ impl Submission {
 /// A student's result in one lesson.
 #[derive(Clone, Copy)]
 pub(super) struct Cell<'a> {
-    /// The highest-scoring attempt that passed, or else the highest-scoring one.
+    /// The best attempt.
     pub attempt: &'a Attempt,
     /// The position of that attempt in the class's list.
     pub index: usize,
@@ -79,14 +79,11 @@ pub(super) struct Gradebook<'a>(pub BTreeMap<&'a str, Row<'a>>);
 
 impl<'a> Gradebook<'a> {
     pub fn of(attempts: &'a [Attempt]) -> Self {
-        let rank = |attempt: &Attempt| {
-            (
-                attempt.grade.outcome == Outcome::Passed,
-                attempt.grade.points,
-                attempt.unaided(),
-                !attempt.grade.steps.is_empty(),
-            )
-        };
+        Self::ranked_by(attempts, Attempt::score)
+    }
+
+    /// Like [`Self::of`], with the attempt of the highest `rank` in each cell.
+    pub fn ranked_by<R: Ord>(attempts: &'a [Attempt], rank: impl Fn(&Attempt) -> R) -> Self {
         let mut rows: BTreeMap<&str, Row> = BTreeMap::new();
         for (index, attempt) in attempts.iter().enumerate().filter(|(_, attempt)| attempt.duplicate_of.is_none()) {
             let row = rows.entry(attempt.student()).or_default();

@@ -110,7 +110,7 @@ fn number(group: &mut [Attempt], locale: Locale) {
         }
     }
     let counted = (0..group.len()).filter(|index| group[*index].duplicate_of.is_none());
-    let best = counted.max_by_key(|index| (group[*index].grade.points, group[*index].unaided()));
+    let best = counted.max_by_key(|index| group[*index].score());
     group.iter_mut().enumerate().for_each(|(index, attempt)| attempt.best = Some(index) == best);
 }
 

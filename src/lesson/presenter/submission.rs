@@ -9,7 +9,10 @@ impl LessonPresenter {
     /// What `swarmlab grade` would give a recording of the present. `points` are the course's, which an incident ignores.
     pub(crate) fn score(&self, points: Points) -> Score {
         let flow = &self.guide.flow;
-        self.incident.as_ref().map_or_else(|| Score::of(&grade::score(points, &flow.lesson, flow)), |it| it.score())
+        match &self.incident {
+            Some(incident) => incident.score(),
+            None => Score::of(&grade::score(points, &flow.lesson, flow), Challenges::of(flow)),
+        }
     }
 
     /// The id of the student, if the attempt was started with one.

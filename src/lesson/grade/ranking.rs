@@ -1,0 +1,74 @@
+//! Decides which of two results is better, for the store and for `grade`.
+
+use super::{Attempt, Challenges, Grade, Grader, Outcome};
+use crate::lesson::{Course, Sources};
+use serde::{Deserialize, Serialize};
+use std::cmp::Ordering;
+
+/// The result of an attempt. A better one compares as greater: by the pass, then by the share of the points, and then by the
+/// share of unaided challenges. Shares count because the revisions of a lesson differ in length.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Score {
+    pub passed: bool,
+    pub points: u32,
+    pub most: u32,
+    /// `None` in the summaries that releases before 0.6.0 stored.
+    pub challenges: Option<Challenges>,
+}
+
+/// A fraction in fixed point, with enough digits to tell any two apart.
+fn share(earned: u32, most: u32) -> u128 {
+    (u128::from(earned) << 64) / u128::from(most.max(1))
+}
+
+impl Score {
+    pub(in crate::lesson) fn of(grade: &Grade, challenges: Challenges) -> Self {
+        let passed = grade.outcome == Outcome::Passed;
+        Self { passed, points: grade.points, most: grade.most, challenges: Some(challenges) }
+    }
+
+    /// Grades the text of a recording. `None` if it is refused or cannot be graded.
+    pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
+        Grader::new(course, sources).grade("", text).score()
+    }
+
+    /// Orders results for `--score unaided`. `None` if there was no challenge to solve.
+    pub(crate) fn unaided_share(self) -> Option<u128> {
+        self.challenges.filter(|it| it.total > 0).map(|it| share(it.unaided, it.total))
+    }
+
+    /// Whether `--score unaided` would give it a higher grade than `other`.
+    pub(crate) fn has_more_unaided_than(self, other: Self) -> bool {
+        self.unaided_share().unwrap_or(0) > other.unaided_share().unwrap_or(0)
+    }
+
+    /// The most that a replay can make of a stored score.
+    pub(crate) fn upper_bound(self) -> Self {
+        Self { challenges: self.challenges.or(Some(Challenges { unaided: u32::MAX, total: u32::MAX })), ..self }
+    }
+
+    /// The raw numbers come last, so that only equal scores rank the same.
+    fn rank(self) -> impl Ord {
+        (self.passed, share(self.points, self.most), self.unaided_share(), self.points, self.most, self.challenges)
+    }
+}
+
+impl Ord for Score {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.rank().cmp(&other.rank())
+    }
+}
+
+impl PartialOrd for Score {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Attempt {
+    /// `None` if it is refused or cannot be graded.
+    pub(super) fn score(&self) -> Option<Score> {
+        let is_graded = matches!(self.grade.outcome, Outcome::Passed | Outcome::Open);
+        is_graded.then(|| Score::of(&self.grade, self.challenges.unwrap_or_default()))
+    }
+}
