@@ -204,6 +204,7 @@ why_replaced_by = It was replaced by task { $id }. Run `why { $task }` for the c
 ## Headlines
 
 why_state_unavailable = The state of { $name } is unavailable: the swarm has no leader
+evidence_sole_host = All { $count } running replicas of { $service } were on { $node }
 why_exit_unreported = Its container has in fact stopped, but the managers do not know this yet.
 why_not_in_swarm = { $node } is not part of a swarm
 why_duplicate_node = This hostname is listed twice: node { $id } ({ $state }) is a stale entry from before the host left the swarm. Remove it with `docker node rm { $id }`.

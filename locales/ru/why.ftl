@@ -204,6 +204,7 @@ why_replaced_by = Её заменила задача { $id }. О текущей 
 ## Headlines
 
 why_state_unavailable = Состояние { $name } недоступно: в swarm нет лидера
+evidence_sole_host = Все работавшие реплики { $service } ({ $count }) находились на { $node }
 why_exit_unreported = На самом деле её контейнер остановлен, но менеджеры об этом ещё не знают.
 why_not_in_swarm = { $node } не входит в swarm
 why_duplicate_node = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из swarm. Удалить её: `docker node rm { $id }`.

@@ -210,7 +210,8 @@ fn subject_findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject
         }
         Subject::Service(service) => {
             findings.extend(quorum::lost(cx));
-            findings.extend(assessment.of_service(cx, service));
+            let own = assessment.of_service(cx, service).into_iter();
+            findings.extend(own.map(|finding| service::with_sole_host(cx, service, finding)));
         }
         Subject::Task { service, slot, node } => {
             findings.extend(quorum::lost(cx));

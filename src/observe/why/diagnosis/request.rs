@@ -133,6 +133,10 @@ pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option
         return None;
     }
     let finding = Some(diagnose(cx, &trace)).filter(|finding| finding.severity <= Severity::Error)?;
+    // No rule confirms what the last hop met, so after a change it may be over. The probes find what fails now.
+    if finding.is("cause_last_hop") && super::command::changed_since(cx, trace.begun) {
+        return None;
+    }
     let finding = finding.fact(t!(evidence_request, number = trace.number, to = trace.to.to_string()));
     let mut later = recent(cx).take_while(|later| later.number > trace.number && !trace.for_another);
     let cause = message_id(&finding.cause);

@@ -42,6 +42,24 @@ pub(super) fn findings(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
     findings
 }
 
+/// Adds to a finding about a host that is off that it had all of a service's replicas. Without a leader, no rule about
+/// tasks can say so.
+pub(super) fn with_sole_host(cx: &Context<'_>, service: &str, finding: Finding) -> Finding {
+    let (None, Some(store)) = (cx.state, cx.world.last_committed()) else { return finding };
+    let Some(own) = store.services.values().find(|own| **own.name() == *service) else { return finding };
+    let running = store.tasks_of_service(own.key).filter(|task| task.status.state == TaskState::Running);
+    let wanted = running.filter(|task| task.desired == TaskState::Running);
+    let hosts: Vec<_> = wanted.filter_map(|task| Some(store.nodes.get(task.node?)?.host)).collect();
+    if hosts.len() < 2 || hosts.iter().any(|host| *host != hosts[0]) {
+        return finding;
+    }
+    let host = cx.world.host(hosts[0]);
+    if node::powered_off(cx, host).is_none_or(|off| off.cause != finding.cause) {
+        return finding;
+    }
+    finding.fact(t!(evidence_sole_host, service, count = hosts.len(), node = host.name))
+}
+
 /// Whether all of a service's tasks run, none is failing its health check, and no update is under way.
 pub(super) fn is_healthy(cx: &Context<'_>, service: &Service) -> bool {
     let wanted = match service.spec.mode {
