@@ -71,7 +71,7 @@ pub enum Command {
     Learn(LearnArgs),
     /// Troubleshoot a generated incident with the tools of a real operator.
     Incident(IncidentArgs),
-    /// Present a lesson to a class, with voting and presenter notes.
+    /// Present a story or a lesson to a class.
     Present(PresentArgs),
     /// Grade recordings of lessons and incidents by replaying them.
     Grade(GradeArgs),
@@ -318,6 +318,9 @@ pub struct RunArgs {
     /// Override the scenario's random seed.
     #[arg(long)]
     pub seed: Option<u64>,
+    /// Print everything: each round of a restart loop, progress bars, repeated output and the whole summary.
+    #[arg(long, short, conflicts_with = "quiet")]
+    pub verbose: bool,
     /// Write the event trace as JSON Lines.
     #[arg(long, value_name = "F.jsonl")]
     pub trace: Option<PathBuf>,
@@ -492,7 +495,7 @@ fn parse_jobs(text: &str) -> Result<NonZeroU16, String> {
 pub struct ShellArgs {
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// Order of equally good nodes, and of the tasks in an update: fixed, or random as in Swarm.
+    /// Order of equally good nodes, and of the tasks in an update: natural (fixed), or shuffled (random, as in Swarm).
     #[arg(long, value_name = "ORDER", default_value = "natural", value_parser = ["natural", "shuffled"])]
     pub ties: String,
     /// Record the session to a file for replay.

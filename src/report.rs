@@ -9,6 +9,8 @@ mod hints;
 mod html;
 mod json;
 mod notes;
+mod progress;
+mod restarts;
 mod run;
 mod story;
 mod summary;
@@ -158,13 +160,17 @@ impl Outcome {
 impl Report {
     /// The report of a run.
     pub fn of(scenario: &Scenario, run: &Run) -> Self {
+        Self::with_log(scenario, run, story(run))
+    }
+
+    fn with_log(scenario: &Scenario, run: &Run, story: Vec<LogEntry>) -> Self {
         let world = run.session.world();
         let violation = |text: &String| LogEntry { at: world.now(), text: text.clone(), cause: None };
         Self {
             scenario: scenario.name.clone(),
             about: scenario.about.clone(),
             seed: run.seed,
-            story: story(run),
+            story,
             expectations: scenario
                 .expectations
                 .iter()

@@ -9,6 +9,7 @@ mod background;
 mod calls;
 pub(crate) mod changes;
 mod command_log;
+mod command_trace;
 mod complete;
 mod decision;
 mod diagnosis;
@@ -50,6 +51,7 @@ pub(crate) use crate::compat::wording::Wording;
 pub(crate) use crate::shell::Transcript;
 pub(crate) use background::TrafficSwitch;
 pub use command_log::CompletedCommand;
+pub(crate) use command_trace::StepCommands;
 pub use complete::Completions;
 pub(crate) use diagnosis::AssessmentCache;
 pub(crate) use directive::{Directive, Marker};
@@ -85,7 +87,6 @@ use crate::net::HostId;
 use crate::swarm::api::call::Reply;
 use crate::swarm::rules::Rules;
 use crate::swarm::world::event::ClientId;
-use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
 use shell::ShellError;
 use std::collections::{BTreeMap, BTreeSet};
@@ -111,6 +112,8 @@ pub struct Session {
     nearby_checkpoint: Option<Arc<Session>>,
     /// The log of finished commands.
     command_log: command_log::CommandLog,
+    /// Set at the end of a scenario's run. It is here because the released `Run` cannot gain a field.
+    pub(crate) step_commands: Option<Arc<StepCommands>>,
     /// `None` unless [enabled](Self::keep_failures).
     failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
@@ -184,6 +187,7 @@ impl Session {
             saves: Vec::new(),
             nearby_checkpoint: None,
             command_log: command_log::CommandLog::default(),
+            step_commands: None,
             failures: None,
             locale: Locale::ENGLISH,
             wording: Wording::default(),
@@ -360,14 +364,7 @@ impl Session {
         }
         let is_basic = !self.world.env.rules.start_up_scripts_run;
         self.terminals[id.0].shell.set_grammar(crate::shell::Grammar { is_basic, ..shell::LAB });
-        let (mut lines, mut end) = (Vec::new(), 0);
-        for raw_line in text.split_inclusive('\n') {
-            end += raw_line.len();
-            let line = raw_line.trim();
-            if !line.is_empty() && !line.starts_with('#') {
-                lines.push((end, self.world.input(TraceEvent::Typed { host, line: line.into() })));
-            }
-        }
+        let lines = self.begin_lines(host, text);
         self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared);
         if let Err(index) = self.busy.binary_search(&id) {
             self.busy.insert(index, id);

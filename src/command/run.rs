@@ -48,7 +48,9 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         plan.add_negative_control(&mut outcome);
         let mut report = RunReport::new(plan, &overrides, &outcome);
         report.summary.explain(plan);
-        destinations.print(&report.summary, summaries.is_empty(), &|| report.to_text(use_colour()));
+        destinations.print(&report.summary, summaries.is_empty(), &|| {
+            if args.verbose { report.to_full_text(use_colour()) } else { report.to_text(use_colour()) }
+        });
         if let Some(path) = &args.trace {
             write(path, &trace_lines(&outcome)).then_some(())?;
         }

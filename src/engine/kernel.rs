@@ -22,6 +22,20 @@ pub struct EventId(pub u64);
 impl EventId {
     /// The cause of everything that is scheduled outside any event.
     pub const ROOT: EventId = EventId(0);
+
+    /// A number that no run's events reach.
+    const PART: u64 = 1_000_000_000_000;
+
+    /// An id for the next command of the input line that has this id. The commands of a line start at different times,
+    /// so each needs a record of its own, but a new event would change the fingerprint.
+    pub(crate) fn next_part(self) -> EventId {
+        EventId(self.0 + Self::PART)
+    }
+
+    /// The event that an id from [`Self::next_part`] belongs to. Any other id stays the same.
+    pub(crate) fn whole(self) -> EventId {
+        EventId(self.0 % Self::PART)
+    }
 }
 
 impl fmt::Display for EventId {

@@ -5,7 +5,7 @@ mod chart;
 mod sequence;
 mod timeline;
 
-use super::story::{Tone, tones};
+use super::story::{Tone, Verbosity, tones};
 use super::summary::{CheckResult, Summary, label};
 use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, MOMENT_COLUMNS, number};
 use super::synopsis::Synopsis;
@@ -118,7 +118,7 @@ fn replay(summary: &Summary, plan: &Plan, trial: &Trial) -> Value {
         "seed": trial.seed,
         "failure": failure.map(|at| at.to_string()),
         "concerns_raft": concerns_raft,
-        "synopsis": Synopsis::of(&outcome, failure).map(|synopsis| synopsis.to_html()),
+        "synopsis": Synopsis::of(&outcome, trial, Verbosity::Standard).map(|synopsis| synopsis.to_html()),
         "timeline": timeline,
         "assessments": assessments,
         "sequence": sequence::diagram(plan, &outcome, failure),

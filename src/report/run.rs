@@ -1,5 +1,6 @@
 //! The report that `swarmlab run` prints: a [`Report`] with source lines, commands and numeric measures.
 
+use super::story::Verbosity;
 use super::summary::Summary;
 use super::synopsis::Synopsis;
 use super::{Report, json, story, text};
@@ -24,12 +25,21 @@ impl<'a> RunReport<'a> {
 
     /// The text report. Its last line is the fingerprint.
     pub fn to_text(&self, colour: bool) -> String {
-        let tones = colour.then(|| story::tones(self.outcome));
-        let mut report = Report::of(self.plan, self.outcome);
+        self.text(colour, Verbosity::Folded)
+    }
+
+    /// Like [`Self::to_text`], with nothing folded or left out.
+    pub(crate) fn to_full_text(&self, colour: bool) -> String {
+        self.text(colour, Verbosity::Full)
+    }
+
+    fn text(&self, colour: bool, verbosity: Verbosity) -> String {
+        let (log, tones) = story::event_log(self.outcome, verbosity);
+        let mut report = Report::with_log(self.plan, self.outcome, log);
         self.summary.adapt_log(report.seed, &mut report.story);
-        let failure = self.summary.failing().find_map(|trial| trial.main_failure()?.inspect_at);
-        let synopsis = Synopsis::of(self.outcome, failure).map(|synopsis| synopsis.to_text());
-        text::text(&report, tones.as_deref(), Some(&self.summary), &synopsis.unwrap_or_default())
+        let synopsis = self.summary.trials.first().and_then(|trial| Synopsis::of(self.outcome, trial, verbosity));
+        let synopsis = synopsis.map(|synopsis| synopsis.to_text()).unwrap_or_default();
+        text::text(&report, colour.then_some(&tones), Some(&self.summary), &synopsis)
     }
 
     /// The JSON report.

@@ -1,10 +1,14 @@
 //! The event log of a run: notable trace records, interleaved with the output of the scenario's steps.
 
 use super::LogEntry;
-use crate::engine::{Record, Time};
+use super::progress::without_frames;
+use super::restarts::RestartLoops;
+use crate::engine::{Duration, EventId, Record, Time};
 use crate::observe::events::{TaskEvent, describe_all, is_raft_event};
-use crate::scenario::run::Run;
+use crate::scenario::run::{Run, faults};
+use crate::session::StepCommands;
 use crate::swarm::object::{NodeState, UpdateState};
+use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,58 +56,137 @@ impl Tone {
     }
 }
 
+/// How much of a run its log shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Verbosity {
+    /// Like `Standard`, with one line for a restart loop and without the frames of progress displays.
+    Folded,
+    /// Everything except steps and output that only repeat themselves. The JSON report has this form.
+    Standard,
+    Full,
+}
+
+type Line = (LogEntry, Tone);
+
+/// How long after its line a command may start and still count as that line, as it does after `$(docker ps -q)`.
+const EXPANSION_TIME: Duration = Duration::from_millis(50);
+
 /// The event log of a run, from its first step on.
 pub fn story(run: &Run) -> Vec<LogEntry> {
-    event_log(run).into_iter().map(|(line, _)| line).collect()
+    event_log(run, Verbosity::Standard).0
 }
 
 /// The category of each line of [`story`].
 pub(super) fn tones(run: &Run) -> Vec<Tone> {
-    event_log(run).into_iter().map(|(_, tone)| tone).collect()
+    event_log(run, Verbosity::Standard).1
 }
 
-fn event_log(run: &Run) -> Vec<(LogEntry, Tone)> {
+/// The entries of the log, and the category of each.
+pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<Tone>) {
     let world = run.session.world();
-    let mut lines = Vec::new();
-    let quiet: BTreeSet<(Time, &str)> =
-        run.quiet.iter().flat_map(|(at, run)| command_lines(run).map(|l| (*at, l))).collect();
-    // A repeated step is omitted while its output stays the same.
-    let is_repeat = |record: &Record<TraceEvent>| matches!(&record.what, TraceEvent::Typed { line, .. } if quiet.contains(&(record.at, &**line)));
-    let records: Vec<_> =
-        world.env.trace.iter().filter(|record| record.at >= Time::ZERO && !is_repeat(record)).collect();
-    for event in records.chunk_by(|a, b| a.event == b.event && a.at == b.at) {
-        let mut seen = Vec::new();
-        for tone in event.iter().map(|record| Tone::of(&record.what)) {
-            if seen.contains(&tone) {
-                continue;
-            }
-            seen.push(tone);
-            for line in describe_all(world, event.iter().copied().filter(|record| Tone::of(&record.what) == tone)) {
-                let cause = line.reason.map(|reason| reason.to_string());
-                lines.push((LogEntry { at: event[0].at, text: line.text.to_string(), cause }, tone));
-            }
-        }
+    let commands = run.session.step_commands.clone().unwrap_or_default();
+    let loops = if verbosity == Verbosity::Folded { RestartLoops::of(world) } else { RestartLoops::default() };
+    let mut records = world.env.trace.to_vec();
+    records.retain(|record| record.at >= Time::ZERO && !loops.covers(&record.what));
+    if verbosity != Verbosity::Full {
+        records.retain(|it| !(matches!(it.what, TraceEvent::Typed { .. }) && commands.repeated.contains(&it.event)));
     }
-    let mut last_printed: BTreeMap<usize, &str> = BTreeMap::new();
-    for printed in run.printed.iter().filter(|printed| !printed.again) {
-        let text = printed.chunk.text.trim_end_matches('\n');
-        if text.is_empty() || last_printed.get(&printed.step).is_some_and(|last| *last == text) {
-            // Skip a progress line that repeats the previous one.
+    let mut nested = nested_faults(run, &records);
+    let mut output = output(run, &commands, verbosity);
+    let mut lines = Vec::new();
+    for event in records.chunk_by(|a, b| a.event == b.event && a.at == b.at) {
+        lines.extend(output.remove(&Some(event[0].event)).unwrap_or_default());
+        lines.extend(nested.remove(&event[0].event));
+        lines.extend(describe_event(world, event));
+    }
+    for each in &loops.loops {
+        let reasons = Vec::from_iter(each.error.as_deref().into_iter().chain(["--verbose shows each"]));
+        let entry = LogEntry { at: each.from, text: each.text(each.until), cause: Some(reasons.join("; ")) };
+        lines.push((entry, Tone::Bad));
+    }
+    lines.extend(output.into_values().flatten());
+    // The sort is stable, so the remaining output follows the events of its instant.
+    lines.sort_by_key(|(line, _)| line.at);
+    merge_output(lines).into_iter().unzip()
+}
+
+fn describe_event(world: &World, records: &[&Record<TraceEvent>]) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let mut seen = Vec::new();
+    for tone in records.iter().map(|record| Tone::of(&record.what)) {
+        if seen.contains(&tone) {
             continue;
         }
-        last_printed.insert(printed.step, text);
-        let text = text.lines().map(|line| format!("    {}", expand_tabs(line))).collect::<Vec<_>>().join("\n");
-        let line = LogEntry { at: printed.at, text, cause: None };
-        lines.push((line, Tone::Plain));
+        seen.push(tone);
+        for line in describe_all(world, records.iter().copied().filter(|record| Tone::of(&record.what) == tone)) {
+            let cause = line.reason.map(|reason| reason.to_string());
+            lines.push((LogEntry { at: records[0].at, text: line.text.to_string(), cause }, tone));
+        }
     }
-    // The sort is stable, so output follows the events of the same instant.
-    lines.sort_by_key(|(line, _)| line.at);
-    merge_output(lines)
+    lines
 }
 
-/// The non-empty command lines of a step, as the trace records them.
-fn command_lines(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().map(str::trim).filter(|line| !line.is_empty())
+/// A line for each fault that no typed command among `records` shows at its time, such as one in a loop or a script.
+fn nested_faults(run: &Run, records: &[&Record<TraceEvent>]) -> BTreeMap<EventId, Line> {
+    let faults = faults::of(&run.session);
+    let verbs: BTreeSet<_> = faults.iter().map(|(at, command)| (*at, first_words(command))).collect();
+    let mut lines = BTreeMap::new();
+    let mut shown: Vec<(Time, &str)> = Vec::new();
+    for record in records {
+        match &record.what {
+            TraceEvent::Typed { line, .. } => shown.push((record.at, line)),
+            TraceEvent::Command { host, line } if verbs.contains(&(record.at, first_words(line))) => {
+                let mut recent = shown.iter().rev().take_while(|(at, _)| record.at - *at < EXPANSION_TIME);
+                if !recent.any(|(_, typed)| is_command_of(typed, line)) {
+                    shown.push((record.at, line));
+                    let text = format!("{}$ {line}", run.session.world().env.name(*host));
+                    lines.insert(record.event, (LogEntry { at: record.at, text, cause: None }, Tone::Command));
+                }
+            }
+            _ => {}
+        }
+    }
+    lines
+}
+
+/// The part of a command that is the same before and after the expansion of its arguments.
+fn first_words(command: &str) -> Vec<&str> {
+    command.split_whitespace().skip_while(|word| *word == "sudo").take(2).collect()
+}
+
+/// Whether a typed line is this command, perhaps after `sudo` or `ssh HOST`, or before a pipe or a comment.
+fn is_command_of(typed: &str, command: &str) -> bool {
+    let typed = Vec::from_iter(typed.split_whitespace());
+    let command = Vec::from_iter(command.split_whitespace());
+    typed.starts_with(&command) || typed.ends_with(&command)
+}
+
+/// The output of the steps, by the command that it has to precede.
+fn output(run: &Run, commands: &StepCommands, verbosity: Verbosity) -> BTreeMap<Option<EventId>, Vec<Line>> {
+    let mut pieces = Vec::new();
+    let mut last_printed: BTreeMap<usize, &str> = BTreeMap::new();
+    for (index, printed) in run.printed.iter().enumerate() {
+        let text = printed.chunk.text.trim_end_matches('\n');
+        let is_repeat = printed.again || last_printed.get(&printed.step) == Some(&text);
+        if !text.is_empty() && (!is_repeat || verbosity == Verbosity::Full) {
+            last_printed.insert(printed.step, text);
+            pieces.push((index, text));
+        }
+        if commands.after_output.contains_key(&index) {
+            last_printed.remove(&printed.step);
+        }
+    }
+    let texts = match verbosity {
+        Verbosity::Folded => without_frames(pieces.iter().map(|(index, text)| (run.printed[*index].step, *text))),
+        _ => pieces.iter().map(|(_, text)| text.lines().collect()).collect(),
+    };
+    let mut output: BTreeMap<_, Vec<Line>> = BTreeMap::new();
+    for ((index, _), lines) in pieces.into_iter().zip(texts).filter(|(_, lines)| !lines.is_empty()) {
+        let text = Vec::from_iter(lines.into_iter().map(|line| format!("    {}", expand_tabs(line)))).join("\n");
+        let entry = LogEntry { at: run.printed[index].at, text, cause: None };
+        output.entry(commands.after_output.get(&index).copied()).or_default().push((entry, Tone::Plain));
+    }
+    output
 }
 
 /// Expands tabs to 8-column tab stops.

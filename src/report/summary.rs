@@ -143,11 +143,12 @@ impl Summary {
         self.trials.iter().all(|trial| trial.observations.warnings.is_some() || trial.ending == Ending::Panicked)
     }
 
-    /// Adds the faults and the diagnosis to the first failure of each check. This runs those seeds of `plan` again.
+    /// Adds the faults and the diagnosis to the first failure and the first inconclusive result of each check. This
+    /// runs those seeds of `plan` again.
     pub fn explain(&mut self, plan: &Plan) {
         let mut explained = BTreeSet::new();
         for trial in &mut self.trials {
-            let first = trial.findings.iter_mut().filter(|finding| finding.failed && explained.insert(finding.check));
+            let first = trial.findings.iter_mut().filter(|finding| explained.insert((finding.check, finding.failed)));
             diagnose(plan, trial.seed, first.collect());
         }
     }

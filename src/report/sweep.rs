@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 
 /// Failing seeds that the text lists.
 const LISTED_SEEDS: usize = 20;
+/// Checks that the end of the text repeats.
+const LISTED_CHECKS: usize = 5;
 /// The columns of [`Summary::measure_rows`].
 pub(super) const MEASURE_COLUMNS: [&str; 9] = ["measure", "n", "never", "min", "p5", "median", "p95", "p99", "max"];
 const PERCENTILES: [u32; 6] = [0, 5, 50, 95, 99, 100];
@@ -80,7 +82,31 @@ impl Summary {
         out.extend(self.unfired_kinds().map(|note| hanging_indent("  ", &note)));
         out += &table(&MOMENT_COLUMNS, self.moment_rows());
         out += &self.unmet_rules_text();
-        out + &self.notes_text() + &warnings + &assumptions(&self.assumptions())
+        out + &self.notes_text() + &warnings + &assumptions(&self.assumptions()) + &self.answer()
+    }
+
+    /// The end of the report: the checks that did not pass, how to replay one, and the verdict.
+    fn answer(&self) -> String {
+        let mut unmet = self.checks();
+        unmet.retain(|check| matches!(check.status, Status::Failure | Status::Error));
+        unmet.sort_by_key(|check| check.status != Status::Failure);
+        let mut out = String::from("\n");
+        for check in unmet.iter().take(LISTED_CHECKS) {
+            out += &hanging_indent("- ", &format!("{}: {}", check.name, check.message));
+        }
+        if unmet.len() > LISTED_CHECKS {
+            out += &format!("- ... and {} more\n", unmet.len() - LISTED_CHECKS);
+        }
+        if let Some(trial) = self.failing().chain(self.ending_in(Ending::Unknown)).next() {
+            out += &hanging_indent("Replay: ", &self.replay_command(trial.seed));
+        }
+        let (verdict, explaining_seeds) = match self.status() {
+            Status::Failure => ("FAILED", self.failing().count()),
+            Status::Error => ("INCONCLUSIVE", self.ending_in(Ending::Unknown).count()),
+            Status::Passed | Status::Skipped => return format!("{out}PASSED: {}\n", self.totals()),
+        };
+        let reason = if explaining_seeds == 0 { "a check of the whole sweep did not pass; " } else { "" };
+        format!("{out}{verdict}: {reason}{}\n", self.totals())
     }
 
     /// Why each threshold or `sometimes` expectation did not pass, after a blank line; empty if all passed.

@@ -1,144 +1,182 @@
-//! What happened in a run, in a few lines: its faults and updates, the two verdicts, and what clients saw.
+//! What happened in a run, as one list in order of time: faults, Swarm's reactions, the two verdicts and failed requests.
 
+mod reactions;
+
+use super::story::Verbosity;
 use super::text::escaped;
 use crate::engine::{Duration, Time};
 use crate::observe::assessment::Tone;
 use crate::scenario::Outcome;
 use crate::scenario::run::faults;
 use crate::scenario::run::verdicts::{VerdictChange, VerdictLog};
-use crate::swarm::object::UpdateState;
+use crate::scenario::sweep::Trial;
 use crate::swarm::world::World;
-use crate::swarm::world::record::TraceEvent;
+use crate::wrap;
 use serde_json::{Value, json};
 
-/// The lines below the heading of the text report.
-const MAX_LINES: usize = 8;
-/// The lines' worth of each row in the HTML report.
-const HTML_LINES: usize = 6;
-/// The characters of a line after its label.
-const WIDTH: usize = 102;
-/// The most characters of a command or a state.
-const MAX_ITEM_CHARS: usize = 60;
+/// The most events in a list that is not printed in full.
+const MAX_EVENTS: usize = 36;
+/// The most checks that are named below the list.
+const MAX_CHECKS: usize = 3;
+/// The columns of the text.
+const WIDTH: usize = 80;
+/// The most characters of a command, a name or a state.
+const MAX_ITEM_CHARS: usize = 120;
+/// Periods of one kind that are closer than this share a row. It exceeds a round of a restart loop with the default delay.
+const RECURRENCE: Duration = Duration::from_secs(10);
+
+/// An event and its description.
+type Event = (Time, String);
 
 /// The summary of one run.
 pub(super) struct Synopsis {
-    rows: Vec<Row>,
-    /// What limits the rows of the verdicts, in parentheses.
-    caveat: String,
-    /// A row that is too long keeps the items around this time.
+    events: Vec<Event>,
+    /// What holds for the whole run.
+    conclusions: Vec<String>,
+    /// A list that is too long keeps the events around this time.
     focus: Time,
+    verbosity: Verbosity,
 }
 
-struct Row {
-    label: &'static str,
-    /// A total that is always shown.
-    total: Option<String>,
-    items: Vec<(Time, String)>,
+/// A time in which something was wrong.
+struct Period {
+    text: String,
+    from: Time,
+    /// `None` if it lasted to the end of the run.
+    until: Option<Time>,
 }
 
 impl Synopsis {
-    /// `None` unless the run has recorded its verdicts.
-    pub(super) fn of(outcome: &Outcome, failure: Option<Time>) -> Option<Self> {
+    /// `None` unless the run has recorded its verdicts. `trial` has the results of its checks.
+    pub(super) fn of(outcome: &Outcome, trial: &Trial, verbosity: Verbosity) -> Option<Self> {
         let verdicts = outcome.verdicts.as_ref()?;
         let world = outcome.session.world();
-        let retries = outcome.retries.iter().filter_map(|retry| Some((retry.at, format!("line {}", retry.line?))));
-        let mut rows = vec![
-            Row::new("Faults", faults::of(&outcome.session)),
-            Row::new("Retried steps", retries),
-            Row::new("Updates", updates(world, verdicts)),
-            Row::of_verdicts("Services", after_start_up(&verdicts.services)),
-            Row::of_verdicts("Control plane", &verdicts.control_plane),
-            clients(world),
-        ];
-        rows.retain(|row| row.total.is_some() || !row.items.is_empty());
-        let mut caveats = Vec::new();
-        caveats.extend(verdicts.has_several_swarms.then(|| "the verdicts are those of the largest swarm".to_owned()));
-        caveats.extend(verdicts.sampled_from.map(|at| format!("after {}, the verdicts are only sampled", brief(at))));
-        let caveat = if caveats.is_empty() { String::new() } else { format!(" ({})", caveats.join("; ")) };
-        let worst = verdicts.services.iter().chain(&verdicts.control_plane).rev().max_by_key(|change| change.tone);
-        let focus = failure.or(worst.map(|change| change.at)).unwrap_or(Time::ZERO);
-        Some(Self { rows, caveat, focus })
+        let mut events = commands(outcome);
+        let first_fault = events.first().map(|(at, _)| *at);
+        events.extend(reactions::to_desired_state(world, verdicts));
+        let mut causes: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
+        causes.sort();
+        events.extend(reactions::of_cluster(world, &causes));
+        events.extend(reactions::of_tasks(world, &causes));
+        let gap = if verbosity == Verbosity::Full { Duration::ZERO } else { RECURRENCE };
+        events.extend(verdict_events("Control plane", &verdicts.control_plane, &causes, gap));
+        events.extend(verdict_events("Services", after_start_up(&verdicts.services), &causes, gap));
+        events.extend(recurring(outages(world), &causes, gap));
+        // Within one displayed time, causes stay before their effects.
+        events.sort_by_key(|(at, _)| brief(*at));
+
+        let conclusions = [caveats(verdicts), vec![clients(world)], unmet_checks(trial)].concat();
+        let failure = trial.decisive().find_map(|finding| finding.inspect_at);
+        let harm = verdicts.services.iter().chain(&verdicts.control_plane).filter(|it| it.tone >= Tone::Warning);
+        let worst = harm.rev().max_by_key(|change| change.tone).map(|change| change.at);
+        Some(Self { events, conclusions, verbosity, focus: failure.or(worst).or(first_fault).unwrap_or(Time::ZERO) })
     }
 
-    /// A blank line, a heading and at most [`MAX_LINES`] lines.
+    /// A blank line, a heading and the list.
     pub(super) fn to_text(&self) -> String {
-        let mut heights: Vec<usize> = self.rows.iter().map(|row| row.lines(MAX_LINES, self.focus).len()).collect();
-        while heights.iter().sum::<usize>() > MAX_LINES
-            && let Some(tallest) = heights.iter_mut().max()
-        {
-            *tallest -= 1;
+        let rows = self.rows();
+        let width = rows.iter().map(|(time, _)| time.len()).max().unwrap_or(0);
+        let mut lines = vec!["\nWhat happened:".to_owned()];
+        for (time, text) in rows {
+            lines.extend(wrap::fill(&format!("  {time:>width$}  {text}"), WIDTH, width + 6));
         }
-        let mut out = format!("\nWhat happened{}:\n", self.caveat);
-        for (row, height) in self.rows.iter().zip(heights) {
-            for (index, line) in row.lines(height, self.focus).iter().enumerate() {
-                out += &format!("  {:<15}{line}\n", if index == 0 { row.label } else { "" });
-            }
+        for conclusion in &self.conclusions {
+            lines.extend(wrap::fill(&format!("  {conclusion}"), WIDTH, 4));
         }
-        out
+        lines.join("\n") + "\n"
     }
 
     pub(super) fn to_html(&self) -> Value {
-        let rows = self.rows.iter().map(|row| json!([row.label, row.lines(HTML_LINES, self.focus).join(" ")]));
-        json!({"caveat": self.caveat, "rows": rows.collect::<Value>()})
+        let mut rows = self.rows();
+        rows.extend(self.conclusions.iter().map(|text| (String::new(), text.clone())));
+        json!({"rows": rows})
+    }
+
+    /// The time and the text of the events around the focus, and rows that count the others.
+    fn rows(&self) -> Vec<(String, String)> {
+        let limit = if self.verbosity == Verbosity::Full { usize::MAX } else { MAX_EVENTS };
+        let count = self.events.len();
+        let focus = self.events.partition_point(|(at, _)| brief(*at) <= brief(self.focus));
+        let start = focus.saturating_sub(limit / 2).min(count.saturating_sub(limit));
+        let end = count.min(start.saturating_add(limit));
+        let mut rows = Vec::from_iter(omitted(start, "earlier"));
+        rows.extend(self.events[start..end].iter().map(|(at, text)| (brief(*at).to_string(), escaped(text))));
+        rows.extend(omitted(count - end, "later"));
+        rows
     }
 }
 
-impl Row {
-    fn new(label: &'static str, events: impl IntoIterator<Item = (Time, String)>) -> Self {
-        let items = events.into_iter().map(|(at, text)| (at, format!("{} at {}", clipped(&text), brief(at))));
-        Self { label, total: None, items: items.collect() }
-    }
+fn omitted(count: usize, side: &str) -> Option<(String, String)> {
+    (count > 0).then(|| ("...".to_owned(), format!("{count} {side} (`run --verbose` lists them)")))
+}
 
-    fn of_verdicts(label: &'static str, changes: &[VerdictChange]) -> Self {
-        let mut row = Self::new(label, changes.iter().map(|change| (change.at, change.state.clone())));
-        if let Some(initial) = changes.first().filter(|change| change.at <= Time::ZERO) {
-            row.items[0].1 = clipped(&initial.state);
-        }
-        row
+/// The faults, with one row for each instant, and the steps that ran again.
+fn commands(outcome: &Outcome) -> Vec<Event> {
+    let mut events = Vec::new();
+    for together in faults::of(&outcome.session).chunk_by(|a, b| a.0 == b.0) {
+        let commands: Vec<String> = together.iter().map(|(_, command)| clipped(command)).collect();
+        events.push((together[0].0, commands.join("; ")));
     }
+    for retry in &outcome.retries {
+        events.extend(retry.line.map(|line| (retry.at, format!("The step at line {line} is retried"))));
+    }
+    events
+}
 
-    /// As many items as fit into `height` lines, growing from the last one at or before `focus`.
-    fn lines(&self, height: usize, focus: Time) -> Vec<String> {
-        let count = self.items.len();
-        let whole = self.wrap(0, count);
-        if whole.len() <= height {
-            return whole;
-        }
-        let mut start = self.items.partition_point(|(at, _)| *at <= focus).saturating_sub(1);
-        let mut end = count.min(start + 1);
-        loop {
-            let before = (start, end);
-            if end < count && self.wrap(start, end + 1).len() <= height {
-                end += 1;
-            }
-            if start > 0 && self.wrap(start - 1, end).len() <= height {
-                start -= 1;
-            }
-            if (start, end) == before {
-                let lines = self.wrap(start, end);
-                return if lines.len() > height { vec![lines.join(" ")] } else { lines };
-            }
+/// Each period of harm, and each sound state that differs from the previous sound one.
+fn verdict_events(subject: &str, changes: &[VerdictChange], causes: &[Time], gap: Duration) -> Vec<Event> {
+    let mut events = Vec::new();
+    let mut periods = Vec::new();
+    let mut sound = None;
+    for (index, change) in changes.iter().enumerate() {
+        let text = format!("{subject}: {}", clipped(&change.state));
+        if change.tone >= Tone::Warning {
+            periods.push(Period { text, from: change.at, until: changes.get(index + 1).map(|next| next.at) });
+        } else if sound.replace(&change.state) != Some(&change.state) && change.at > Time::ZERO {
+            events.push((change.at, text));
         }
     }
+    events.extend(recurring(periods, causes, gap));
+    events.sort_by_key(|(at, _)| *at);
+    events
+}
 
-    /// The items from `start` to `end`, and the numbers of the others. No item is split between lines.
-    fn wrap(&self, start: usize, end: usize) -> Vec<String> {
-        let mut parts: Vec<String> = self.total.iter().cloned().collect();
-        parts.extend((start > 0).then(|| format!("({start} earlier)")));
-        parts.extend(self.items[start..end].iter().map(|(_, text)| text.clone()));
-        parts.extend((end < self.items.len()).then(|| format!("({} later)", self.items.len() - end)));
-        let mut lines: Vec<String> = Vec::new();
-        for (index, part) in parts.into_iter().enumerate() {
-            if let Some(line) = lines.last_mut() {
-                line.push(if index == 1 && self.total.is_some() { ':' } else { ';' });
-                if line.chars().count() + 1 + part.chars().count() <= WIDTH {
-                    *line += &format!(" {part}");
-                    continue;
-                }
-            }
-            lines.push(part);
+fn outages(world: &World) -> Vec<Period> {
+    let outages = world.requests().outages.iter();
+    let text = "Clients: requests fail";
+    outages.map(|&(from, to)| Period { text: text.into(), from, until: (to < world.now()).then_some(to) }).collect()
+}
+
+/// Whether one of the sorted `causes` comes after `from`, and no later than `to`.
+fn has_cause_between(causes: &[Time], from: Time, to: Time) -> bool {
+    causes.get(causes.partition_point(|at| *at <= from)).is_some_and(|at| *at <= to)
+}
+
+/// A row for each period. One that recurs within `gap`, without a new cause, is only counted.
+fn recurring(periods: Vec<Period>, causes: &[Time], gap: Duration) -> Vec<Event> {
+    let mut series: Vec<(Period, usize)> = Vec::new();
+    for period in periods {
+        if let Some((earlier, count)) = series.iter_mut().rfind(|(earlier, _)| earlier.text == period.text)
+            && earlier.until.is_some_and(|until| period.from - until < gap)
+            && !has_cause_between(causes, earlier.from, period.from)
+        {
+            earlier.until = period.until;
+            *count += 1;
+        } else {
+            series.push((period, 1));
         }
-        lines
+    }
+    series.into_iter().map(|(period, count)| (period.from, period.describe(count))).collect()
+}
+
+impl Period {
+    fn describe(&self, count: usize) -> String {
+        let until = self.until.map_or_else(|| "the end".to_owned(), |until| brief(until).to_string());
+        match count {
+            1 if self.until.map(brief) == Some(brief(self.from)) => format!("{} for a moment", self.text),
+            1 => format!("{} until {until}", self.text),
+            _ => format!("{} in {count} periods until {until}", self.text),
+        }
     }
 }
 
@@ -168,44 +206,48 @@ fn clipped(text: &str) -> String {
     }
 }
 
-/// The stages of each rolling update, and each change of a replica count or of a node's availability.
-fn updates(world: &World, log: &VerdictLog) -> Vec<(Time, String)> {
-    let mut events: Vec<_> =
-        log.scales.iter().map(|(at, name, count)| (*at, format!("{name} scaled to {count}"))).collect();
-    for record in world.env.trace.iter().filter(|record| record.at >= Time::ZERO) {
-        match &record.what {
-            TraceEvent::Service { name, image, update: Some((state, _)), .. } => {
-                events.push((record.at, format!("{name} {}", stage(*state, image))));
-            }
-            TraceEvent::Node { name, availability: Some(availability), joined: false, .. } => {
-                events.push((record.at, format!("{name} set to {availability}")));
-            }
-            _ => {}
-        }
+fn caveats(verdicts: &VerdictLog) -> Vec<String> {
+    let mut caveats = Vec::new();
+    if verdicts.has_several_swarms {
+        caveats.push("The rows on services and the control plane describe the largest swarm.".to_owned());
     }
-    events.sort_by_key(|(at, _)| *at);
-    events
+    if let Some(at) = verdicts.sampled_from {
+        caveats.push(format!(
+            "After {}, the state of services and the control plane is only sampled, so a change may be late or missing.",
+            brief(at)
+        ));
+    }
+    caveats
 }
 
-fn stage(state: UpdateState, image: &str) -> String {
-    match state {
-        UpdateState::Updating => format!("updating ({})", image.split('@').next().unwrap_or(image)),
-        UpdateState::Paused => "update paused".to_owned(),
-        UpdateState::Completed => "updated".to_owned(),
-        UpdateState::RollbackStarted => "rolling back".to_owned(),
-        UpdateState::RollbackPaused => "rollback paused".to_owned(),
-        UpdateState::RollbackCompleted => "rolled back".to_owned(),
-    }
-}
-
-/// The results of `load`, with the periods in which requests failed.
-fn clients(world: &World) -> Row {
+/// The results of `load`.
+fn clients(world: &World) -> String {
     let requests = world.requests();
     let total = match requests.total {
-        0 => "not measured (no load completed a request)".to_owned(),
-        1 => format!("{} of 1 request failed", requests.failed),
-        total => format!("{} of {total} requests failed", requests.failed),
+        0 => "Clients: not measured (no load completed a request)".to_owned(),
+        1 => format!("Clients: {} of 1 request failed", requests.failed),
+        total => format!("Clients: {} of {total} requests failed", requests.failed),
     };
-    let periods = requests.outages.iter().map(|(from, to)| (*from, format!("from {} to {}", brief(*from), brief(*to))));
-    Row { label: "Clients", total: Some(total), items: periods.collect() }
+    // An outage that ends with its load is no recovery.
+    match requests.last_served.zip(requests.outages.last()) {
+        Some((served, (_, end))) if served < *end => {
+            format!("{total}; the last success was sent at {}", brief(served))
+        }
+        _ => total,
+    }
+}
+
+/// Names the checks that did not pass, because their details may have scrolled away.
+fn unmet_checks(trial: &Trial) -> Vec<String> {
+    let mut findings = trial.decisive();
+    let mut lines = Vec::new();
+    for finding in findings.by_ref().take(MAX_CHECKS) {
+        let result = if finding.failed { "Failed" } else { "Inconclusive" };
+        let at = finding.detail.at.map(|at| format!(" at {}", brief(at))).unwrap_or_default();
+        lines.push(format!("{result}{at}: {}", clipped(&finding.detail.name)));
+    }
+    if let more @ 1.. = findings.count() {
+        lines.push(format!("... and {more} more"));
+    }
+    lines
 }

@@ -141,7 +141,6 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
         out.push('\n');
         out += &event_log(&report.story, tones.unwrap_or_default(), painter);
     }
-    out += synopsis;
     if !report.expectations.is_empty() {
         out += "\nExpectations:\n";
     }
@@ -187,6 +186,7 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
         out += &event_log(&report.violations, &[Tone::Bad], painter);
         out.extend(directions(report.expectations.len() + report.outputs.len()));
     }
+    out += synopsis;
     out += &format!("\n{}\n", verdict(report, summary, painter));
     out += &format!("fingerprint {}\n", report.fingerprint);
     out

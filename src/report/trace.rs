@@ -8,7 +8,8 @@
 //! The record of `policy`, `rebalance` or `ip` names that command's effect in `fault`. A task that the rebalancer moves has
 //! `"by":"rebalancer"`.
 //!
-//! Events are numbered when they are scheduled, so lines are ordered by `at` but not by `event`.
+//! Events are numbered when they are scheduled, so lines are ordered by `at` but not by `event`. A `typed`
+//! record has the time at which its command started. Each further command of one line adds 10^12 to the line's number.
 
 use crate::scenario::run::Run;
 use crate::swarm::api::time::rfc3339;

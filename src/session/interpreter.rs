@@ -12,7 +12,7 @@ use super::hint::not_simulated_hint;
 use super::host::{self, Context};
 use super::shell::verb::expand_variables;
 use super::shell::{NETWORK_CLIENTS, join_lines};
-use super::terminal::{PipelineStart, Process};
+use super::terminal::Process;
 use super::{Session, TerminalId};
 use crate::engine::Duration;
 use crate::i18n::t;
@@ -153,16 +153,6 @@ impl Session {
         let effect = shell.run(&mut HostSystem { session: self, terminal: id, host, is_root: false });
         let terminal = &mut self.terminals[id.0];
         terminal.shell = shell;
-        if let Some(offset) = terminal.shell.take_position() {
-            if terminal.pipelines.last().is_none_or(|last| last.offset < offset) {
-                let host = HostId(terminal.shell.environment().machine);
-                terminal.pipelines.push(PipelineStart { offset, host, at: now, printed: terminal.printed });
-            }
-            // The trace attributes what follows to the line that is running.
-            if let Some((_, line)) = terminal.inputs[0].lines.iter().find(|(end, _)| offset < *end) {
-                self.world.env.kernel.attribute_to(*line);
-            }
-        }
         match effect {
             Effect::Output { stream, text, message } => terminal.display(stream, text, message),
             Effect::Notice(message) => terminal.announce(message),

@@ -67,8 +67,8 @@ pub struct Terminal {
     pub(super) running: Option<Box<CompletedCommand>>,
     pub(super) output: Vec<Output>,
     /// The number of pieces of output so far, including those that were taken.
-    pub(super) printed: usize,
-    /// The top-level pipelines of the latest input that have started. One without any effect may be missing.
+    pub(crate) printed: usize,
+    /// The top-level pipelines of the latest input that have started.
     pub(crate) pipelines: Vec<PipelineStart>,
     /// The summaries of background loads that wait for a docker command to end.
     pub(super) summaries: Vec<Text>,
@@ -106,6 +106,8 @@ pub struct Terminal {
 pub(crate) struct PipelineStart {
     /// Its offset in the input.
     pub offset: usize,
+    /// The id of its record in the trace.
+    pub event: EventId,
     pub host: HostId,
     pub at: Time,
     /// The number of pieces of output that the terminal had printed.

@@ -113,8 +113,6 @@ pub(crate) struct Shell {
     at_prompt: bool,
     /// The main process survives an unset parameter.
     interactive: bool,
-    /// The source offset of the top-level pipeline that started last.
-    position: Option<usize>,
     had_syntax_error: bool,
     spent: Fuel,
     iteration_limit: u32,
@@ -292,11 +290,6 @@ impl Shell {
 
     pub(crate) fn environment_of(&mut self, pid: Pid) -> &mut Environment {
         &mut self.processes[pid.0 as usize].env
-    }
-
-    /// The source offset of the top-level pipeline, if one has started since the last call.
-    pub(crate) fn take_position(&mut self) -> Option<usize> {
-        self.position.take()
     }
 
     fn process(&mut self) -> &mut Process {

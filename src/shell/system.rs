@@ -1,6 +1,7 @@
 //! The boundary of the shell: what it asks of the machine at once ([`System`]) and what takes time ([`Effect`]).
 
 use super::Transcript;
+use super::syntax::Pipeline;
 use crate::engine::Duration;
 use crate::i18n::Text;
 use std::collections::BTreeMap;
@@ -163,6 +164,9 @@ pub(crate) trait System {
 
     /// Reports a built-in or tool that has finished, with its output on both streams.
     fn command_finished(&mut self, _argv: &[String], _status: i32, _output: &Transcript) {}
+
+    /// Reports the start of a top-level pipeline of the prompt's input. `following` is the source offset of the next one.
+    fn pipeline_started(&mut self, _pipeline: &Pipeline, _following: Option<usize>) {}
 
     /// Reports a command that has failed without the script testing its status with `if`, `while`, `!` or `||`.
     fn command_failed(&mut self, _failure: Failure<'_>) {}

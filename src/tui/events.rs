@@ -109,6 +109,11 @@ pub fn is_turning_point(event: &TraceEvent) -> bool {
 /// Describes any record, including those that the event log of `run` leaves out.
 fn description(world: &World, record: &Record<TraceEvent>) -> Description {
     let name = |host: &HostId| world.env.name(*host);
+    if let TraceEvent::Typed { host, line } = &record.what {
+        // A loop or a here-document has several lines, and an event has one row.
+        let lines: Vec<&str> = line.lines().map(str::trim).collect();
+        return Description { text: format!("{}$ {}", name(host), lines.join(" ")).into(), reason: None };
+    }
     describe(world, record).unwrap_or_else(|| {
         let text = match &record.what {
             TraceEvent::Fault { text, .. } => text.to_text(),

@@ -1,4 +1,4 @@
-//! The answer with which a report starts: the differences that noise does not explain, and harm first.
+//! The answer of a report: the differences that noise does not explain, and harm first.
 
 use super::chart::{Chart, Evidence, MIN_SEEDS, difference, mean, variant_name};
 use super::{ADVISED_SEEDS, baseline};

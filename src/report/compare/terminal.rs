@@ -1,4 +1,4 @@
-//! The report as text: the answer, the charts that support it, and one line for each other metric.
+//! The report as text: the charts, one line for each other metric, and then the answer.
 
 use super::answer::Answer;
 use super::chart::{Chart, difference, mean, number, value};
@@ -13,10 +13,10 @@ const PARTIAL_BLOCKS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊",
 /// With more variants, a folded metric shows only the range of their means.
 const MAX_LISTED_MEANS: usize = 4;
 
-/// The report for a terminal. It starts with the clear differences, and folds the metrics that show none.
+/// The report for a terminal. It folds the metrics that show no clear difference, and ends with those that do.
 pub fn text(comparison: &Comparison) -> String {
     let charts = Chart::all(comparison);
-    let mut out = format!("{}\n\n{}", title(comparison), answer_text(comparison, &Answer::of(comparison, &charts)));
+    let mut out = title(comparison) + "\n";
     for wait in Wait::ALL {
         out += &by_workload(&charts, wait);
     }
@@ -28,10 +28,11 @@ pub fn text(comparison: &Comparison) -> String {
     let same = others().filter(|chart| !chart.differs() && (chart.applies() || chart.is_requested()));
     let same = same.map(|it| vec![it.label(), it.shared_value().map_or_else(|| "not applicable".into(), number)]);
     out += &section(&format!("The same for every {variant}"), same);
-    format!("{out}\n{}\n{}", legend(comparison, &charts).join("\n"), warnings_text(comparison))
+    let answer = answer_text(comparison, &Answer::of(comparison, &charts));
+    format!("{out}\n{}\n{}\n{answer}", legend(comparison, &charts).join("\n"), warnings_text(comparison))
 }
 
-/// The summary with which [`text`] starts, for two variants. It leaves out the column that names the second one.
+/// The summary with which [`text`] ends, for two variants. It leaves out the column that names the second one.
 pub(crate) fn summary(comparison: &Comparison) -> String {
     let mut answer = Answer::referring_to(comparison, &Chart::all(comparison), "the full report has the rest");
     for row in &mut answer.rows {

@@ -105,7 +105,7 @@ impl<'a> Execution<'a> {
 
     /// The outcome of a run that has ended.
     pub(crate) fn outcome(self) -> Outcome {
-        let Self { plan, session, planned, mut verdicts, mut runner, stop_reason: broken } = self;
+        let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken } = self;
         let PlannedFaults { faults, stall } = planned;
         if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {
             verdicts.sample(&session);
@@ -160,7 +160,9 @@ impl<'a> Execution<'a> {
         };
         let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
         let services_stayed_defined = first_fault.is_some_and(|at| review.ledger.services_stayed_defined(at, &session));
-        let (seed, Runner { printed, quiet, retries, .. }) = (session.world().env.seed.0, runner);
+        let seed = session.world().env.seed.0;
+        let Runner { printed, quiet, commands, retries, .. } = runner;
+        session.step_commands = Some(commands.into());
         Outcome {
             run: Run { seed, session, printed, quiet, judgements, measured, outputs, broken },
             faults,

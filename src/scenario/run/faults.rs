@@ -8,22 +8,46 @@ use crate::swarm::world::FaultRole;
 /// The most commands in a [`listing`].
 const MAX_LISTED: usize = 20;
 
+/// The Docker commands that act like a fault or its recovery.
+const DISRUPTIONS: [&str; 10] = [
+    "docker kill",
+    "docker stop",
+    "docker restart",
+    "docker pause",
+    "docker unpause",
+    "docker rm -f",
+    "docker rm --force",
+    "docker swarm leave",
+    "docker node rm",
+    "docker swarm init --force-new-cluster",
+];
+const REMOVALS: [&str; 2] = ["docker service rm", "docker stack rm"];
+
 /// The time and the command of each fault and recovery, random or not, in order.
 pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     let world = session.world();
     let injections = world.env.injections().filter(|(_, _, fault)| role_of(world, fault) != FaultRole::Setting);
     let mut faults: Vec<_> = injections.map(|(at, command, _)| (at, command.to_owned())).collect();
-    let stops = session.done_since(0).iter().filter(|command| stops_container(command));
-    faults.extend(stops.map(|command| (command.started(), format!("{} on {}", command.words.join(" "), command.host))));
+    let mut commands = successful(session, &DISRUPTIONS);
+    let removals = successful(session, &REMOVALS);
+    // A workload removes its services as a matter of routine.
+    if removals.len() <= MAX_LISTED {
+        commands.extend(removals);
+    }
+    for command in commands {
+        faults.push((command.started(), format!("{} on {}", command.words.join(" "), command.host)));
+    }
     faults.sort_by_key(|(at, _)| *at);
     // One command can inject several faults.
     faults.dedup();
     faults
 }
 
-fn stops_container(command: &CompletedCommand) -> bool {
-    let patterns = ["docker kill", "docker stop", "docker pause", "docker rm -f", "docker rm --force"];
-    command.status == 0 && patterns.iter().any(|pattern| command.is(pattern))
+fn successful<'a>(session: &'a Session, patterns: &[&str]) -> Vec<&'a CompletedCommand> {
+    let commands = session.done_since(0).iter().map(|command| &**command);
+    let effective =
+        commands.filter(|command| command.status == 0 && !command.words.iter().any(|word| word == "--help"));
+    effective.filter(|command| patterns.iter().any(|pattern| command.is(pattern))).collect()
 }
 
 /// The latest faults up to a time, one to a line under a heading. Empty if there were none.

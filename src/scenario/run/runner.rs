@@ -23,7 +23,7 @@ use crate::scenario::warning::WarningKind;
 use crate::scenario::{
     EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, Warning, When,
 };
-use crate::session::{Session, Stop, TerminalId, Transcript};
+use crate::session::{Session, StepCommands, Stop, TerminalId, Transcript};
 use crate::swarm::world::WorldConfig;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -79,6 +79,7 @@ pub(super) struct Runner<'a> {
     checked_output: BTreeMap<usize, Transcript>,
     pub(super) printed: Vec<Printed>,
     pub(super) quiet: Vec<(Time, Arc<str>)>,
+    pub(super) commands: StepCommands,
 }
 
 /// A duration measure with the watchers of its start and end conditions.
@@ -163,6 +164,7 @@ impl<'a> Runner<'a> {
             checked_output: plan.outputs.iter().map(|check| (check.step.index, Transcript::default())).collect(),
             printed: Vec::new(),
             quiet: Vec::new(),
+            commands: StepCommands::default(),
             steps,
             judges,
             gauges,

@@ -3,7 +3,7 @@
 use crate::engine::{Duration, Time};
 use crate::observe::assessment::{Tone, Verdict};
 use crate::session::Session;
-use crate::swarm::object::Mode;
+use crate::swarm::object::{Mode, Task, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::{ChangeCounters, World};
 
@@ -11,8 +11,11 @@ use crate::swarm::world::{ChangeCounters, World};
 const BUDGET: i64 = 20_000;
 /// The changes within one such interval are assessed together.
 const RESOLUTION: Duration = Duration::from_millis(100);
-/// The interval of samples while only the [`strain`] changes.
+/// The interval of samples while only the [`strain`] changes, or while the services are harmed.
 const REFRESH: Duration = Duration::from_secs(1);
+
+/// How long after a sign of harm the reserve may be used. A container stops a little after its task is told to.
+const ALERT: Duration = Duration::from_secs(3);
 
 /// A verdict, from the time at which it was first seen.
 #[derive(Clone, Debug)]
@@ -39,8 +42,30 @@ pub(crate) struct VerdictLog {
     last: Option<(Time, u64, u64)>,
     /// The first change since the last sample.
     changed_at: Option<Time>,
+    routine: Budget,
+    /// Kept for the changes that may harm clients, so that a large deployment cannot use up their samples.
+    reserve: Budget,
+    /// The reserve may be used until then.
+    alert_until: Time,
+    /// The number of faults and outages that have been noticed.
+    incidents: usize,
+}
+
+/// Limits the work that is spent on samples.
+#[derive(Clone, Debug, Default)]
+struct Budget {
     spent: i64,
     not_before: Time,
+}
+
+impl Budget {
+    fn charge(&mut self, world: &World, duration: Duration) {
+        let cost = cost(world);
+        self.spent += cost;
+        if self.spent > BUDGET {
+            self.not_before = self.not_before.max(world.now()) + duration / BUDGET * cost.min(BUDGET);
+        }
+    }
 }
 
 impl VerdictLog {
@@ -51,31 +76,65 @@ impl VerdictLog {
     /// Takes a sample if something has changed and this event is the last of its interval.
     pub(super) fn observe(&mut self, session: &mut Session) {
         let now = session.world().now();
+        let next = session.next_event_time().unwrap_or(Time::MAX).min(Time::ZERO + self.duration);
         let is_current = self.last.is_some_and(|(at, stamp_then, strain_then)| {
-            stamp_then == stamp(session) && (now < at + REFRESH || strain_then == strain(session.world()))
+            let may_drift = self.is_harmed() || strain_then != strain(session.world());
+            stamp_then == stamp(session) && (next <= at + REFRESH || !may_drift)
         });
         if is_current {
             return;
         }
-        self.follow_scales(session.world());
+        self.follow_store(session.world());
         self.changed_at.get_or_insert(now);
-        let next = session.next_event_time().unwrap_or(Time::MAX).min(Time::ZERO + self.duration);
         if next.nanos() / RESOLUTION.as_nanos() <= now.nanos() / RESOLUTION.as_nanos() {
             return;
         }
-        if next < self.not_before {
+        let is_alert = self.update_alert(session.world());
+        if next >= self.routine.not_before {
+            self.routine.charge(session.world(), self.duration);
+        } else if is_alert && next >= self.reserve.not_before {
+            self.reserve.charge(session.world(), self.duration);
+        } else {
             self.sampled_from.get_or_insert(now);
             return;
         }
         self.sample(session);
-        let cost = cost(session.world());
-        self.spent += cost;
-        if self.spent > BUDGET {
-            self.not_before = self.not_before.max(now) + self.duration / BUDGET * cost.min(BUDGET);
+        if self.is_harmed() && next - now > REFRESH {
+            self.foresee_recovery(session, next);
         }
     }
 
-    fn follow_scales(&mut self, world: &World) {
+    fn is_harmed(&self) -> bool {
+        self.services.last().is_some_and(|last| last.tone >= Tone::Warning)
+    }
+
+    /// Returns whether the services are harmed, or may be about to be.
+    fn update_alert(&mut self, world: &World) -> bool {
+        let incidents = world.env.injections().count() + world.requests().outages.len();
+        if std::mem::replace(&mut self.incidents, incidents) != incidents {
+            self.alert_until = world.now() + ALERT;
+        }
+        self.is_harmed() || world.now() < self.alert_until
+    }
+
+    /// Time alone can end a harm, as when a task has run long enough to be out of its restart loop. An idle cluster has
+    /// no event at which to notice that, so this bisects the time up to the `next` one.
+    fn foresee_recovery(&mut self, session: &Session, next: Time) {
+        let mut harmed = session.world().now();
+        let mut sound = next - RESOLUTION;
+        let Some(verdict) = services_at(session, sound).filter(|it| it.tone < Tone::Warning) else { return };
+        while sound - harmed > RESOLUTION {
+            let middle = harmed + (sound - harmed) / 2;
+            if services_at(session, middle).is_some_and(|it| it.tone < Tone::Warning) {
+                sound = middle;
+            } else {
+                harmed = middle;
+            }
+        }
+        record(&mut self.services, sound, &verdict, 1);
+    }
+
+    fn follow_store(&mut self, world: &World) {
         let Some(store) = world.last_committed().filter(|store| store.index != self.store.index) else { return };
         store.services.diff(&self.store.services, &mut |key| {
             if let (Some(old), Some(new)) = (self.store.services.get(key), store.services.get(key))
@@ -86,6 +145,14 @@ impl VerdictLog {
                 self.scales.push((world.now(), new.name().to_string(), replicas));
             }
         });
+        store.tasks.diff(&self.store.tasks, &mut |key| {
+            if let Some(old) = self.store.tasks.get(key).filter(|old| is_up(old))
+                && store.services.get(old.service).is_some_and(|service| !service.spec.mode.is_job())
+                && !store.tasks_of_service(old.service).any(|task| is_up(task))
+            {
+                self.alert_until = world.now() + ALERT;
+            }
+        });
         self.store = store.clone();
     }
 
@@ -93,10 +160,8 @@ impl VerdictLog {
         let now = session.world().now();
         self.last = Some((now, stamp(session), strain(session.world())));
         let since = self.changed_at.take().filter(|at| now - *at < RESOLUTION).unwrap_or(now);
-        let swarms = session.world().swarms();
-        self.has_several_swarms |= swarms.len() > 1;
-        let Some(largest) = swarms.iter().rev().max_by_key(|swarm| swarm.hosts.len()) else { return };
-        let [services, control_plane] = session.verdicts(largest);
+        self.has_several_swarms |= session.world().swarms().len() > 1;
+        let Some([services, control_plane]) = verdicts_of_largest(session) else { return };
         // The shortest detail names the services, and the second shortest counts the managers in words.
         record(&mut self.services, since, &services, 1);
         record(&mut self.control_plane, since, &control_plane, 2);
@@ -108,12 +173,29 @@ fn record(changes: &mut Vec<VerdictChange>, at: Time, verdict: &Verdict, detail:
     let states = verdict.states();
     let detail = if verdict.tone >= Tone::Warning { detail } else { 0 };
     let state = states[states.len().saturating_sub(1 + detail)].to_string();
-    changes.pop_if(|last| last.at == at);
+    // A step can start before a change that was foreseen.
+    changes.truncate(changes.partition_point(|change| change.at < at));
     match changes.last_mut() {
         // Services that serve are busy while another one starts.
         Some(last) if last.state == state => last.tone = last.tone.min(verdict.tone),
         _ => changes.push(VerdictChange { at, tone: verdict.tone, state }),
     }
+}
+
+fn is_up(task: &Task) -> bool {
+    task.status.state == TaskState::Running && task.desired == TaskState::Running
+}
+
+fn verdicts_of_largest(session: &Session) -> Option<[Verdict; 2]> {
+    let swarms = session.world().swarms();
+    Some(session.verdicts(swarms.iter().rev().max_by_key(|swarm| swarm.hosts.len())?))
+}
+
+/// The verdict on the services at a time before the next event.
+fn services_at(session: &Session, at: Time) -> Option<Verdict> {
+    let mut later = session.clone();
+    later.run(at, |_| true);
+    verdicts_of_largest(&later).map(|[services, _]| services)
 }
 
 /// Increases with each change to the cluster, and with each command.
@@ -127,10 +209,14 @@ fn strain(world: &World) -> u64 {
     world.requests().failed + world.env.requests().servers.revision()
 }
 
-/// Estimates the work of one assessment, which probes each service through each host and searches the trace.
+/// Estimates the work of one assessment, which probes each published service through each host and reads the trace.
 fn cost(world: &World) -> i64 {
-    let managers = world.manager_hosts().filter_map(|host| host.manager.as_ref());
-    let sizes = managers.map(|manager| (manager.state.services.len(), manager.state.tasks.len()));
-    let (services, tasks) = sizes.max().unwrap_or_default();
-    ((1 + services) * (world.hosts().len() + world.env.trace.len() / 200) + tasks) as i64
+    let hosts = world.hosts().len();
+    let Some(store) = world.last_committed() else { return hosts as i64 };
+    let published = store
+        .services
+        .values()
+        .filter(|service| service.endpoint.ports.as_ref().is_some_and(|ports| !ports.is_empty()))
+        .count();
+    ((1 + published) * hosts + store.services.len() + store.tasks.len() / 4 + world.env.trace.len() / 200) as i64
 }

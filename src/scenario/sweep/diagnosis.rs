@@ -13,7 +13,8 @@ const MAX_SUBJECTS: usize = 3;
 /// Maximum number of lines in one explanation.
 const MAX_LINES: usize = 24;
 
-/// Fills in [`Finding::faults`] and [`Finding::why`] for the failed expectations and output checks of the run with this seed.
+/// Fills in [`Finding::faults`] and [`Finding::why`] for the expectations and output checks that did not pass in
+/// the run with this seed.
 pub(crate) fn diagnose(plan: &Plan, seed: u64, mut findings: Vec<&mut Finding>) {
     findings.retain(|finding| finding.check < plan.expectations.len() + plan.outputs.len());
     findings.sort_by_key(|finding| finding.inspect_at);

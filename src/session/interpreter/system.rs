@@ -301,6 +301,10 @@ impl System for HostSystem<'_> {
         self.session.log_command(self.terminal, self.host, argv, status, output);
     }
 
+    fn pipeline_started(&mut self, pipeline: &shell::syntax::Pipeline, following: Option<usize>) {
+        self.session.trace_pipeline(self.terminal, self.host, pipeline, following);
+    }
+
     fn command_failed(&mut self, failure: shell::Failure<'_>) {
         self.session.log_failure(self.terminal, &failure);
     }

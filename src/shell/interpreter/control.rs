@@ -279,11 +279,13 @@ impl Machine<'_> {
             }
             Frame::Chain { chain, next } => {
                 let Some(pipeline) = chain.pipelines.get(next).cloned() else { return };
-                if self.current == MAIN && self.at_prompt && self.process().frames.len() == 1 {
-                    self.position = Some(pipeline.span.start);
+                let runs = pipeline.needs_success.is_none_or(|needed| needed == (status == 0));
+                if runs && self.current == MAIN && self.at_prompt && self.process().frames.len() == 1 {
+                    let following = chain.pipelines.get(next + 1).map(|it| it.span.start).or(self.next_command());
+                    self.system.pipeline_started(&pipeline, following);
                 }
                 self.push(Frame::Chain { chain, next: next + 1 });
-                if pipeline.needs_success.is_none_or(|needed| needed == (status == 0)) {
+                if runs {
                     self.start_pipeline(pipeline);
                 }
             }

@@ -1,13 +1,82 @@
 //! Reports say what happened: the summary of a run, and the faults and the diagnosis of a failing seed.
 
 use crate::support::sandbox::Sandbox;
-use crate::support::{root, snapshot_settings};
+use crate::support::{bundled_scenarios, root, snapshot_settings};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use swarmlab::engine::Duration;
 
-/// The summary in the output of `run`, which with its blank line has at most ten lines.
+/// The summary in the output of `run`.
 fn summary(report: &str) -> &str {
-    let summary = report.split("\n\n").find(|part| part.starts_with("What happened")).expect(report);
-    assert!(summary.lines().count() < 10, "{summary}");
-    summary
+    report.split("\n\n").find(|part| part.starts_with("What happened")).expect(report)
+}
+
+/// What a terminal of 80x24 shows of an output, above the next prompt.
+fn last_screen(output: &str) -> String {
+    let mut terminal = vt100::Parser::new(24.try_into().unwrap(), 80.try_into().unwrap(), 0);
+    terminal.process(output.replace('\n', "\r\n").as_bytes());
+    terminal.screen().contents()
+}
+
+/// A sandbox with the files of tests/cases/summaries.
+fn cases(name: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("summary-{name}"));
+    sandbox.copy_in(&root().join("tests/cases/summaries"), ".");
+    sandbox
+}
+
+/// Writes `s.toml`, whose only step runs a script. `rest` follows that step.
+fn with_script(name: &str, script: &str, rest: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("summary-{name}"));
+    let head = "format = 1\nname = 's'\nduration = '2m'\ncluster = { managers = 1, workers = 2 }";
+    sandbox.write("s.toml", &format!("{head}\n[[step]]\nat = '0s'\nrun = {script:?}\n{rest}"));
+    sandbox
+}
+
+/// The rows of a log or a summary that start with a time, which is in milliseconds. Wrapped rows are joined.
+fn timed_rows(text: &str) -> Vec<(i64, String)> {
+    let mut rows: Vec<(i64, String)> = Vec::new();
+    for line in text.lines() {
+        let (first, rest) = line.trim().split_once("  ").unwrap_or_default();
+        match (Duration::parse(first), rows.last_mut()) {
+            (Ok(time), _) => rows.push((time.as_millis(), rest.trim().to_owned())),
+            (Err(_), Some((_, row))) if line.starts_with("    ") => *row += &format!(" {}", line.trim()),
+            _ => {}
+        }
+    }
+    rows
+}
+
+fn log(report: &str) -> Vec<(i64, String)> {
+    timed_rows(report.split("What happened:").next().unwrap())
+}
+
+/// Checks that the log, the summary and the trace agree on the time of each fault. Returns the number of faults.
+fn assert_one_time_for_each_fault(sandbox: &Sandbox, scenario: &str) -> usize {
+    let report = sandbox.ok(&format!("run {scenario} --verbose --trace trace.jsonl"), "");
+    let records: Vec<Value> = sandbox.read("trace.jsonl").lines().map(|line| line.parse().unwrap()).collect();
+    let mut faults: BTreeMap<&str, BTreeSet<i64>> = BTreeMap::new();
+    // The changes of a flapping link have a cause, and are no commands.
+    for record in records.iter().filter(|record| record["kind"] == "fault" && record["cause"] == 0) {
+        let at = record["at"].as_i64().unwrap() / 1_000_000;
+        faults.entry(record["text"].as_str().unwrap()).or_default().insert(at);
+    }
+    let settings = ["image", "policy", "backup", "queue", "rebalance"];
+    faults.retain(|text, _| !settings.iter().any(|setting| text.starts_with(setting)));
+    let log = log(&report);
+    let summary = timed_rows(summary(&report));
+    assert!(summary.is_sorted_by_key(|(at, _)| *at), "{report}");
+    for (text, times) in &faults {
+        let logged = log.iter().filter(|(_, row)| row.contains("$ ") && row.ends_with(&format!(" {text}")));
+        assert_eq!(BTreeSet::from_iter(logged.map(|(at, _)| *at)), *times, "{scenario}: {text}");
+        let listed = summary.iter().filter(|(_, row)| row.split("; ").any(|command| command == *text));
+        let rounded = BTreeSet::from_iter(times.iter().map(|at| (at + 50) / 100 * 100));
+        assert_eq!(BTreeSet::from_iter(listed.map(|(at, _)| *at)), rounded, "{scenario}: {text}");
+        for typed in records.iter().filter(|record| record["line"] == *text) {
+            assert!(times.contains(&(typed["at"].as_i64().unwrap() / 1_000_000)), "{scenario}: {typed}");
+        }
+    }
+    faults.values().map(BTreeSet::len).sum()
 }
 
 #[track_caller]
@@ -18,12 +87,132 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 
 #[test]
 #[ignore = "slow"]
-fn a_run_is_summarised_between_its_log_and_its_checks() {
+fn each_fault_of_a_built_in_scenario_has_one_time() {
+    let sandbox = Sandbox::empty("summary-built-in");
+    let counts = bundled_scenarios().into_iter().map(|(_, plan)| assert_one_time_for_each_fault(&sandbox, &plan.name));
+    assert!(counts.sum::<usize>() > 100);
+}
+
+#[test]
+fn a_fault_after_a_wait_has_one_time() {
+    assert_eq!(assert_one_time_for_each_fault(&cases("times"), "times.toml"), 2);
+    for script in [
+        "wait 5s; kill w1; wait 5s; boot w1",
+        "sleep 5 && kill w1\nfalse && kill w1\nsleep 1; kill w2",
+        "for h in w1 w2; do\n wait 5s\n kill $h\ndone",
+        "f() { sleep 5; kill w1; sleep 5; boot w1; }; f",
+    ] {
+        let sandbox = with_script("forms", script, "");
+        assert_eq!(assert_one_time_for_each_fault(&sandbox, "s.toml"), 2, "{script}");
+    }
+}
+
+#[test]
+fn the_time_view_lists_a_fault_only_when_it_happens() {
+    let screen = with_script("view", "wait 17s; kill w1; wait 1s", "").ok("shot s.toml --at 20s --keys 4", "");
+    let rows = Vec::from_iter(screen.lines().filter(|row| row.contains("kill w1") && row.contains(".000s")));
+    assert!(!rows.is_empty() && rows.iter().all(|row| row.contains("17.000s")), "{screen}");
+}
+
+#[test]
+fn the_log_has_the_commands_that_ran_each_before_its_output() {
+    let script = "echo \\\n  a; echo a || echo skipped\non w1\nsleep 3\necho b\nsleep 1000\necho late";
+    let rows = log(&with_script("order", script, "").ok("run s.toml", ""));
+    let rows: Vec<String> = rows.iter().map(|(at, row)| format!("{} {row}", at / 1_000)).collect();
+    let expected =
+        ["0 m1$ echo a", "0 a", "0 m1$ echo a", "0 a", "0 m1$ on w1", "0 w1$ sleep 3", "3 w1$ echo b", "3 b"];
+    assert_eq!(rows[..rows.len() - 1], expected);
+}
+
+#[test]
+fn a_restart_loop_and_progress_are_folded_only_in_the_text() {
+    let script = "image bad exits=1\ndocker service create --name web nginx\ndocker service create -d --name bad bad";
+    let sandbox = with_script("folded", script, "");
+    let folded = sandbox.ok("run s.toml --json r.json", "");
+    assert_eq!(folded.matches("Failed: bad.1").count(), 1, "{folded}");
+    assert!(!folded.contains("overall progress") && folded.contains("converged"), "{folded}");
+    for full in [sandbox.ok("run s.toml --verbose", ""), sandbox.read("r.json")] {
+        let repeats = full.matches("Failed: bad.1").count() - 1;
+        assert!(full.contains("overall progress") && folded.contains(&format!(": {repeats} more tasks")), "{folded}");
+    }
+}
+
+#[test]
+fn folding_keeps_repeated_faults_and_the_state_of_a_stuck_command() {
+    let script = "docker service create -q --name web --constraint node.role==manager nginx
+        for i in 1 2 3 4; do docker kill $(docker ps -q); sleep 10; done
+        docker service create --name stuck --constraint node.labels.a==b nginx";
+    let report = with_script("unfolded", script, "").ok("run s.toml", "");
+    assert_eq!(report.matches("Failed: web.1").count(), 4, "{report}");
+    for line in ["overall progress: 0 out of 1", "1/1: no suitable node"] {
+        assert_eq!(report.matches(line).count(), 1, "{report}");
+    }
+    assert!(summary(&report).contains("stuck.1"), "{report}");
+}
+
+#[test]
+fn removals_are_listed_also_for_an_inconclusive_seed() {
+    let script = "docker service create -q --name web nginx; docker service rm web; on w1; docker swarm leave; kill m1";
+    let sandbox = with_script("removals", script, "[[expect]]\nat = '1m'\ncheck = 'nodes.size() == 3'");
+    let commands = ["docker service rm web", "docker swarm leave", "kill m1"];
+    assert_in_order(summary(&sandbox.run("run s.toml", "").stdout), &commands);
+    let sweep = sandbox.run("sweep s.toml --seeds 1..2", "");
+    assert_eq!(sweep.status, Some(3));
+    assert_in_order(&sweep.stdout, &commands);
+    assert!(sweep.stdout.lines().last().unwrap().starts_with("INCONCLUSIVE"), "{}", sweep.stdout);
+}
+
+#[test]
+fn an_overload_ends_when_its_queue_is_empty() {
+    let report = cases("overload").ok("run overload.toml", "");
+    assert_in_order(summary(&report), &["slowly (web) until 1m20s", "the last success"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_large_run_does_not_miss_a_short_outage() {
+    let report = cases("fifty").ok("run fifty.toml", "");
+    let rows = timed_rows(summary(&report));
+    let (at, row) = rows.iter().find(|(_, row)| row.contains("Services") && row.contains("app_s0")).expect(&report);
+    assert!((300_000..303_000).contains(at) && row.contains("until 5m11"), "{row}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_diagnosis_names_gathered_replicas_and_no_fault_that_is_over() {
+    let sandbox = Sandbox::empty("summary-gathered");
+    sandbox.copy_in(&root().join("tests/compat/2db997a/scenarios/starter.toml"), "s.toml");
+    let report = sandbox.run("run -q s.toml --seed 694", "").stdout;
+    assert!(report.contains("4 on w2") && !report.contains("At m3"), "{report}");
+    let report = sandbox.run("run -q s.toml --seed 1982", "").stdout;
+    assert!(report.contains("All 4 running replicas of web were on m1"), "{report}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_sweep_and_a_comparison_end_with_their_answer() {
+    let sandbox = Sandbox::empty("summary-answers");
+    assert!(sandbox.ok("sweep lose-quorum --seeds 1..2", "").ends_with("PASSED: 2 seeds: passed 2, failed 0\n"));
+    let failed = sandbox.run("sweep lose-quorum --seeds 1..2 --set expect.8.within=1s", "").stdout;
+    assert_in_order(&last_screen(&failed), &["a leader is elected", "run lose-quorum --seed 1", "FAILED: 2 seeds"]);
+    let compared = sandbox.ok("compare workload-packing --policy swarm --policy binpack --seeds 1..6", "");
+    assert!(last_screen(&compared).contains("differences from swarm"), "{compared}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_last_screen_of_a_story_tells_it() {
     let sandbox = Sandbox::empty("summary-stories");
     let mut all = String::new();
-    for name in ["kill-node", "lose-quorum", "update-rollback"] {
+    for (name, cause, reaction) in [
+        ("kill-node", "kill w1", "from w1 to"),
+        ("lose-quorum", "kill m2", "Leader elected"),
+        ("update-rollback", "web:2-bad", "Update paused"),
+    ] {
         let report = sandbox.ok(&format!("run {name}"), "");
-        assert_in_order(&report, &["m1$ docker service create", "What happened", "Expectations:"]);
+        assert!(report.lines().count() <= 170 && report.contains("swarmlab present demo-"), "{report}");
+        let parts = [cause, reaction, "requests failed", "PASSED", "fingerprint"];
+        assert_in_order(last_screen(&report).split_once("What happened").expect(&report).1, &parts);
         all += &format!("{name}\n{}\n\n", summary(&report));
     }
     snapshot_settings().bind(|| insta::assert_snapshot!("what_happened", all));
@@ -41,8 +230,8 @@ step = [{ at = "0s", every = "20s", run = "pause w1; wait 1s; resume w1" }, { at
 expect = [{ always = 'nodes["w2"].status == "ready"' }]"#;
     sandbox.write("long.toml", file);
     let report = sandbox.run("run long.toml --report r.html", "").stdout;
-    assert_in_order(summary(&report), &[" earlier)", "kill w2 at 10m10s", " later)"]);
-    let parts = ["<code>&lt;b&gt;</code>", "Timeline of", "What happened", "kill w2 at 10m10s", "<h3>Checks"];
+    assert_in_order(summary(&report), &[" earlier", "10m10s  kill w2", " later", "Failed at 10m"]);
+    let parts = ["<code>&lt;b&gt;</code>", "Timeline of", "What happened", "10m10s</th><td>kill w2", "<h3>Checks"];
     assert_in_order(&sandbox.read("r.html"), &parts);
 }
 

@@ -103,9 +103,20 @@ fn total_outages(failures: &[Period]) -> Vec<Period> {
 fn summary_verdicts(report: &str) -> Vec<(Time, String)> {
     let (_, summary) = report.split_once("What happened").expect(report);
     let mut verdicts = Vec::new();
-    let row = summary.split("Services").nth(1).unwrap().split("Control plane").next().unwrap();
-    for (verdict, time) in row.split(';').filter_map(|item| item.trim().rsplit_once(" at ")) {
-        verdicts.push((Time::ZERO + Duration::parse(time).expect(row), verdict.to_owned()));
+    let mut sound = "serving";
+    for (from, row) in summary.lines().filter_map(|line| line.trim().split_once("  Services: ")) {
+        let from = Time::ZERO + Duration::parse(from).expect(row);
+        // A period that ends now has been taken for a recovery.
+        verdicts.pop_if(|(at, _)| *at == from);
+        let (verdict, until) = row.split_once(" until ").unwrap_or((row, ""));
+        verdicts.push((from, verdict.to_owned()));
+        if let Ok(until) = Duration::parse(until) {
+            verdicts.push((Time::ZERO + until, sound.to_owned()));
+        } else if row.ends_with(" for a moment") {
+            verdicts.push((from, sound.to_owned()));
+        } else if until.is_empty() {
+            sound = verdict;
+        }
     }
     verdicts
 }
@@ -186,7 +197,7 @@ impl Case<'_> {
         let sandbox = Sandbox::empty("serving-oracle");
         self.files().iter().for_each(|(path, text)| sandbox.write(path, text));
         sandbox.write("case.toml", &self.scenario(lines, duration));
-        sandbox.ok("run case.toml", "")
+        sandbox.ok("run --verbose case.toml", "")
     }
 
     /// Sends requests through the disruption, and returns the interval of each that failed.

@@ -88,13 +88,19 @@ impl Runner<'_> {
         self.collect_summaries(session);
         let ended = self.active.extract_if(.., |active| {
             let StepAudit { step, terminal, .. } = active.audit;
-            for output in session.take_messages(terminal) {
+            let outputs = session.take_messages(terminal);
+            let first = session.terminal(terminal).printed - outputs.len();
+            for (index, output) in (first..).zip(outputs) {
                 let chunk = output.chunk;
                 if let Some(transcript) = self.checked_output.get_mut(&step) {
                     transcript.push(&chunk.text, output.message.clone());
                 }
                 active.output.push(&chunk.text, output.message);
                 if !chunk.text.is_empty() {
+                    let started = &session.terminal(terminal).pipelines;
+                    if let Some(next) = started.get(started.partition_point(|start| start.printed <= index)) {
+                        self.commands.after_output.insert(self.printed.len(), next.event);
+                    }
                     self.printed.push(Printed { at: now, step: active.number, chunk, again: false });
                 }
             }
@@ -206,6 +212,7 @@ impl Runner<'_> {
         let result = (output.text, status);
         if self.previous_results[step].as_ref() == Some(&result) {
             self.quiet.push((started, self.steps[step].run.clone()));
+            self.commands.repeated.extend(session.terminal(terminal).pipelines.iter().map(|start| start.event));
             let step_output = self.printed[first..].iter_mut().filter(|printed| printed.step == step);
             step_output.for_each(|printed| printed.again = true);
         }

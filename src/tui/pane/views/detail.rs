@@ -160,7 +160,7 @@ impl ViewPane {
     ) -> TextDialog {
         let text = self.details_text(timeline, labels, theme, &subject, events);
         let title = match &subject {
-            Subject::Event(event) => labels.render(&t!(ui_event_title, number = event.0)),
+            Subject::Event(event) => labels.render(&t!(ui_event_title, number = event.whole().0)),
             Subject::Entry(number) => labels.render(&t!(ui_entry_title, number)),
             Subject::Request(number) => labels.render(&t!(ui_request_title, number)),
             named => named.name(),
