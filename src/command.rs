@@ -35,6 +35,7 @@ fn printable(text: &str) -> String {
 
 mod artifacts;
 mod author;
+mod catalogue;
 mod check;
 mod compare;
 mod docs;
@@ -50,6 +51,7 @@ mod menu;
 mod merge;
 mod new;
 mod output;
+mod pager;
 mod play;
 mod project;
 mod results;
@@ -73,6 +75,7 @@ use clap::{CommandFactory, FromArgMatches};
 use input::read_text;
 use output::write;
 use scenarios::{is_scenario, load};
+use std::io::IsTerminal;
 use std::process::ExitCode;
 use std::sync::OnceLock;
 
@@ -92,7 +95,7 @@ pub fn command_line(files: Vec<(String, &'static str)>) -> ExitCode {
         // The main thread has 1 MiB of stack on Windows, and at least as much as a worker elsewhere.
         Ok(cli) if cfg!(windows) => workers::with_large_stack(|| dispatch(cli)),
         Ok(cli) => dispatch(cli),
-        Err(error) if error.use_stderr() => error.exit(),
+        Err(error) if error.use_stderr() => usage_error(&error),
         // `--help` or `--version`.
         Err(text) => {
             stdout::check(text.print());
@@ -109,7 +112,36 @@ fn parse_arguments() -> Result<Cli, clap::Error> {
         arguments.remove(1);
         arguments.push("--help".into());
     }
-    Cli::from_arg_matches(&crate::args::command().try_get_matches_from(arguments)?)
+    Cli::from_arg_matches(&crate::args::command(help_width()).try_get_matches_from(arguments)?)
+}
+
+/// The columns of the terminal. In a pipe, they are those of `COLUMNS`, or else 80.
+fn help_width() -> usize {
+    let size = if std::io::stdout().is_terminal() { crossterm::terminal::size().ok() } else { None };
+    let columns = size.map(|(columns, _)| usize::from(columns));
+    let columns = columns.or_else(|| std::env::var_os("COLUMNS")?.to_str()?.parse().ok());
+    columns.filter(|columns| *columns > 0).unwrap_or(80)
+}
+
+/// Prints an error in the arguments, and helps whoever seems to be looking for a scenario. Returns the exit status.
+fn usage_error(error: &clap::Error) -> u8 {
+    let words: Vec<String> = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    if let [subcommand] | [subcommand, "--list"] = words[..]
+        && let Some(listing) = catalogue::listing(subcommand, help_width())
+    {
+        errln!("{listing}");
+        return 2;
+    }
+    let _ = error.print();
+    match words[..] {
+        ["list" | "ls" | "scenarios" | "demo" | "sweep" | "compare" | "--list"] | ["sweep" | "compare", "--list"] => {
+            errln!("{}.", catalogue::WHERE_LISTED);
+        }
+        [name] if scenarios::names().any(|known| known == name) => errln!("`swarmlab run {name}` runs that scenario."),
+        _ => {}
+    }
+    2
 }
 
 fn dispatch(cli: Cli) -> u8 {
@@ -148,7 +180,7 @@ fn dispatch(cli: Cli) -> u8 {
         None if cli.plain || cli.project.is_given() => play::sandbox(&cli.project.into(), cli.plain),
         None if screen::is_available() => menu::welcome(),
         None => {
-            let _ = crate::args::command().print_help();
+            let _ = crate::args::command(help_width()).print_help();
             2
         }
     }

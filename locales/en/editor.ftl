@@ -90,7 +90,20 @@ detail_key_summary = e: summary
 
 ## Start menu
 
-menu_group_start = Start
+menu_group_continue = Your lesson
+menu_group_watch = Watch (press 1, 2 or 3)
+menu_group_try = Try
+menu_group_learn = Learn
+menu_group_more = More
+menu_story_node = Kill a node
+menu_story_quorum = Lose the quorum
+menu_story_rollback = Update, then roll back
+menu_saved_work = Saved work
+menu_about_lessons = Type real commands, and the lesson checks each step.
+menu_about_incidents = Something is broken. Find the cause and repair it.
+menu_about_saved = Your attempts and labs, and the recordings in this folder.
+menu_about_scenarios = Scripted runs that you can pause, rewind and change.
+menu_list_keys = Enter: open  Esc: back  /: search  Tab: next group  q: quit
 menu_group_lessons = Lessons
 menu_group_recordings = Recordings
 menu_group_scenarios = Scenarios

@@ -36,8 +36,9 @@ help_help = List the lab commands, or describe one
 help_hint = Show the next hint for the current step
 help_goal = Show what is left to do in the current step
 help_task = Show the instructions for the current step
-help_solution = Show the solution; the step is then graded as assisted
+help_solution = Show the solution; a challenge is then graded as assisted
 help_again = Restart the current step
+help_back = Return to the previous step
 help_lab_commands =
     Lab commands (for Docker commands, run `docker --help`):
 

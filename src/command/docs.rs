@@ -1,5 +1,6 @@
 //! `swarmlab docs`: prints the manual in `docs/`, and reference pages that are generated from the code.
 
+use super::pager;
 use crate::args::GROUPS;
 use crate::engine::limits;
 use crate::observe::nearest;
@@ -50,45 +51,47 @@ fn page_named(name: &str) -> Option<&'static str> {
     manual().find(|(page, _)| *page == name).map(|(_, text)| text)
 }
 
-fn list_pages() {
-    let line = |name: &str, title: &str| outln!("  swarmlab docs {name:<16} {title}");
-    let title =
-        |name| page_named(name).and_then(|text| text.lines().next()).unwrap_or_default().trim_start_matches("# ");
-    outln!("swarmlab simulates Docker {}. New users: swarmlab docs getting-started", docker::VERSION);
+fn title(page: &str) -> &'static str {
+    page_named(page).and_then(|text| text.lines().next()).unwrap_or_default().trim_start_matches("# ")
+}
+
+fn list_of_pages() -> String {
+    let mut out = format!("swarmlab simulates Docker {}. New users: swarmlab docs getting-started\n", docker::VERSION);
     for group in &GROUPS {
-        outln!("\n{}:", group.title);
-        group.pages.iter().for_each(|name| line(name, title(name)));
+        out += &format!("\n{}:\n", group.title);
+        out.extend(group.pages.iter().map(|name| format!("  swarmlab docs {name:<16} {}\n", title(name))));
     }
-    outln!("\nFormats and corner cases:");
+    out += "\nFormats and corner cases:\n";
     for (page, _) in manual() {
         if let Some(name) = page.strip_prefix(DETAILS)
             && !REFERENCES.iter().any(|(generated, ..)| *generated == name)
         {
-            outln!("  swarmlab docs {page:<31} {}", title(page));
+            out += &format!("  swarmlab docs {page:<31} {}\n", title(page));
         }
     }
-    outln!("\nGenerated references:");
-    REFERENCES.iter().for_each(|(name, description, _)| line(name, description));
-    outln!("\nFor contributors:");
+    out += "\nGenerated references:\n";
+    out.extend(REFERENCES.iter().map(|(name, description, _)| format!("  swarmlab docs {name:<16} {description}\n")));
+    out += "\nFor contributors:\n";
     for (name, _) in manual().filter(|(name, _)| name.starts_with(INTERNALS)) {
-        outln!("  swarmlab docs {name:<31} {}", title(name));
+        out += &format!("  swarmlab docs {name:<31} {}\n", title(name));
     }
+    out
 }
 
 /// Prints a page, or the list of pages.
 pub fn docs(page: Option<&str>) -> u8 {
     // Pages link to each other by file name, so those names work too.
     let Some(name) = page.map(|name| name.trim_start_matches("docs/").trim_end_matches(".md")) else {
-        list_pages();
+        pager::show(&list_of_pages());
         return 0;
     };
     let name = ALIASES.iter().find(|(_, aliases)| aliases.contains(&name)).map_or(name, |(page, _)| page);
     let reference = name.trim_start_matches(DETAILS).trim_end_matches(".toml");
     if let Some((.., generate)) = REFERENCES.iter().find(|(page, ..)| *page == reference) {
-        out!("{}", generate());
+        pager::show(&generate());
     } else if let Some(text) = ["", INTERNALS, DETAILS].iter().find_map(|folder| page_named(&format!("{folder}{name}")))
     {
-        out!("{text}");
+        pager::show(text);
     } else {
         let names = REFERENCES.iter().map(|(name, ..)| *name).chain(manual().map(|(name, _)| name));
         let help = match nearest(name, names.chain(ALIASES.iter().flat_map(|(_, aliases)| aliases.iter().copied()))) {

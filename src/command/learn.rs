@@ -200,6 +200,9 @@ pub fn present(args: &PresentArgs, present_scenario: fn(&str, &PresentArgs) -> O
         Err(error) => {
             return present_scenario(name, args).unwrap_or_else(|| {
                 errln!("{error}");
+                if let Some(question) = super::catalogue::suggestion(name) {
+                    errln!("or {question}");
+                }
                 2
             });
         }

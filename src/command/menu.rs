@@ -2,7 +2,7 @@
 
 use super::saving::{self, Saver};
 use super::scenarios::{self, Source};
-use super::{learn, locale, play, screen};
+use super::{catalogue, learn, locale, play, screen};
 use crate::args::{IncidentArgs, LearnArgs, PlayArgs};
 use crate::i18n::{Text, t};
 use crate::lesson::progress::{Progress, State};
@@ -109,27 +109,33 @@ fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &Listing)>)
     let open = || lessons.iter().filter(|(_, id, _)| state(id) < State::Assisted).map(|(number, ..)| *number);
     let next = open().find(|number| *number >= last).or_else(|| open().next());
     let states: Vec<(usize, State)> = lessons.iter().map(|(number, id, _)| (*number, state(id))).collect();
+    let local = files(Path::new(SCENARIOS), "toml");
+    let own = local.iter().filter(|path| !scenarios::names().any(|name| has_name(path, name)));
     let entries = MenuEntries {
         last: items[..rows.len()].iter().find(|item| !item.is_attempt).map(|item| item.path.clone()),
         lessons: lessons.iter().map(|(number, _, title)| (*number, title.clone())).collect(),
         recordings: files(Path::new("."), "rec"),
-        scenarios: scenario_entries(),
+        scenarios: own.map(|path| (path.clone(), about(path))).collect(),
     };
     let next = lessons.iter().find(|(number, ..)| Some(*number) == next);
     let next = next.map(|(number, _, title)| (*number, title.as_str()));
-    Welcome::new(config, entries).with_traffic().with_incidents().with_saved(items).with_progress(&states, next)
+    let mut menu = Welcome::new(config, entries).with_demonstrations().with_incidents();
+    for topic in catalogue::topics() {
+        for name in topic.names {
+            // A local file takes the place of the built-in scenario with its name.
+            let path = local.iter().find(|path| has_name(path, name)).map_or(Path::new(name), PathBuf::as_path);
+            menu.add_scenario(topic.title, path, about(path));
+        }
+    }
+    menu.with_saved(items).with_progress(&states, next)
 }
 
-/// The local and the built-in scenarios, with their descriptions.
-fn scenario_entries() -> Vec<(PathBuf, String)> {
-    let about = |path: PathBuf| {
-        let about = Source::find(&path).map(|source| source.about()).unwrap_or_default();
-        (path, about)
-    };
-    let local = files(Path::new(SCENARIOS), "toml");
-    let is_local = |name: &&str| local.iter().any(|path| path.file_stem().is_some_and(|stem| stem == *name));
-    let built_in = scenarios::names().filter(|name| !is_local(name)).map(PathBuf::from);
-    local.iter().cloned().chain(built_in).map(about).collect()
+fn has_name(path: &Path, name: &str) -> bool {
+    path.file_stem().is_some_and(|stem| stem == name)
+}
+
+fn about(scenario: &Path) -> String {
+    Source::find(scenario).map(|source| source.about()).unwrap_or_default()
 }
 
 /// The sorted paths of a folder's files with this extension.

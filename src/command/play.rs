@@ -86,6 +86,9 @@ fn list(locale: Locale) -> u8 {
     let row = |entry: &Entry| vec![Text::Verbatim(store.location(entry)), store.describe(entry)];
     let labs = store.list(Some(&Group::Labs));
     saving::report_damage(&labs, locale);
+    if labs.versions.is_empty() {
+        errln!("no saved labs; {}", super::catalogue::WHERE_LISTED);
+    }
     out!("{}", Text::table(labs.versions.iter().map(|lab| row(&lab.entry)).collect()).render(locale));
     0
 }

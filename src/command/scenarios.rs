@@ -1,10 +1,10 @@
 //! Finds and loads scenarios: files, or the ones built into the program.
 
+use super::catalogue::{WHERE_LISTED, suggestion};
 use super::input::{escapes, read_text};
 use super::results::Destinations;
 use crate::args::TestArgs;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
-use crate::observe::nearest;
 use crate::scenario::{Override, Plan};
 use crate::session::{MAX_RECORDING_BYTES, RECORDING_HEAD, Recording};
 use std::collections::BTreeSet;
@@ -91,13 +91,13 @@ impl Source {
             {
                 return format!("{problem}; did you mean `{}`?", file.display());
             }
-            match nearest(&path.file_stem().unwrap_or_default().to_string_lossy(), names()) {
+            match suggestion(&path.file_stem().unwrap_or_default().to_string_lossy()) {
                 // A recording may be larger than a scenario.
                 _ if is_recording_file(path) => not_a_scenario(path),
                 _ if path.exists() => problem,
-                Some(name) => format!("{problem}; did you mean the built-in scenario `{name}`?"),
+                Some(question) => format!("{problem}; {question}"),
                 None if path.extension().is_none() => {
-                    format!("{problem}; `swarmlab new --list` lists the built-in scenarios")
+                    format!("{problem}; {WHERE_LISTED}")
                 }
                 None => problem,
             }

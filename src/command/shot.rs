@@ -27,9 +27,24 @@ pub fn shot(args: &ShotArgs) -> u8 {
     let locale = args.lang.unwrap_or_default();
     let config = Config { theme, words: Messages::for_locale(locale), ..Config::default() };
     let area = Rect { x: 0, y: 0, width: args.size.0, height: args.size.1 };
+    let mut keys = Vec::new();
+    for name in args.keys.split_whitespace() {
+        let Some(key) = keymap::key(name) else {
+            errln!("--keys: unknown key `{name}`; use names such as 2, down, enter or ctrl-l");
+            return 2;
+        };
+        keys.push(key);
+    }
     let Some(file) = &args.file else {
         let mut buffer = Buffer::empty(area);
-        menu::for_newcomer(&config).draw(&mut buffer);
+        let mut menu = menu::for_newcomer(&config);
+        for key in &keys {
+            if menu.press(key, area).is_break() {
+                errln!("--keys: these keys leave the start menu; name a scenario or a recording to capture it");
+                return 2;
+            }
+        }
+        menu.draw(&mut buffer);
         return write_screenshot(args, &buffer);
     };
     let Some(Loaded { mut timeline, commentary, .. }) = open(file, args.seed, &[], locale) else { return 2 };
@@ -41,14 +56,8 @@ pub fn shot(args: &ShotArgs) -> u8 {
     lab.resize(args.size.0, args.size.1);
     lab.act(Action::Back);
     commentary.add_to(&mut lab);
-    for name in args.keys.split_whitespace() {
-        match keymap::key(name) {
-            Some(key) => drop(lab.key(&key)),
-            None => {
-                errln!("--keys: unknown key `{name}`; use names such as 2, down, enter or ctrl-l");
-                return 2;
-            }
-        }
+    for key in &keys {
+        let _ = lab.key(key);
     }
     if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|actual| actual == "cast")) {
         let until = args.until.map(|until| Time::ZERO + until);

@@ -1,11 +1,13 @@
-//! The start menu: grouped entries with a search.
+//! The start menu: one screen of entries, lists behind some of them, and a search through all.
 
 #[cfg_attr(not(feature = "native"), allow(dead_code, reason = "the browser has its own start page"))]
 mod saved;
+mod sections;
 
 #[cfg(feature = "native")]
 pub(crate) use saved::SavedItem;
 
+use self::sections::{List, Section};
 use super::canvas::{Canvas, Direction, DrawResult, Subject, fitting};
 use super::config::Config;
 use super::experiment::SEEDS;
@@ -65,10 +67,18 @@ pub struct MenuEntries {
     pub scenarios: Vec<(PathBuf, String)>,
 }
 
-/// An item with its labels.
+/// What an entry leads to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Target {
+    Item(MenuItem),
+    List(List),
+}
+
+/// A row of the menu.
 #[derive(Clone, Debug)]
 struct Entry {
-    item: MenuItem,
+    target: Target,
+    section: Section,
     /// The heading under which it is listed.
     group: String,
     title: String,
@@ -78,6 +88,7 @@ struct Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Page {
     Start,
+    List(List),
     Questions,
 }
 
@@ -88,6 +99,7 @@ pub struct Welcome {
     theme: Theme,
     keymap: Keymap,
     page: Page,
+    /// The entries of all pages, in the order of their sections.
     entries: Vec<Entry>,
     /// The index of the selection among the entries that match the search.
     selected: usize,
@@ -107,57 +119,75 @@ const SHORT_HEIGHT: u16 = 14;
 /// Entries per page.
 const PAGE: usize = 10;
 
+fn file(path: impl Into<PathBuf>) -> MenuItem {
+    MenuItem::Open(Choice::File(path.into()))
+}
+
+fn stem(path: &Path) -> String {
+    path.file_stem().unwrap_or_default().to_string_lossy().into_owned()
+}
+
 impl Welcome {
     /// Creates a menu with the built-in entries and the given ones.
     pub fn new(config: &Config, given: MenuEntries) -> Self {
         let labels = config.words;
-        let mut entries = Vec::new();
-        let mut add = |group: Text, item: MenuItem, title: &str, description: String| {
-            entries.push(Entry { item, group: labels.render(&group), title: title.to_owned(), description });
-        };
-        let file = |path: &PathBuf| MenuItem::Open(Choice::File(path.clone()));
-        let stem = |path: &PathBuf| path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        add(t!(menu_group_start), MenuItem::Open(Choice::Sandbox), labels.sandbox, String::new());
-        add(t!(menu_group_start), MenuItem::Open(Choice::Machines), labels.machines, String::new());
-        if let Some(path) = &given.last {
-            add(t!(menu_group_start), file(path), labels.last_lab, String::new());
+        let mut menu = Self::empty(config, Page::Start);
+        menu.add(Section::Try, MenuItem::Open(Choice::Sandbox), labels.sandbox, "");
+        menu.add(Section::Try, MenuItem::Open(Choice::Machines), labels.machines, "");
+        menu.add(Section::Try, MenuItem::PolicyLab, t!(scheduler_menu), "");
+        if let Some(path) = given.last {
+            menu.add(Section::More, file(path), labels.last_lab, "");
         }
-        add(t!(menu_group_start), MenuItem::PolicyLab, &labels.render(&t!(scheduler_menu)), String::new());
         for (number, title) in given.lessons {
-            let item = MenuItem::Open(Choice::Lesson(number));
-            add(t!(menu_group_lessons), item, &format!("{number:>2} {title}"), String::new());
+            menu.add(Section::Lessons, MenuItem::Open(Choice::Lesson(number)), format!("{number:>2} {title}"), "");
         }
         for path in &given.recordings {
-            add(t!(menu_group_recordings), file(path), &stem(path), String::new());
+            menu.add(Section::Recordings, file(path), stem(path), "");
         }
         for (path, description) in given.scenarios {
-            add(t!(menu_group_scenarios), file(&path), &stem(&path), description);
+            menu.add(Section::Scenarios, file(&path), stem(&path), description);
         }
-        Self::with_entries(config, Page::Start, entries)
+        menu
+    }
+
+    /// Appends an item to a section. The first item of a list also adds the entry that opens the list.
+    fn add(&mut self, section: Section, item: MenuItem, title: impl Into<Text>, about: impl Into<Text>) -> &mut Entry {
+        if let Page::List(list) = section.page()
+            && self.entries.iter().all(|entry| entry.target != Target::List(list))
+        {
+            self.insert(list.section(), Target::List(list), &list.title(), &Text::default());
+        }
+        self.insert(section, Target::Item(item), &title.into(), &about.into())
+    }
+
+    fn insert(&mut self, section: Section, target: Target, title: &Text, description: &Text) -> &mut Entry {
+        let [group, title, description] = [&section.heading(), title, description].map(|it| self.labels.render(it));
+        let at = self.entries.partition_point(|entry| entry.section <= section);
+        self.entries.insert(at, Entry { target, section, group, title, description });
+        &mut self.entries[at]
     }
 
     /// The menu of the Policy lab. It chooses [`MenuItem::PolicyLab`] when the user goes back. The question
     /// of the scenario `last` is selected.
     pub(crate) fn questions(config: &Config, last: Option<&Path>) -> Self {
         let selected = Question::all().iter().position(|question| last == Some(Path::new(question.scenario)));
-        let entries = Question::all().map(|question| Entry {
-            item: MenuItem::Open(Choice::File(question.scenario.into())),
-            group: config.words.render(&t!(question_group)),
-            title: config.words.render(&question.title),
-            description: config.words.render(&question.sides),
-        });
-        Self { selected: selected.unwrap_or(0), ..Self::with_entries(config, Page::Questions, entries.into()) }
+        let mut menu = Self { selected: selected.unwrap_or(0), ..Self::empty(config, Page::Questions) };
+        for question in Question::all() {
+            menu.add(Section::Questions, file(question.scenario), question.title, question.sides);
+        }
+        menu
     }
 
-    fn with_entries(config: &Config, page: Page, entries: Vec<Entry>) -> Self {
+    fn empty(config: &Config, page: Page) -> Self {
         let keymap = config.keymap.clone();
-        Self { labels: config.words, theme: config.theme, keymap, page, entries, selected: 0, query: None }
+        Self { labels: config.words, theme: config.theme, keymap, page, entries: Vec::new(), selected: 0, query: None }
     }
 
     /// The title, the introduction, and the keys in a long and a short form.
     fn texts(&self) -> (Text, Text, [Text; 2]) {
         match self.page {
             Page::Start => (self.labels.welcome.into(), self.labels.about.into(), [t!(menu_keys), t!(menu_keys_short)]),
+            Page::List(list) => (list.title(), list.about(), [t!(menu_list_keys), t!(question_keys)]),
             Page::Questions => {
                 let about = t!(question_about, key = SEEDS_KEY, count = SEEDS.count());
                 (t!(scheduler_menu), about, [t!(question_keys), t!(question_keys)])
@@ -165,30 +195,63 @@ impl Welcome {
         }
     }
 
-    /// Adds an entry for each level of incident, before the recordings and scenarios.
+    /// Adds an entry for each level of incident.
     #[must_use]
     pub fn with_incidents(mut self) -> Self {
-        let labels = self.labels;
-        let entry = |level: u8| Entry {
-            item: MenuItem::Incident(level),
-            group: labels.render(&t!(incident_menu_group)),
-            title: labels.render(&t!(incident_menu, level)),
-            description: labels.render(&t!(incident_menu_about, causes = level)),
-        };
-        let precedes = |entry: &Entry| matches!(entry.item, MenuItem::PolicyLab | MenuItem::Open(Choice::Lesson(_)));
-        let at = self.entries.iter().rposition(precedes).map_or(0, |last| last + 1);
-        self.entries.splice(at..at, (1..=MAX_LEVEL).map(entry));
+        for level in 1..=MAX_LEVEL {
+            let about = t!(incident_menu_about, causes = level);
+            self.add(Section::Incidents, MenuItem::Incident(level), t!(incident_menu, level), about);
+        }
         self
     }
 
-    /// The entries that contain every word of the search.
+    /// The entries of the page. During a search, they are the items of all pages that contain every word of it.
     fn found(&self) -> Vec<&Entry> {
-        let words = || self.query.iter().flat_map(|query| query.split_whitespace());
-        let has_all = |entry: &&Entry| {
-            let texts = [&entry.title, &entry.description, &entry.group];
-            words().all(|word| texts.iter().any(|text| matches(text, word).next().is_some()))
-        };
-        self.entries.iter().filter(has_all).collect()
+        let words: Vec<&str> = self.query.iter().flat_map(|query| query.split_whitespace()).collect();
+        if words.is_empty() {
+            return self.entries.iter().filter(|entry| entry.section.page() == self.page).collect();
+        }
+        let items = self.entries.iter().filter(|entry| matches!(entry.target, Target::Item(_)));
+        let mut found: Vec<&Entry> =
+            items.filter(|entry| words.iter().all(|word| self.mentions(entry, word))).collect();
+        found.sort_by_key(|entry| entry.section.page() != self.page);
+        found
+    }
+
+    fn mentions(&self, entry: &Entry, word: &str) -> bool {
+        let section = self.labels.render(&entry.section.heading());
+        [&entry.title, &entry.description, &entry.group, &section]
+            .iter()
+            .any(|text| matches(text, word).next().is_some())
+    }
+
+    /// The story that a digit on the first page stands for.
+    fn story(&self, key: &KeyEvent) -> Option<Target> {
+        let (Page::Start, KeyCode::Char(digit)) = (self.page, key.code) else { return None };
+        let mut stories = self.entries.iter().filter(|entry| entry.section == Section::Watch);
+        Some(stories.nth(digit.to_digit(10)?.checked_sub(1)? as usize)?.target.clone())
+    }
+
+    fn open(&mut self, target: Target) -> ControlFlow<Option<MenuItem>> {
+        match target {
+            Target::Item(item) => return Break(Some(item)),
+            Target::List(list) => self.page = Page::List(list),
+        }
+        self.selected = 0;
+        self.query = None;
+        Continue(())
+    }
+
+    fn go_back(&mut self) -> ControlFlow<Option<MenuItem>> {
+        match self.page {
+            Page::Start => {}
+            Page::Questions => return Break(Some(MenuItem::PolicyLab)),
+            Page::List(list) => {
+                self.page = Page::Start;
+                self.selected = self.found().iter().position(|entry| entry.target == Target::List(list)).unwrap_or(0);
+            }
+        }
+        Continue(())
     }
 
     /// Handles a key. Breaks with the chosen item, or with `None` if the user quits.
@@ -200,6 +263,9 @@ impl Welcome {
         if self.edit_query(key) {
             self.selected = 0;
             return Continue(());
+        }
+        if let Some(story) = self.story(key) {
+            return self.open(story);
         }
         let found = self.found();
         let (at, last) = (self.selected, found.len().saturating_sub(1));
@@ -217,8 +283,8 @@ impl Welcome {
                 group_starts.rfind(|start| *start < at).unwrap_or(0)
             }
             Some(Action::NextPane) => group_starts.find(|start| *start > at).unwrap_or(0),
-            Some(Action::Open) => return found.get(at).map_or(Continue(()), |entry| Break(Some(entry.item.clone()))),
-            Some(Action::Back) if self.page == Page::Questions => return Break(Some(MenuItem::PolicyLab)),
+            Some(Action::Open) if at < found.len() => return self.open(found[at].target.clone()),
+            Some(Action::Back) => return self.go_back(),
             Some(Action::Quit) => return Break(None),
             _ => at,
         };
@@ -308,12 +374,18 @@ impl Welcome {
         let first = selected.saturating_sub(height / 2).min(rows.len().saturating_sub(height));
         let end = (first + height).min(rows.len());
         for (number, (index, is_heading)) in (0..).zip(&rows[first..end]) {
-            let Entry { group, title, description, .. } = found[*index];
+            let Entry { target, group, title, description, .. } = found[*index];
             if *is_heading {
-                let count = found.iter().filter(|entry| entry.group == *group).count();
-                canvas.row(list, number, &[(&format!(" {group} ({count})"), StyleRole::Key)]);
+                canvas.row(list, number, &[(&format!(" {group}"), StyleRole::Key)]);
                 continue;
             }
+            let title = &match *target {
+                Target::Item(_) => title.clone(),
+                Target::List(list) => {
+                    let count = self.entries.iter().filter(|entry| entry.section.page() == Page::List(list)).count();
+                    format!("{title} ({count}) >")
+                }
+            };
             let (gap, role) = if description.is_empty() { ("", StyleRole::Plain) } else { ("  ", StyleRole::Strong) };
             let plain = StyleRole::Plain;
             canvas.row(list, number, &[(INDENT, plain), (title, role), (gap, plain), (description, StyleRole::Quiet)]);

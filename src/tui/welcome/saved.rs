@@ -1,10 +1,10 @@
-//! The parts of the start menu that come from the user's data: progress in the course, and saved attempts and labs.
+//! The parts of the start menu that only the program has: built-in scenarios, progress in the course, and saved work.
 
-use super::{Choice, Entry, MenuItem, Welcome};
+use super::{Choice, MenuItem, Section, Target, Welcome, file, stem};
 use crate::i18n::{Text, t};
 use crate::lesson::Notice;
 use crate::lesson::progress::State;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// A saved attempt or lab.
 pub(crate) struct SavedItem {
@@ -16,45 +16,50 @@ pub(crate) struct SavedItem {
 }
 
 impl Welcome {
-    /// Shows the state of each lesson, by its number. The lesson to do `next`, with its title, becomes the first entry.
+    /// Shows the state of each lesson, by its number. The lesson to do `next` comes first once the course is begun.
     pub(crate) fn with_progress(mut self, states: &[(usize, State)], next: Option<(usize, &str)>) -> Self {
         let labels = self.labels;
         for (number, state) in states {
-            let item = MenuItem::Open(Choice::Lesson(*number));
-            for entry in self.entries.iter_mut().filter(|entry| entry.item == item) {
+            let target = Target::Item(MenuItem::Open(Choice::Lesson(*number)));
+            for entry in self.entries.iter_mut().filter(|entry| entry.target == target) {
                 entry.description = Notice::Progress(*state, false).render(labels.locale());
             }
         }
         let Some((number, title)) = next else { return self };
-        let title = match states.iter().all(|(_, state)| *state == State::New) {
-            true => t!(menu_course_start, number, title),
-            false => t!(menu_course_continue, number, title),
-        };
-        let (item, group) = (MenuItem::Open(Choice::Lesson(number)), labels.render(&t!(menu_group_start)));
-        self.entries.insert(0, Entry { item, group, title: labels.render(&title), description: String::new() });
+        let item = MenuItem::Open(Choice::Lesson(number));
+        if states.iter().all(|(_, state)| *state == State::New) {
+            self.add(Section::FirstLesson, item, t!(menu_course_start, number, title), "");
+        } else {
+            self.add(Section::Continue, item, t!(menu_course_continue, number, title), "");
+        }
         self
     }
 
-    /// Offers the swarm under traffic after the empty one.
-    pub(crate) fn with_traffic(mut self) -> Self {
-        let [group, title] = [t!(menu_group_start), t!(first_minute_menu)].map(|text| self.labels.render(&text));
-        self.entries.insert(1, Entry { item: MenuItem::Traffic, group, title, description: String::new() });
+    /// Offers the presentations of the three stories, and the swarm under traffic.
+    pub(crate) fn with_demonstrations(mut self) -> Self {
+        let stories = [
+            ("demo-node-failure", t!(menu_story_node)),
+            ("demo-quorum-loss", t!(menu_story_quorum)),
+            ("demo-rollback", t!(menu_story_rollback)),
+        ];
+        for (number, (name, title)) in (1..).zip(stories) {
+            self.add(Section::Watch, file(name), format!("{number} {}", self.labels.render(&title)), "");
+        }
+        self.add(Section::Traffic, MenuItem::Traffic, t!(first_minute_menu), "");
         self
     }
 
-    /// Lists attempts and then labs after the incidents.
-    pub(crate) fn with_saved(mut self, mut items: Vec<SavedItem>) -> Self {
-        let labels = self.labels;
-        items.sort_by_key(|item| !item.is_attempt);
-        let entry = |item: SavedItem| Entry {
-            item: MenuItem::Open(Choice::File(item.path)),
-            group: labels.render(&if item.is_attempt { t!(menu_group_attempts) } else { t!(menu_group_labs) }),
-            title: if item.title.is_empty() { labels.render(&t!(menu_saved_lab)) } else { item.title },
-            description: labels.render(&item.description),
-        };
-        let incident = self.entries.iter().rposition(|entry| matches!(entry.item, MenuItem::Incident(_)));
-        let at = incident.map_or(self.entries.len(), |last| last + 1);
-        self.entries.splice(at..at, items.into_iter().map(entry));
+    /// Lists a scenario under the heading `topic`.
+    pub(crate) fn add_scenario(&mut self, topic: &str, path: &Path, about: String) {
+        self.add(Section::Scenarios, file(path), stem(path), about).group = topic.to_owned();
+    }
+
+    pub(crate) fn with_saved(mut self, items: Vec<SavedItem>) -> Self {
+        for item in items {
+            let section = if item.is_attempt { Section::Attempts } else { Section::Labs };
+            let title = if item.title.is_empty() { t!(menu_saved_lab) } else { item.title.into() };
+            self.add(section, file(item.path), title, item.description);
+        }
         self
     }
 }

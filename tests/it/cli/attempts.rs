@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, reason = "a window is closed once its file has been written")]
 
 mod handing_in;
+mod retakes;
 
 use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
@@ -82,7 +83,7 @@ fn the_start_menu_resumes_an_attempt_and_its_last_screen_names_the_file() {
         let sandbox = classroom(&format!("attempt-menu-{name}"));
         sandbox.ok(LEARN, BEGIN);
         let terminal = screen(&sandbox, "");
-        terminal.wait_for_text("More replicas  in progress");
+        terminal.wait_for_text("Continue the course: lesson 1, More replicas");
         terminal.send(keys);
         terminal.wait_for_text("Ask for three");
         terminal.send("docker service scale web=3\r");
@@ -100,7 +101,7 @@ fn the_start_menu_offers_lesson_1_to_a_newcomer() {
     let sandbox = Sandbox::empty("attempt-newcomer");
     let terminal = screen(&sandbox, "");
     terminal.wait_for_text("Lessons");
-    terminal.send("\r");
+    terminal.send("\t\t\r");
     terminal.answer_id("");
     terminal.wait_for_text("1. Container orchestration");
 }

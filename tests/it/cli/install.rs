@@ -8,7 +8,7 @@ fn built_in_scenarios_work_by_name() {
     let from_file = crate::support::run_program(&["run", "scenarios/lose-quorum.toml"]).stdout;
     assert_eq!(sandbox.ok("run lose-quorum", "").lines().last(), from_file.lines().last());
     sandbox.ok("why lose-quorum leader", "");
-    assert!(sandbox.ok("shot --size 120x100", "").contains("lose-quorum"));
+    assert!(sandbox.run_with(&["shot", "--keys", "end enter"], "").stdout.contains("lose-quorum"));
     let typo = sandbox.run("run lose-qourum", "");
     assert!(typo.status == Some(2) && typo.stderr.contains("lose-quorum"));
 }

@@ -297,10 +297,11 @@ fn the_start_menu_at_every_size() {
         menu.draw(&mut buffer);
         snapshot(&format!("welcome_{}x{}", size.0, size.1), &text_and_styles(&buffer));
     }
-    for _ in 0..3 {
+    for _ in 0..2 {
         menu.key(&down, area(SIZES[3]));
     }
     let enter = keymap::key("enter").expect("valid input");
+    assert_eq!(menu.key(&enter, area(SIZES[3])), Chosen::Waits);
     assert_eq!(menu.key(&enter, area(SIZES[3])), Chosen::Opens(Choice::Lesson(1)));
 }
 
@@ -456,7 +457,7 @@ fn the_ui_runs_and_resizes_in_a_real_terminal() {
     let home = scratch_folder("screens");
     let terminal = Pty::start_in(&home, root(), &[]);
     terminal.wait_for_text("Swarm with 3 managers and 3 workers");
-    terminal.send("j\r");
+    terminal.send("\tj\r");
     terminal.wait_for_text("m3");
     terminal.send("docker service create --name web --replicas 2 nginx\r");
     terminal.wait_for_text("converged");

@@ -171,9 +171,11 @@ fn the_start_menu_is_searched_and_skipped_by_group() {
         ("/ l o s t space Q enter", file("b.toml")),
         ("/ z z enter down enter", None),
         ("/ z z esc enter", Some(Choice::Sandbox)),
-        ("tab enter", Some(Choice::Lesson(1))),
-        ("tab tab enter", file("a.toml")),
-        ("end enter", file("b.toml")),
+        ("tab enter enter", Some(Choice::Lesson(1))),
+        ("tab tab enter enter", file("a.toml")),
+        ("end enter end enter", file("b.toml")),
+        ("tab enter esc down enter enter", file("a.toml")),
+        ("end enter / q u o enter", file("b.toml")),
     ] {
         let mut menu = Welcome::new(&Config::default(), entries.clone());
         let chosen = keys.split(' ').try_for_each(|name| {

@@ -263,7 +263,8 @@ fn the_start_menu_counts_the_items_out_of_view() {
     let lessons = (1..=30).map(|number| (number, "Title".to_owned())).collect();
     let mut menu = Welcome::new(&Config::default(), MenuEntries { lessons, ..MenuEntries::default() });
     let area = Rect::new(0, 0, NORMAL.0, NORMAL.1);
-    for (key, indicator, absent) in [("g", "↓ 16 more", '↑'), ("G", "↑ 14 more", '↓')] {
+    let _ = menu.press(&keymap::key("tab").unwrap(), area);
+    for (key, indicator, absent) in [("enter", "↓ 12 more", '↑'), ("G", "↑ 11 more", '↓')] {
         let _ = menu.press(&keymap::key(key).unwrap(), area);
         let mut buffer = Buffer::empty(area);
         menu.draw(&mut buffer);

@@ -16,7 +16,7 @@ use swarmlab::swarm::world::WorldConfig;
 use swarmlab::tui::config::Config;
 use swarmlab::tui::{Lab, export, keymap};
 
-/// The first item of the start menu.
+/// The empty swarm of the start menu.
 fn sandbox() -> Lab {
     let mut config = WorldConfig::swarm(0, 3, 3);
     config.catalogue = built_in_images();
@@ -134,7 +134,7 @@ fn a_session_survives_resizing_and_saves_files() {
     let terminal = Pty::start_in(&home, &home, &[]);
     terminal.wait_for_text("Swarm with 3 managers and 3 workers");
     terminal.wait_for_text("Lessons");
-    terminal.send("j\r");
+    terminal.send("\tj\r");
     terminal.wait_for_text("m3");
     terminal.send("docker service create --name web --replicas 2 nginx\r");
     terminal.wait_for_text("converged");

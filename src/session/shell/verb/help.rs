@@ -196,13 +196,14 @@ pub fn help(topic: Option<&str>) -> Result<String, String> {
 }
 
 /// Commands that a lesson handles before the shell sees them.
-fn lesson_commands() -> [(&'static str, Text); 5] {
+fn lesson_commands() -> [(&'static str, Text); 6] {
     [
         ("hint", t!(help_hint)),
         ("goal", t!(help_goal)),
         ("task", t!(help_task)),
         ("solution", t!(help_solution)),
         ("again", t!(help_again)),
+        ("back", t!(help_back)),
     ]
 }
 

@@ -98,7 +98,8 @@ fn an_instructors_course_keeps_its_grades_guidance_and_extensions() {
     assert_grade_columns(&sandbox, "grades-custom.csv");
     assert_eq!(result(&sandbox, "custom/s7.rec --course custom/lessons")[2], 1);
     sandbox.copy_in(&sandbox.0.join("custom/lessons"), "lessons");
-    let script = "\npolicy binpack; echo policy=$?\nrebalance on-join; echo rebalance=$?\ndocker service scale web=2\n";
+    let script =
+        "\npolicy binpack; echo policy=$?\nrebalance on-join; echo rebalance=$?\ndocker service scale web=2\n\n";
     let output = sandbox.ok("learn own-guidance", script);
     assert!(output.contains("policy=0") && output.contains("rebalance=1"), "{output}");
     assert!(output.contains("scale web=2") && output.contains("Step 2") && !output.contains("scale web=3"), "{output}");
