@@ -178,6 +178,13 @@ fn rollout_time(profile: &Profile, config: Option<&UpdateConfig>) -> Duration {
         + Duration::from_nanos(monitor.max(delay))
 }
 
+/// An upper estimate of the time to update the proxies that have backends in the stack.
+fn proxies_update_time(baseline: &Baseline) -> Duration {
+    let proxies = baseline.profiles.iter().filter(|profile| !profile.service.backends.is_empty());
+    let longest = proxies.map(|profile| rollout_time(profile, profile.service.update_config())).max();
+    whole_seconds(longest.unwrap_or(Duration::ZERO)).min(MAX_WINDOW / 2)
+}
+
 /// The time that the slowest service gets to recover.
 fn window(baseline: &Baseline, kind: Kind) -> Duration {
     let needed = |profile: &Profile| {
@@ -195,7 +202,8 @@ fn window(baseline: &Baseline, kind: Kind) -> Duration {
             }
         }
     };
-    whole_seconds(baseline.profiles.iter().map(needed).max().unwrap_or(Duration::ZERO) + MARGIN).min(MAX_WINDOW)
+    let delay = if kind == Kind::Update { proxies_update_time(baseline) } else { Duration::ZERO };
+    whole_seconds(delay + baseline.profiles.iter().map(needed).max().unwrap_or(Duration::ZERO) + MARGIN).min(MAX_WINDOW)
 }
 
 fn reaction_time(stack: &Stack) -> Duration {
@@ -464,7 +472,13 @@ pub(super) fn all(
     let lost = &managers[managers.len() / 2..];
     add(Kind::QuorumLoss, lost, format!("{}; wait {QUORUM_OUTAGE}; {}", each("kill", lost), each("boot", lost)));
     let services: Vec<Service> = baseline.profiles.iter().map(|profile| profile.service.clone()).collect();
-    let updates: Vec<_> = services.iter().map(|service| update_command(service, "--force")).collect();
+    // nginx does not start while a backend has no task, and a proxy that restarts last would forget stale addresses.
+    let (others, proxies): (Vec<_>, Vec<_>) = services.iter().partition(|service| service.backends.is_empty());
+    let mut updates: Vec<_> = proxies.iter().map(|service| update_command(service, "--force")).collect();
+    if !proxies.is_empty() {
+        updates.push(format!("sleep {}", proxies_update_time(baseline).as_secs()));
+    }
+    updates.extend(others.iter().map(|service| update_command(service, "--force")));
     if !updates.is_empty() {
         add(Kind::Update, &[], updates.join(" &&\n"));
     }

@@ -8,7 +8,7 @@ use super::untested::Reason;
 use super::{cause, ports};
 use crate::engine::Duration;
 use crate::observe::assessment::Assessment;
-use crate::observe::serving::{External, Failure, RouteResult, RouteStatus, Survey};
+use crate::observe::serving::{External, Failure, Misdirection, RouteResult, RouteStatus, Survey};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::proxy::Proxy;
@@ -180,7 +180,8 @@ impl Case<'_> {
         if target.host.is_some() || target.path != "/" {
             label += &format!(" for {}{}", target.host.as_deref().unwrap_or_default(), target.path);
         }
-        let is_meaningful = self.route.answers() || matches!(verdict, Verdict::Failed { .. });
+        // A load would count a misdirected request as served, and an untested one as failed.
+        let is_meaningful = self.route.answers() != matches!(verdict, Verdict::Failed { .. });
         RouteCheck {
             service: self.service.name.clone(),
             label,
@@ -217,6 +218,17 @@ impl Case<'_> {
                 External::Rule => Reason::Rule,
                 External::Configuration => Reason::Configuration,
             }),
+            _ if self.backends.iter().chain([&self.service]).any(|service| routes_by_unknown_value(service)) => {
+                Verdict::Untested(Reason::UnknownValue)
+            }
+            RouteResult::Misdirected(Misdirection::ClosedRedirect(port)) => Verdict::Failed {
+                cause: format!("it redirects them to HTTPS, but no service publishes port {port}"),
+                advice: Some(format!("publish port {port}, or remove the redirect")),
+            },
+            RouteResult::Misdirected(Misdirection::Shadowed(reason)) => Verdict::Failed {
+                cause: format!("another route takes them, because {}", cause::redacted(reason.clone(), self.stack)),
+                advice: Some("correct the labels of that router".into()),
+            },
             RouteResult::Failed(_) if self.is_parked() => Verdict::Untested(Reason::NoReplicas),
             RouteResult::Failed(None) => Verdict::Failed { cause: "it has no running task".into(), advice: None },
             RouteResult::Failed(Some(failure)) => {
@@ -243,10 +255,6 @@ impl Case<'_> {
 
     /// Why a request that fails here may succeed on a real swarm.
     fn doubt(&self, failure: &Failure) -> Option<Reason> {
-        let mut involved = self.backends.iter().chain([&self.service]);
-        if involved.any(|service| routes_by_unknown_value(service)) {
-            return Some(Reason::UnknownValue);
-        }
         let proxy = running_container(self.world, self.service).and_then(Container::proxy);
         let ignores_labels = proxy.is_some_and(|proxy| !proxy.is_nginx() && proxy.swarm_endpoint().is_none());
         if ignores_labels && !self.stack.iter().any(has_traefik_labels) {

@@ -31,12 +31,12 @@ impl Reason {
     pub fn explanation(self) -> &'static str {
         match self {
             Self::NoRoutes => "no service of this stack has a route in the proxy",
-            Self::ExternalBackend => "a backend is outside the stack",
+            Self::ExternalBackend => "requests go on to something outside the stack",
             Self::Configuration => "the proxy or its configuration is not simulated",
             Self::Rule => "the rule needs more than a host and a path",
             Self::UnknownValue => "the route depends on a variable that is unset or confidential",
             Self::Removed => "the change removes the port or the route",
-            Self::NoProxy => "no proxy of this stack forwards to the labelled service",
+            Self::NoProxy => "no route of a published port leads to the service, despite its proxy labels",
             Self::NoReplicas => "the service has no replicas",
             Self::UnknownPorts => "the drill cannot know where the server listens",
         }

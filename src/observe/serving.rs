@@ -2,11 +2,14 @@
 //! all ask here. The data path decides, so it needs no leader and no traffic.
 
 mod external;
+mod misdirection;
 pub(crate) mod overload;
 mod probes;
 
 pub(crate) use external::External;
+pub(crate) use misdirection::Misdirection;
 
+use crate::i18n::Text;
 use crate::net::HostId;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::path::{PacketOutcome, RequestSource};
@@ -37,18 +40,34 @@ pub(crate) struct Target {
     pub(crate) path: String,
     /// The names to which a proxy forwards it.
     pub(crate) backends: Vec<String>,
-    /// See [`Route::is_exact`](crate::swarm::proxy::Route::is_exact).
+    /// These three are those of its [`Route`](crate::swarm::proxy::Route)s.
     is_exact: bool,
+    gets_tls: bool,
+    problem: Option<Text>,
 }
 
 impl Target {
     fn root(port: u16) -> Self {
-        Self { port, host: None, path: "/".into(), backends: Vec::new(), is_exact: true }
+        Self {
+            port,
+            host: None,
+            path: "/".into(),
+            backends: Vec::new(),
+            is_exact: true,
+            gets_tls: false,
+            problem: None,
+        }
     }
 
     fn request(&self) -> Arc<RequestDetails> {
         let proxy_path = Some(self.path.clone());
-        Arc::new(RequestDetails { host: self.host.clone(), proxy_path, native: true, ..Default::default() })
+        Arc::new(RequestDetails {
+            host: self.host.clone(),
+            tls: self.gets_tls.then_some(true),
+            proxy_path,
+            native: true,
+            ..Default::default()
+        })
     }
 
     /// Whether a probe has missed the route's own rule, which needs more than a host and a path. Its clients know the
@@ -92,6 +111,7 @@ pub(crate) struct RouteStatus {
     pub(crate) target: Target,
     pub(crate) replies: Replies,
     external: Option<External>,
+    misdirection: Option<Misdirection>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -99,6 +119,8 @@ pub(crate) enum RouteResult<'a> {
     Served,
     /// Some or all requests fail. There is no example if no node has the port.
     Failed(Option<&'a Failure>),
+    /// Requests get a response, but it does not lead to their backend.
+    Misdirected(&'a Misdirection),
     /// The replies in the lab do not show what clients get on a real swarm.
     External(&'a External),
 }
@@ -111,6 +133,9 @@ impl RouteStatus {
     }
 
     pub(crate) fn result(&self) -> RouteResult<'_> {
+        if let Some(misdirection) = &self.misdirection {
+            return RouteResult::Misdirected(misdirection);
+        }
         match &self.external {
             Some(external) => RouteResult::External(external),
             None if self.answers() => RouteResult::Served,
@@ -205,8 +230,10 @@ impl<'a> Survey<'a> {
     }
 
     fn route(&mut self, service: &Service, published: Option<u16>, target: Target, probes: Vec<Probe>) -> RouteStatus {
+        let example = probes.first().cloned();
         let replies = self.send(probes, Some(&target));
-        RouteStatus { published, external: self.external(service, &replies), target, replies }
+        let misdirection = example.and_then(|probe| self.misdirection(service, &target, &replies, probe));
+        RouteStatus { published, external: self.external(service, &replies), misdirection, target, replies }
     }
 
     fn send(&mut self, probes: Vec<Probe>, target: Option<&Target>) -> Replies {

@@ -151,6 +151,10 @@ pub(crate) struct Route {
     pub backend: String,
     /// The host and the path are enough to select it. Otherwise, its rule also has a header or a pattern, for example.
     pub is_exact: bool,
+    /// Its clients come with TLS, whether or not it expects that.
+    pub gets_tls: bool,
+    /// Why the proxy rejects its definition. Its requests may then take another route.
+    pub problem: Option<Text>,
 }
 
 /// A running proxy.

@@ -37,8 +37,12 @@ impl Report<'_> {
             self.local_images(),
         ];
         let ignores = listing("Ignored, but not found:", unused, "");
-        let others = notes.into_iter().chain(self.guessed_data()).chain([self.proxy_outages(), ignores]).flatten();
-        self.untested_notes().into_iter().chain(others).collect()
+        notes.into_iter().chain(self.guessed_data()).chain([ignores]).flatten().collect()
+    }
+
+    /// The lines below the verdict: the caveats, and what JSON has under `not_tested` and `services`.
+    pub(super) fn remarks(&self) -> Vec<String> {
+        self.untested_notes().into_iter().chain(self.caveats()).chain(self.proxy_outages()).collect()
     }
 
     /// The sentence that follows the verdict, with a space before it. It is empty if everything was tested.

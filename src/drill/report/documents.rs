@@ -123,6 +123,7 @@ impl Report<'_> {
         };
         let head = ["SERVICE", "EFFECT", "CHANGED SETTINGS"].map(String::from).to_vec();
         let mut context = self.to_json();
+        context["caveats"] = self.remarks().into();
         context["scope"] = self.scope().into();
         context["verdict"] = self.verdict().into();
         context["assumptions"] = json!(self.merged_assumptions());

@@ -45,11 +45,12 @@ fn uri(path: &str) -> String {
 }
 
 /// Rules that were added after SARIF output was released. They come last, so that each `ruleIndex` keeps its meaning.
-const LATER_RULES: [&str; 1] = ["engine-incompatible"];
+const LATER_RULES: [&str; 3] = ["engine-incompatible", "not-serving", "stops-serving"];
 
 fn rules() -> impl Iterator<Item = &'static Rule> {
-    let (later, first): (Vec<_>, Vec<_>) = RULES.iter().partition(|rule| LATER_RULES.contains(&rule.id));
-    first.into_iter().chain([&INVALID_INPUT]).chain(later)
+    let first = RULES.iter().filter(|rule| !LATER_RULES.contains(&rule.id));
+    let later = LATER_RULES.iter().filter_map(|id| RULES.iter().find(|rule| rule.id == *id));
+    first.chain([&INVALID_INPUT]).chain(later)
 }
 
 fn level(rule: &Rule) -> &'static str {

@@ -159,7 +159,7 @@ impl Report<'_> {
             passed: self.passed(),
             verdict: self.verdict(),
             scope: self.scope(),
-            caveats: self.caveats().iter().map(|caveat| Outline::reword(caveat)).collect(),
+            caveats: self.remarks().iter().map(|caveat| Outline::reword(caveat)).collect(),
             groups,
             revealed: self.revealed_note(),
             ignored: ignored.collect(),

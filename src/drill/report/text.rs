@@ -241,7 +241,7 @@ impl Report<'_> {
     ///
     /// Control characters are not escaped.
     pub fn to_brief_text(&self) -> String {
-        let mut lines = [vec![self.verdict(), self.scope()], self.caveats()].concat();
+        let mut lines = [vec![self.verdict(), self.scope()], self.remarks()].concat();
         let is_folded = |entry: &&Entry| entry.impact() == Impact::Hardening && !self.fails(entry);
         let (folded, ranked): (Vec<&Entry>, Vec<&Entry>) = self.ranked().into_iter().partition(is_folded);
         let hardening = by_rule(folded.iter().map(|entry| &entry.finding)).map(|list| format!("Hardening: {list}."));
@@ -284,7 +284,7 @@ impl Report<'_> {
 
     /// The full report. Control characters are not escaped.
     pub fn to_text(&self) -> String {
-        let mut text = join([vec![self.verdict(), self.scope()], self.caveats(), vec![String::new()]].concat());
+        let mut text = join([vec![self.verdict(), self.scope()], self.remarks(), vec![String::new()]].concat());
         text += &self.to_quiet_text();
         text.extend(self.revealed_note().map(|note| note + "\n\n"));
         let mut section = |title: &str, lines: Vec<String>| {

@@ -13,7 +13,7 @@ use crate::swarm::world::Obstacle;
 pub(crate) enum External {
     /// A name that no service has, but that another stack or public DNS may have.
     Name,
-    /// A backend or a provider for which a placeholder page answers.
+    /// A backend or a provider for which a placeholder page answers, or the target of a redirect.
     Backend,
     /// The labels of other stacks, since this Traefik reads the swarm and finds no route.
     OtherStacks,
@@ -29,6 +29,7 @@ impl Survey<'_> {
         let Some(failure) = replies.failed.first() else {
             return match &replies.bypassed {
                 Some(Obstacle::NoRouter) => Some(External::Rule),
+                Some(Obstacle::Redirected(_, port)) if self.publishes_https(*port) => None,
                 Some(_) => Some(External::Backend),
                 None => self.is_unmodelled_proxy(containers.first()?.1).then_some(External::Configuration),
             };

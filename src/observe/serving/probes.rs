@@ -137,18 +137,18 @@ pub(super) fn probed_ports<'s>(service: &'s Service, containers: &Containers<'_>
 pub(super) fn targets(port: u16, containers: &Containers<'_>) -> Vec<Target> {
     let routes = containers.iter().flat_map(|(_, container)| container.proxy_routes());
     let routes: BTreeSet<_> = routes.filter(|route| route.port == port).collect();
-    let mut targets: Vec<Target> = Vec::new();
-    for route in routes {
-        match targets.last_mut().filter(|last| last.host == route.host && last.path == route.path) {
-            Some(last) => last.backends.push(route.backend),
-            None => targets.push(Target {
-                port,
-                host: route.host,
-                path: route.path,
-                backends: vec![route.backend],
-                is_exact: route.is_exact,
-            }),
-        }
+    let mut targets = Vec::new();
+    for alike in Vec::from_iter(routes).chunk_by(|a, b| a.host == b.host && a.path == b.path) {
+        let mut by_backend = alike.chunk_by(|a, b| a.backend == b.backend);
+        targets.push(Target {
+            port,
+            host: alike[0].host.clone(),
+            path: alike[0].path.clone(),
+            backends: by_backend.clone().map(|own| own[0].backend.clone()).collect(),
+            is_exact: alike.iter().any(|route| route.is_exact),
+            gets_tls: alike.iter().any(|route| route.gets_tls),
+            problem: by_backend.find_map(|own| own.iter().map(|route| &route.problem).min()?.clone()),
+        });
     }
     if targets.is_empty() {
         targets.push(Target::root(port));

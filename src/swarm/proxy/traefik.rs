@@ -101,29 +101,55 @@ impl Traefik {
 
     pub fn routes(&self) -> Vec<Route> {
         let mut routes = Vec::new();
-        for router in self
-            .routing
-            .routers
-            .iter()
-            .filter(|router| router.expects_clients && !router.service.ends_with("@internal"))
-        {
+        for router in self.routing.routers.iter().filter(|router| self.is_for_backend(router)) {
             let backend = self.routing.owners.get(&router.service).unwrap_or(&router.origin);
-            let redirects = |name: &str| self.middleware(name).is_some_and(|options| options.has("redirectscheme"));
             let all = &self.settings.entry_points;
             let mut entries: Vec<_> = all.iter().filter(|entry| self.listens(router, entry)).collect();
+            // A lack of tasks is no mistake in the labels, and a fallback route may be meant for it.
+            let mut problem = router.problem.clone().filter(|text| !matches!(text, Text::Message("proxy_no_tasks", _)));
+            let is_https_only = router.options.has("entrypoints") && matches!(entries[..], [only] if only.port == 443);
             // Clients still come for a router whose entry point or rule is wrong.
             if entries.is_empty() {
                 entries.extend(all.iter().filter(|entry| entry.name != INTERNAL_ENTRY_POINT));
+                problem = entries.first().map(|entry| t!(proxy_other_entry_point, name = entry.name));
             }
+            let problem = problem.map(|reason| t!(proxy_router_skipped, router = router.name, reason));
             for entry in entries {
-                if !entry.options.has("http.redirections") && !router.options.list("middlewares").any(redirects) {
-                    let (host, path) = router.rule.as_ref().map_or((None, "/".into()), rule::Rule::sample);
-                    let is_exact = router.rule.iter().all(rule::Rule::has_exact_sample);
-                    routes.push(Route { port: entry.port, host, path, backend: backend.clone(), is_exact });
-                }
+                let Some(last) = self.after_redirection(router, entry) else { continue };
+                let (host, path) = router.rule.as_ref().map_or((None, "/".into()), rule::Rule::sample);
+                routes.push(Route {
+                    port: last.port,
+                    host,
+                    path,
+                    backend: backend.clone(),
+                    is_exact: router.rule.iter().all(rule::Rule::has_exact_sample),
+                    gets_tls: (is_https_only || last.port != entry.port) && !is_behind_proxy(last),
+                    problem: problem.clone(),
+                });
             }
         }
         routes
+    }
+
+    /// Whether a router is meant to take clients to a service of the swarm.
+    fn is_for_backend(&self, router: &Router) -> bool {
+        let mut middlewares = router.options.list("middlewares").filter_map(|name| self.middleware(name));
+        router.expects_clients
+            && !router.service.ends_with("@internal")
+            && !middlewares.any(|options| options.has("redirectscheme"))
+    }
+
+    /// The entry point at which a router's clients end up, if that is certain.
+    fn after_redirection<'a>(&'a self, router: &Router, entry: &'a EntryPoint) -> Option<&'a EntryPoint> {
+        let redirection = entry.options.section("http.redirections.entrypoint");
+        let Some(to) = redirection.get("to") else { return Some(entry) };
+        if redirection.get("priority").and_then(|text| text.parse().ok()).is_some_and(|own| router.priority > own) {
+            return Some(entry);
+        }
+        if is_behind_proxy(entry) || redirection.get("scheme").is_some_and(|scheme| scheme != "https") {
+            return None;
+        }
+        self.settings.entry_points.iter().find(|it| it.name.eq_ignore_ascii_case(to) || to == format!(":{}", it.port))
     }
 
     fn listens(&self, router: &Router, entry: &EntryPoint) -> bool {
@@ -276,6 +302,11 @@ impl Traefik {
             tried: Vec::new(),
         }))
     }
+}
+
+/// Whether an entry point trusts another proxy, which may have ended the clients' TLS.
+fn is_behind_proxy(entry: &EntryPoint) -> bool {
+    entry.options.has("forwardedheaders") || entry.options.has("proxyprotocol")
 }
 
 fn redirect(request: &Request, scheme: &str, port: &str, permanent: bool) -> Decision {

@@ -377,7 +377,9 @@ impl<'a> PacketWalk<'a> {
         }
         // A proxy's configuration tells more about an unknown image's port than the lab's guess does.
         let from_proxy = || matches!(self.source, RequestSource::Container(from) if self.container(from).is_some_and(|c| c.proxy().is_some()));
-        let accepts = self.listens(container, port) || (container.has_unknown_ports() && from_proxy());
+        let is_starting = || self.env.rules.requests_decide_serving && container.is_warming_up(self.env.kernel.now());
+        let accepts =
+            self.listens(container, port) || (container.has_unknown_ports() && from_proxy() && !is_starting());
         if !accepts {
             self.record_hop(|walk| (location(walk), t!(why_hop_not_listening, port)));
             return PacketOutcome::Refused;

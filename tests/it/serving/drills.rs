@@ -139,3 +139,39 @@ fn traefik_on_a_worker_of_a_guessed_cluster_is_only_a_warning() {
     let report = deployed(&case("sound-traefik.yml").replace("node.role == manager", "node.platform.os == linux"), "");
     assert!(ids(&report) == ["proxy not-serving"] && report["passed"] == true, "{report:#}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn clients_follow_a_redirect_to_https() {
+    let flags = "\"--entrypoints.secure.address=:443\", \"--entrypoints.web.http.redirections.entrypoint.to=secure\",";
+    let labels = "enable=true\n        - traefik.http.routers.site.entrypoints=secure\n        - traefik.http.routers.site.tls=true";
+    let sound = case("sound-traefik.yml")
+        .replace("command: [", &format!("command: [{flags}"))
+        .replace("ports: [", "ports: ['443:443', ")
+        .replace("enable=true", labels);
+    assert_findings(&sound, "deploy", &[]);
+    for (right, wrong) in [("tls=true", "priority=1"), ("entrypoints=secure", "entrypoints=web"), ("'443:443', ", "")] {
+        assert_findings(&sound.replace(right, wrong), "deploy", &["proxy not-serving"]);
+    }
+    let redirect = "return 301 https://$host$request_uri;";
+    assert_eq!(ids(&deployed(&case("proxy.yml"), &format!("server {{ {redirect} }}"))), ["proxy not-serving"]);
+    let behind_balancer = format!("server {{ if ($http_x_forwarded_proto != https) {{ {redirect} }} }}");
+    assert!(ids(&deployed(&case("proxy.yml"), &behind_balancer)).is_empty());
+}
+
+#[test]
+fn another_router_does_not_hide_a_rejected_one() {
+    let labels = "enable=true\n        - traefik.http.routers.api.rule=PathPrefix(`/api`)\n        - traefik.http.routers.api.middlewares=strip";
+    assert_findings(&case("sound-traefik.yml").replace("enable=true", labels), "deploy", &["proxy not-serving"]);
+}
+
+#[test]
+fn a_proxy_is_updated_before_its_backend_and_shares_its_outage() {
+    let stack = case("proxy.yml").replace("httpd:2.4\n    deploy:\n      replicas: 2", "shop/api:1\n    deploy:");
+    let report =
+        run(&prepare(&[("stack.yml", &stack), (".conf", &case("site.conf").replace(":80", ":3000"))]), "update");
+    assert_eq!(ids(&report), ["api update-downtime"]);
+    let [api, proxy] =
+        ["api", "proxy"].map(|name| report["services"][name]["update"]["outage_seconds"].as_f64().unwrap());
+    assert!((api - proxy).abs() < 1.0, "{report:#}");
+}

@@ -303,7 +303,7 @@ fn check(seed: u64, tally: &mut Tally) -> String {
     let case = Case { seed, stack, experiment, scenario };
     let mut report = Report::new(&drill);
     report.add(experiment, &experiment.run(seed), "");
-    let report = report.to_json();
+    let report = report.to_outline();
 
     let settled = if experiment.fixed_seed().is_some() { Duration::from_minutes(1) } else { experiment.start };
     let session = case.run(&[], settled);

@@ -278,6 +278,8 @@ impl Config {
                         path: path.to_owned(),
                         backend: backend.clone(),
                         is_exact: true,
+                        gets_tls: false,
+                        problem: None,
                     };
                     routes.extend(server.listens.iter().map(route));
                 }

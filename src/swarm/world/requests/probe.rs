@@ -69,6 +69,8 @@ pub(crate) enum Obstacle {
     NoRouter,
     /// The lab does not have a proxy's backend, so a placeholder page answered.
     AssumedBackend,
+    /// It is redirected to HTTPS at this host and port.
+    Redirected(String, u16),
 }
 
 /// The [name](Outcome::word) of the outcome that a connection's first packet leads to, if the server answers.
@@ -175,6 +177,13 @@ impl<'a> Prober<'a> {
 
 /// Reads the obstacle from a copy in which a probe has just had this outcome.
 fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
+    if let Outcome::Answered(page) = outcome
+        && let Some(rest) = page.location().and_then(|url| url.strip_prefix("https://"))
+    {
+        let authority = rest.split('/').next()?;
+        let (host, port) = authority.split_once(':').unwrap_or((authority, "443"));
+        return Some(Obstacle::Redirected(host.into(), port.parse().ok()?));
+    }
     if outcome.is_success() {
         let is_assumed = copy.env.assumptions.iter().any(|text| {
             matches!(
