@@ -87,4 +87,5 @@ menu_group_attempts = Saved attempts
 menu_group_labs = Saved labs
 menu_saved_lab = Lab
 menu_damaged = damaged: { $file }
+menu_damaged_count = { $count } damaged
 store_without_id = Warning: this attempt has no student id, so your instructor may refuse it.

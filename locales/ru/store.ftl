@@ -87,4 +87,5 @@ menu_group_attempts = Сохранённые попытки
 menu_group_labs = Сохранённые сеансы
 menu_saved_lab = Сеанс
 menu_damaged = повреждено: { $file }
+menu_damaged_count = повреждено: { $count }
 store_without_id = Внимание: у попытки нет идентификатора студента, и её могут не принять.

@@ -127,7 +127,8 @@ fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &Listing)>)
             menu.add_scenario(topic.title, path, about(path));
         }
     }
-    menu.with_saved(items).with_progress(&states, next)
+    let damaged = saved.map_or(0, |(_, listing)| listing.damaged.len());
+    menu.with_saved(items, damaged).with_progress(&states, next)
 }
 
 fn has_name(path: &Path, name: &str) -> bool {

@@ -37,7 +37,7 @@ impl RestartLoop {
             _ => "fail",
         };
         let count = self.task_ids.len();
-        format!("Restart loop of {}: {count} more tasks {ending} until {until}", some_of(&self.names))
+        format!("Restart loop of {}: {count} more tasks {ending} by {until}", some_of(&self.names))
     }
 
     fn has_ending_of(&self, other: &Self) -> bool {

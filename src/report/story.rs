@@ -91,7 +91,7 @@ pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<
     if verbosity != Verbosity::Full {
         records.retain(|it| !(matches!(it.what, TraceEvent::Typed { .. }) && commands.repeated.contains(&it.event)));
     }
-    let mut nested = nested_faults(run, &records);
+    let mut nested = nested_commands(run, &records, verbosity);
     let mut output = output(run, &commands, verbosity);
     let mut lines = Vec::new();
     for event in records.chunk_by(|a, b| a.event == b.event && a.at == b.at) {
@@ -126,24 +126,34 @@ fn describe_event(world: &World, records: &[&Record<TraceEvent>]) -> Vec<Line> {
     lines
 }
 
-/// A line for each fault that no typed command among `records` shows at its time, such as one in a loop or a script.
-fn nested_faults(run: &Run, records: &[&Record<TraceEvent>]) -> BTreeMap<EventId, Line> {
+/// A line for each command that matters, and that no typed one among `records` shows at its time, as in a loop or a
+/// script. Faults and changes matter, and in a full log every Docker command does.
+fn nested_commands(run: &Run, records: &[&Record<TraceEvent>], verbosity: Verbosity) -> BTreeMap<EventId, Line> {
+    let is_full = verbosity == Verbosity::Full;
     let faults = faults::of(&run.session);
-    let verbs: BTreeSet<_> = faults.iter().map(|(at, command)| (*at, first_words(command))).collect();
+    let faults: BTreeSet<_> = faults.iter().map(|(at, command)| (*at, first_words(command))).collect();
+    let commands = run.session.done_since(0).iter().map(|command| &**command).chain(run.session.running_commands());
+    let others: BTreeSet<(Time, Vec<&str>)> = commands
+        .filter(|command| is_full || command.changed)
+        .map(|command| (command.started(), command.words.iter().map(String::as_str).take(2).collect()))
+        .collect();
+    let repeated: BTreeSet<&str> = run.quiet.iter().map(|(_, script)| &**script).collect();
     let mut lines = BTreeMap::new();
-    let mut shown: Vec<(Time, &str)> = Vec::new();
+    let mut typed: Vec<(Time, &str)> = Vec::new();
+    // One command can inject several faults.
+    let mut seen = BTreeSet::new();
     for record in records {
-        match &record.what {
-            TraceEvent::Typed { line, .. } => shown.push((record.at, line)),
-            TraceEvent::Command { host, line } if verbs.contains(&(record.at, first_words(line))) => {
-                let mut recent = shown.iter().rev().take_while(|(at, _)| record.at - *at < EXPANSION_TIME);
-                if !recent.any(|(_, typed)| is_command_of(typed, line)) {
-                    shown.push((record.at, line));
-                    let text = format!("{}$ {line}", run.session.world().env.name(*host));
-                    lines.insert(record.event, (LogEntry { at: record.at, text, cause: None }, Tone::Command));
-                }
-            }
-            _ => {}
+        if let TraceEvent::Typed { line, .. } = &record.what {
+            typed.push((record.at, line));
+        }
+        let TraceEvent::Command { host, line } = &record.what else { continue };
+        let key = (record.at, first_words(line));
+        let is_repeated = !is_full && repeated.iter().any(|script| script.contains(&**line));
+        let matters = faults.contains(&key) || (others.contains(&key) && !is_repeated);
+        let mut recent = typed.iter().rev().take_while(|(at, _)| record.at - *at < EXPANSION_TIME);
+        if matters && !recent.any(|(_, typed)| is_command_of(typed, line)) && seen.insert((record.at, host, line)) {
+            let text = format!("{}$ {line}", run.session.world().env.name(*host));
+            lines.insert(record.event, (LogEntry { at: record.at, text, cause: None }, Tone::Command));
         }
     }
     lines
@@ -151,7 +161,7 @@ fn nested_faults(run: &Run, records: &[&Record<TraceEvent>]) -> BTreeMap<EventId
 
 /// The part of a command that is the same before and after the expansion of its arguments.
 fn first_words(command: &str) -> Vec<&str> {
-    command.split_whitespace().skip_while(|word| *word == "sudo").take(2).collect()
+    command.split_whitespace().skip_while(|word| *word == "sudo" || word.contains('=')).take(2).collect()
 }
 
 /// Whether a typed line is this command, perhaps after `sudo` or `ssh HOST`, or before a pipe or a comment.

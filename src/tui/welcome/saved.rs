@@ -1,6 +1,6 @@
 //! The parts of the start menu that only the program has: built-in scenarios, progress in the course, and saved work.
 
-use super::{Choice, MenuItem, Section, Target, Welcome, file, stem};
+use super::{Choice, List, MenuItem, Section, Target, Welcome, file, stem};
 use crate::i18n::{Text, t};
 use crate::lesson::Notice;
 use crate::lesson::progress::State;
@@ -54,11 +54,17 @@ impl Welcome {
         self.add(Section::Scenarios, file(path), stem(path), about).group = topic.to_owned();
     }
 
-    pub(crate) fn with_saved(mut self, items: Vec<SavedItem>) -> Self {
+    /// Lists saved work. The first page counts the `damaged` items among it, so that they are noticed.
+    pub(crate) fn with_saved(mut self, items: Vec<SavedItem>, damaged: usize) -> Self {
         for item in items {
             let section = if item.is_attempt { Section::Attempts } else { Section::Labs };
             let title = if item.title.is_empty() { t!(menu_saved_lab) } else { item.title.into() };
             self.add(section, file(item.path), title, item.description);
+        }
+        if damaged > 0
+            && let Some(entry) = self.entries.iter_mut().find(|entry| entry.target == Target::List(List::Saved))
+        {
+            entry.description = self.labels.render(&t!(menu_damaged_count, count = damaged));
         }
         self
     }

@@ -108,6 +108,17 @@ fn a_fault_after_a_wait_has_one_time() {
 }
 
 #[test]
+fn a_change_in_a_loop_is_logged_when_it_starts() {
+    let script = "for i in a b; do sleep 5; docker service create -d --name $i nginx; docker node ls; done";
+    let sandbox = with_script("loop", script, "");
+    for (flag, expected) in [("", &[5, 10][..]), ("--verbose", &[5, 5, 10, 10])] {
+        let rows = log(&sandbox.ok(&format!("run s.toml {flag}"), ""));
+        let commands = rows.iter().filter(|(_, row)| row.starts_with("m1$ docker"));
+        assert_eq!(Vec::from_iter(commands.map(|(at, _)| at / 1_000)), expected);
+    }
+}
+
+#[test]
 fn the_time_view_lists_a_fault_only_when_it_happens() {
     let screen = with_script("view", "wait 17s; kill w1; wait 1s", "").ok("shot s.toml --at 20s --keys 4", "");
     let rows = Vec::from_iter(screen.lines().filter(|row| row.contains("kill w1") && row.contains(".000s")));
