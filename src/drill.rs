@@ -15,6 +15,7 @@ mod experiment;
 mod extension;
 mod findings;
 mod fix;
+mod handlers;
 mod images;
 mod measure;
 mod ports;

@@ -18,6 +18,7 @@ pub(crate) mod queue;
 pub mod reach;
 pub(crate) mod reservations;
 pub(crate) mod serving;
+pub(crate) mod storage;
 pub(crate) mod topology;
 mod usage;
 pub mod why;

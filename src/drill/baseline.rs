@@ -133,7 +133,7 @@ impl Baseline {
                 assumptions.push(format!("service {name} serves no end users, so a short outage is not a finding"));
             }
             let service = Service {
-                forwards: !container.proxy_routes().is_empty(),
+                forwards: !container.proxy_routes().is_empty() || container.runtime.database.is_some(),
                 port: ports::overlay_port(service, container),
                 speaks_http: container.contents.speaks_http(),
                 runs_server: container.program.own,

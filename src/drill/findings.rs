@@ -1,6 +1,7 @@
 //! Derives findings from what happened in a run. What to do about them is in `advice`.
 
 mod data;
+pub(super) mod migration;
 mod rules;
 
 pub(super) use data::is_taken_for_cache;
@@ -119,6 +120,13 @@ pub(super) fn of_run(
     }
     if experiment.kind != Kind::Deploy {
         findings.extend(data::of_run(drill, experiment, measurement));
+    }
+    if let Some(other) = &measurement.with_handlers {
+        let confirmed = of_run(drill, experiment, &other.measurement, limits);
+        // Where a task lands is a matter of chance in both runs.
+        findings.retain(|it| {
+            it.rule().impact == Impact::Data || confirmed.iter().any(|own| own.id == it.id && own.service == it.service)
+        });
     }
     findings
 }

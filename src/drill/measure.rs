@@ -34,6 +34,7 @@ pub struct Measurement {
     pub(super) overlaps: Vec<[Holder; 2]>,
     /// The error of a command that had to succeed, or the reason why the simulation stopped.
     pub(super) error: Option<String>,
+    pub(super) with_handlers: Option<Box<super::handlers::WithHandlers>>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -350,7 +351,15 @@ impl<'a> Meter<'a> {
             self.result(service, tracker, world, &reported.cloned().unwrap_or_default(), &tasks)
         });
         let (services, holders) = (results.collect(), self.holders(world));
-        Measurement { seed, services, holders, holders_before: self.holders_before, overlaps: self.overlaps, error }
+        Measurement {
+            with_handlers: None,
+            seed,
+            services,
+            holders,
+            holders_before: self.holders_before,
+            overlaps: self.overlaps,
+            error,
+        }
     }
 
     fn result(

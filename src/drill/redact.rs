@@ -2,6 +2,7 @@
 
 use super::extension;
 use super::source::File;
+use crate::swarm::daemon::image::servers::is_database_variable;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A variable whose name contains one of these is replaced whatever its value.
@@ -10,7 +11,7 @@ const SENSITIVE_NAMES: &[&str] = &["CODE", "CRED", "KEY", "PASS", "PIN", "PW", "
 /// Further uses of variables are interpolated, but not reported.
 const MAX_REFERENCES: usize = 10_000;
 
-const SWITCHES: &[&str] = &["true", "false", "yes", "no", "on", "off", "trust"];
+const SWITCHES: &[&str] = &["true", "false", "yes", "no", "on", "off", "trust", "root"];
 const LOCAL_HOSTS: &[&str] = &["", "+", "*", "localhost", "0.0.0.0", "127.0.0.1"];
 
 /// Keys whose content goes to the application or to a driver. Swarm needs the real value of all others.
@@ -51,6 +52,12 @@ impl Redactor {
         let is_number = |text: &str| text.len() <= 5 && text.parse::<u16>().is_ok();
         let address = value.trim_start_matches("http://").trim_end_matches('/');
         let (host, port) = address.split_once(':').unwrap_or((address, "80"));
+        if is_database_variable(name) && !LOCAL_HOSTS.contains(&host) {
+            // The simulation must still tell a name in the swarm from one outside it, which has a dot.
+            let is_plain = host.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c));
+            let is_internal = is_plain && is_number(port) && !host.starts_with("value-");
+            return if is_internal { value.to_owned() } else { self.placeholder(name, value) + ".invalid" };
+        }
         let is_harmless = SWITCHES.contains(&value.to_lowercase().as_str())
             || is_number(value.strip_suffix(['s', 'm', 'h', 'd']).unwrap_or(value))
             || (is_number(port) && (LOCAL_HOSTS.contains(&host) || self.service_names.contains(host)))

@@ -131,6 +131,8 @@ pub struct Report<'a> {
     follow_ups: Vec<(Finding, Fix)>,
     /// Less harmful findings that appear once the patch is applied.
     revealed: Vec<Finding>,
+    /// The images whose code was taken to ignore its stop signal.
+    guessed_stops: BTreeSet<String>,
 }
 
 impl<'a> Report<'a> {
@@ -159,6 +161,7 @@ impl<'a> Report<'a> {
             changes,
             follow_ups: Vec::new(),
             revealed: Vec::new(),
+            guessed_stops: BTreeSet::new(),
         };
         findings::of_stack(drill).into_iter().for_each(|finding| report.record(finding, None));
         report
@@ -172,6 +175,7 @@ impl<'a> Report<'a> {
     pub fn add(&mut self, experiment: &Experiment, measurement: &Measurement, command: &str) {
         let (name, kind, seed) = (&experiment.name, experiment.kind, measurement.seed);
         self.runs += 1;
+        self.guessed_stops.extend(measurement.with_handlers.iter().flat_map(|it| it.images.clone()));
         self.seeds.extend((kind != Kind::Deploy).then_some(seed));
         self.experiments.insert(name.clone(), kind);
         let outage = |result: &ServiceResult| if result.down { Duration::MAX } else { result.outage };

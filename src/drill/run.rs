@@ -10,7 +10,7 @@ use crate::scenario::run::{Execution, Options, Run};
 use crate::session::{Session, Stop, TerminalId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 /// A run ends after this long without a change. It exceeds the timeout of a request.
 const QUIET_PERIOD: Duration = Duration::from_secs(5);
@@ -25,6 +25,8 @@ type Deployed = (Session, Option<String>);
 pub(super) struct Deployment {
     plan: Plan,
     sessions: Mutex<BTreeMap<u64, Deployed>>,
+    /// The same deployment, if the code in some images handles its stop signal.
+    variants: Mutex<BTreeMap<BTreeSet<String>, Arc<Self>>>,
 }
 
 impl fmt::Debug for Deployment {
@@ -35,7 +37,15 @@ impl fmt::Debug for Deployment {
 
 impl Deployment {
     pub fn new(plan: Plan) -> Self {
-        Self { plan, sessions: Mutex::default() }
+        Self { plan, sessions: Mutex::default(), variants: Mutex::default() }
+    }
+
+    fn with_handlers(&self, images: &BTreeSet<String>) -> Arc<Self> {
+        let mut variants = self.variants.lock().unwrap_or_else(PoisonError::into_inner);
+        variants
+            .entry(images.clone())
+            .or_insert_with(|| Arc::new(Self::new(self.plan.with_stated_stops(images))))
+            .clone()
     }
 
     fn run(&self, seed: u64, observer: &mut dyn FnMut(&Session)) -> Deployed {
@@ -94,14 +104,24 @@ fn start(session: &mut Session, step: &Step) -> Result<TerminalId, String> {
 impl Experiment {
     /// Runs the experiment with one seed.
     pub fn run(&self, seed: u64) -> Measurement {
-        self.observe(seed).0
+        let (mut measurement, session) = self.observe(seed);
+        let images = super::handlers::guessed_images(session.world());
+        if !images.is_empty() {
+            let (other, _) = self.observe_in(&self.deployment.with_handlers(&images), seed);
+            measurement.with_handlers = Some(Box::new(super::handlers::WithHandlers { images, measurement: other }));
+        }
+        measurement
     }
 
     pub(super) fn observe(&self, seed: u64) -> (Measurement, Session) {
+        self.observe_in(&self.deployment, seed)
+    }
+
+    fn observe_in(&self, deployment: &Deployment, seed: u64) -> (Measurement, Session) {
         let mut meter = Meter::new(self);
         let (mut session, mut error) = match self.kind {
-            Kind::Deploy => self.deployment.run(seed, &mut |session| meter.observe(session.world())),
-            _ => self.deployment.copy(seed),
+            Kind::Deploy => deployment.run(seed, &mut |session| meter.observe(session.world())),
+            _ => deployment.copy(seed),
         };
         if let (None, Some((disruption, traffic))) = (&error, self.steps.split_last()) {
             error = self.disrupt(&mut session, &mut meter, traffic, disruption).err();

@@ -51,7 +51,7 @@ pub(super) struct Service {
     /// The container port that gets traffic. This and the fields below are known once the stack has converged.
     pub port: Option<u16>,
     pub speaks_http: bool,
-    /// It is a reverse proxy, so its requests also fail when its backends do.
+    /// It is a reverse proxy or calls a database, so its requests also fail when other services do.
     pub forwards: bool,
     /// The services to which it forwards requests.
     pub backends: BTreeSet<String>,

@@ -9,6 +9,7 @@ use super::source::Source;
 use super::stand_in::{Part, StandIn};
 use super::{Options, ReadFile, cluster};
 use crate::docker::compose::{self, Project, convert};
+use crate::observe::storage::MountUser;
 use crate::report::shell_word;
 use crate::scenario::built_in_images;
 use crate::session::folder::confidential::looks_confidential;
@@ -164,7 +165,13 @@ impl<'a> Loader<'a> {
         let role = Role::of(original, &settings, &contents, &clients, &facts);
         let (mounts, volumes) = (&spec.task_template.container_spec.mounts, &surroundings.volumes);
         let shared_paths = &surroundings.shared_paths;
-        let classifier = Classifier { contents: &contents, role, facts: &facts, settings: &settings, shared_paths };
+        let user = MountUser {
+            contents: &contents,
+            is_exclusive: role.exclusive,
+            declared: facts.data.as_deref(),
+            project_folder: PROJECT_FOLDER,
+        };
+        let classifier = Classifier { user, settings: &settings, shared_paths };
         let data: Vec<DataMount> =
             mounts.iter().filter_map(|it| classifier.data_mount(it, volumes.get(&it.source))).collect();
         let is_excluded = |mount: &&Mount| {
@@ -311,12 +318,15 @@ impl<'a> Loader<'a> {
             let options = volume.shift_remove("driver_opts").unwrap_or_default();
             let driver = volume.shift_remove("driver").filter(|driver| driver != "local").unwrap_or_default();
             let is_shared = |path: &String| extension.shared_paths.iter().any(|shared| is_within(path, shared));
-            let storage =
-                match Storage::of(driver.as_str().unwrap_or_default(), &options, volume.contains_key("external")) {
-                    _ if extension.shared_volumes.contains(key) => Storage::Shared,
-                    Storage::Device(path) if is_shared(&path) => Storage::Shared,
-                    storage => storage,
-                };
+            let storage = match Storage::of(
+                driver.as_str().unwrap_or_default(),
+                |key| options[key].as_str().unwrap_or_default(),
+                volume.contains_key("external"),
+            ) {
+                _ if extension.shared_volumes.contains(key) => Storage::Shared,
+                Storage::Device(path) if is_shared(&path) => Storage::Shared,
+                storage => storage,
+            };
             match storage {
                 Storage::Shared | Storage::Plugin => {
                     self.assume(format!("volume {key} is on shared storage, so every node sees the same data"))

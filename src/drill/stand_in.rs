@@ -244,6 +244,9 @@ impl Case<'_> {
         if is_described || program::test(test).is_some() || ends_in_failure(&command) {
             return None;
         }
+        if output.contains("wrongpass") {
+            return Some("it uses a password that the drill may have replaced with a placeholder".into());
+        }
         let lacks_file = output.contains("404") || (output.contains("no such file") && !output.contains("exec"));
         let is_definite = matches!(code, 126 | 127)
             || (DEFINITE_ERRORS.iter().any(|definite| output.contains(definite)) && !lacks_file);

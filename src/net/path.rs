@@ -7,6 +7,7 @@
 
 use super::{EPHEMERAL, HostId, HostState, Net};
 use crate::engine::{Duration, Time};
+use std::net::Ipv4Addr;
 use std::ops::Range;
 
 /// The range of times until a dial finds that a neighbour entry has failed. Recorded entries lasted from 17 to 62 s.
@@ -51,6 +52,12 @@ impl Net {
     /// The path of a connection that was established before the fault.
     pub(crate) fn established_path(&self, client: HostId, server: HostId, port: u16) -> Path {
         self.path_with(client, server, port, CONFIRMED_NEIGHBOUR_LIFETIME)
+    }
+
+    /// When a container's neighbour entry fails for an address that has not answered `since`.
+    pub(crate) fn neighbour_fails_at(&self, client: Ipv4Addr, server: Ipv4Addr, since: Time) -> Time {
+        let mut rng = self.seed.stream("neighbour.overlay", &(client.to_bits(), server.to_bits(), since.nanos()));
+        since + rng.between(NEIGHBOUR_LIFETIME.start, NEIGHBOUR_LIFETIME.end)
     }
 
     fn path_with(&self, client: HostId, server: HostId, port: u16, lifetime: Range<Duration>) -> Path {

@@ -84,6 +84,8 @@ pub(super) fn read(
                         Problem::new(at, "a lesson cannot have CPU keys in an [images] table")
                             .help(format!("set them in the prelude, as in `image {name} cpu=10ms`")),
                     ),
+                    (Some(described), None)
+                        if described == (Contents { has_stated_stop: true, ..Contents::default() }) => {}
                     (Some(_), None) => file.problem(
                         Problem::new(at, "a lesson can describe an image's behaviour, but not its contents")
                             .help("use a built-in image, or `docker build`; see `swarmlab docs images`"),
@@ -102,12 +104,15 @@ pub(super) fn read(
 
 fn definition(file: &File, table: Table, cluster: Option<&Cluster>) -> Definition {
     let mut definition = Definition::default();
+    let mut stated = Vec::new();
     for (key, field) in definition.fields().into_iter().filter(|(key, _)| !HUB_KEYS.contains(key)) {
         // `exits` can also be given as `exit_code` and `crash_after`.
         if table.value(key).is_some() || matches!(field, Field::Exit(_)) {
             read_field(file, &table, key, field, cluster);
+            stated.push(key);
         }
     }
+    stated.into_iter().for_each(|key| definition.mark_stated(key));
     Contents::default().fields().iter().for_each(|(key, _)| table.plan_only(key));
     table.done();
     definition

@@ -251,6 +251,14 @@ impl Plan {
         self.world_config(self.seed).catalogue
     }
 
+    /// The same scenario, in which the programs of these images stop as their keys say.
+    pub(crate) fn with_stated_stops<'a>(&self, images: impl IntoIterator<Item = &'a String>) -> Self {
+        let stated = Contents { has_stated_stop: true, ..Contents::default() };
+        let mut plan = self.clone();
+        plan.image_contents.extend(images.into_iter().map(|image| (image.clone(), stated.clone())));
+        plan
+    }
+
     fn world_config(&self, seed: u64) -> WorldConfig {
         self.config_with(&Options { seed: Some(seed), ..Options::default() })
     }

@@ -307,6 +307,9 @@ impl Session {
                 let mut behaviour = if catalogue.has(image) { before.clone() } else { Arc::default() };
                 for change in changes {
                     change.apply(Arc::make_mut(&mut behaviour));
+                    if let Some(is_stated) = change.states_stop() {
+                        Arc::make_mut(&mut self.world.env.catalogue).set_stated_stop(image, is_stated);
+                    }
                 }
                 Fault::Image { reference: image.clone(), behaviour, before }
             }

@@ -128,6 +128,11 @@ pub(crate) trait System {
         false
     }
 
+    /// Whether `sh -c` replaces itself with its last command, as bash and BusyBox do. Debian's dash does not.
+    fn sh_execs_last(&self) -> bool {
+        true
+    }
+
     /// Whether its `grep` has the option `-P`.
     fn has_perl_patterns(&self) -> bool {
         false

@@ -87,6 +87,18 @@ pub(crate) struct Rules {
     pub nginx_checks_placement: bool,
     /// `grep -P` and `ip route` run on hosts.
     pub address_commands_run: bool,
+    /// A program stops as `daemon/image/programs.toml` says, and dash does not replace itself with its last command.
+    pub programs_have_own_signals: bool,
+    /// A data store initialises its folder, and a second server waits for its lock or loses it.
+    pub stores_keep_data: bool,
+    /// A server exits for a known mistake in its settings, and a health check cannot know all of its processes.
+    pub server_settings_apply: bool,
+    /// Applications and command-line clients connect to their database, and Redis asks for its password.
+    pub clients_need_database: bool,
+    /// A request to the overlay address of a dead task times out until the client's neighbour entry fails.
+    pub overlay_neighbours_expire: bool,
+    /// `COPY` knows the home folders of new users, and fails on a file that another stage certainly lacks.
+    pub copy_checks_stages: bool,
 }
 
 impl Default for Rules {
@@ -135,9 +147,24 @@ impl Rules {
         containers_keep_cr: true,
         nginx_checks_placement: true,
         address_commands_run: true,
+        programs_have_own_signals: true,
+        stores_keep_data: true,
+        server_settings_apply: true,
+        clients_need_database: true,
+        overlay_neighbours_expire: true,
+        copy_checks_stages: true,
     };
 
-    const MODEL_1_7: Self = Self { requests_decide_serving: false, ..Self::CURRENT };
+    const MODEL_1_7: Self = Self {
+        requests_decide_serving: false,
+        programs_have_own_signals: false,
+        stores_keep_data: false,
+        server_settings_apply: false,
+        clients_need_database: false,
+        overlay_neighbours_expire: false,
+        copy_checks_stages: false,
+        ..Self::CURRENT
+    };
 
     const MODEL_1_6: Self = Self {
         services_outlast_leader: false,

@@ -55,6 +55,8 @@ class Recording:
     # Whether the recorder checked that the machine was quiet, so that durations mean something.
     timed: bool
     rows: list[Row]
+    # The images besides busybox that the hosts had, each with the keys that describe its application.
+    images: tuple[tuple[str, str], ...] = ()
 
     def commands(self) -> list[Command]:
         return [row.step for row in self.rows if isinstance(row.step, Command)]
@@ -99,7 +101,10 @@ def parse_header(entry: dict[str, Any], name: str) -> Recording:
     managers, workers = field(entry, "managers", int), field(entry, "workers", int)
     if not (1 <= managers <= 9 and 0 <= workers <= 9):
         raise ValueError("a swarm has 1 to 9 managers and at most 9 workers")
-    return Recording(name, managers, workers, 1000 * field(entry, "settle_s", int, 10), "delay_max_ms" in entry, [])
+    described = field(entry, "images", dict, {})
+    images = tuple((image, field(described, image, str)) for image in described)
+    settle_ms = 1000 * field(entry, "settle_s", int, 10)
+    return Recording(name, managers, workers, settle_ms, "delay_max_ms" in entry, [], images)
 
 
 def load(path: Path) -> Recording:

@@ -116,13 +116,18 @@ class Simulator:
             raise SimulatorError(f"`{line}` failed: {answer.text.strip()}")
         return answer.stdout
 
-    def prepare(self, settle_ms: int) -> None:
-        """Provides what the recorder provides: the image and the join tokens."""
+    def prepare(self, settle_ms: int, images: tuple[tuple[str, str], ...] = ()) -> None:
+        """Provides what the recorder provides: the images and the join tokens."""
         self.addresses = dict(re.findall(r"^(\w+) +([\d.]+) ", self.must("hosts"), re.MULTILINE))
         self.epoch_ms, self.now_ms = self.now_ms, 0
         for host in self.roles:
             self.must(f"ssh {host} docker pull -q busybox")
         self.must("export MT=$(docker swarm join-token -q manager) WT=$(docker swarm join-token -q worker)")
+        for image, keys in images:
+            for host in self.roles:
+                self.must(f"ssh {host} docker pull -q {image}")
+            if keys:
+                self.must(f"image {image} {keys}")
         self.wait(settle_ms)
 
     def wait(self, milliseconds: int) -> None:

@@ -1,6 +1,6 @@
 //! Findings about data: left behind, split between nodes, opened twice, or never stored.
 
-use super::{Finding, event};
+use super::{Finding, event, migration};
 use crate::drill::Drill;
 use crate::drill::cause::UNUSED_MOUNT;
 use crate::drill::data::{DataMount, is_anonymous, is_config};
@@ -43,7 +43,15 @@ pub(super) fn of_service(drill: &Drill, service: &Service) -> impl Iterator<Item
     }
     let lost = merged(lost).pop();
     let replicas = store.and_then(|_| independent_replicas(service));
-    [lost, replicas, forbidden_copy(service), ownership(drill, service, &contents)].into_iter().flatten()
+    [
+        lost,
+        replicas,
+        migration::of_service(drill, service),
+        forbidden_copy(service),
+        ownership(drill, service, &contents),
+    ]
+    .into_iter()
+    .flatten()
 }
 
 /// One finding for each service and rule, which also names the data of the others. Each comes with the name of its data.

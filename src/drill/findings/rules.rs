@@ -66,6 +66,8 @@ pub(in crate::drill) const RULES: &[Rule] = &[
         "A local volume is separate on each node. Keep the tasks on one node, or use shared storage or replication."),
     warning("volume-left-behind", Data, "A task moves away from the node that holds its data.",
         "Swarm does not move volumes. Pin the service to its node, or use shared storage."),
+    warning("database-changed", Data, "A change needs a step inside an existing database.",
+        "Migrate the data before a new major version, and change a password in the database itself."),
     warning("unescaped-dollar", Outage, "Docker drops the text after a $ in a value.",
         "Write each literal $ as $$."),
     warning("closed-port", Outage, "Nothing listens on a port that clients are sent to.",

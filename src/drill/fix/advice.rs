@@ -7,7 +7,7 @@ use super::{Change, Edit, Fix, pin};
 use crate::drill::Drill;
 use crate::drill::cause::UNUSED_MOUNT;
 use crate::drill::experiment::Kind;
-use crate::drill::findings::Finding;
+use crate::drill::findings::{Finding, migration};
 use crate::drill::measure::ServiceResult;
 use crate::drill::service::Service;
 use crate::swarm::api::Mount;
@@ -92,7 +92,10 @@ impl Advisor<'_> {
         let (key, text) = finding.hint.clone().unwrap_or_default();
         let hint = |fixes: Vec<Fix>| Advice { fixes, ..Advice::without_fix(key, &text) };
         Some(match finding.id {
-            "not-converged" => self.failure_to_start(),
+            "not-converged" => match migration::of_service(self.drill, service).and_then(|change| change.hint) {
+                Some((key @ "image", text)) if !result.pending => Advice::without_fix(key, &text),
+                _ => self.failure_to_start(),
+            },
             "update-stuck" if result.pending && self.service.starts_first() => {
                 let fallback = "add a node, so that a new task fits beside the old one";
                 self.choose(ORDER, vec![vec![(ORDER, json!("stop-first"))]], fallback)

@@ -146,6 +146,9 @@ impl Verifier<'_> {
                 continue;
             }
             if let Some(remaining) = self.trial("verifying the patch", subjects, &patch, true, |_| true)? {
+                if exclude_data_loss(subjects, &patch, &remaining) {
+                    continue;
+                }
                 subjects.iter_mut().for_each(|subject| subject.advice.fixes.truncate(1));
                 return Ok(remaining);
             }
@@ -305,10 +308,7 @@ impl Verifier<'_> {
     /// The fixes to give up for a new finding. There are none if it is less harmful than what its cause fixes.
     fn culprits(&self, subjects: &[Subject], chosen: &[usize], seen: &Seen) -> Vec<usize> {
         let keys = |index: usize| subjects[index].fix().edits.iter().map(|edit| (&edit.path[1], edit.key()));
-        let can_cause = |key: &str| {
-            let is_for_updates = key.starts_with("deploy.update_config.") || key.starts_with("deploy.rollback_config.");
-            !is_for_updates || seen.kind.is_none_or(is_update)
-        };
+        let can_cause = |key: &str| !is_for_updates(key) || seen.kind.is_none_or(is_update);
         let takes_room = |service: &str, key: &str| {
             let service = self.drill.stack.services.iter().find(|it| it.name == service);
             let reserves = service.is_some_and(|it| {
@@ -337,6 +337,29 @@ impl Verifier<'_> {
         let suspects = if crowding.is_empty() && own.is_empty() && any.iter().all(is_worse) { any } else { crowding };
         less_harmful_half(&suspects).to_vec()
     }
+}
+
+/// Takes the fixes out of the patch whose deployment would replace a task that can still lose its data. Returns whether
+/// there was any.
+fn exclude_data_loss(subjects: &mut [Subject], patch: &[usize], remaining: &[Finding]) -> bool {
+    let risks =
+        remaining.iter().filter(|it| matches!(it.id, "data-not-persisted" | "data-split" | "volume-left-behind"));
+    let mut has_excluded = false;
+    for index in patch {
+        let fix = &mut subjects[*index].advice.fixes[0];
+        let edits = fix.edits.iter().filter(|edit| !is_for_updates(&edit.key()));
+        if let Some(risk) = risks.clone().find(|risk| edits.clone().any(|edit| edit.path[1] == risk.service)) {
+            fix.manual =
+                Some(format!("a new task of {} could start without its data; fix {} first", risk.service, risk.id));
+            has_excluded = true;
+        }
+    }
+    has_excluded
+}
+
+/// Whether a setting affects only later updates, so that changing it starts no task.
+fn is_for_updates(key: &str) -> bool {
+    key.starts_with("deploy.update_config.") || key.starts_with("deploy.rollback_config.")
 }
 
 fn less_harmful_half(subjects: &[usize]) -> &[usize] {

@@ -32,6 +32,11 @@ impl Report<'_> {
         let notes = [
             listing("A stand-in replaces the program or the health check of", drill.stand_ins(), ""),
             listing("Variables that are not set, and so are empty:", &source.unset, ""),
+            listing(
+                "Taken to have no handler for SIGTERM: the code in",
+                &self.guessed_stops,
+                " Outages may include the grace period, but no finding rests on that alone. Set the image's key `stop` or `ignores_sigterm` in --cluster.",
+            ),
             untested,
             self.guessed_cluster(),
             self.local_images(),

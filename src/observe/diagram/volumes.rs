@@ -6,11 +6,12 @@ use super::swarms::{SwarmView, index_of};
 use super::{Inventory, Name};
 use crate::i18n::t;
 use crate::net::HostId;
+use crate::observe::storage::{DataMount, is_shared};
 use crate::swarm::api::MountRequest;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::world::{Host, World};
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// In the order of importance.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -60,33 +61,33 @@ fn is_used(host: &Host, volume: &str) -> bool {
     mounts(host).any(|(_, mount)| mount.source == volume)
 }
 
-fn is_local(host: &Host, volume: &str) -> bool {
-    !host.engine.volumes.is_remote(volume) && host.engine.volumes.driver(volume) == "local"
-}
-
 impl Volumes {
     pub fn of(world: &World, swarms: &[SwarmView<'_>]) -> Self {
-        let hosts = || world.hosts().iter().filter(|host| host.engine.volumes.named().next().is_some());
-        let mut writers: BTreeMap<&str, (usize, &Name, HostId)> = BTreeMap::new();
-        for host in hosts() {
-            let Some(swarm) = index_of(swarms, host.id) else { continue };
-            for (container, mount) in mounts(host).filter(|(_, mount)| !mount.read_only) {
-                // One volume for each node is what a global service is for.
-                if let Some(task) = container.task().filter(|task| task.slot != 0 && is_local(host, &mount.source)) {
-                    writers.entry(&mount.source).or_insert((swarm, &task.service_name, host.id));
-                }
-            }
-        }
+        let hosts =
+            world.hosts().iter().map(|host| &**host).filter(|host| host.engine.volumes.named().next().is_some());
+        let mut seen = BTreeSet::new();
         let mut left_behind = Vec::new();
-        for host in hosts() {
-            for volume in host.engine.volumes.named() {
-                if let Some(&(swarm, service, to)) = writers.get(volume)
-                    && swarms[swarm].has_listed(host.id)
-                    && is_local(host, volume)
-                    && !is_used(host, volume)
-                {
-                    let (service, volume) = (service.clone(), volume.to_owned());
-                    left_behind.push(LeftBehind { swarm, service, volume, from: host.id, to });
+        for host in hosts.clone() {
+            let Some(swarm) = index_of(swarms, host.id) else { continue };
+            for container in host.engine.containers.values().filter(|container| container.runs()) {
+                // One volume for each node is what a global service is for.
+                let Some(task) = container.task().filter(|task| task.slot != 0) else { continue };
+                for mount in DataMount::of_container(host, container) {
+                    if mount.is_volume()
+                        && seen.insert((swarm, mount.source.clone()))
+                        && let Some(home) =
+                            mount.left_behind(host, hosts.clone().filter(|it| swarms[swarm].has_listed(it.id)))
+                        && !is_used(home.host, &mount.source)
+                    {
+                        let service = task.service_name.clone();
+                        left_behind.push(LeftBehind {
+                            swarm,
+                            service,
+                            volume: mount.source,
+                            from: home.host.id,
+                            to: host.id,
+                        });
+                    }
                 }
             }
         }
@@ -97,13 +98,11 @@ impl Volumes {
 impl Inventory<'_> {
     fn volume_state(&self, host: &Host, volume: &str) -> VolumeState {
         let copies = || self.volumes.left_behind.iter().filter(|left| left.volume == volume);
-        let created = |host: HostId| self.world.host(host).engine.volumes.created_at(volume);
-        let is_older = |left: &LeftBehind| left.to == host.id && created(left.from) < created(host.id);
         match is_used(host, volume) {
-            _ if !is_local(host, volume) => VolumeState::Remote,
+            _ if is_shared(host, volume) => VolumeState::Remote,
             false if copies().any(|left| left.from == host.id) => VolumeState::LeftBehind,
             false => VolumeState::Unused,
-            true if copies().any(is_older) => VolumeState::Replacement,
+            true if copies().any(|left| left.to == host.id) => VolumeState::Replacement,
             true => VolumeState::InUse,
         }
     }

@@ -12,6 +12,7 @@ mod change;
 mod command;
 mod configuration;
 mod context;
+mod data;
 mod deadlock;
 mod dependency;
 mod eviction;

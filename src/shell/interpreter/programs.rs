@@ -410,7 +410,8 @@ impl Machine<'_> {
             env.process_id = (jobs::FIRST_ID + self.current) as u32;
         }
         *self.env() = env;
-        self.process().execs_last = flags.contains('c');
+        self.process().execs_last =
+            flags.contains('c') && (file_name(program) == "bash" || self.system.sh_execs_last());
         self.load(&source);
         Ok(())
     }

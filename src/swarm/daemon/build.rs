@@ -96,6 +96,7 @@ impl Builder<'_> {
                     self.declare(instruction, &stage.variables(), &globals).map(|pairs| stage.arguments.extend(pairs))
                 }
                 ("COPY" | "ADD", Some((stage, earlier))) => self.copy(instruction, stage, earlier, &mut copied),
+                ("RUN", Some((stage, _))) => stage.run(instruction, self.now, self.rules, &mut self.assumptions),
                 (_, Some((stage, _))) => stage.apply(instruction, self.now, &mut self.assumptions),
             };
             result.map_err(|problem| format!("Dockerfile:{line}: {problem}"))?;
@@ -200,7 +201,12 @@ impl Builder<'_> {
             };
             let optional =
                 source_stage.is_some() || source.contains(['*', '?', '[', ':']) || normalize_path(source) == "/";
-            if entries.is_empty() && !optional {
+            let is_absent = self.rules.copy_checks_stages
+                && !source.contains(['*', '?', '['])
+                && source_stage
+                    .as_ref()
+                    .is_some_and(|from| from.knows_all(source) && from.contents.lacks_path(&normalize_path(source)));
+            if entries.is_empty() && (!optional || is_absent) {
                 return Err(format!("failed to compute cache key: {:?}: not found", normalize_path(source)));
             }
             // A wildcard may match nothing, but the directory before it must exist (moby/buildkit#2933).
@@ -335,7 +341,6 @@ impl Stage {
         let text = &instruction.arguments;
         let command = json_array(text).unwrap_or_else(|| self.shell.iter().chain([text]).cloned().collect());
         match instruction.keyword.as_str() {
-            "RUN" => self.run(instruction, now, assumptions)?,
             "CMD" => {
                 self.has_cmd = true;
                 self.set_command(None, command);

@@ -11,6 +11,8 @@
 pub mod access_log;
 mod command;
 mod container;
+mod database;
+mod dependency;
 mod events;
 mod exec;
 pub mod filesystem;
@@ -27,6 +29,7 @@ pub(crate) mod proxy;
 mod pull;
 mod settings;
 mod shutdown;
+mod signals;
 mod standalone;
 mod startup;
 pub mod volume_mounts;
@@ -54,6 +57,7 @@ use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskKey};
 use crate::swarm::rules::Rules;
 pub(crate) use command::Gap;
 pub use container::{Container, ContainerState, Owner, Standalone};
+pub(crate) use database::{DataPhase, Database};
 pub use events::{EngineEvent, EventNetwork, EventSubject, container_subject, exec_line};
 pub use exec::RunningExec;
 use follow::LogFollowers;
@@ -178,6 +182,7 @@ pub struct Engine {
     reattaching: BTreeSet<ContainerId>,
     last_number: u32,
     memory: memory::HostMemory,
+    data_folders: database::DataFolders,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.
     pub(crate) assumptions: Vec<crate::i18n::Text>,
     /// Network attachments, secrets and configs received from the managers.

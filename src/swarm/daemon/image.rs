@@ -8,6 +8,7 @@ pub(crate) mod local;
 pub(crate) mod ownership;
 pub(crate) mod ports;
 pub(crate) mod schema;
+pub(crate) mod servers;
 
 pub(crate) use contents::{Contents, is_command_line};
 
@@ -16,7 +17,7 @@ use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
 use crate::swarm::cpu::CpuProfile;
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// How containers of an image behave.
@@ -90,6 +91,10 @@ impl ImageBehaviour {
         self.calls.iter().chain(&self.tells)
     }
 
+    pub(crate) fn has_default_stop(&self) -> bool {
+        self.stop == Some(DEFAULT_STOP) && self.stop_code == 0
+    }
+
     /// Whether the command is a shell, which exits unless stdin is open.
     pub fn is_shell(&self) -> bool {
         matches!(self.command.rsplit('/').next(), Some("sh" | "bash" | "ash"))
@@ -139,13 +144,15 @@ pub struct ImageExit {
 /// The command of an image that does not specify one.
 pub const DEFAULT_COMMAND: &str = "/entrypoint.sh";
 
+const DEFAULT_STOP: Duration = Duration::from_millis(200);
+
 impl Default for ImageBehaviour {
     /// A well-behaved web server.
     fn default() -> Self {
         Self {
             pull: Duration::from_secs(2),
             start: Duration::from_millis(300),
-            stop: Some(Duration::from_millis(200)),
+            stop: Some(DEFAULT_STOP),
             stop_code: 0,
             exit: None,
             official: false,
@@ -186,6 +193,8 @@ pub struct Catalogue {
     contents: BTreeMap<String, [Arc<Contents>; 2]>,
     /// The repository and the exposed ports of each service in a deployed stack file.
     stack_ports: BTreeMap<String, (String, Vec<u16>)>,
+    /// The references for which the user has set `stop` or `stop_code`. A behaviour cannot show that for a default value.
+    stated_stops: BTreeSet<String>,
     /// Every container stays in the state of starting. Only a negative control sets it.
     pub(crate) never_starts: bool,
 }
@@ -271,9 +280,31 @@ impl Catalogue {
     }
 
     /// Adds or replaces the contents of an image.
-    pub(crate) fn add_contents(&mut self, reference: &str, contents: Contents) {
+    pub(crate) fn add_contents(&mut self, reference: &str, mut contents: Contents) {
+        if std::mem::take(&mut contents.has_stated_stop) {
+            self.set_stated_stop(reference, true);
+            if contents == Contents::default() {
+                return;
+            }
+        }
         let resolved = Contents { name: repository(reference).to_owned(), ..contents.for_tag(tag(reference)) };
         self.contents.insert(reference.to_owned(), [Arc::new(contents), Arc::new(resolved)]);
+    }
+
+    pub(crate) fn set_stated_stop(&mut self, reference: &str, is_stated: bool) {
+        if is_stated {
+            self.stated_stops.insert(reference.to_owned());
+        } else {
+            self.stated_stops.remove(reference);
+        }
+    }
+
+    fn has_stated_stop(&self, reference: &str) -> bool {
+        if self.stated_stops.is_empty() {
+            return false;
+        }
+        let name = repository(familiar(reference));
+        self.stated_stops.contains(name) || self.stated_stops.contains(&format!("{name}:{}", tag(reference)))
     }
 
     /// The described contents of an image's tag, or else of its repository, as written and resolved.
@@ -306,7 +337,11 @@ impl Catalogue {
     /// Everything that was added for exactly this reference.
     pub(crate) fn definition(&self, reference: &str) -> Option<schema::Definition> {
         let contents = self.contents.get(reference).map(|[written, _]| &**written);
-        Some(schema::Definition::new(self.images.get(reference)?, contents))
+        let mut definition = schema::Definition::new(self.images.get(reference)?, contents);
+        if self.stated_stops.contains(reference) {
+            definition.mark_stated("stop");
+        }
+        Some(definition)
     }
 
     /// The entry for an image's tag, or else for its repository.

@@ -101,6 +101,8 @@ pub(super) struct Launcher<'a> {
     pub rules: Rules,
     pub find: &'a dyn Fn(&str) -> ProgramLookup,
     pub environment: &'a dyn Fn() -> Environment,
+    /// Whether the entrypoint checks the image's required variables.
+    pub needs_password: &'a dyn Fn() -> bool,
 }
 
 impl Launcher<'_> {
@@ -183,7 +185,10 @@ impl Launcher<'_> {
         if self.rules.image_facts_apply && contents.bypasses_entrypoint(&program.words) {
             return Launch::Server;
         }
-        contents.startup_error(argv, &spec.env).map_or(Launch::Server, |error| program.fail(error.to_owned(), 1))
+        match contents.startup_error(argv, &spec.env) {
+            Some(error) if (self.needs_password)() => program.fail(error.to_owned(), 1),
+            _ => Launch::Server,
+        }
     }
 }
 
@@ -212,6 +217,7 @@ impl Program {
             spec,
             piped: false,
             rules: Rules::CURRENT,
+            needs_password: &|| true,
             find: &|name| ProgramLookup::in_image(image, &contents, name),
             environment: &|| Environment::new("/", variables().map(|(key, value)| (key.into(), value.into()))),
         };

@@ -4,6 +4,10 @@
 
 #[doc(hidden)]
 pub use self::{anonymous_name as unnamed, is_anonymous_name as is_unnamed};
+mod storage;
+
+pub(crate) use storage::Storage;
+
 use super::Daemon;
 use super::engine::filesystem::volume_path;
 use super::engine::{EngineEvent, EventSubject};

@@ -27,6 +27,8 @@ pub(crate) struct Tables {
     marks: BTreeSet<(ServiceKey, u32)>,
     /// The published ports that most recently lost their last backend, and when.
     pub(super) closing: Vec<(Arc<[PortConfig]>, Time)>,
+    /// The addresses whose records were removed, and when.
+    departed: store::Table<AddressSlot, (Ipv4Addr, Time)>,
     /// Numbers the records in the order of their arrival.
     sequence: u64,
     lists: OnceLock<Arc<[BackendList]>>,
@@ -43,6 +45,26 @@ impl store::Key for Owner {
 
     fn from_index(index: usize) -> Self {
         Self(HostId(u16::try_from(index).expect("a host's index fits 16 bits")))
+    }
+}
+
+/// The last bits of an address. Like Linux's neighbour table, a table with this key has at most 1,024 entries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct AddressSlot(usize);
+
+impl AddressSlot {
+    fn of(address: Ipv4Addr) -> Self {
+        Self(address.to_bits() as usize % 1024)
+    }
+}
+
+impl store::Key for AddressSlot {
+    fn index(self) -> usize {
+        self.0
+    }
+
+    fn from_index(index: usize) -> Self {
+        Self(index)
     }
 }
 
@@ -133,7 +155,8 @@ impl Tables {
         let Endpoint { host, container } = key.endpoint;
         if key.table == Table::Peer {
             self.addresses.take();
-            self.edit(host, |rows| drop(rows.peers.drain(rows.peer_range(container))));
+            let peers: Vec<PeerRow> = self.edit(host, |rows| rows.peers.drain(rows.peer_range(container)).collect());
+            self.record_departures(&peers, now);
         } else if let Some(row) = self.edit(host, |rows| rows.find(container).ok().map(|at| rows.endpoints.remove(at)))
         {
             self.removed(&row, now);
@@ -146,9 +169,21 @@ impl Tables {
         let tables = Arc::make_mut(self);
         tables.owners.remove(Owner(host));
         tables.addresses.take();
+        tables.record_departures(&rows.peers, now);
         for row in &rows.endpoints {
             tables.removed(row, now);
         }
+    }
+
+    fn record_departures(&mut self, peers: &[PeerRow], now: Time) {
+        for peer in peers {
+            self.departed.put(AddressSlot::of(peer.address), (peer.address, now));
+        }
+    }
+
+    pub(super) fn peer_removed_at(&self, address: Ipv4Addr) -> Option<Time> {
+        let (departed, at) = self.departed.get(AddressSlot::of(address))?;
+        (*departed == address).then_some(*at)
     }
 
     fn edit<R>(&mut self, host: HostId, edit: impl FnOnce(&mut Rows) -> R) -> R {

@@ -257,6 +257,11 @@ impl NetworkView {
         self.tables.peer(address)
     }
 
+    /// When the node last removed the record of an address.
+    pub(crate) fn peer_removed_at(&self, address: Ipv4Addr) -> Option<Time> {
+        self.tables.peer_removed_at(address)
+    }
+
     /// The discoverable containers.
     pub fn served(&self) -> impl Iterator<Item = (Endpoint, &Arc<EndpointRecord>)> {
         self.tables.endpoint_records()

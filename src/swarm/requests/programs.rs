@@ -170,25 +170,50 @@ pub(crate) struct Probe {
     pub success: String,
     /// Its output otherwise.
     pub failure: String,
+    /// Its output if the name does not resolve, unless that is `failure` too.
+    pub unknown_host: String,
+    /// The password that it sends.
+    pub password: Option<String>,
     /// Its exit status if it does not connect.
     pub status: i32,
 }
 
-/// Runs a client whose result depends only on whether it can connect.
+/// The agent of `redis-cli ping`. A server that has a password answers with this summary, and with the password as its
+/// body. The client compares them, which keeps passwords out of the request's trace.
+pub(crate) const REDIS_PING: &str = "redis-cli";
+
+/// Runs a client whose result depends only on whether it can connect and log in.
 pub(crate) fn probe(client: &Client<'_>, program: &str, probe: Probe) -> CommandOutput {
     // pg_isready gives up after three seconds, and reports failures on stdout.
     let postgres = program == "pg_isready";
     let (outcome, took, _) = match client.resolve(&probe.host) {
         Answer::Addresses(found) => {
-            let connect = HttpRequest { method: super::nc::TCP, path: String::new(), agent: "-" };
+            let agent = if probe.success == "PONG\n" { REDIS_PING } else { "-" };
+            let connect = HttpRequest { method: super::nc::TCP, path: String::new(), agent };
             client.request((found[0], probe.port), postgres.then_some(Duration::from_secs(3)).into(), None, connect)
         }
         _ => (Outcome::NoName, Duration::ZERO, 0),
     };
     match outcome {
+        Outcome::Answered(page)
+            if page.text == REDIS_PING && page.file.as_deref() != probe.password.as_deref().map(str::as_bytes) =>
+        {
+            let mut output = CommandOutput::success("NOAUTH Authentication required.\n");
+            if probe.password.is_some() {
+                output.err = "AUTH failed: WRONGPASS invalid username-password pair or user is disabled.\n".into();
+            }
+            output.after(took)
+        }
         Outcome::Answered(_) => CommandOutput::success(probe.success).after(took),
         _ if postgres => CommandOutput { status: probe.status, took, ..CommandOutput::success(probe.failure) },
-        _ => CommandOutput::failed(probe.status, probe.failure).after(took),
+        Outcome::NoName if !probe.unknown_host.is_empty() => CommandOutput::failed(probe.status, probe.unknown_host),
+        _ => {
+            let reason = match outcome {
+                Outcome::NoName => "Name or service not known",
+                _ => connect_error(&outcome).unwrap_or("Connection reset by peer"),
+            };
+            CommandOutput::failed(probe.status, probe.failure.replace("{reason}", reason)).after(took)
+        }
     }
 }
 

@@ -16,6 +16,7 @@ use super::{Env, Host};
 use crate::i18n::{Text, ToText, t};
 use crate::net::{DEFAULT_MTU, EPHEMERAL, HostId, HostState};
 use crate::swarm::daemon::engine::{Container, Owner};
+use crate::swarm::daemon::image::facts::data::is_database_port;
 use crate::swarm::network::path::{
     DropCause, Hop, IpvsEntry, LOOPBACK_V6, MtuBottleneck, PacketOutcome, RequestSource, Step,
 };
@@ -254,7 +255,7 @@ impl<'a> PacketWalk<'a> {
                 self.record_hop(|_| {
                     (t!(why_located, name = network, node = name), t!(why_hop_unknown_peer, node = name, address = to))
                 });
-                PacketOutcome::NoRoute
+                self.to_unknown_peer(view, from, to)
             }
         }
     }
@@ -375,11 +376,9 @@ impl<'a> PacketWalk<'a> {
         if port == 0 {
             return PacketOutcome::Taken { by: at, port, seen: source };
         }
-        // A proxy's configuration tells more about an unknown image's port than the lab's guess does.
-        let from_proxy = || matches!(self.source, RequestSource::Container(from) if self.container(from).is_some_and(|c| c.proxy().is_some()));
         let is_starting = || self.env.rules.requests_decide_serving && container.is_warming_up(self.env.kernel.now());
-        let accepts =
-            self.listens(container, port) || (container.has_unknown_ports() && from_proxy() && !is_starting());
+        let accepts = self.listens(container, port)
+            || (container.has_unknown_ports() && self.implies_port(container, port) && !is_starting());
         if !accepts {
             self.record_hop(|walk| (location(walk), t!(why_hop_not_listening, port)));
             return PacketOutcome::Refused;
@@ -399,6 +398,27 @@ impl<'a> PacketWalk<'a> {
         }
         self.record_hop(|walk| (location(walk), t!(why_hop_accepted, port, source, snat = walk.entry.is_some())));
         PacketOutcome::Taken { by: at, port, seen: source }
+    }
+
+    /// Whether the sender's configuration tells more about the port of an unknown server than the lab's guess does.
+    fn implies_port(&self, server: &Container, port: u16) -> bool {
+        let RequestSource::Container(from) = self.source else { return false };
+        let Some(client) = self.container(from) else { return false };
+        client.proxy().is_some()
+            || client.runtime.database.is_some()
+            || (self.env.rules.clients_need_database && is_database_port(port) && server.keeps_data())
+    }
+
+    /// A packet to the address of a dead task is lost silently until the sender's neighbour entry fails.
+    fn to_unknown_peer(&self, view: &NetworkView, from: Ipv4Addr, to: Ipv4Addr) -> PacketOutcome {
+        let Some(since) = view.peer_removed_at(to) else { return PacketOutcome::NoRoute };
+        let RequestSource::Container(sender) = self.source else { return PacketOutcome::NoRoute };
+        let has_entry = self.container(sender).is_some_and(|sender| sender.started_at < Some(since));
+        let fails_at = self.env.net.neighbour_fails_at(from, to, since);
+        if self.env.rules.overlay_neighbours_expire && has_entry && self.env.kernel.now() < fails_at {
+            return PacketOutcome::Silence;
+        }
+        PacketOutcome::NoRoute
     }
 
     /// A packet to a host that has disappeared is lost silently until the sender's neighbour entry fails.

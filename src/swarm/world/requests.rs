@@ -409,6 +409,11 @@ impl World {
                 }
             }
         }
+        if status == 500
+            && let Some(error) = container.runtime.database.and_then(|database| database.error.as_ref())
+        {
+            text = format!("{error}: {text}");
+        }
         let http_request = self.env.asking.open.get(&number).map(|open| open.request.clone()).unwrap_or_default();
         let mut file = None;
         let disk = &self.hosts[server.host.index()].engine.paths;

@@ -14,6 +14,7 @@ mod mesh;
 mod project;
 mod releases;
 mod secrets;
+mod servers;
 mod startup;
 mod traffic;
 

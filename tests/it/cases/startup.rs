@@ -70,8 +70,8 @@ fn a_refusal_is_in_the_log_and_in_the_diagnosis() {
 
 #[test]
 fn two_servers_without_a_modelled_lock_get_a_note() {
-    let lab = database("--replicas 2 -e MYSQL_ROOT_PASSWORD=x --mount src=data,dst=/var/lib/mysql mysql:8");
-    assert_has(&lab.assumptions().concat(), "/var/lib/mysql");
+    let lab = database("--replicas 2 --mount src=data,dst=/data redis:8");
+    assert_has(&lab.assumptions().concat(), "/data");
 }
 
 #[test]

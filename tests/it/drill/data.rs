@@ -131,3 +131,36 @@ fn a_registry_needs_a_volume_unless_the_stack_names_another_backend() {
     assert!(is_reported(stack(", configs: [{ source: settings, target: /etc/docker/registry/config.yml }]")));
     assert!(!is_reported(stack(", environment: [REGISTRY_STORAGE=s3]")));
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_new_major_version_or_initial_password_is_reported() {
+    let postgres = include_str!("../../cases/servers/postgres-15.yml");
+    let mariadb = include_str!("../../cases/servers/mariadb-10.yml");
+    assert_eq!(change(postgres, &postgres.replace(":15", ":17")), ["db database-changed", "db not-converged"]);
+    assert_eq!(change(postgres, &postgres.replace("example", "other")), ["db database-changed"]);
+    assert_eq!(change(mariadb, &mariadb.replace("10.11", "11.8")), ["db database-changed"]);
+    assert!(change(postgres, &postgres.replace(":15", ":15.8")).is_empty());
+    let secret = postgres.replace("PASSWORD: example }", "PASSWORD_FILE: /run/secrets/pw }\n    secrets: [pw]")
+        + "secrets: { pw: { external: true, name: first } }\n";
+    assert!(change(postgres, &secret).is_empty());
+    assert_eq!(change(&secret, &secret.replace("first", "second")), ["db database-changed"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn wordpress_needs_the_database_of_its_stack_but_not_one_outside() {
+    let stack = format!(
+        "services:
+  blog: {{ image: wordpress, ports: ['80:80'], environment: [WORDPRESS_DB_HOST=ADDRESS], x-swarmlab: {{ data: [] }}, deploy: {{ replicas: 2 }} }}
+  db: {{ image: 'mysql:8', environment: [MYSQL_ROOT_PASSWORD=x], volumes: ['data:/var/lib/mysql'], deploy: {{ {PINNED} }} }}
+volumes: {{ data: {{}} }}"
+    );
+    assert_findings(&stack.replace("ADDRESS", "mysql"), "deploy", &["blog not-serving"]);
+    for address in ["db:3306", "app_db", "private.example.com"] {
+        for experiment in ["update", "drain"] {
+            let report = report(&stack.replace("ADDRESS", address), experiment);
+            assert!(ids(&report).is_empty() && !report.to_string().contains("private."), "{report:#}");
+        }
+    }
+}

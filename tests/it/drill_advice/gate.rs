@@ -83,3 +83,25 @@ fn an_invalid_stack_still_gets_a_sarif_log_but_is_never_overwritten() {
     assert_eq!(run["tool"]["driver"]["rules"][result["ruleIndex"].as_u64().unwrap() as usize]["id"], result["ruleId"]);
     assert_eq!(sandbox.read("stack.yml"), stack);
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_guess_about_a_signal_handler_exceeds_no_limit() {
+    let known = include_str!("../../cases/servers/python.yml");
+    let guessed = known.replace("-m http.server 80", "app.py");
+    for (stack, limit, is_exceeded) in [(known, 50, true), (&guessed, 50, false), (&guessed, 1, true)] {
+        let files = [("stack.yml", stack)];
+        let drill = swarmlab::drill::Drill::prepare(&super::options(&["stack.yml"]), &super::reader(&files)).unwrap();
+        let mut report = swarmlab::drill::Report::new(&drill);
+        report.max_failed_requests = Some(limit);
+        let update = drill.experiments.iter().find(|it| it.name.starts_with("update")).unwrap();
+        report.add(update, &update.run(1), "");
+        let report = report.to_json();
+        assert_eq!(
+            super::findings(&report).iter().any(|it| it["id"] == "max-failed-requests"),
+            is_exceeded,
+            "{report:#}"
+        );
+        assert_eq!(report.to_string().contains("SIGTERM"), stack == guessed, "{report:#}");
+    }
+}

@@ -75,7 +75,7 @@ fn finding<'a>(report: &'a Value, service: &str, id: &str) -> &'a Value {
     found.unwrap_or_else(|| panic!("{service} has no {id}: {:#}", report["findings"]))
 }
 
-fn git_apply(sandbox: &Sandbox, patch: &str) {
+pub fn git_apply(sandbox: &Sandbox, patch: &str) {
     let mut git = std::process::Command::new("git");
     // The scratch folder may be inside this repository, whose settings must not matter.
     git.env("GIT_CEILING_DIRECTORIES", sandbox.0.parent().unwrap());

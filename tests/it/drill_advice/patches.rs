@@ -192,3 +192,11 @@ fn a_patched_stack_has_nothing_left_to_patch() {
         assert_eq!(sandbox.read("fix.patch"), "");
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_patch_restarts_no_service_that_could_lose_its_data() {
+    let stack = case("drill-patch-moves-database.yml");
+    let patch = drill(&two_workers(), &[("stack.yml", &stack)], "", true, |report| report.to_patch(&str::to_owned));
+    assert!(!patch.contains("condition: any"), "{patch}");
+}

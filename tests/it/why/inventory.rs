@@ -83,9 +83,13 @@ impl Asset {
             Self::Object { kind: "service", .. } => warning == "caution_prune",
             Self::Object { .. } | Self::Margin(_) => false,
             Self::Mount { .. } => warning != "caution_force_new_cluster",
-            Self::Volume { .. } | Self::File { .. } => {
-                !matches!(warning, "caution_force_new_cluster" | "caution_data_stays")
-            }
+            Self::Volume { .. } | Self::File { .. } => !matches!(
+                warning,
+                "caution_force_new_cluster"
+                    | "caution_data_stays"
+                    | "caution_later_data_stays"
+                    | "caution_starts_empty"
+            ),
         }
     }
 }

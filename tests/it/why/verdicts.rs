@@ -179,7 +179,7 @@ fn a_database_without_replicas_is_down_only_if_a_service_is_set_up_to_use_it() {
     lab.run("docker service create -q --name blog --network app -p 80:80 -e WORDPRESS_DB_HOST=sql:3306 wordpress");
     assert_eq!(state(&verdicts(&lab), &SERVICES), "serving");
     lab.run("docker service scale -d db=0; wait 30s");
-    assert_eq!(state(&verdicts(&lab), &SERVICES), "partly_serving");
+    assert_eq!(state(&verdicts(&lab), &SERVICES), "not_serving");
     for question in ["why", "why blog", "why db"] {
         let answer = lab.run(question);
         assert!(answer.contains("docker service scale -d db=1"), "{answer}");

@@ -195,10 +195,10 @@ fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
         out.extend(finding.reversed.into_iter().map(Line::Detail));
     }
     out.note(t!(answer_next));
+    out.extend(warnings.into_iter().map(|warning| Line::Detail(t!(answer_warning, warning))));
     if !finding.observations.is_empty() {
         out.detail(Text::join(finding.observations, " "));
     }
-    out.extend(warnings.into_iter().map(|warning| Line::Detail(t!(answer_warning, warning))));
     out.extend(finding.advice.map(Line::Detail));
     out.extend([Line::Command(finding.command.unwrap_or_else(|| "look".into()))]);
     out

@@ -5,7 +5,7 @@ use super::context::Context;
 use super::finding::Finding;
 use super::harm::{Part, Parts};
 use super::trial::Trials;
-use super::{caution, change};
+use super::{caution, change, data};
 use crate::i18n::{Text, t};
 use crate::swarm::world::edits::{Edit, Edited};
 use std::collections::BTreeSet;
@@ -46,6 +46,34 @@ impl<'a> Candidate<'a> {
             Disruption::Infrastructure
         };
         Self { command, advice, reverses: None, disruption }
+    }
+
+    /// The forms of the command that also pin a service to its data, if it may move. One copy on which the scheduler
+    /// chooses the right node does not show that it always will.
+    pub(super) fn pinned(&self, cx: &Context<'_>) -> Vec<Self> {
+        const UPDATE: &str = "docker service update -d";
+        let Some((service, host)) = caution::needed_pin(cx, &self.command) else { return Vec::new() };
+        let pin = data::pin_flag(cx, host);
+        let reason = t!(next_pin_keeps_data, service = service.name(), node = host.name);
+        let mut forms = Vec::new();
+        if self.command.contains(UPDATE) {
+            forms.push((self.command.replacen(UPDATE, &format!("{UPDATE} {pin}"), 1), self.advice.clone()));
+        } else {
+            // A rollback takes no flags, and flags cannot express every change.
+            let update =
+                change::rollback_flags(cx, service).and_then(|flags| cx.update(service, &format!("{pin} {flags}")));
+            forms.extend(update.map(|command| (command, Some(t!(next_reverse_change)))));
+            forms.extend(
+                cx.update(service, &pin)
+                    .map(|update| (format!("{}; sleep 5; {update}", self.command), self.advice.clone())),
+            );
+        }
+        let mut candidates = Vec::new();
+        for (command, advice) in forms {
+            let advice = Some(Text::join([&reason].into_iter().chain(&advice), " "));
+            candidates.push(Self { command, advice, ..*self });
+        }
+        candidates
     }
 
     fn reversal(cx: &Context<'_>, edit: &'a Edit) -> Option<Self> {
@@ -111,8 +139,9 @@ pub(super) fn propose<'a>(
     }
     let mut seen = BTreeSet::new();
     all.retain(|candidate| seen.insert(candidate.command.clone()));
-    all.sort_by_key(|candidate| candidate.disruption);
-    all
+    all.sort_by_cached_key(|candidate| (caution::loses_data(cx, &candidate.command), candidate.disruption));
+    let with_pins = all.into_iter().flat_map(|candidate| candidate.pinned(cx).into_iter().chain([candidate]));
+    with_pins.collect()
 }
 
 /// The repairs of the cut links and of each link's MTU, whether or not a rule has noticed them.

@@ -1,24 +1,110 @@
 //! What a suggested command can destroy. Every answer asks this module about its command, so no rule can omit the warning.
 
 use super::context::Context;
-use super::finding::some_of;
-use super::stack;
+use super::finding::{message_id, some_of};
+use super::{data, node, stack};
 use crate::i18n::{Text, t};
-use crate::swarm::api::{ContainerSpec, MountRequest};
-use crate::swarm::daemon::engine::filesystem::volume_path;
-use crate::swarm::daemon::volumes::is_anonymous_name;
-use crate::swarm::object::Service;
+use crate::observe::storage::{DataMount, Scope};
+use crate::swarm::api::ContainerSpec;
+use crate::swarm::object::constraint::Constraint;
+use crate::swarm::object::{Service, ServiceSpec};
 use crate::swarm::world::Host;
 
 /// Flags of `docker service update` that replace no task.
 const IN_PLACE: [&str; 5] = ["-d", "--label-add", "--label-rm", "--replicas", "--update-order"];
 
-/// Where a service's running tasks write, and what becomes of it when they are replaced.
-enum Data<'a> {
-    /// Each task gets a new volume at this path.
-    PerTask { path: &'a str, has_files: bool },
-    /// This volume or directory stays on its node.
-    PerNode(&'a str),
+/// A command that replaces the tasks of a service.
+struct Replacement<'a> {
+    service: &'a Service,
+    /// The spec of the new tasks, as far as their mounts are concerned, and their image.
+    spec: &'a ContainerSpec,
+    image: String,
+    constraints: Vec<Constraint>,
+}
+
+impl<'a> Replacement<'a> {
+    fn new(service: &'a Service, spec: &'a ServiceSpec) -> Self {
+        let task = &spec.task;
+        Self {
+            service,
+            spec: &task.api.container_spec,
+            image: task.image.to_string(),
+            constraints: task.constraints.to_vec(),
+        }
+    }
+
+    /// `docker` has the arguments of the client.
+    fn of(cx: &Context<'a>, docker: &[&str]) -> Option<Self> {
+        let ["service", verb, flags @ .., name] = docker else { return None };
+        let service = cx.service(name)?;
+        if *verb == "rollback" {
+            return Some(Self::new(service, service.previous_spec.as_ref()?));
+        }
+        if *verb != "update" || flags.iter().all(|word| !word.starts_with('-') || IN_PLACE.contains(word)) {
+            return None;
+        }
+        let mut replacement = Self::new(service, &service.spec);
+        for flag in flags.chunk_by(|_, next| !next.starts_with('-')) {
+            let value = flag[1..].join(" ");
+            match (flag[0], Constraint::parse(&value)) {
+                ("--image", _) => replacement.image = value,
+                ("--constraint-add", Ok(constraint)) => replacement.constraints.push(constraint),
+                ("--constraint-rm", Ok(constraint)) => replacement.constraints.retain(|own| *own != constraint),
+                _ => {}
+            }
+        }
+        Some(replacement)
+    }
+
+    fn warning(&self, cx: &Context<'_>) -> Option<Text> {
+        let service = self.service.name();
+        let mounts = data::mounts(cx, self.service);
+        let home = data::home(cx, self.service);
+        let has_database = home.as_ref().is_some_and(|(_, home)| home.database.is_some());
+        // A database's other anonymous volumes, such as MongoDB's `/data/configdb`, stay empty.
+        let first =
+            mounts.iter().find(|mount| !has_database || mount.scope == Scope::Node || self.has_content(cx, mount))?;
+        if mounts.iter().all(|mount| self.came_with_wrong_image(cx, mount)) {
+            return Some(t!(caution_added_volume, path = first.target));
+        }
+        if first.scope == Scope::Task {
+            return Some(t!(caution_new_volume, service, path = first.target));
+        }
+        let may_move = !self.service.spec.mode.is_by_node() && data::may_move(cx, &self.constraints);
+        if let Some((mount, home)) = home {
+            let mut others = cx.members().filter(|host| !mount.copy_on(host).has_data_of(&home));
+            if !data::can_run_on(cx, home.host, &self.constraints)
+                && others.any(|host| data::can_run_on(cx, host, &self.constraints))
+            {
+                return Some(t!(caution_starts_empty, service, source = mount.source, node = home.host.name));
+            }
+            let away = cx.running(self.service).into_iter().find(|(host, container)| {
+                container.is_in_service(cx.world.now()) && !mount.copy_on(host).has_data_of(&home)
+            });
+            if let Some((host, _)) = away
+                && !may_move
+            {
+                return Some(t!(caution_later_data_stays, service, node = host.name));
+            }
+        }
+        may_move.then(|| t!(caution_data_stays, service, source = first.source))
+    }
+
+    fn has_content(&self, cx: &Context<'_>, mount: &DataMount) -> bool {
+        let mut copies = cx.running(self.service).into_iter().map(|(host, _)| mount.copy_on(host));
+        copies.any(|copy| copy.has_files || copy.database.is_some())
+    }
+
+    /// Whether a task's volume has none of the user's files, and the new tasks have no volume there. It is then not worth
+    /// copying.
+    fn came_with_wrong_image(&self, cx: &Context<'_>, mount: &DataMount) -> bool {
+        let contents = cx.world.env.catalogue.contents(&self.image);
+        let mut targets = self.spec.mounts.iter().map(|own| &own.target).chain(&contents.volumes);
+        mount.scope == Scope::Task
+            && (*self.image != *self.service.spec.task.image || *self.spec != self.service.spec.task.api.container_spec)
+            && targets.all(|target| *target != mount.target)
+            && !cx.running(self.service).iter().any(|(host, _)| mount.copy_on(host).has_files)
+    }
 }
 
 /// The warnings for a command line.
@@ -46,104 +132,47 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
         ["swarm", "init", "--force-new-cluster"] => vec![t!(caution_force_new_cluster, node = host.name)],
         ["swarm", "leave", ..] if host.disk.raft.is_some() => vec![t!(caution_manager_leaves, node = host.name)],
         ["swarm", "leave", ..] => vec![t!(caution_worker_leaves, node = host.name)],
-        ["service", "rollback", .., name] => Vec::from_iter(cx.service(name).and_then(|own| rolling_back(cx, own))),
-        ["service", "update", flags @ .., name] => {
-            Vec::from_iter(cx.service(name).and_then(|own| updating(cx, own, flags)))
+        ["service", ..] => Vec::from_iter(Replacement::of(cx, docker).and_then(|replacement| replacement.warning(cx))),
+        ["node", "update", "--label-add", label, node] => {
+            cx.services().filter_map(|service| labelling(cx, service, label, node)).collect()
         }
         ["stack", "deploy", rest @ ..] => {
             let services = cx.services().filter(|service| stack::of(service).is_some_and(|own| rest.contains(&own)));
             let (dropped, kept): (Vec<&Service>, _) = services.partition(|service| stack::is_dropped(cx, service));
             let removes = t!(caution_prune, services = some_of(dropped.iter().map(|service| service.name())));
-            let replaced = kept.iter().filter_map(|service| replacing(cx, service, false));
+            let replaced = kept.iter().filter_map(|service| Replacement::new(service, &service.spec).warning(cx));
             rest.contains(&"--prune").then_some(removes).into_iter().chain(replaced).collect()
         }
         _ => Vec::new(),
     }
 }
 
-fn rolling_back(cx: &Context<'_>, service: &Service) -> Option<Text> {
-    let previous = service.previous_spec.as_ref().map(|previous| &previous.task.api.container_spec);
-    let discards = previous.and_then(|previous| discarding(cx, service, previous, &previous.image));
-    discards.or_else(|| replacing(cx, service, had_other_constraints(service)))
-}
-
-fn updating(cx: &Context<'_>, service: &Service, flags: &[&str]) -> Option<Text> {
-    if flags.iter().all(|word| !word.starts_with('-') || IN_PLACE.contains(word)) {
+/// The warning for a label that lets a waiting service start away from its data.
+fn labelling(cx: &Context<'_>, service: &Service, label: &str, node: &str) -> Option<Text> {
+    let wanted = Constraint::parse(&format!("node.labels.{}", label.replacen('=', "==", 1))).ok()?;
+    if !service.spec.task.constraints.contains(&wanted) {
         return None;
     }
-    let image = flags.iter().skip_while(|word| **word != "--image").nth(1);
-    let discards = image.and_then(|image| discarding(cx, service, &service.spec.task.api.container_spec, image));
-    discards.or_else(|| replacing(cx, service, flags.contains(&"--constraint-rm")))
+    let (mount, home) = data::home(cx, service)?;
+    let is_home = cx.node_of(home.host).is_some_and(|own| node::reference(cx, own) == node);
+    (!is_home).then(|| t!(caution_starts_empty, service = service.name(), source = mount.source, node = home.host.name))
 }
 
-/// The warning for a return to `spec` and `image`, if they use none of the service's volumes and those have no files.
-/// Such a volume came with a wrong image, so it is not worth copying.
-fn discarding(cx: &Context<'_>, service: &Service, spec: &ContainerSpec, image: &str) -> Option<Text> {
-    let contents = cx.world.env.catalogue.contents(image);
-    let mut first = None;
-    for place in data(cx, service) {
-        let Data::PerTask { path, has_files: false } = place else { return None };
-        if spec.mounts.iter().map(|mount| &mount.target).chain(&contents.volumes).any(|target| target == path) {
-            return None;
-        }
-        first.get_or_insert(path);
-    }
-    Some(t!(caution_added_volume, path = first?))
+/// Whether a command line certainly makes a service start without its data.
+pub(super) fn loses_data(cx: &Context<'_>, line: &str) -> bool {
+    of(cx, line).iter().any(|warning| matches!(message_id(warning), "caution_starts_empty" | "caution_new_volume"))
 }
 
-fn had_other_constraints(service: &Service) -> bool {
-    service.previous_spec.as_ref().is_some_and(|old| old.task.constraints != service.spec.task.constraints)
+/// The service that a single command may move away from its data, and the host to which it can be pinned.
+pub(super) fn needed_pin<'a>(cx: &Context<'a>, command: &str) -> Option<(&'a Service, &'a Host)> {
+    let command = command.replace('\'', "");
+    let words: Vec<&str> = command.split_whitespace().skip_while(|word| *word != "docker").skip(1).collect();
+    let Replacement { service, constraints, .. } = Replacement::of(cx, &words)?;
+    let (_, home) = data::home(cx, service)?;
+    (data::may_move(cx, &constraints) && data::can_run_on(cx, home.host, &constraints)).then_some((service, home.host))
 }
 
 /// Whether a service has data that a task on another node, or any new task, would not see.
 pub(super) fn keeps_data(cx: &Context<'_>, service: &Service) -> bool {
-    !data(cx, service).is_empty()
-}
-
-/// The warning for replacing a service's tasks. `is_freed` says that it also loses a constraint.
-fn replacing(cx: &Context<'_>, service: &Service, is_freed: bool) -> Option<Text> {
-    let (name, constraints) = (service.name(), &service.spec.task.constraints);
-    let nodes = cx.nodes().filter(|node| is_freed || constraints.iter().all(|constraint| constraint.matches(node)));
-    let may_move = !service.spec.mode.is_by_node() && nodes.count() > 1;
-    let mut data = data(cx, service);
-    data.sort_by_key(|place| matches!(place, Data::PerNode(_)));
-    match data.first()? {
-        Data::PerTask { path, .. } => Some(t!(caution_new_volume, service = name, path)),
-        Data::PerNode(source) => may_move.then(|| t!(caution_data_stays, service = name, source)),
-    }
-}
-
-/// Whether a volume on a host holds any file.
-pub(super) fn has_files(host: &Host, volume: &str) -> bool {
-    let tree = host.engine.paths.written();
-    tree.within(&volume_path(volume)).any(|(path, _)| tree.file(path).is_some())
-}
-
-/// The places where the tasks write that run now or have run.
-fn data<'a>(cx: &Context<'a>, service: &Service) -> Vec<Data<'a>> {
-    let is_per_task = |mount: &MountRequest| {
-        let mut declared = service.spec.task.api.container_spec.mounts.iter().filter(|own| own.target == mount.target);
-        is_anonymous_name(&mount.source)
-            || declared.any(|own| [".Task.ID", ".Task.Name"].iter().any(|key| own.source.contains(key)))
-    };
-    let place = |host: &Host, runs: bool, mount: &'a MountRequest| {
-        let volumes = &host.engine.volumes;
-        let is_local = !volumes.is_remote(&mount.source) && volumes.driver(&mount.source) == "local";
-        match &*mount.kind {
-            _ if mount.read_only => None,
-            // The volume of a task that has ended is already left behind.
-            "volume" if is_per_task(mount) => {
-                runs.then(|| Data::PerTask { path: &mount.target, has_files: has_files(host, &mount.source) })
-            }
-            "volume" => is_local.then_some(Data::PerNode(&mount.source)),
-            "bind" => (!mount.source.ends_with(".sock")).then_some(Data::PerNode(&mount.source)),
-            _ => None,
-        }
-    };
-    let containers = cx.tasks(service).filter_map(|task| Some((cx.host_of(task)?, cx.container_of(task)?)));
-    let mut places = Vec::new();
-    for (host, container) in containers.filter(|(_, container)| container.started_at.is_some()) {
-        places.extend(container.mounts.iter().filter_map(|mount| place(host, container.runs(), mount)));
-    }
-    places
+    !data::mounts(cx, service).is_empty()
 }

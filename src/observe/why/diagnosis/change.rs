@@ -46,6 +46,12 @@ fn service_reversal(cx: &Context<'_>, old: &Service, new: &Service) -> Option<St
     cx.update(service, &flags?)
 }
 
+/// The flags of an update that has the effect of a rollback, as far as flags can.
+pub(super) fn rollback_flags(cx: &Context<'_>, service: &Service) -> Option<String> {
+    let now = flags::of_service(cx, &service.spec);
+    flags::reversal(&flags::of_service(cx, service.previous_spec.as_ref()?), &now, &now)
+}
+
 fn node_reversal(cx: &Context<'_>, old: &Node, new: &Node) -> Option<String> {
     let node = cx.nodes().find(|node| node.id == new.id)?;
     let [before, after, now] = [old, new, node].map(flags::of_node);
@@ -98,7 +104,8 @@ pub(super) fn data_access<'e>(cx: &Context<'_>, edit: &'e Edit) -> Option<(&'e S
         return None;
     }
     let mut started = cx.tasks(new).filter_map(|task| cx.container_of(task)).filter(|own| own.started_at.is_some());
-    let container = started.find(|own| own.keeps_data() && own.spec().image != image)?;
+    let container =
+        started.find(|own| own.keeps_data() && own.spec().image != image && own.runtime.refusal.is_none())?;
     let mut kept = container.mounts.iter().filter(|own| !own.read_only && !is_anonymous_name(&own.source)).peekable();
     kept.peek()?;
     let uses_mount = container.data_folder().is_some_and(|folder| kept.any(|own| is_within(&folder, &own.target)));

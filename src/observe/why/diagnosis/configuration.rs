@@ -18,7 +18,9 @@ pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     stack::empty_variable,
     storage::secret_variable,
     storage::stale_options,
+    storage::second_server,
     storage::separate_volumes,
+    storage::first_start,
     image::stale_tag,
     update::skipped,
     replicas::not_stopped,
@@ -73,6 +75,7 @@ fn killed_at_stop(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let shell = program
         .is_some_and(|word| word.ends_with(".sh") || matches!(word.rsplit('/').next(), Some("sh" | "ash" | "bash")));
     let cause = t!(cause_killed_at_stop, service = service.name(), grace = task.spec.stop_grace_period, shell);
+    let guess = container.has_assumed_stop().then(|| t!(evidence_handler_assumed));
     (is_same && !container.oom_killed && was_lost.is_none())
-        .then(|| Finding::note(cause).advise(t!(next_handle_signal)).run(cx.list_tasks(service)))
+        .then(|| Finding::note(cause).fact(guess).advise(t!(next_handle_signal)).run(cx.list_tasks(service)))
 }

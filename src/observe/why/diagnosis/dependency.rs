@@ -9,6 +9,7 @@ use crate::i18n::t;
 use crate::swarm::api::DnsConfig;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::object::Service;
+use crate::swarm::requests::programs::Url;
 use crate::swarm::world::{RequestTrace, Target, is_host_name};
 use std::sync::Arc;
 
@@ -91,7 +92,7 @@ pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     let spec = &service.spec.task.api.container_spec;
     let has_other_names =
         !spec.hosts.is_empty() || spec.dns_config.as_ref().is_some_and(|dns| *dns != DnsConfig::default());
-    if !container.program.own || container.keeps_data() || has_other_names {
+    if !container.program.own || container.is_data_store() || container.runtime.database.is_some() || has_other_names {
         return None;
     }
     let is_unknown = |name: &str| {
@@ -105,7 +106,7 @@ pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     let mut variables = spec.env.iter().filter_map(|variable| names::host_variable(variable));
     let (variable, name) = variables.find(|(variable, name)| is_database(variable) && is_unknown(name))?;
     let neighbours = cx.services().filter(|other| names::is_visible(cx, service, other, other.name()));
-    let stores = neighbours.filter(|other| cx.running(other).iter().any(|(_, container)| container.keeps_data()));
+    let stores = neighbours.filter(|other| cx.running(other).iter().any(|(_, container)| container.is_data_store()));
     let stores: Vec<_> = stores.map(Service::name).collect();
     if stores.is_empty() {
         return None;
@@ -114,4 +115,26 @@ pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Fi
         .fact(t!(evidence_data_services, services = some_of(stores)))
         .fact(t!(evidence_application_not_run));
     Some(finding.advise(t!(next_correct_host_variable, variable)).run(cx.inspect(service)))
+}
+
+/// Adds the variable that an application takes its database from, and corrects it if the application's networks have
+/// exactly one server on that port.
+pub(super) fn with_database_variable(cx: &Context<'_>, container: &Container, finding: Finding) -> Finding {
+    let (Some(database), Some(url)) = (container.runtime.database, container.behaviour.calls.first()) else {
+        return finding;
+    };
+    let variable = &database.variable;
+    let Url { host, port, .. } = Url::parse(url);
+    let finding = finding.fact(t!(evidence_variable, variable, name = host));
+    if !finding.is("cause_unknown_name") && !matches!(host.as_str(), "localhost" | "127.0.0.1") {
+        return finding;
+    }
+    let finding = finding.advise(t!(next_correct_host_variable, variable));
+    let (Some(service), Some(port)) = (cx.owner(container), port) else { return finding };
+    let neighbours = cx.services().filter(|other| names::is_visible(cx, service, other, other.name()));
+    let servers = neighbours.filter(|other| cx.running(other).iter().any(|(_, server)| server.listens(port.into())));
+    let [server] = servers.collect::<Vec<_>>()[..] else { return finding };
+    let has_port = container.env().contains(&format!("{variable}={host}:{port}"));
+    let suffix = if has_port { format!(":{port}") } else { String::new() };
+    finding.run(cx.update(service, &format!("--env-add {variable}={}{suffix}", server.name())))
 }

@@ -195,6 +195,13 @@ fn refused_start(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
         Refusal::OldFolder { old, new } => {
             Finding::error(t!(cause_old_data_folder, name, old, new)).advise(t!(next_pin_or_move_data, new))
         }
+        Refusal::LockLost => Finding::error(t!(cause_lock_lost, name))
+            .advise(t!(next_one_server))
+            .run(failure.service.and_then(|service| cx.update(service, "--update-order stop-first --force"))),
+        Refusal::OtherVersion => Finding::error(t!(cause_data_version, name)).advise(t!(next_migrate_data)),
+        Refusal::NotEmpty => Finding::error(t!(cause_folder_not_empty, name)).advise(t!(next_empty_folder)),
+        Refusal::Setting => Finding::error(t!(cause_setting_rejected, name)).advise(t!(next_correct_setting)),
+        Refusal::Background => Finding::error(t!(cause_server_in_background, name)).advise(t!(next_stay_in_foreground)),
         Refusal::Locked => Finding::error(t!(cause_data_locked, name)).advise(t!(next_one_server)),
     })
 }

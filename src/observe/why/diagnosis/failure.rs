@@ -136,7 +136,14 @@ pub(super) fn has_exited(cx: &Context<'_>, task: &Task) -> bool {
 
 /// Whether a task's command succeeded by itself.
 pub(super) fn has_finished(cx: &Context<'_>, task: &Task) -> bool {
-    task.status.state == TaskState::Complete && !was_unhealthy(cx, task) && !has_ended_from_outside(cx, task)
+    has_succeeded(cx, task) && !has_ended_from_outside(cx, task)
+}
+
+/// Whether a task is Complete, and its status 0 hides no failure.
+pub(super) fn has_succeeded(cx: &Context<'_>, task: &Task) -> bool {
+    task.status.state == TaskState::Complete
+        && !was_unhealthy(cx, task)
+        && cx.container_of(task).is_none_or(|container| container.runtime.refusal.is_none())
 }
 
 /// A task has recently failed because its daemon or its host was restarted.

@@ -1,16 +1,16 @@
 //! What a trial is judged by: the two verdicts, the services' tasks, the user's requests and the data in volumes.
 
-use super::caution::has_files;
 use super::context::Context;
+use super::data;
 use super::finding::Severity;
 use super::status::{self, ServiceStatus, Serving};
 use super::verdict::accepts_writes;
 use super::{command, proxy, replicas, service};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::swarm::daemon::volumes::is_anonymous_name;
+use crate::observe::storage::{DataMount, Scope};
 use crate::swarm::network::path::RequestSource;
-use crate::swarm::object::{Mode, UpdateState};
+use crate::swarm::object::{Mode, Service, UpdateState};
 use crate::swarm::world::{Probe, ProbeResult, Prober};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -98,8 +98,8 @@ pub(super) struct Expected {
     /// The services that have clients, and those that are meant to have tasks.
     services: Parts,
     requests: Vec<Probe>,
-    /// The local volumes that hold files, by service.
-    volumes: BTreeMap<Arc<str>, BTreeSet<(HostId, String)>>,
+    /// The data that each service must not leave behind.
+    volumes: BTreeMap<Arc<str>, Copies>,
 }
 
 impl Expected {
@@ -112,14 +112,9 @@ impl Expected {
             if service.spec.mode != (Mode::Replicated { replicas: 0 }) {
                 expected.services.insert(Part::Tasks(name.clone()));
             }
-            for (host, container) in cx.tasks(service).filter_map(|task| cx.host_of(task).zip(cx.container_of(task))) {
-                for mount in container.mounts.iter().filter(|mount| mount.kind == "volume" && !mount.read_only) {
-                    let volume = &mount.source;
-                    let is_in_reach = container.runs() || !is_anonymous_name(volume);
-                    if is_in_reach && has_files(host, volume) && !host.engine.volumes.is_remote(volume) {
-                        expected.volumes.entry(name.clone()).or_default().insert((host.id, volume.clone()));
-                    }
-                }
+            let data = reachable_data(cx, service);
+            if !data.is_empty() {
+                expected.volumes.insert(name.clone(), data);
             }
         }
         expected
@@ -162,15 +157,44 @@ impl Expected {
             harm.raise(Part::Requests(request.to.1), TOTAL);
         }
         for (name, volumes) in &self.volumes {
-            let running = cx.service(name).map(|service| cx.running(service)).unwrap_or_default();
-            let mut left = if running.is_empty() { BTreeSet::new() } else { volumes.clone() };
+            let mut running = cx.service(name).map(|service| cx.running(service)).unwrap_or_default();
+            running.retain(|(_, container)| container.is_in_service(cx.world.now()));
+            let mut left = if running.is_empty() { BTreeMap::new() } else { volumes.clone() };
             for (host, container) in running {
-                left.retain(|(id, volume)| *id != host.id || container.mounts.iter().all(|own| own.source != *volume));
+                let paths: Vec<String> = container.mounts.iter().filter_map(|own| container.host_path(own)).collect();
+                left.retain(|(id, path), mount| {
+                    !paths.contains(path) || !mount.copy_on(host).has_data_of(&mount.copy_on(cx.world.host(*id)))
+                });
             }
             harm.raise(Part::Data(name.clone()), left.len());
         }
         harm
     }
+}
+
+/// Local volumes and folders, by host and path.
+type Copies = BTreeMap<(HostId, String), DataMount>;
+
+/// The data that a service uses or has used on the swarm's members. No update can keep the database in an anonymous
+/// volume, so that only gets a warning.
+fn reachable_data(cx: &Context<'_>, service: &Service) -> Copies {
+    let mut copies = Copies::new();
+    let containers = cx.tasks(service).filter_map(|task| cx.host_of(task).zip(cx.container_of(task)));
+    for (host, container) in containers {
+        for mount in DataMount::of_container(host, container).into_iter().filter(|mount| mount.scope != Scope::Shared) {
+            let copy = mount.copy_on(host);
+            if mount.is_valuable(&copy) && (container.runs() || (copy.has_files && mount.scope == Scope::Node)) {
+                copies.insert((host.id, mount.path.clone()), mount);
+            }
+        }
+    }
+    for mount in data::mounts(cx, service).into_iter().filter(|mount| mount.scope == Scope::Node) {
+        if let Some(home) = mount.home(data::hosts(cx)).filter(|home| mount.is_valuable(home)) {
+            copies.insert((home.host.id, mount.path.clone()), mount);
+        }
+    }
+    copies.retain(|(host, _), _| cx.swarm.contains(*host) && cx.node_of(cx.world.host(*host)).is_some());
+    copies
 }
 
 /// Whether a service has been removed, scaled to zero or closed to its clients.

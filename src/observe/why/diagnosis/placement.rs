@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, message_id, some_of};
-use super::{caution, membership, node};
+use super::{caution, data, membership, node};
 use crate::i18n::{Text, t};
 use crate::observe::decision::{self, Placement};
 use crate::observe::why::explanation::Line;
@@ -200,7 +200,10 @@ fn missing_label(
         let others_match = all.iter().all(|other| other == failing || other.matches(node));
         others_match && is_available(node) && !node.spec.labels.contains_key(label)
     };
-    let command = cx.nodes().filter(suits).last().and_then(|node| {
+    let home = data::home(cx, service).and_then(|(_, home)| cx.node_of(home.host));
+    let home =
+        home.filter(|node| cx.swarm.contains(node.host) && all.iter().all(|it| it == failing || it.matches(node)));
+    let command = home.or_else(|| cx.nodes().filter(suits).last()).and_then(|node| {
         let label = quote(&format!("{label}={}", failing.value));
         cx.manager(&format!("docker node update --label-add {label} {}", node::reference(cx, node)))
     });

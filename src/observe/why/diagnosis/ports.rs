@@ -51,6 +51,11 @@ pub(super) fn wrong_target(cx: &Context<'_>, service: &Service) -> Option<Findin
 
 /// Traffic reaches a running container on a port where nothing listens.
 pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Option<Finding> {
+    if container.listens(port.into())
+        && let Some(finding) = super::storage::data_not_open(cx, container)
+    {
+        return Some(finding);
+    }
     let finding = mismatch(cx, container, port)?;
     if let Some(finding) = dependency::awaited(cx, container) {
         return Some(finding);
@@ -77,7 +82,7 @@ pub(super) fn closed(cx: &Context<'_>, container: &Container, port: u16) -> Opti
     if listens_elsewhere && container.spec() != &service.spec.task.api.container_spec {
         return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
     }
-    let would_expose = finding.is("cause_wrong_target") && container.keeps_data() && WEB_PORTS.contains(&port);
+    let would_expose = finding.is("cause_wrong_target") && container.is_data_store() && WEB_PORTS.contains(&port);
     let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
     let mut images = change::earlier(cx, service).map(|old| &old.spec.task.image);
     if listens_elsewhere
@@ -267,7 +272,7 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
 
 /// Whether a service is a data store, has chosen other ports to publish, or has a network on which others can call it.
 fn may_be_private(cx: &Context<'_>, service: &Service) -> bool {
-    let is_store = |container: &Container| container.keeps_data() || !container.contents.speaks_http();
+    let is_store = |container: &Container| container.is_data_store() || !container.contents.speaks_http();
     !cx.networks_of(service).is_empty()
         || !published(service).is_empty()
         || cx.running(service).iter().any(|(_, container)| is_store(container))

@@ -40,9 +40,12 @@ pub(super) fn advise(
     });
     harm.merge(&alone.harm);
     let failing: Parts = harm.parts().filter(|part| is_asked(part) || **part == Part::FlappingLink).cloned().collect();
+    let mut lost = search.worsened(&harm);
+    lost.retain(|part| matches!(part, Part::Data(_)));
     search.tolerated.merge(&harm);
     if failing.is_empty() {
-        return recovers_alone(&mut search, &alone, &later, finding);
+        let loss = (!lost.is_empty()).then(|| t!(trial_data_left, parts = names(&lost)));
+        return recovers_alone(&mut search, &alone, &later, finding).observed(loss);
     }
     if later.is_only_changing(&failing) {
         return checked(&mut search, finding).observed(t!(trial_still_changing, time = alone.length()));
@@ -98,15 +101,17 @@ fn recovers_alone(search: &mut Search<'_>, alone: &Trial, later: &Assessment, fi
     finding.instead(None, format!("wait {time}")).observed(seen)
 }
 
-/// The finding's command, if it changes something.
+/// The finding's command, if it changes something, in a form that keeps data in reach.
 fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate<'a>> {
     let command = finding.command.clone().filter(|command| !search.trials.lab.is_query(command))?;
-    Some(Candidate::new(command, finding.advice.clone()))
+    let plain = Candidate::new(command, finding.advice.clone());
+    Some(plain.pinned(search.trials.cx).into_iter().next().unwrap_or(plain))
 }
 
 /// Tries a command that is not known to repair anything, and withdraws it if it fails or does harm.
 fn checked(search: &mut Search<'_>, finding: Finding) -> Finding {
-    let Some(Candidate { command, .. }) = own_candidate(search, &finding) else { return finding };
+    let Some(Candidate { command, advice, .. }) = own_candidate(search, &finding) else { return finding };
+    let finding = finding.instead(advice, command.clone());
     let trials = search.trials;
     trials.reserve();
     let lacks_traffic = trials.is_overloaded && search.earlier_trial(&command).is_none();
@@ -143,7 +148,11 @@ fn checked(search: &mut Search<'_>, finding: Finding) -> Finding {
 /// The rule's own advice as a way to keep the change that a repair reverses. Its command must work too.
 fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) -> Option<Alternative> {
     let [(_, step)] = &plan.steps[..] else { return finding.alternative.clone() };
-    if finding.command.as_ref() == Some(&step.command) || finding.alternative.is_some() {
+    let own = own_candidate(search, finding);
+    let command = own.as_ref().map(|own| own.command.clone()).or_else(|| finding.command.clone());
+    if [&command, &finding.command].into_iter().flatten().any(|command| *command == step.command)
+        || finding.alternative.is_some()
+    {
         return finding.alternative.clone();
     }
     if finding.is_setting {
@@ -151,12 +160,12 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
     }
     let advice = finding.advice.clone()?;
     let keeps_change = matches!(step.reverses, Some(Edit { what: Edited::Service { .. }, .. }));
-    match own_candidate(search, finding) {
+    match own {
         Some(own) if keeps_change => drop(search.attempt(vec![(Duration::ZERO, own)]).ok()??),
         None if keeps_change || step.disruption == Disruption::Infrastructure => {}
         _ => return None,
     }
-    Some(Alternative { heading: t!(answer_alternative), advice, command: finding.command.clone() })
+    Some(Alternative { heading: t!(answer_alternative), advice, command })
 }
 
 /// Makes a plan the next step, and names the changes that it reverses.

@@ -258,7 +258,10 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
             .and_then(|(_, container)| cx.owner(container))
             .map(|service| Text::from(&**service.name()));
         let server = server.unwrap_or_else(|| place_text(cx.world, part.from));
-        let finding = diagnose(cx, &part);
+        let mut finding = diagnose(cx, &part);
+        if let Some((_, container)) = client(cx, &part) {
+            finding = super::dependency::with_database_variable(cx, container, finding);
+        }
         let lead = t!(cause_upstream_failed, server, url);
         return if finding.is_guess() { finding.fact(lead) } else { finding.after(lead) };
     }
@@ -345,7 +348,7 @@ fn answered(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         let is_by_name = matches!(trace.from, RequestSource::Container(_));
         let clash = names::two_owners(cx, service).filter(|_| is_by_name);
         clash
-            .or_else(|| storage::separate_volumes(cx, service))
+            .or_else(|| Some(storage::separate_volumes(cx, service)?.rated(Severity::Warning)))
             .or_else(|| super::image::stale_tag(cx, service))
             .or_else(|| source_replaced(cx, trace, service))
     });

@@ -8,7 +8,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::reach::readable;
 use crate::observe::words::docker_name_of;
-use crate::swarm::daemon::engine::Container;
+use crate::swarm::daemon::engine::{Container, Refusal};
 use crate::swarm::daemon::health::HealthStatus;
 use crate::swarm::object::{Service, Task, TaskState};
 use crate::swarm::world::record::TraceEvent;
@@ -45,6 +45,10 @@ pub(super) fn restart_loop(cx: &Context<'_>, service: &Service, task: &Task, old
         .filter_map(|old| Some((*old, cx.container_of(old)?)))
         .filter(|(_, old)| failure::lifetime(old).is_some() && !failure::was_stopped_from_outside(cx, old));
     let ((previous, old), new) = (ended.next()?, cx.container_of(task)?);
+    // A lock is lost again only beside another server.
+    if old.runtime.refusal == Some(Refusal::LockLost) && cx.host_of(task)?.engine.rival_of(new).is_none() {
+        return None;
+    }
     // A task that has passed its health check has overcome whatever kept the old one from ever passing.
     if old.behaviour != new.behaviour || (failure::is_unhealthy(old) && !has_passed(cx, previous, old)) {
         return None;

@@ -144,7 +144,8 @@ impl<'a> Search<'a> {
                 && let Some(Edited::Service { new, .. }) = step.reverses.map(|edit| &edit.what)
                 && let Some(restart) = self.trials.cx.update(new, "--force")
             {
-                steps.insert(index, (pause, Candidate::new(restart, Some(t!(next_replace_tasks)))));
+                let restart = Candidate::new(restart, Some(t!(next_replace_tasks)));
+                steps.insert(index, (pause, restart.pinned(self.trials.cx).pop().unwrap_or(restart)));
                 plan = self.attempt(steps).ok().flatten().unwrap_or(plan);
             }
         }

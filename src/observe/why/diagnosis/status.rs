@@ -91,7 +91,7 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
         if failed.is_empty() { whole } else { Serving::Partly }
     } else if !has_clients && containers.iter().any(|(_, container)| is_ready(cx, container)) {
         Serving::Running
-    } else if !has_clients && is_idle(survey.state, service) {
+    } else if !has_clients && is_idle(cx, survey.state, service) {
         return None;
     } else if is_starting(cx, survey.state, service) {
         Serving::Starting
@@ -128,12 +128,12 @@ fn is_ready(cx: &Context<'_>, container: &Container) -> bool {
 }
 
 /// Whether a service has completed and is not restarted, or is scaled to zero while no other is set up to use it.
-fn is_idle(state: &State, service: &Service) -> bool {
+fn is_idle(cx: &Context<'_>, state: &State, service: &Service) -> bool {
     if service.spec.mode == (Mode::Replicated { replicas: 0 }) {
         return !names::has_configured_client(state, service);
     }
     let tasks = || state.tasks_of_service(service.key);
-    let has_completed = tasks().max_by_key(|task| task.key).is_some_and(|it| it.status.state == TaskState::Complete);
+    let has_completed = tasks().max_by_key(|task| task.key).is_some_and(|it| super::failure::has_succeeded(cx, it));
     has_completed && tasks().all(|task| task.desired > TaskState::Running)
 }
 

@@ -1,19 +1,24 @@
 //! Rules about volumes, bind mounts, secrets and configs.
 
+use super::assessment::Level;
 use super::context::Context;
 use super::failure::Failure;
 use super::finding::{Finding, between, shortened, some_of};
+use super::{change, data};
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::net::HostId;
+use crate::observe::storage::{DataMount, Scope, is_shared};
 use crate::shell::quote;
 use crate::swarm::api::Mount;
-use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::engine::filesystem::{is_within, volume_path};
+use crate::swarm::daemon::engine::filesystem::is_within;
+use crate::swarm::daemon::engine::{Container, DataPhase};
 use crate::swarm::daemon::image::facts::data::Store;
+use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Service, TaskState};
 use crate::swarm::world::Host;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 fn mounts(service: &Service) -> &[Mount] {
     &service.spec.task.api.container_spec.mounts
@@ -34,12 +39,16 @@ pub(super) fn diagnose_volume(cx: &Context<'_>, name: &str) -> Option<Vec<Findin
     let mut found = Vec::new();
     for service in &users {
         let mount = named_volumes(service).find(|mount| mount.source == name)?;
-        found.extend(options_differ(cx, service, mount).or_else(|| copies(cx, service, name)));
+        let data = users_of_data(cx, service).into_iter().find(|(own, _)| own.source == name);
+        found.extend(
+            options_differ(cx, service, mount)
+                .or_else(|| data.and_then(|(own, hosts)| copies(cx, service, &own, &hosts))),
+        );
         found.extend(super::service::reason(cx, service));
     }
     let (nodes, services) =
         (some_of(hosts.iter().map(|host| &host.name)), some_of(users.iter().map(|each| each.name())));
-    let is_shared = hosts.iter().any(|host| host.engine.volumes.is_remote(name));
+    let is_shared = hosts.iter().any(|host| is_shared(host, name));
     let status = Finding::status(t!(cause_volume_status, volume = name, nodes, services));
     let status = status.fact((!is_shared).then(|| t!(evidence_volumes_are_local)));
     found.push(status.run(hosts.iter().find_map(|host| inspect_volume(cx, host, name))));
@@ -65,57 +74,132 @@ pub(super) fn diagnose_file(cx: &Context<'_>, name: &str) -> Option<Vec<Finding>
 /// Each node has its own volume of the same name.
 pub(super) fn separate_volumes(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     // One volume for each node is what a global service is for.
-    let mut declared = named_volumes(service).filter(|_| !service.spec.mode.is_by_node());
-    declared.find_map(|mount| {
-        // The name may be a template, which each task expands.
-        let mounts = cx.running(service).into_iter().flat_map(|(_, container)| container.mounts.iter());
-        let names: BTreeSet<&str> = mounts.filter(|own| own.target == mount.target).map(|own| &*own.source).collect();
-        names.into_iter().find_map(|volume| copies(cx, service, volume))
-    })
+    if service.spec.mode.is_by_node() {
+        return None;
+    }
+    users_of_data(cx, service).iter().find_map(|(mount, hosts)| copies(cx, service, mount, hosts))
 }
 
-fn copies(cx: &Context<'_>, service: &Service, volume: &str) -> Option<Finding> {
-    let is_local = |host: &&Host| {
-        let volumes = &host.engine.volumes;
-        volumes.has(volume) && !volumes.is_remote(volume) && volumes.driver(volume) == "local"
-    };
-    let holders: Vec<&Host> = cx.hosts().filter(is_local).collect();
-    let mut running = if holders.len() > 1 { cx.running(service) } else { return None };
-    let is_alone = running.len() == 1;
-    running.retain(|(_, container)| container.mounts.iter().any(|mount| mount.source == volume));
-    let (used, unused): (Vec<&Host>, Vec<&Host>) =
-        holders.iter().partition(|host| running.iter().any(|(own, _)| own.id == host.id));
-    let files = |host: &Host| host.engine.paths.written().within(&volume_path(volume)).count();
-    let names = |hosts: &[&Host]| some_of(hosts.iter().map(|host| &host.name));
-    let is_pinned =
-        cx.nodes().filter(|node| service.spec.task.constraints.iter().all(|each| each.matches(node))).count() == 1;
-    let origin = unused.iter().max_by_key(|host| files(host));
-    let finding = match (&used[..], origin) {
-        ([_, _, ..], _) => {
-            Finding::warning(t!(cause_volume_per_node, service = service.name(), volume, nodes = names(&used)))
-                .advise(t!(next_shared_storage))
-                .run(inspect_volume(cx, used[0], volume))
+/// The local data that a service has mounted now, each with the hosts of the tasks that mount it.
+fn users_of_data<'a>(cx: &Context<'a>, service: &Service) -> BTreeMap<DataMount, BTreeMap<HostId, &'a Host>> {
+    let mut users: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
+    if mounts(service).is_empty() {
+        return users;
+    }
+    for (host, container) in cx.running(service) {
+        for mount in DataMount::of_container(host, container).into_iter().filter(|mount| mount.scope == Scope::Node) {
+            users.entry(mount).or_default().insert(host.id, host);
         }
-        ([current], Some(origin)) if !is_pinned || files(origin) > files(current) => {
-            let cause = t!(
-                cause_volume_left_behind,
-                service = service.name(),
-                volume,
-                node = current.name,
-                origin = origin.name
-            );
-            let pin = cx.update(service, &format!("--constraint-add node.hostname=={}", origin.name));
-            let is_free = is_alone && service.spec.task.constraints.is_empty();
-            let can_return = is_free && super::node::unavailable(cx, origin).is_none();
-            Finding::warning(cause).advise(t!(next_pin_to_data)).run(if can_return {
-                pin
-            } else {
-                inspect_volume(cx, origin, volume).or_else(|| Some(format!("why {}", origin.name)))
-            })
-        }
-        _ => return None,
+    }
+    users
+}
+
+fn copies(cx: &Context<'_>, service: &Service, mount: &DataMount, users: &BTreeMap<HostId, &Host>) -> Option<Finding> {
+    let volume = &mount.source;
+    let first = users.values().next()?;
+    let finding = if users.len() == 1 {
+        left_behind(cx, service, mount, first)?
+    } else if mount.is_volume() {
+        let nodes = some_of(users.values().map(|host| &host.name));
+        Finding::warning(t!(cause_volume_per_node, service = service.name(), volume, nodes))
+            .advise(t!(next_shared_storage))
+            .run(inspect_volume(cx, first, volume))
+    } else {
+        let other = users
+            .values()
+            .map(|host| mount.copy_on(host))
+            .find(|copy| copy.database != mount.copy_on(first).database)?;
+        let cause =
+            t!(cause_bind_differs, service = service.name(), path = volume, node = first.name, other = other.host.name);
+        Finding::warning(cause).advise(t!(next_one_server)).run(cx.list_tasks(service))
     };
-    Some(finding.fact(t!(evidence_exists_on, name = volume, nodes = names(&holders))))
+    let holders = data::hosts(cx).filter(|host| host.engine.paths.has_folder(&mount.path));
+    Some(finding.fact(t!(evidence_exists_on, name = volume, nodes = some_of(holders.map(|host| &host.name)))))
+}
+
+fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Host) -> Option<Finding> {
+    let home = mount.left_behind(host, data::hosts(cx))?;
+    let current = mount.copy_on(host);
+    let constraints = &service.spec.task.constraints;
+    // Someone who pins a service elsewhere and puts files there has moved it on purpose.
+    let is_missed = mount.is_valuable(&home) && (home.database.is_some() || !current.has_files);
+    let is_by_chance = mount.is_volume() && data::may_move(cx, constraints);
+    if !(is_missed || is_by_chance) || is_used_by_another(home.host, service, mount) {
+        return None;
+    }
+    let origin = &home.host.name;
+    let cause = match mount.is_volume() {
+        true => t!(cause_volume_left_behind, service = service.name(), volume = mount.source, node = host.name, origin),
+        false => t!(cause_folder_left_behind, service = service.name(), path = mount.source, node = host.name, origin),
+    };
+    let mut finding = Finding::warning(cause).advise(t!(next_pin_to_data));
+    let mut flags = data::pin_flag(cx, home.host);
+    if let Some((old, new)) = home.database.zip(current.database)
+        && old.version != new.version
+    {
+        finding = finding.fact(t!(evidence_data_version, version = old.version, node = origin));
+        if let Some(image) = earlier_image(cx, service, old.version) {
+            flags += &format!(" --image {image}");
+        }
+    }
+    if cx.running(service).len() == 1 && data::can_run_on(cx, home.host, constraints) {
+        if home.database.is_some() {
+            // Clients now write to the wrong database, which is more urgent than the failed update that moved it.
+            finding = finding.rated(super::finding::Severity::Error).harms(Level::AtRisk);
+        }
+        return Some(finding.run(cx.update(service, &flags)));
+    }
+    let inspect = if mount.is_volume() { inspect_volume(cx, home.host, &mount.source) } else { None };
+    Some(finding.run(inspect.unwrap_or_else(|| format!("why {origin}"))))
+}
+
+/// Whether the server of another service has that host's copy open. Servers on different nodes may use one volume name.
+fn is_used_by_another(host: &Host, service: &Service, mount: &DataMount) -> bool {
+    let mut users = host
+        .engine
+        .containers
+        .values()
+        .filter(|it| it.runs() && it.mounts.iter().any(|own| own.source == mount.source));
+    users.any(|it| it.program.own && it.is_data_store() && it.task().is_none_or(|task| task.service_id != service.id))
+}
+
+/// The latest image of a service that had this major version.
+fn earlier_image<'a>(cx: &Context<'a>, service: &'a Service, version: &str) -> Option<&'a str> {
+    let specs = service.previous_spec.iter().chain(change::earlier(cx, service).map(|old| &old.spec));
+    let mut images = specs.map(|spec| familiar(without_digest(&spec.task.image)));
+    images.find(|image| cx.world.env.catalogue.contents(image).major_version().as_deref() == Some(version))
+}
+
+/// Two running servers have the same data folder.
+pub(super) fn second_server(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let running = cx.running(service);
+    let (host, container) = running.iter().find(|(host, container)| host.engine.rival_of(container).is_some())?;
+    let cause = t!(
+        cause_two_servers,
+        service = service.name(),
+        node = host.name,
+        folder = container.runtime.data.as_ref()?.folder
+    );
+    let finding = data_not_open(cx, container).unwrap_or_else(|| Finding::warning(cause).advise(t!(next_one_server)));
+    Some(finding.run(cx.list_tasks(service)))
+}
+
+/// A server is creating its database.
+pub(super) fn first_start(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let mut findings = cx.running(service).into_iter().filter_map(|(_, container)| data_not_open(cx, container));
+    findings.find(|finding| finding.is("cause_initialising"))
+}
+
+/// A server does not listen, because it has not opened its data yet.
+pub(super) fn data_not_open(cx: &Context<'_>, container: &Container) -> Option<Finding> {
+    let name = cx.owner(container).map_or(&container.name, Service::name);
+    match container.runtime.data.as_ref()?.phase {
+        DataPhase::Waiting(_) => Some(Finding::error(t!(cause_awaits_lock, name)).advise(t!(next_one_server))),
+        DataPhase::Initialising => {
+            Some(Finding::error(t!(cause_initialising, name)).harms(Level::Changing).run("wait 10s".to_owned()))
+        }
+        DataPhase::Open => None,
+    }
 }
 
 /// A volume existed before the service's driver options were set or changed.
@@ -197,9 +281,14 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
 
 /// A bind mount has different files on the nodes where the service has run.
 pub(super) fn separate_binds(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let (host, _) = cx.running(service).into_iter().next().filter(|_| !service.spec.mode.is_by_node())?;
+    let (host, container) = cx.running(service).into_iter().next().filter(|_| !service.spec.mode.is_by_node())?;
+    let database = container.runtime.data.as_ref().and_then(|data| data.on_disk.as_ref());
     mounts(service).iter().filter(|mount| mount.kind == "bind" && mount.source != "/").find_map(|mount| {
         let path = &mount.source;
+        // `separate_volumes` knows which copy of a database matters.
+        if database.is_some_and(|folder| is_within(folder, path)) {
+            return None;
+        }
         let contents = |host: &Host| {
             let tree = host.engine.paths.written();
             let names = tree.within(path).map(|(name, _)| name).chain([path.as_str()]);

@@ -75,6 +75,15 @@ impl ImageChange {
         }
     }
 
+    /// Whether the image's keys decide how its programs stop after this change. `None` if that stays as it is.
+    pub(crate) fn states_stop(&self) -> Option<bool> {
+        match self {
+            Self::Stop(_) | Self::StopCode(_) => Some(true),
+            Self::Ok => Some(false),
+            _ => None,
+        }
+    }
+
     /// Applies the change to a behaviour.
     pub fn apply(&self, image: &mut ImageBehaviour) {
         match self {

@@ -6,6 +6,7 @@ use super::dockerfile::lookup;
 use crate::shell::syntax::{Command, List, Mode, PieceKind, Word};
 use crate::swarm::daemon::exec::programs::basename;
 use crate::swarm::daemon::image::facts::is_listed;
+use crate::swarm::daemon::image::ports::values;
 
 /// Commands that write only to their output.
 const READERS: &str = ": [ cat date echo false grep id ls printf pwd set test tr true uname which whoami";
@@ -23,6 +24,8 @@ pub(super) struct Reach {
     pub paths: Vec<String>,
     /// It creates these folders.
     pub folders: Vec<String>,
+    /// It creates these folders for new users.
+    pub homes: Vec<String>,
 }
 
 impl Reach {
@@ -32,6 +35,7 @@ impl Reach {
         let mut has_moved = false;
         for command in script.map(List::commands).unwrap_or_default() {
             is_bounded &= reach.add(command, stage).is_some();
+            reach.homes.extend(home_folder(command, stage));
             has_moved |= command.name() == Some("cd");
             if command.name() == Some("mkdir") {
                 let names = command.words[1..].iter().filter_map(|word| expand(word, stage));
@@ -88,6 +92,22 @@ impl Reach {
     fn add_path(&mut self, word: &str, stage: &Stage) {
         self.paths.push(fixed_part(&stage.path(word)).to_owned());
     }
+}
+
+/// The folder that `adduser` or `useradd` is told to create.
+fn home_folder(command: &Command, stage: &Stage) -> Option<String> {
+    let words: Vec<String> = command.words.iter().filter_map(|word| expand(word, stage)).collect();
+    let options = match command.name()? {
+        "adduser" if !has_flag(&words, 'H', "--no-create-home") => ["-h", "--home"],
+        "useradd" if has_flag(&words, 'm', "--create-home") => ["-d", "--home-dir"],
+        _ => return None,
+    };
+    let path = options.iter().find_map(|option| values(option, &words, &[]).pop())?;
+    path.starts_with('/').then(|| stage.path(path))
+}
+
+fn has_flag(words: &[String], short: char, long: &str) -> bool {
+    words.iter().any(|word| word == long || (word.starts_with('-') && !word.starts_with("--") && word.contains(short)))
 }
 
 /// Whether an argument of `mkdir` is neither an option, a mode nor a pattern.

@@ -11,6 +11,7 @@ use crate::shell::{self, Effect, Environment, Flavor, Grammar, NOT_FOUND, Shell,
 use crate::swarm::daemon::exec::is_shell;
 use crate::swarm::daemon::image::facts::is_listed;
 use crate::swarm::daemon::tree::Entry;
+use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 /// Commands whose effect on the known files does not depend on the unknown ones.
@@ -35,8 +36,10 @@ impl Stage {
         &mut self,
         instruction: &Instruction,
         now: Time,
+        rules: Rules,
         assumptions: &mut Vec<Text>,
     ) -> Result<(), String> {
+        self.record(&instruction.cache_key());
         let script = if self.contents.certainty.is_some() { self.script(instruction) } else { None };
         // A flag such as `--mount` adds files that the stage does not have.
         if instruction.flags.is_empty()
@@ -57,7 +60,10 @@ impl Stage {
                 Attempt::Undecided => {}
             }
         }
-        let reach = Reach::of(script.as_deref(), self);
+        let mut reach = Reach::of(script.as_deref(), self);
+        if rules.copy_checks_stages {
+            reach.folders.append(&mut reach.homes);
+        }
         for folder in &reach.folders {
             if self.contents.files.file(folder).is_none() {
                 self.put(folder.clone(), Entry::Folder(now));

@@ -50,6 +50,13 @@ pub(crate) struct Runtime {
     pub assumed_server: bool,
     /// Why the image's server has exited at its start.
     pub refusal: Option<super::Refusal>,
+    pub(super) handlers: Option<super::signals::Handlers>,
+    /// The data folder of the server, if it is a data store of the catalogue.
+    pub data: Option<Box<super::database::ServerData>>,
+    /// The variable that names the database which the server calls.
+    pub database: Option<&'static crate::swarm::daemon::image::servers::DatabaseVariable>,
+    /// The password that a Redis server asks for.
+    pub password: Option<Arc<str>>,
     /// Further TCP ports that such a server is assumed to listen on.
     pub assumed_ports: Vec<u16>,
     /// The configuration and state of the server, if it is a reverse proxy.
@@ -119,6 +126,7 @@ impl Engine {
             piped: current.runtime.input.is_some(),
             rules: self.rules,
             find: &find,
+            needs_password: &|| current.needs_password(&self.paths, self.rules),
             environment: &|| environment(current, &ExecRequest::default()),
         };
         let mut program = Program::clone(&current.program);
@@ -216,6 +224,7 @@ impl Engine {
             }
             self.reschedule_exit(id, None, cx, out);
             self.start_server(id, &argv, cx, out);
+            self.record_service(id, cx.now);
         }
         if progress.server_stopped {
             self.plan_host_oom(id, cx, out);
@@ -244,6 +253,9 @@ impl Engine {
         }
         let container = self.containers.get(&id)?;
         let Some(number) = container.runtime.main.filter(|_| signal != KILL && container.runs()) else {
+            if signal != KILL && signal == container.stop_signal() && container.has_assumed_stop() {
+                self.assumptions.push(t!(images_no_signal_handler, image = familiar(without_digest(&container.image))));
+            }
             return container.ended_by(signal);
         };
         let exec = self.executing.get_mut(&number)?;
@@ -265,6 +277,9 @@ impl Container {
     /// Completes the log and closes the sockets when the container stops.
     pub(super) fn close_runtime(&mut self, now: Time) {
         self.runtime.sockets.clear();
+        if let Some(data) = &mut self.runtime.data {
+            data.next_step = None;
+        }
         (self.runtime.main, self.runtime.check) = (None, None);
         if self.runtime.output.is_some() {
             let output = self.runtime.output_mut();

@@ -352,7 +352,9 @@ impl Container {
     /// Whether its server has started, but has not yet opened the ports that [`Self::listens`] reports.
     pub(crate) fn is_warming_up(&self, now: Time) -> bool {
         let started = self.runtime.serving_since.or(self.started_at);
-        self.program.own && started.is_some_and(|at| now < at.saturating_add(self.contents.server.listens_after))
+        let is_early = started.is_some_and(|at| now < at.saturating_add(self.contents.server.listens_after));
+        self.program.own
+            && (is_early || self.runtime.data.as_ref().is_some_and(|data| data.phase != super::DataPhase::Open))
     }
 
     /// The ports that its image exposes.
@@ -404,14 +406,7 @@ impl Container {
         }
     }
 
-    fn image_stop_signal(&self) -> i32 {
+    pub(super) fn image_stop_signal(&self) -> i32 {
         signal(&self.contents.stop_signal).unwrap_or(TERM)
-    }
-
-    /// The delay and exit code if `signal` terminates the program. An image's own program treats the image's stop
-    /// signal like SIGTERM.
-    pub(super) fn ended_by(&self, signal: i32) -> Option<(Duration, i32)> {
-        let is_stop_signal = self.program.own && signal == self.image_stop_signal();
-        self.program.ended_by(if is_stop_signal { TERM } else { signal })
     }
 }

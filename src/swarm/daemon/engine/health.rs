@@ -217,7 +217,10 @@ impl Engine {
             if status == HealthStatus::Healthy { "health_status: healthy" } else { "health_status: unhealthy" };
         events::container(container, action, &[], self.ahead, cx, out);
         match status {
-            HealthStatus::Healthy => self.complete_start(id, out),
+            HealthStatus::Healthy => {
+                self.record_service(id, cx.now);
+                self.complete_start(id, out);
+            }
             // Only a task controller that is starting or waiting on the container stops it.
             HealthStatus::Unhealthy if self.starting.contains_key(&id) || self.waiting.contains_key(&id) => {
                 container.unhealthy = true;

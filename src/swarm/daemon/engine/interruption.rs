@@ -89,5 +89,6 @@ impl Engine {
             }
         }
         self.bridges.release_all();
+        self.data_folders.release_all();
     }
 }

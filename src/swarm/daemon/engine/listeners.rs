@@ -25,12 +25,13 @@ impl Engine {
         {
             container.configure_busybox_httpd(argv);
         }
+        if self.rules.programs_have_own_signals {
+            self.install_handlers(id, argv);
+        }
         if self.rules.servers_refuse_to_start
-            && let Some(error) = self.startup_error(id, argv)
+            && let Err(error) = self.prepare_server(id, argv, cx, out)
         {
-            self.containers.entry(id).and_modify(|container| container.runtime.refusal = Some(error.refusal));
-            self.end_server(id, error.status, cx, out);
-            return self.log_errors(id, &[error.message], cx.now, out);
+            return self.refuse(id, error, cx, out);
         }
         self.start_proxy(id, argv, cx, out);
         let Some(container) = self.containers.get(&id) else { return };

@@ -101,6 +101,7 @@ impl Engine {
         self.arm_exit_timer(id, out);
         self.begin_main(id, cx, out);
         self.begin_health(id, cx, out);
+        self.record_service(id, cx.now);
         self.complete_start(id, out);
         self.reply_to_clients(id, Ok(Response::Done), out);
     }
@@ -128,7 +129,8 @@ impl Engine {
         let host_oom = self.host_oom_at(id);
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.generation += 1;
-        let first = container.scheduled_exit.map(|exit| exit.at).into_iter().chain(host_oom).min();
+        let data_step = container.runtime.data.as_ref().and_then(|data| data.next_step);
+        let first = container.scheduled_exit.map(|exit| exit.at).into_iter().chain(host_oom).chain(data_step).min();
         if let (Some(at), None) = (first, container.paused) {
             out.alarms.push((at, EngineTimer::Ended(id, container.generation)));
         }
@@ -229,6 +231,8 @@ impl Engine {
                 let name = container.name.clone();
                 self.record_host_oom(name);
                 self.end(id, 137, cx, out);
+            } else if self.on_data_timer(id, cx, out) {
+                self.arm_exit_timer(id, out);
             }
             return;
         };
@@ -292,6 +296,7 @@ impl Engine {
         self.tear_down_networking(id, cx, out);
         self.emit_mount_events(id, false, cx.now, out);
         self.clear_tmpfs(id);
+        self.release_data(id, code, cx.now, out);
         self.on_exit(id, code, cx, out);
         if let Some(task) = &container_task {
             self.provision.leave(task);
@@ -458,6 +463,9 @@ impl Engine {
         let Some(since) = container.paused.take() else { return };
         let paused_for = cx.now - since;
         container.runtime.paused_for += paused_for;
+        if let Some(at) = container.runtime.data.as_mut().and_then(|data| data.next_step.as_mut()) {
+            *at += paused_for;
+        }
         for scheduled_exit in [&mut container.scheduled_exit, &mut container.natural_exit].into_iter().flatten() {
             scheduled_exit.at += paused_for;
         }

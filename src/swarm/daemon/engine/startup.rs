@@ -1,57 +1,20 @@
 //! The known reasons for which a server of the catalogue exits at its start. `image/startup.toml` has the data.
 
 use super::filesystem::is_within;
-use super::{Container, Engine};
+use super::{Container, Engine, EngineContext, EngineOutbox};
 use crate::i18n::t;
 use crate::shell::{NOT_FOUND, absolute};
+use crate::swarm::daemon::exec::programs::basename;
+use crate::swarm::daemon::image::facts::data::Settings;
 use crate::swarm::daemon::image::facts::is_listed;
-use crate::swarm::daemon::image::local::pinned_id;
-use crate::swarm::daemon::image::{familiar, repository, tag, without_digest};
+use crate::swarm::daemon::image::servers::{Mistake, OldFolder, Server};
+use crate::swarm::daemon::image::{familiar, tag, without_digest};
 use crate::swarm::daemon::mounts::HostFileSystem;
-use crate::swarm::daemon::registry::digest;
 use crate::swarm::daemon::tree::normalize_path;
 use crate::swarm::object::ContainerId;
-use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
-static SERVERS: LazyLock<Vec<Server>> = LazyLock::new(|| {
-    let file: BTreeMap<String, Vec<Server>> =
-        toml::from_str(include_str!("../image/startup.toml")).expect("startup.toml follows its schema");
-    file.into_values().flatten().collect()
-});
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Server {
-    images: String,
-    #[serde(default)]
-    file_variables: String,
-    data_folder: Option<String>,
-    old_folder: Option<OldFolder>,
-    lock: Option<Lock>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct OldFolder {
-    image: String,
-    path: String,
-    new_path: String,
-    variable: String,
-    frozen_tags: String,
-    error: String,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Lock {
-    status: i32,
-    error: String,
-    unless: String,
-}
-
-/// Why a server has refused to start.
+/// Why a server has refused to start, or to go on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Refusal {
     /// The file of this variable's `_FILE` form does not exist.
@@ -62,6 +25,16 @@ pub(crate) enum Refusal {
     OldFolder { old: &'static str, new: &'static str },
     /// Another server has its data folder.
     Locked,
+    /// Another server had its data folder, and has removed the lock file on its way out.
+    LockLost,
+    /// Another major version has written its data.
+    OtherVersion,
+    /// Its data folder has files, but no database.
+    NotEmpty,
+    /// It rejects a flag, a variable or a missing file.
+    Setting,
+    /// It has moved to the background, which ends its container.
+    Background,
 }
 
 pub(super) struct StartupError {
@@ -71,57 +44,127 @@ pub(super) struct StartupError {
 }
 
 impl Engine {
-    /// The error with which a container's server exits right after its start with `argv`.
-    pub(super) fn startup_error(&mut self, id: ContainerId, argv: &[String]) -> Option<StartupError> {
-        let container = self.containers.get(&id).filter(|container| container.runs_known_store())?;
-        let server = SERVERS.iter().find(|server| is_listed(&container.contents.name, &server.images))?;
+    /// Checks the settings of a server that has just started with `argv`, and opens its data.
+    pub(super) fn prepare_server(
+        &mut self,
+        id: ContainerId,
+        argv: &[String],
+        cx: &EngineContext<'_>,
+        out: &mut EngineOutbox,
+    ) -> Result<(), StartupError> {
+        let Some(container) = self.containers.get(&id) else { return Ok(()) };
+        if !container.program.own || container.runtime.assumed_server {
+            return Ok(());
+        }
+        let Some(server) = Server::of(&container.contents) else { return Ok(()) };
+        let has_default_command = argv == container.contents.cmd && !container.contents.built;
+        // This keeps the start of a plain web server cheap.
+        if has_default_command && !container.contents.server.stateful && server.database.is_empty() {
+            return Ok(());
+        }
         if let Some(error) = container.entrypoint_error(server, &self.paths) {
-            return Some(error);
+            return Err(error);
         }
-        let (folder, on_disk) = container.data_location(server)?;
-        let mut others = self.containers.values().filter(|other| other.id != id && other.runs());
-        let holder = others.find(|other| {
-            other.contents.name == container.contents.name
-                && other.runs_known_store()
-                && other.data_location(server).is_some_and(|(_, theirs)| theirs == on_disk)
-        })?;
-        let Some(lock) = &server.lock else {
-            self.assumptions.push(t!(images_data_shared, image = familiar(without_digest(&container.image)), folder));
-            return None;
-        };
-        let mut options = argv.iter().chain(holder.runtime.argv()).filter_map(|word| word.split('=').next());
-        if options.any(|option| is_listed(option, &lock.unless)) || container.script || holder.script {
-            return None;
+        let settings = Settings { words: argv.to_vec(), ..container.settings() };
+        if self.rules.server_settings_apply {
+            for mistake in &server.mistake {
+                container.check_for(mistake, &settings, &self.paths)?;
+            }
+            if container.has_unchecked_settings(argv) {
+                self.assumptions
+                    .push(t!(images_settings_unchecked, image = familiar(without_digest(&container.image))));
+            }
         }
-        let message = lock.error.replace("{folder}", &folder);
-        Some(StartupError { refusal: Refusal::Locked, message, status: lock.status })
+        if self.rules.clients_need_database {
+            self.configure_connections(id, server, &settings);
+        }
+        self.claim_data(id, server, &settings, cx, out)
+    }
+
+    pub(super) fn refuse(
+        &mut self,
+        id: ContainerId,
+        error: StartupError,
+        cx: &EngineContext<'_>,
+        out: &mut EngineOutbox,
+    ) {
+        self.containers.entry(id).and_modify(|container| container.runtime.refusal = Some(error.refusal));
+        self.end_server(id, error.status, cx, out);
+        if !error.message.is_empty() {
+            self.log_errors(id, &[error.message], cx.now, out);
+        }
     }
 }
 
 impl Container {
-    /// Whether it runs a data store of the catalogue. A scenario that redefines the image clears its protocol.
-    fn runs_known_store(&self) -> bool {
-        self.contents.server.stateful
-            && self.program.own
-            && !self.runtime.assumed_server
-            && !self.contents.protocol.is_empty()
+    /// Whether the image's entrypoint starts the server with the container's variables. A script may change those.
+    pub(super) fn runs_entrypoint(&self) -> bool {
+        !self.script && self.program.words.first().is_some_and(|first| first.ends_with("docker-entrypoint.sh"))
     }
 
-    /// Its data folder, in the container and on the host's disk.
-    fn data_location(&self, server: &Server) -> Option<(String, String)> {
-        let folder = self.data_folder().or_else(|| server.data_folder.clone())?;
-        let on_disk = self.locate(&folder).disk?;
-        Some((folder, on_disk))
+    /// Whether the user has given its server flags or a configuration. nginx reports by itself what it does not check.
+    fn has_unchecked_settings(&self, argv: &[String]) -> bool {
+        let mut paths = self.files.iter().map(|file| &*file.path).chain(self.mounts.iter().map(|mount| &*mount.target));
+        let has_config = paths.any(|path| self.contents.config.iter().any(|config| is_within(path, config)));
+        let has_arguments = argv.len() > 1 || argv.iter().any(|word| word.starts_with('-'));
+        (has_config || has_arguments) && !self.serves_as("nginx")
     }
 
-    /// Whether it is the catalogue's image or was built from it here. A copy in another registry may be a custom build.
-    fn has_known_origin(&self) -> bool {
-        self.contents.certainty.is_some() || repository(familiar(&self.image)) == self.contents.name
+    /// Fails if its server certainly has this mistake.
+    fn check_for(&self, mistake: &Mistake, settings: &Settings, disk: &HostFileSystem) -> Result<(), StartupError> {
+        let Some(word) = self.mistaken_word(mistake, settings, disk) else { return Ok(()) };
+        let refusal = if mistake.status == 0 { Refusal::Background } else { Refusal::Setting };
+        let is_excused = mistake.unless.split_whitespace().any(|name| settings.get(name).is_some())
+            || mistake.unless_file.as_ref().is_some_and(|path| self.may_have_custom_file(disk, path))
+            || !self.has_version_in(&mistake.versions)
+            || (word.starts_with('$') && !self.runs_entrypoint())
+            || (mistake.first_start && self.may_have_database(disk))
+            || (refusal == Refusal::Background && self.runtime.main.is_some());
+        if is_excused {
+            return Ok(());
+        }
+        Err(StartupError { refusal, message: mistake.error.replace("{file}", word), status: mistake.status })
+    }
+
+    /// The setting, the program or the file that matches a mistake.
+    fn mistaken_word<'a>(
+        &self,
+        mistake: &'a Mistake,
+        settings: &'a Settings,
+        disk: &HostFileSystem,
+    ) -> Option<&'a str> {
+        let words = &settings.words;
+        if let Some(name) = &mistake.setting {
+            let value = settings.get(name)?;
+            return mistake.value.as_ref().is_none_or(|wrong| wrong == value).then_some(name);
+        }
+        if let Some(program) = &mistake.command {
+            return matches!(&words[..], [only] if basename(only) == program).then_some(program);
+        }
+        // A program that the lab has skipped may have supplied the value or the file.
+        if !self.runtime.gaps.is_empty() {
+            return None;
+        }
+        if let Some(flag) = &mistake.lacks_value {
+            let index = words.iter().position(|word| word == flag)?;
+            return words.get(index + 1).is_none_or(|next| next.starts_with("--")).then_some(flag);
+        }
+        let extension = mistake.lacks_file.as_ref()?;
+        let path = words.get(1).filter(|word| word.starts_with('/') && word.ends_with(extension))?;
+        (!words[0].starts_with('-') && !self.may_have_custom_file(disk, path)).then_some(path)
+    }
+
+    /// Whether the user may have put a file at `path`.
+    fn may_have_custom_file(&self, disk: &HostFileSystem, path: &str) -> bool {
+        let path = normalize_path(path);
+        !self.has_known_origin()
+            || self.contents.may_differ(&path)
+            || self.mount_at(&path).is_some()
+            || self.file(&self.layer, disk, &path).is_some()
     }
 
     fn entrypoint_error(&self, server: &'static Server, disk: &HostFileSystem) -> Option<StartupError> {
-        // A script of the user may have changed the variables.
-        if self.script || !self.program.words.first()?.ends_with("docker-entrypoint.sh") {
+        if !self.runs_entrypoint() {
             return None;
         }
         let env = [self.contents.env.clone(), self.env()].concat();
@@ -157,14 +200,10 @@ impl Container {
     }
 
     fn mounts_old_folder(&self, folder: &OldFolder) -> bool {
-        // A digest that the user has written may stand for any version.
-        let is_pinned =
-            self.contents.id.is_empty() && pinned_id(&self.image).is_some_and(|id| id != digest(&self.image));
         self.contents.name == folder.image
             && self.contents.volumes.contains(&folder.new_path)
             && self.mounts.iter().any(|mount| normalize_path(&mount.target) == folder.path)
-            && self.has_known_origin()
-            && !is_pinned
+            && self.has_known_version()
             && !is_listed(tag(&self.image), &folder.frozen_tags)
     }
 }

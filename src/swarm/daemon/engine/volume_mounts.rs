@@ -96,6 +96,7 @@ impl Engine {
         let files = self.paths.written().within(&folder).filter_map(|(path, _)| self.paths.written().file(path));
         let size = files.map(|file| file.content.len()).sum();
         self.paths.remove(parent_dir(&folder));
+        self.data_folders.forget(&folder);
         self.volumes.remove(name).then_some(size)
     }
 

@@ -8,8 +8,9 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::shell::{self, Exec, Pid, Stream, System};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::image::{ImageBehaviour, familiar, without_digest};
+use crate::swarm::daemon::image::{ImageBehaviour, built_in, familiar, without_digest};
 use crate::swarm::daemon::program::is_last_command;
+use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
 use crate::swarm::requests::client::{Client, JournalEntry, Pending, PendingOperation};
@@ -250,10 +251,34 @@ impl<'a> Step<'a, '_> {
             }
             _ => {}
         }
-        if programs::CLIENTS.contains(&name) || container.probe(&exec.argv, &variables(&exec)).is_some() {
+        if programs::CLIENTS.contains(&name) || self.connection(&exec).is_some() {
             return self.run_client(exec, self.now, Vec::new());
         }
         self.assume_program(&exec)
+    }
+
+    /// The connection of a probe, or of a database's client if the lab can tell whether that connects.
+    fn connection(&self, exec: &Exec) -> Option<clients::Probe> {
+        let container = self.container();
+        let env = variables(exec);
+        let probe = container.probe(&exec.argv, &env);
+        if probe.is_some() || !self.machine.files.cx.engine.rules.clients_need_database {
+            return probe;
+        }
+        let query = container.query_connection(&exec.argv, &env)?;
+        if !matches!(query.host.as_str(), "localhost" | "127.0.0.1") {
+            return (!container.may_be_external(&query.host)).then_some(query);
+        }
+        // A skipped program may have started a server, and the user's files may hold a socket or another address.
+        let is_customised = !container.contents.id.is_empty()
+            || !container.files.is_empty()
+            || container.mounts.iter().any(|mount| !is_anonymous_name(&mount.source));
+        let is_certain = if container.program.own {
+            !self.runs_unknown_server()
+        } else {
+            !is_customised && !self.process.unmodelled
+        };
+        (is_certain && !container.contents.speaks_http()).then_some(query)
     }
 
     fn mark_volatile_if(&self, condition: bool) {
@@ -283,8 +308,8 @@ impl<'a> Step<'a, '_> {
         let (name, container) = (basename(&exec.argv[0]), self.container());
         let client = self.client(started, &journal);
         let result = clients::run(&client, name, &args, &input(&exec));
-        let result =
-            result.or_else(|| Some(clients::probe(&client, name, container.probe(&exec.argv, &variables(&exec))?)));
+        let has_query = result.is_none() && container.probe(&exec.argv, &variables(&exec)).is_none();
+        let result = result.or_else(|| Some(clients::probe(&client, name, self.connection(&exec)?)));
         let (mut result, (new_entries, pending)) = (result.unwrap_or_default(), client.finish());
         journal.extend(new_entries.iter().cloned());
         self.record_lookups(new_entries);
@@ -297,6 +322,7 @@ impl<'a> Step<'a, '_> {
                 Time::MAX
             }
             None if started + result.took > self.now => started + result.took,
+            None if has_query && result.status == 0 => return self.assume_program(&exec),
             None => {
                 for (path, content) in std::mem::take(&mut result.saved) {
                     if path == "/dev/stdout" {
@@ -415,6 +441,9 @@ impl<'a> Step<'a, '_> {
                 table.push(ps::Entry { pid, user: user.clone(), command: job.command.clone() });
             }
         }
+        if engine.rules.server_settings_apply && container.program.own {
+            self.process.unmodelled |= !table.iter().any(|entry| built_in::is_listed("plain_servers", entry.name()));
+        }
         let self_command = self_command.filter(|command| *command != table[0].command);
         table.extend(self_command.map(|command| ps::Entry {
             pid: EXEC_PID,
@@ -469,7 +498,9 @@ impl<'a> Step<'a, '_> {
             if is_image_server {
                 self.progress.assumptions.push(t!(images_entrypoint_bypassed, image));
             }
-        } else if let Some(error) = container.contents.startup_error(&exec.argv, &variables(exec)) {
+        } else if let Some(error) = container.contents.startup_error(&exec.argv, &variables(exec))
+            && container.needs_password(&self.machine.files.cx.engine.paths, rules)
+        {
             return Err(CommandOutput::failed(1, format!("{}\n", error.trim_end())));
         }
         if !is_image_server {

@@ -155,6 +155,13 @@ impl System for Machine<'_> {
         }
     }
 
+    fn sh_execs_last(&self) -> bool {
+        let container = self.files.cx.container;
+        !self.files.cx.engine.rules.programs_have_own_signals
+            || !container.contents.has_dash()
+            || container.has_stated_stop()
+    }
+
     fn list(&self, path: &str) -> Vec<String> {
         self.read_files.set(true);
         self.files.names(path)

@@ -197,6 +197,10 @@ impl Process {
         self.spinning || self.jobs.iter().any(|job| matches!(job.work, Work::Follow { .. }))
     }
 
+    pub fn traps(&self, signal: i32) -> bool {
+        self.shell.clone().signal(signal) != Disposition::Default
+    }
+
     pub fn has_jobs(&self) -> bool {
         !self.jobs.is_empty()
     }
@@ -366,8 +370,12 @@ impl Step<'_, '_> {
 
     /// Whether a signal without a handler ends the script, which it does only if an init process is PID 1.
     fn is_fatal(&self, signal: i32) -> bool {
+        let has_init = match self.machine.files.cx.engine.rules.programs_have_own_signals {
+            true => self.container().has_init(),
+            false => self.container().spec().init == Some(true),
+        };
         // SIGCHLD to SIGURG and SIGWINCH do not terminate a process.
-        self.container().spec().init == Some(true) && !matches!(signal, 17..=23 | 28)
+        has_init && !matches!(signal, 17..=23 | 28)
     }
 
     /// Reports something that is not modelled, on a stream that redirections cannot hide.

@@ -12,7 +12,7 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    fn name(&self) -> &str {
+    pub fn name(&self) -> &str {
         basename(self.command.split(' ').next().unwrap_or_default())
     }
 }

@@ -35,7 +35,7 @@ pub(crate) fn repositories() -> &'static BTreeMap<String, Arc<Contents>> {
 }
 
 /// The string at a key, or an empty one.
-pub(super) fn text(table: &'static Value, key: &str) -> &'static str {
+pub(crate) fn text(table: &'static Value, key: &str) -> &'static str {
     table.get(key).and_then(Value::as_str).unwrap_or_default()
 }
 
@@ -52,8 +52,8 @@ pub(crate) fn is_listed(name: &str, word: &str) -> bool {
     WORDS.get(name).is_some_and(|words| words.contains(word))
 }
 
-/// The `[[probe]]` or `[[reply]]` tables for a program.
-pub(super) fn commands(kind: &str, program: &str) -> Vec<&'static Value> {
+/// The tables of one kind, such as `[[probe]]`, for a program.
+pub(crate) fn commands(kind: &str, program: &str) -> Vec<&'static Value> {
     let all = SHARED[kind].as_array().into_iter().flatten();
     all.filter(|entry| text(entry, "programs").split(' ').any(|name| name == program)).collect()
 }

@@ -2,6 +2,7 @@
 
 use super::built_in::{self, is_listed, text};
 use super::facts::Fact;
+use super::facts::version::is_in_ranges;
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
 use crate::engine::{Duration, Time};
 use crate::memo::Memo;
@@ -34,6 +35,10 @@ pub(crate) struct Contents {
     pub stated_ports: Option<Fact<Vec<u16>>>,
     pub files: Tree,
     pub user: String,
+    /// The tag of the catalogue image that it derives from.
+    pub tag: String,
+    /// The user has set `stop` or `stop_code`, if only to its default.
+    pub has_stated_stop: bool,
     /// The version that the tag resolves to.
     pub version: String,
     pub protocol: String,
@@ -139,7 +144,7 @@ impl Contents {
 
     /// Fills in what depends on the tag, and the fields that derive from others.
     pub(crate) fn for_tag(&self, tag: &str) -> Self {
-        let mut image = self.clone();
+        let mut image = Self { tag: tag.to_owned(), ..self.clone() };
         match self.base.as_str() {
             "debian" | "buildpack" if tag.contains("alpine") => image.base = "alpine".into(),
             "buildpack" if tag.contains("slim") => image.base = "debian".into(),
@@ -148,11 +153,10 @@ impl Contents {
         if tag.contains("fpm") && self.is_server("php-fpm") {
             (image.protocol, image.cmd) = ("fastcgi".into(), vec!["php-fpm".into()]);
         }
-        if let ("postgres", (Some(major @ ..18), minor)) = (self.name.as_str(), version_numbers(tag)) {
+        if let ("postgres", (Some(..18), _)) = (self.name.as_str(), version_numbers(tag)) {
             image.volumes = vec!["/var/lib/postgresql/data".into()];
             // The password became mandatory in February 2020, so older point releases start without one.
-            let first_strict = [(9, 5), (10, 12), (11, 7), (12, 2)].into_iter().find(|(line, _)| *line == major);
-            if first_strict.zip(minor).is_some_and(|((_, first), minor)| minor < first) {
+            if !is_in_ranges(tag, "9.4.26..9.5 9.5..10 10.12..11 11.7..12 12.2..") {
                 image.requires.clear();
             }
         }
@@ -188,6 +192,12 @@ impl Contents {
     /// The image's id, without `sha256:`.
     pub(crate) fn digest(&self, reference: &str) -> String {
         if self.id.is_empty() { crate::swarm::daemon::registry::digest(reference) } else { self.id.clone() }
+    }
+
+    /// Whether its `sh` is known to be dash.
+    pub(crate) fn has_dash(&self) -> bool {
+        let is_debian = matches!(self.base.as_str(), "debian" | "buildpack") || is_listed("ubuntu_based", &self.name);
+        is_debian && !["alpine", "corretto", "ubi"].iter().any(|variant| self.tag.contains(variant))
     }
 
     /// Whether its server speaks HTTP, which is assumed for unknown servers.

@@ -6,6 +6,7 @@ pub(crate) mod command;
 pub(crate) mod data;
 pub(crate) mod ports;
 pub(crate) mod tags;
+pub(crate) mod version;
 
 /// Where a fact comes from, the weakest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

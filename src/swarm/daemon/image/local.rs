@@ -81,6 +81,9 @@ impl Engine {
         if let Some(profile) = catalogue.cpu_profile(reference).filter(|profile| **profile != contents.server.cpu) {
             Arc::make_mut(&mut contents).server.cpu = profile.clone();
         }
+        if catalogue.has_stated_stop(reference) {
+            Arc::make_mut(&mut contents).has_stated_stop = true;
+        }
         let stated_ports = catalogue.stated_ports(reference, &behaviour, &contents, exposed);
         if self.rules.image_facts_apply && stated_ports != contents.stated_ports {
             Arc::make_mut(&mut contents).stated_ports = stated_ports;

@@ -3,6 +3,7 @@
 use super::Contents;
 use super::built_in::{self, text};
 use super::contents::basename;
+use super::facts::has_word;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::normalize_path;
@@ -77,6 +78,56 @@ fn binds_loopback(servers: &[String], words: &[String], config: &str) -> bool {
     items.peek().is_some() && items.all(is_loopback)
 }
 
+/// The part of a database's URL that has the credentials, the host and the port.
+fn database_authority(word: &str) -> Option<&str> {
+    let (scheme, rest) = word.split_once("://")?;
+    if !has_word(scheme, "mongodb postgres postgresql redis rediss valkey") {
+        return None;
+    }
+    rest.split(['/', '?']).next()
+}
+
+/// The connection that a command makes, according to its `[[probe]]` or `[[client]]` table.
+fn connection(
+    probe: &'static toml::Value,
+    words: &[String],
+    env: &[String],
+    server_port: Option<u16>,
+) -> Option<Probe> {
+    let (program, arguments) = words.split_first()?;
+    let option = |key| text(probe, key).split_whitespace().find_map(|name| values(name, arguments, env).pop());
+    let url = arguments.iter().find_map(|word| database_authority(word));
+    let credentials = url.and_then(|url| url.rsplit_once('@'));
+    let password = option("password_options").or_else(|| credentials?.0.rsplit(':').next());
+    let url = credentials.map(|(_, address)| address).or(url);
+    let address = option("host_options").or(url).unwrap_or(text(probe, "default_host"));
+    let (given_host, port) = address.split_once(':').map_or((address, None), |(host, port)| (host, Some(port)));
+    let host = if given_host.is_empty() || given_host.starts_with('/') { "localhost" } else { given_host };
+    let port = match option("port_options").or(port) {
+        Some(port) => port.parse().ok()?,
+        None => server_port
+            .filter(|_| host == "localhost" && probe.get("socket").is_some())
+            .or_else(|| probe["port"].as_integer()?.try_into().ok())?,
+    };
+    let output = |key| match text(probe, key) {
+        line if line.is_empty() || option("quiet").is_some() => String::new(),
+        line => {
+            let line = line.replace("{port}", &port.to_string()).replace("{program}", basename(program));
+            line.replace("{host}", if given_host.is_empty() { host } else { given_host }) + "\n"
+        }
+    };
+    let status = probe["status"].as_integer()?.try_into().ok()?;
+    Some(Probe {
+        host: host.to_owned(),
+        port,
+        success: output("success"),
+        failure: output("failure"),
+        unknown_host: output("unknown_host"),
+        password: password.map(str::to_owned),
+        status,
+    })
+}
+
 impl Contents {
     /// Recognises a readiness probe command. `server_port` is the port of the container's server, if it is not the
     /// default.
@@ -89,26 +140,7 @@ impl Contents {
         if !required.is_empty() && !tokens.any(|token| token.eq_ignore_ascii_case(required)) {
             return None;
         }
-        let option = |key| text(probe, key).split_whitespace().find_map(|name| values(name, arguments, env).pop());
-        let url = arguments.iter().find_map(|word| word.split_once("://")?.1.split('/').next()?.rsplit('@').next());
-        let address = option("host_options").or(url).unwrap_or(text(probe, "default_host"));
-        let (given_host, port) = address.split_once(':').map_or((address, None), |(host, port)| (host, Some(port)));
-        let host = if given_host.is_empty() || given_host.starts_with('/') { "localhost" } else { given_host };
-        let port = match option("port_options").or(port) {
-            Some(port) => port.parse().ok()?,
-            None => server_port
-                .filter(|_| host == "localhost" && probe.get("socket").is_some())
-                .or_else(|| probe["port"].as_integer()?.try_into().ok())?,
-        };
-        let output = |key| match text(probe, key) {
-            line if line.is_empty() || option("quiet").is_some() => String::new(),
-            line => {
-                let line = line.replace("{port}", &port.to_string());
-                line.replace("{host}", if given_host.is_empty() { host } else { given_host }) + "\n"
-            }
-        };
-        let status = probe["status"].as_integer()?.try_into().ok()?;
-        Some(Probe { host: host.to_owned(), port, success: output("success"), failure: output("failure"), status })
+        connection(probe, words, env, server_port)
     }
 
     /// The values of the directives that name ports in a configuration file.
@@ -121,6 +153,17 @@ impl Container {
     /// Recognises a probe that runs in this container with the variables `env`.
     pub(crate) fn probe(&self, words: &[String], env: &[String]) -> Option<Probe> {
         self.contents.probe(words, env, self.ports.as_ref().and_then(|ports| ports.first().copied()))
+    }
+
+    /// The connection that a database's client makes before its query.
+    pub(crate) fn query_connection(&self, words: &[String], env: &[String]) -> Option<Probe> {
+        let client = *built_in::commands("client", basename(words.first()?)).first()?;
+        let parts = words.iter().flat_map(|word| word.split(' ')).filter(|part| part.contains(['=', '-']));
+        let mut options = parts.filter_map(|part| part.split('=').next());
+        if options.any(|option| text(client, "unless").split(' ').any(|listed| listed == option)) {
+            return None;
+        }
+        connection(client, words, env, self.ports.as_ref().and_then(|ports| ports.first().copied()))
     }
 
     /// Whether its server accepts connections to a port only from inside its network namespace.

@@ -118,15 +118,22 @@ impl Definition {
     }
 
     /// The behaviour, and the contents if any of their keys is set.
-    pub(crate) fn finish(self) -> (ImageBehaviour, Option<Contents>) {
+    pub(crate) fn finish(mut self) -> (ImageBehaviour, Option<Contents>) {
         let mut image = self.behaviour;
         image.stop = (!self.ignores_sigterm).then_some(self.stop);
+        // Any other value shows by itself that it was stated.
+        self.contents.has_stated_stop &= image.has_default_stop();
         image.guesses_ports = self.listen.is_none();
         image.listen = self.listen.unwrap_or(image.listen);
         image.command = self.command.into();
         let line = if self.log_line.is_empty() { image.log.last().cloned() } else { Some(self.log_line.into()) };
         image.log_every = self.log_every.zip(line);
         (image, Some(self.contents).filter(|contents| *contents != Contents::default()))
+    }
+
+    /// Records that the user has written a key. That matters where the default depends on the program.
+    pub(crate) fn mark_stated(&mut self, key: &str) {
+        self.contents.has_stated_stop |= matches!(key, "stop" | "stop_code" | "ignores_sigterm");
     }
 
     /// Every key, with a reference to its value.
@@ -178,6 +185,7 @@ impl Definition {
             let (_, field) = found.ok_or_else(|| format!("unknown key `{key}`"))?;
             field.read(value).ok_or_else(|| format!("`{key}` is {value}; expected {}", field.expected()))?;
         }
+        table.keys().for_each(|key| definition.mark_stated(key));
         if definition.log_every.is_some_and(|every| every < Duration::from_millis(1)) {
             return Err("`log_every` must be at least 1ms".into());
         }
@@ -187,8 +195,9 @@ impl Definition {
     /// The keys that differ from their defaults.
     pub(crate) fn into_toml(mut self) -> Table {
         let (mut table, mut defaults) = (Table::new(), Self::default());
+        let has_stated_stop = self.contents.has_stated_stop;
         for ((key, field), (_, default)) in self.fields().into_iter().zip(defaults.fields()) {
-            if field != default {
+            if field != default || (key == "stop" && has_stated_stop) {
                 table.extend(field.write().map(|value| (key.to_owned(), value)));
             }
         }

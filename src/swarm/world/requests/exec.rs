@@ -11,6 +11,7 @@ use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::HttpRequest;
 use crate::swarm::requests::client::{Pending, PendingOperation};
 use crate::swarm::requests::nc::{TCP, UDP};
+use crate::swarm::requests::programs::REDIS_PING;
 use crate::swarm::world::dataplane::NetworkAccess;
 use crate::swarm::world::event::Event;
 use crate::swarm::world::{Env, Host, World};
@@ -145,6 +146,10 @@ impl World {
                 Some(None) => Outcome::Empty,
                 None => Outcome::Reset,
             }
+        } else if *agent == REDIS_PING
+            && let Some(password) = &container.runtime.password
+        {
+            response(200, REDIS_PING, Some(password))
         } else if *method != TCP {
             Outcome::Empty
         } else if http && let Some(path) = path.strip_prefix("GET ").and_then(|rest| rest.split_whitespace().next()) {

@@ -61,11 +61,21 @@ fn an_attempt_keeps_the_results_of_its_scripts_stack_files_and_builds() {
 #[test]
 #[ignore = "slow"]
 fn attempts_of_f999f1b_keep_their_grades_only_with_the_rules_of_their_model() {
-    let sandbox = attempts("f999f1b", "checks");
+    assert_grades_need_rules("f999f1b", "1.6");
+}
+
+#[test]
+#[ignore = "slow"]
+fn attempts_of_2db997a_keep_their_grades_only_with_the_rules_of_their_model() {
+    assert_grades_need_rules("2db997a", "1.7");
+}
+
+fn assert_grades_need_rules(release: &str, model: &str) {
+    let sandbox = attempts(release, "checks");
     for line in sandbox.read("grades.csv").lines() {
         let (name, expected) = line.split_once(',').unwrap();
         assert_eq!(grade(&sandbox, name), expected, "{name}");
-        sandbox.edit(&format!("{name}.rec"), "model = \"1.6\"", &format!("model = \"{MODEL}.1\""));
+        sandbox.edit(&format!("{name}.rec"), &format!("model = \"{model}\""), &format!("model = \"{MODEL}.1\""));
         assert!(grade(&sandbox, name).starts_with("open"), "{name}");
     }
 }

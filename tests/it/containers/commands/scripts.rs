@@ -54,7 +54,7 @@ fn unknown_programs_are_assumptions() {
     assert!(run(&mut lab, "curl -s localhost; docker logs app").ends_with("migrated\n"));
     assert_assumes(&lab, "`migrate`");
     assert_assumes(&lab, "`serve`");
-    run(&mut lab, "docker run postgres psql -c 'select 1'");
+    run(&mut lab, "docker run postgres psql -h db.example.com -c 'select 1'");
     assert_assumes(&lab, "`psql`");
     assert!(run(&mut lab, "docker run -q alpine sh -c 'apk add curl && curl -s 172.17.0.2:8000'").contains("app from"));
 }

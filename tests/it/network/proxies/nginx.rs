@@ -164,12 +164,12 @@ fn addresses_are_cached_until_a_reload_or_the_end_of_valid() {
     );
     assert_eq!(["m1/fixed", "m1/fresh", "m1/none"].map(|url| get(lab, url)), ["api", "api", "502"]);
     prints(lab, "docker service logs proxy", "no resolver defined to resolve api.net");
-    run(lab, "docker service update -q --force api; wait 10s");
+    run(lab, "docker service update -q --force api; wait 1m");
     assert_eq!(["m1/fresh", "m1/fixed"].map(|url| get(lab, url)), ["api", "502"]);
     prints(lab, "why request", "stale");
     run(lab, RELOAD);
     assert_eq!(["m1/fixed", "m1/cached"].map(|url| get(lab, url)), ["api", "api"]);
-    run(lab, "docker service update -q --force api; wait 10s");
+    run(lab, "docker service update -q --force api; wait 1m");
     assert_eq!(get(lab, "m1/cached"), "502");
     run(lab, "docker kill -s HUP $(docker ps -q -f name=proxy); wait 1s");
     assert_eq!(["m1/fixed", "m1/cached"].map(|url| get(lab, url)), ["api", "api"]);

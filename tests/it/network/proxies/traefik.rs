@@ -49,7 +49,11 @@ fn rules_and_priorities_select_the_service() {
     assert_eq!(run(lab, "curl -s m1"), "404 page not found\n");
     assert_eq!(load(lab, "m1/api host=a.test"), (20, 0));
     assert_eq!(load(lab, "m1"), (0, 20), "a request without a route is a failure");
-    assert!(matches!(&lab.assumptions()[..], [note] if note.contains("::1")), "{:?}", lab.assumptions());
+    assert!(
+        matches!(&lab.assumptions()[..], [flags, note] if flags.contains("settings") && note.contains("::1")),
+        "{:?}",
+        lab.assumptions()
+    );
 }
 
 #[test]

@@ -1,10 +1,12 @@
 //! Whether an image runs a data store, and where it keeps its data.
 
+use super::version::LATEST_POSTGRES;
 use super::{Fact, Source, has_word, is_listed};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::contents::basename;
-use crate::swarm::daemon::image::{Contents, ports, repository, tag};
+use crate::swarm::daemon::image::servers::Server;
+use crate::swarm::daemon::image::{Contents, ports, repository};
 use crate::swarm::daemon::tree::normalize_path;
 
 /// Servers with data of their own, by the name of their images.
@@ -52,6 +54,11 @@ const SERVER_VARIABLES: [(&str, u16); 6] = [
 /// Programs that have the variables, the port or the folder of a database without being one.
 const COMPANIONS: &str =
     "backup backups exporter haproxy maxscale pgbouncer pgcat pgpool proxy proxysql restore router socat tunnel";
+
+/// Whether the command-line client of a database uses this port by default.
+pub(crate) fn is_database_port(port: u16) -> bool {
+    matches!(port, 3306 | 5432 | 6379 | 27017)
+}
 
 pub(crate) fn is_database_file(path: &str) -> bool {
     [".db", ".sqlite", ".sqlite3"].iter().any(|extension| path.ends_with(extension))
@@ -142,7 +149,7 @@ impl Settings {
     }
 
     /// The value of a flag, or of a variable if `name` starts with `$`.
-    fn get(&self, name: &str) -> Option<&str> {
+    pub fn get(&self, name: &str) -> Option<&str> {
         ports::values(name, &self.words, &self.env).pop().filter(|value| !value.is_empty())
     }
 
@@ -187,18 +194,25 @@ impl Container {
         self.contents.keeps_data(&self.image, &self.settings()).value
     }
 
+    /// Whether it is a database or a queue, rather than an application that also keeps files.
+    pub(crate) fn is_data_store(&self) -> bool {
+        let is_application = self.contents.server.replicable
+            || Server::of(&self.contents).is_some_and(|server| !server.database.is_empty());
+        self.keeps_data() && !is_application
+    }
+
     /// The folder in which its server keeps its data, if that is known.
     pub(crate) fn data_folder(&self) -> Option<String> {
         Some(Store::of(&self.image, &self.contents, &self.settings()).folder?.path)
     }
 
-    fn settings(&self) -> Settings {
+    pub(crate) fn settings(&self) -> Settings {
         let spec = self.spec();
         let service = self.task().and_then(|task| task.service_name.rsplit('_').next());
         Settings {
             name: service.unwrap_or(&self.name).to_owned(),
             words: self.program.words.to_vec(),
-            env: self.env(),
+            env: [self.contents.env.clone(), self.env()].concat(),
             ports: self.published_target_ports().collect(),
             writable: spec.mounts.iter().filter(|mount| !mount.read_only).map(|mount| mount.target.clone()).collect(),
         }
@@ -243,8 +257,8 @@ impl Store {
                 let path = match volume.as_str() {
                     // From version 18, which is also `latest`.
                     "/var/lib/postgresql" => {
-                        let major = tag(image).split(['.', '-']).next().and_then(|major| major.parse::<u32>().ok());
-                        format!("{volume}/{}/docker", major.unwrap_or(18))
+                        let major = contents.major_version().unwrap_or_else(|| LATEST_POSTGRES.to_string());
+                        format!("{volume}/{major}/docker")
                     }
                     "/var/lib/rabbitmq" => format!("{volume}/mnesia"),
                     _ => volume.clone(),

@@ -1,0 +1,68 @@
+//! Changes to a data store that work on a new database, but may not on the one that exists.
+
+use super::Finding;
+use crate::drill::Drill;
+use crate::drill::data::last_name;
+use crate::drill::stack::{Service, Stack};
+use crate::swarm::daemon::image::servers::Server;
+use serde_json::Value;
+
+pub(in crate::drill) fn of_service(drill: &Drill, service: &Service) -> Option<Finding> {
+    let previous = drill.previous.as_ref()?;
+    let old = previous.services.iter().find(|old| old.name == service.name)?;
+    let mut mounts = service.data.iter().filter(|mount| mount.writable);
+    let kept = mounts.find(|mount| old.data.iter().any(|other| other.key == mount.key))?;
+    let [before, after] = [old, service].map(|it| drill.cluster.catalogue.contents(&it.image));
+    if !service.role.exclusive || before.name.is_empty() || after.name.is_empty() {
+        return None;
+    }
+    let mut changes = Vec::new();
+    let mut steps = Vec::new();
+    let mut key = "environment";
+    let [from, to] =
+        [&before, &after].map(|it| format!("{} {}", it.name, it.major_version().as_ref().unwrap_or(&it.tag)));
+    if from != to {
+        changes.push(format!(
+            "goes from {from} to {to} on {}, and the new server may reject the old data, settings or health check",
+            kept.label
+        ));
+        steps.push("back up the data, and follow the server's upgrade guide");
+        key = "image";
+    }
+    let variables = Server::of(&after).map_or("", |server| &server.initial_variables).split_whitespace();
+    let changed: Vec<&str> =
+        variables.filter(|name| has_changed([previous, &drill.stack], &service.name, name)).collect();
+    if !changed.is_empty() {
+        changes.push(format!("changes {}, but an existing database keeps the old value", changed.join(" and ")));
+        steps.push("make the same change inside the database");
+    }
+    if changes.is_empty() {
+        return None;
+    }
+    Some(Finding::new("database-changed", service, changes.join("; it also ")).with_hint(key, steps.join("; ")))
+}
+
+/// Whether a variable, or the secret that its `_FILE` form names, differs between two versions. Someone who moves a value
+/// from one form to the other usually keeps it.
+fn has_changed(stacks: [&Stack; 2], service: &str, name: &str) -> bool {
+    let values = stacks.map(|stack| variable(stack, service, name));
+    let secrets = stacks.map(|stack| secret(stack, service, name));
+    match (values, secrets) {
+        ([Some(old), Some(new)], _) | (_, [Some(old), Some(new)]) => old != new,
+        _ => false,
+    }
+}
+
+fn variable<'a>(stack: &'a Stack, service: &str, name: &str) -> Option<&'a Value> {
+    stack.source.project.services.get(service)?.get("environment")?.get(name)
+}
+
+/// The name in the swarm of the secret that the `_FILE` form of a variable reads.
+fn secret<'a>(stack: &'a Stack, service: &str, name: &str) -> Option<&'a Value> {
+    let project = &stack.source.project;
+    let file = last_name(variable(stack, service, &format!("{name}_FILE"))?.as_str()?);
+    let mut granted = project.services.get(service)?.get("secrets")?.as_array()?.iter();
+    let grant = granted.find(|it| it["target"].as_str().or(it["source"].as_str()).map(last_name) == Some(file))?;
+    let definition = project.secrets.get(grant["source"].as_str()?)?;
+    Some(definition.get("name").unwrap_or(&grant["source"]))
+}
