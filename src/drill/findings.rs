@@ -227,7 +227,7 @@ fn update(service: &Service, result: &ServiceResult) -> Option<Finding> {
         return Some(Finding::new("update-stuck", service, message));
     }
     if result.interrupted {
-        let message = format!("is down for {} during an update", seconds(result.outage));
+        let message = format!("is down for {} during an update", seconds(result.own_outage));
         return should_stay_up(service).then(|| Finding::new("update-downtime", service, message));
     }
     // A host-mode port closes with its task, and only the balancer in front of the nodes can hide that.

@@ -45,6 +45,8 @@ pub(super) struct ServiceResult {
     pub one_shot: bool,
     /// Total time in which every request failed. Without traffic, that without a task that would accept one.
     pub outage: Duration,
+    /// The part of it that is not due to the backends of a proxy.
+    pub own_outage: Duration,
     /// The outage has not ended.
     pub down: bool,
     /// It had an outage, and for some time no ready task, whether or not they accepted connections.
@@ -404,6 +406,7 @@ impl<'a> Meter<'a> {
             },
             one_shot,
             outage,
+            own_outage: if service.forwards { outage.min(of_tasks.0) } else { outage },
             down,
             interrupted: outage > Duration::ZERO
                 && !tracker.before.is_empty()

@@ -9,6 +9,9 @@ use crate::swarm::daemon::engine::Gap;
 use crate::swarm::daemon::image::{familiar, without_registry};
 use crate::swarm::object::Protocol;
 
+pub(super) const NEEDS_WEB_SERVER: &str =
+    "put a web server in front of it, or publish it on the port of its own protocol";
+
 /// The published and the target port of each TCP port.
 fn published_ports(container: &Container) -> Vec<(u16, u16)> {
     let ports = container.task().into_iter().flat_map(|task| task.ports.iter());
@@ -82,6 +85,7 @@ pub(super) fn closed_port(stack: &Stack, service: &Service, container: &Containe
     }
     let open = container.server_ports().first()?;
     let fix = match all_closed {
+        true if port == 80 && !container.contents.speaks_http() => NEEDS_WEB_SERVER.into(),
         true => format!("change the container port from {port} to {open}"),
         false => format!("configure the server to listen on port {port}, or remove that port"),
     };

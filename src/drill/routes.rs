@@ -154,6 +154,7 @@ fn check(world: &World, stack: &[Service], services: &[&Service]) -> Vec<RouteCh
             let has_clients = routes.is_empty() && service.has_clients();
             routes.extend(survey.overlay_routes(deployed, port).into_iter().filter(|it| has_clients || it.answers()));
         }
+        routes.splice(..0, survey.unpublished_routes(deployed));
         for route in &routes {
             let named: Vec<_> = route.target.backends.iter().flat_map(|name| survey.services_named(name)).collect();
             let backends = stack.iter().filter(|own| named.iter().any(|it| **it.name() == *own.spec.name)).collect();
@@ -181,7 +182,8 @@ impl Case<'_> {
             label += &format!(" for {}{}", target.host.as_deref().unwrap_or_default(), target.path);
         }
         // A load would count a misdirected request as served, and an untested one as failed.
-        let is_meaningful = self.route.answers() != matches!(verdict, Verdict::Failed { .. });
+        let is_meaningful = !matches!(self.route.result(), RouteResult::Misdirected(_))
+            && self.route.answers() != matches!(verdict, Verdict::Failed { .. });
         RouteCheck {
             service: self.service.name.clone(),
             label,
@@ -215,6 +217,7 @@ impl Case<'_> {
             RouteResult::External(external) => Verdict::Untested(match external {
                 External::Name | External::Backend => Reason::ExternalBackend,
                 External::OtherStacks => Reason::NoRoutes,
+                External::Tls => Reason::Tls,
                 External::Rule => Reason::Rule,
                 External::Configuration => Reason::Configuration,
             }),
@@ -224,6 +227,14 @@ impl Case<'_> {
             RouteResult::Misdirected(Misdirection::ClosedRedirect(port)) => Verdict::Failed {
                 cause: format!("it redirects them to HTTPS, but no service publishes port {port}"),
                 advice: Some(format!("publish port {port}, or remove the redirect")),
+            },
+            RouteResult::Misdirected(Misdirection::NotHttp) => Verdict::Failed {
+                cause: "its server does not speak HTTP".into(),
+                advice: Some(ports::NEEDS_WEB_SERVER.into()),
+            },
+            RouteResult::Misdirected(Misdirection::Unpublished) => Verdict::Failed {
+                cause: "the route is only on that port of the proxy, which is not published".into(),
+                advice: Some(format!("publish port {}, or move the route to a published one", self.route.target.port)),
             },
             RouteResult::Misdirected(Misdirection::Shadowed(reason)) => Verdict::Failed {
                 cause: format!("another route takes them, because {}", cause::redacted(reason.clone(), self.stack)),

@@ -119,7 +119,7 @@ pub(crate) enum RouteResult<'a> {
     Served,
     /// Some or all requests fail. There is no example if no node has the port.
     Failed(Option<&'a Failure>),
-    /// Requests get a response, but it does not lead to their backend.
+    /// No probe fails, but clients do not reach the backend.
     Misdirected(&'a Misdirection),
     /// The replies in the lab do not show what clients get on a real swarm.
     External(&'a External),

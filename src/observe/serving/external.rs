@@ -19,6 +19,8 @@ pub(crate) enum External {
     OtherStacks,
     /// A rule that the probe does not satisfy.
     Rule,
+    /// Whether a backend speaks TLS, and has a certificate that the proxy accepts.
+    Tls,
     /// The configuration of a proxy that is not modelled, and so answers every request itself.
     Configuration,
 }
@@ -30,6 +32,7 @@ impl Survey<'_> {
             return match &replies.bypassed {
                 Some(Obstacle::NoRouter) => Some(External::Rule),
                 Some(Obstacle::Redirected(_, port)) if self.publishes_https(*port) => None,
+                Some(Obstacle::AssumedTls) => Some(External::Tls),
                 Some(_) => Some(External::Backend),
                 None => self.is_unmodelled_proxy(containers.first()?.1).then_some(External::Configuration),
             };

@@ -1,12 +1,13 @@
-//! Recognises the routes whose requests get a response, although their clients never reach the backend.
+//! Recognises the routes whose clients never reach the backend, although no probe fails.
 
-use super::{Replies, Survey, Target, published};
+use super::{Replies, RouteStatus, Survey, Target, probes, published};
 use crate::i18n::Text;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::Service;
 use crate::swarm::world::{Obstacle, Probe};
 use std::sync::Arc;
 
+const HTTP_PORT: u16 = 80;
 const HTTPS_PORT: u16 = 443;
 
 #[derive(Clone, Debug)]
@@ -15,6 +16,10 @@ pub(crate) enum Misdirection {
     ClosedRedirect(u16),
     /// Another route answers, because the proxy rejects this one for the given reason.
     Shadowed(Text),
+    /// Port 80 leads to a server with another protocol, such as FastCGI. Probes speak any.
+    NotHttp,
+    /// See [`Survey::unpublished_routes`].
+    Unpublished,
 }
 
 impl Survey<'_> {
@@ -29,6 +34,12 @@ impl Survey<'_> {
         if !replies.failed.is_empty() {
             return None;
         }
+        let (_, container) = self.containers(service).first()?;
+        let runs_other_protocol =
+            container.program.own && !container.runtime.assumed_server && !container.contents.speaks_http();
+        if probe.to.1 == HTTP_PORT && probe.from == RequestSource::Outside && runs_other_protocol {
+            return Some(Misdirection::NotHttp);
+        }
         let Some(Obstacle::Redirected(_, port)) = replies.bypassed else {
             return target.problem.clone().map(Misdirection::Shadowed);
         };
@@ -42,6 +53,33 @@ impl Survey<'_> {
         let own = target.host.clone().unwrap_or_else(|| probe.to.0.to_string());
         let obstacle = self.prober.send(&probe).obstacle?;
         (obstacle == Obstacle::Redirected(own, port)).then_some(Misdirection::ClosedRedirect(port))
+    }
+
+    /// The routes of a public proxy that are only on a web port which it does not publish. Other ports may be internal.
+    pub(crate) fn unpublished_routes(&self, service: &Service) -> Vec<RouteStatus> {
+        let containers = self.containers(service);
+        let open: Vec<u16> = published(service).iter().map(|port| port.target).collect();
+        let unpublished = match (open.contains(&HTTP_PORT), open.contains(&HTTPS_PORT)) {
+            (true, false) if !self.publishes_https(HTTPS_PORT) => HTTPS_PORT,
+            (false, true) => HTTP_PORT,
+            _ => return Vec::new(),
+        };
+        let targets = open.iter().flat_map(|port| probes::targets(*port, containers));
+        let reachable: Vec<String> = targets.flat_map(|target| target.backends).collect();
+        let mut routes = Vec::new();
+        for target in probes::targets(unpublished, containers) {
+            if target.backends.iter().any(|backend| !reachable.contains(backend)) {
+                let misdirection = Some(Misdirection::Unpublished);
+                routes.push(RouteStatus {
+                    published: Some(unpublished),
+                    target,
+                    replies: Replies::default(),
+                    external: None,
+                    misdirection,
+                });
+            }
+        }
+        routes
     }
 
     /// Whether a redirect to a port may lead into the swarm. A router in front of it may translate the port.

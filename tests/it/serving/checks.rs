@@ -36,7 +36,8 @@ fn a_watched_answer_notices_what_traefik_finds_at_its_next_poll() {
     lab.run("docker stack deploy -d -c stack.yml app; wait 1m").unwrap();
     for (flag, answer) in [("--label-rm traefik.enable", "error"), ("--label-add traefik.enable=true", "ok")] {
         lab.run(&format!("docker service update -d {flag} app_site")).unwrap();
-        lab.run(&format!("wait until answer('m1', 80) == '{answer}' within 16s\nwait 20s")).unwrap();
+        lab.eventually(&format!("answer('m1', 80) == '{answer}'"), "16s").unwrap();
+        lab.run("wait 20s").unwrap();
     }
 }
 
@@ -113,4 +114,14 @@ fn a_stack_file_in_place_of_a_scenario_gets_one_error() {
         assert!(result.stderr.contains("swarmlab drill eight.yml"), "{command}: {}", result.stderr);
         assert_eq!(result.stderr.trim().lines().count(), 1, "{command}: {}", result.stderr);
     }
+}
+
+#[test]
+fn an_update_that_waits_for_its_own_host_port_is_not_called_stuck() {
+    let mut lab = Lab::new(1, 0);
+    lab.run("docker service create -q --name web --mode global -p mode=host,published=80,target=80 busybox httpd -f")
+        .unwrap();
+    let answer = lab.run("docker service update -d --force web; wait 3s; why").unwrap();
+    assert!(!answer.contains("stuck") && !answer.contains("--mode global"), "{answer}");
+    lab.eventually("services['web'].update.state == 'completed'", "1m").unwrap();
 }

@@ -56,6 +56,7 @@ fn what_the_drill_cannot_know_fails_nothing_and_is_named() {
         (traefik.replace("port=80", "port=${PORT}"), "", "proxy"),
         (traefik.replace("nginx:1.27", "shop/site:1").replace("port=80", "port=3000"), "", "site"),
         (nginx.replace("edge: {}", "edge: { external: true }"), lazy, "proxy"),
+        (nginx.clone(), "server { location / { proxy_pass https://api:80; } }", "proxy"),
         (nginx.clone(), "server { location / { proxy_pass http://api.example.org; } }", "proxy"),
         ("services: { proxy: { image: haproxy, ports: ['80:80'] } }".into(), "", "proxy"),
     ] {
@@ -174,4 +175,13 @@ fn a_proxy_is_updated_before_its_backend_and_shares_its_outage() {
     let [api, proxy] =
         ["api", "proxy"].map(|name| report["services"][name]["update"]["outage_seconds"].as_f64().unwrap());
     assert!((api - proxy).abs() < 1.0, "{report:#}");
+}
+
+#[test]
+fn a_site_needs_a_published_port_that_speaks_http() {
+    assert_findings("services: { php: { image: 'php:8-fpm', ports: ['80:9000'] } }", "deploy", &["php not-serving"]);
+    assert_findings("services: { php: { image: 'php:8-fpm', ports: ['9000:9000'] } }", "deploy", &[]);
+    let site = case("site.conf").replace("listen 80", "listen 443") + "server { listen 80; }";
+    assert_eq!(ids(&deployed(&case("proxy.yml"), &site)), ["proxy not-serving"]);
+    assert!(ids(&deployed(&case("proxy.yml"), &site.replace("443", "8081"))).is_empty());
 }

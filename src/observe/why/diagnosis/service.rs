@@ -180,6 +180,7 @@ fn diagnose_slot(cx: &Context<'_>, service: &Service, slot: &[&Task]) -> Option<
     let finding = match state {
         TaskState::Running => return running::diagnose(cx, service, task, older),
         TaskState::New => network::waiting_for_address(cx, service, task).or_else(|| waiting(cx, service, task)),
+        TaskState::Pending if older.last().is_some_and(|old| awaits_port_of(cx, task, old)) => None,
         TaskState::Pending if task.status.err.is_some() => {
             update::replaces_pending(cx, service, task).or_else(|| placement::diagnose(cx, service, task))
         }
@@ -191,6 +192,14 @@ fn diagnose_slot(cx: &Context<'_>, service: &Service, slot: &[&Task]) -> Option<
             .or_else(|| waiting(cx, service, task)),
     }?;
     Some(if finding.severity == Severity::Note { finding.harms(Level::Changing) } else { finding })
+}
+
+/// Whether a task only waits for the host-mode port of the one that it replaces, which is stopping.
+fn awaits_port_of(cx: &Context<'_>, task: &Task, old: &Task) -> bool {
+    task.status.err.as_deref().is_some_and(|error| error.contains("host-mode port"))
+        && old.desired == TaskState::Shutdown
+        && old.status.state == TaskState::Running
+        && cx.host_of(old).is_some_and(|host| node::out_of_contact(cx, host).is_none())
 }
 
 /// The restart policy has left a slot empty.

@@ -59,7 +59,7 @@ pub(crate) struct ProbeReply {
     pub(crate) obstacle: Option<Obstacle>,
 }
 
-/// What kept a request, or a call that it caused, from the server that was meant to answer.
+/// What kept or may keep a request, or a call that it caused, from the server that was meant to answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Obstacle {
     /// A connection to this port was refused.
@@ -69,6 +69,8 @@ pub(crate) enum Obstacle {
     NoRouter,
     /// The lab does not have a proxy's backend, so a placeholder page answered.
     AssumedBackend,
+    /// It went on to a backend over TLS, whose handshake is assumed to succeed.
+    AssumedTls,
     /// It is redirected to HTTPS at this host and port.
     Redirected(String, u16),
 }
@@ -191,7 +193,11 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
                 Text::Message("proxy_external_backend" | "proxy_provider_assumed" | "proxy_value_assumed", _)
             )
         });
-        return is_assumed.then_some(Obstacle::AssumedBackend);
+        if is_assumed {
+            return Some(Obstacle::AssumedBackend);
+        }
+        let mut calls = copy.env.asking.recent_traces().flat_map(|trace| &trace.parts);
+        return calls.any(|(url, _)| url.starts_with("https://")).then_some(Obstacle::AssumedTls);
     }
     // The innermost call ends first, and those around it only pass its failure on.
     let table = &copy.env.asking;
