@@ -91,7 +91,7 @@ pub fn docs(page: Option<&str>) -> u8 {
         pager::show(&generate());
     } else if let Some(text) = ["", INTERNALS, DETAILS].iter().find_map(|folder| page_named(&format!("{folder}{name}")))
     {
-        pager::show(text);
+        pager::show_markdown(text);
     } else {
         let names = REFERENCES.iter().map(|(name, ..)| *name).chain(manual().map(|(name, _)| name));
         let help = match nearest(name, names.chain(ALIASES.iter().flat_map(|(_, aliases)| aliases.iter().copied()))) {

@@ -64,6 +64,7 @@ fn try_merge(args: &MergeArgs, destinations: &Destinations) -> Result<u8, String
         destinations.print(summary, index == 0, &|| summary.to_text());
     }
     let plans: Vec<Plan> = summaries.iter().filter(|_| args.report.is_some()).filter_map(find_plan).collect();
+    destinations.print_totals(&[], &summaries);
     Ok(destinations.finish(&summaries, &plans, &|| sweep_json(&summaries)).unwrap_or(2))
 }
 

@@ -1,5 +1,6 @@
 //! Shows a long text in the user's pager, so that reading starts at its top.
 
+use crate::wrap;
 use std::io::{IsTerminal, Write as _};
 use std::process::{Command, Stdio};
 use unicode_width::UnicodeWidthStr;
@@ -10,6 +11,42 @@ pub fn show(text: &str) {
     if !is_paged {
         out!("{text}");
     }
+}
+
+/// Like [`show`]. In a terminal, paragraphs are first wrapped to its width, because a pager breaks lines inside words.
+pub fn show_markdown(text: &str) {
+    if std::io::stdout().is_terminal() { show(&reflow(text, super::help_width())) } else { show(text) }
+}
+
+/// Wraps paragraphs and list items anew, and leaves code, tables and headings as they are.
+fn reflow(markdown: &str, width: usize) -> String {
+    let mut lines = Vec::new();
+    let mut source = markdown.lines().peekable();
+    let mut is_code = false;
+    while let Some(line) = source.next() {
+        is_code ^= line.trim_start().starts_with("```");
+        if is_code || !is_prose(line) {
+            lines.push(line.to_owned());
+            continue;
+        }
+        let mut paragraph = line.to_owned();
+        while let Some(next) = source.next_if(|next| is_prose(next) && list_marker(next).is_none()) {
+            paragraph += &format!(" {}", next.trim_start());
+        }
+        let indent = line.len() - line.trim_start().len() + list_marker(line).map_or(0, |marker| marker.len() + 1);
+        lines.extend(wrap::fill(&paragraph, width, indent));
+    }
+    lines.join("\n") + "\n"
+}
+
+fn is_prose(line: &str) -> bool {
+    let line = line.trim_start();
+    !line.is_empty() && !line.starts_with(['|', '#', '>']) && !line.starts_with("```")
+}
+
+fn list_marker(line: &str) -> Option<&str> {
+    let word = line.split_whitespace().next()?;
+    (word == "-" || word.strip_suffix('.')?.parse::<u32>().is_ok()).then_some(word)
 }
 
 fn exceeds_screen(text: &str) -> bool {

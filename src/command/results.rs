@@ -76,10 +76,11 @@ impl Destinations<'_> {
         }
     }
 
-    /// Ends the text of a whole folder, in which a failure is easy to miss.
+    /// Ends the text of a whole folder, or of several scenarios of which one did not pass. That is easy to miss.
     pub fn print_totals(&self, arguments: &[PathBuf], summaries: &[Summary]) {
-        if self.quiet || self.paths().any(is_stdout) || !arguments.iter().any(|path| super::scenarios::is_folder(path))
-        {
+        let has_folder = arguments.iter().any(|path| super::scenarios::is_folder(path));
+        let hides_failure = summaries.len() > 1 && summaries.iter().any(|summary| summary.exit_status() != 0);
+        if self.quiet || self.paths().any(is_stdout) || !(has_folder || hides_failure) {
             return;
         }
         let names = |status| {

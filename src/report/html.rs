@@ -5,7 +5,7 @@ mod chart;
 mod sequence;
 mod timeline;
 
-use super::story::{Tone, Verbosity, tones};
+use super::story::{self, Tone, Verbosity};
 use super::summary::{CheckResult, Summary, label};
 use super::sweep::{FAULT_COLUMNS, MEASURE_COLUMNS, MOMENT_COLUMNS, number};
 use super::synopsis::Synopsis;
@@ -118,7 +118,7 @@ fn replay(summary: &Summary, plan: &Plan, trial: &Trial) -> Value {
         "seed": trial.seed,
         "failure": failure.map(|at| at.to_string()),
         "concerns_raft": concerns_raft,
-        "synopsis": Synopsis::of(&outcome, trial, Verbosity::Standard).map(|synopsis| synopsis.to_html()),
+        "synopsis": Synopsis::of(&outcome, trial, Verbosity::Folded).map(|synopsis| synopsis.to_html()),
         "timeline": timeline,
         "assessments": assessments,
         "sequence": sequence::diagram(plan, &outcome, failure),
@@ -128,12 +128,11 @@ fn replay(summary: &Summary, plan: &Plan, trial: &Trial) -> Value {
 
 /// The entries that lead up to the failure, or the first ones.
 fn event_log(summary: &Summary, run: &Run, failure: Option<Time>) -> Value {
-    let mut entries = super::story(run);
+    let (mut entries, tones) = story::event_log(run, Verbosity::Folded);
     summary.adapt_log(run.seed, &mut entries);
     let before = failure.map_or(0, |at| entries.partition_point(|entry| entry.at <= at));
     let end = (before + LOG_ENTRIES / 10).max(LOG_ENTRIES).min(entries.len());
     let shown = end.saturating_sub(LOG_ENTRIES)..end;
-    let tones = tones(run);
     let lines = entries[shown.clone()].iter().zip(&tones[shown.clone()]).map(|(entry, tone)| {
         let cause = entry.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
         let text = hanging_indent(&format!("{:>10}  ", entry.at.to_string()), &format!("{}{cause}", entry.text));

@@ -65,11 +65,13 @@ pub(super) fn some_of(names: impl IntoIterator<Item = impl Display>) -> String {
 pub(super) struct RestartLoops {
     pub loops: Vec<RestartLoop>,
     task_ids: BTreeSet<String>,
+    /// The last folded task of each slot.
+    last_tasks: BTreeSet<TaskKey>,
 }
 
 impl RestartLoops {
     pub fn of(world: &World) -> Self {
-        let mut of_slots = loops_of_slots(world);
+        let (last_tasks, mut of_slots): (_, Vec<_>) = loops_of_slots(world).into_iter().unzip();
         of_slots.sort_by_key(|each| each.from);
         let mut loops: Vec<RestartLoop> = Vec::new();
         for next in of_slots {
@@ -79,7 +81,12 @@ impl RestartLoops {
             }
         }
         let task_ids = loops.iter().flat_map(|each| &each.task_ids).cloned().collect();
-        Self { loops, task_ids }
+        Self { loops, task_ids, last_tasks }
+    }
+
+    /// Whether this record creates the task that follows the folded rounds of a loop.
+    pub fn is_next_round(&self, event: &TraceEvent) -> bool {
+        matches!(event, TraceEvent::Task { why: ChangeReason::Restart(previous), .. } if self.last_tasks.contains(previous))
     }
 
     /// Whether the line of a loop stands for this record.
@@ -99,11 +106,11 @@ fn task_id(container: &str) -> &str {
     container.rsplit('.').next().unwrap_or(container)
 }
 
-fn loops_of_slots(world: &World) -> Vec<RestartLoop> {
+/// The loops of single slots, by the last task of each.
+fn loops_of_slots(world: &World) -> BTreeMap<TaskKey, RestartLoop> {
     let stopped = stopped_from_outside(world);
     let mut replacements = BTreeMap::new();
     let mut endings = BTreeMap::new();
-    // By the last task of each.
     let mut loops: BTreeMap<TaskKey, RestartLoop> = BTreeMap::new();
     for record in world.env.trace.iter() {
         let TraceEvent::Task { task, id, service, slot, by_node, node, from, state, err, why, .. } = &record.what
@@ -138,7 +145,8 @@ fn loops_of_slots(world: &World) -> Vec<RestartLoop> {
         }
         loops.insert(*task, round);
     }
-    loops.into_values().filter(|each| each.task_ids.len() >= MIN_REPEATS).collect()
+    loops.retain(|_, each| each.task_ids.len() >= MIN_REPEATS);
+    loops
 }
 
 /// The ids of the tasks whose containers started and did not end by themselves. Repeated faults are no restart loop.

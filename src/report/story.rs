@@ -59,7 +59,7 @@ impl Tone {
 /// How much of a run its log shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verbosity {
-    /// Like `Standard`, with one line for a restart loop and without the frames of progress displays.
+    /// Counts the rounds of restart loops and repeated output. Omits progress frames, and steps that repeat themselves.
     Folded,
     /// Everything except steps and output that only repeat themselves. The JSON report has this form.
     Standard,
@@ -68,6 +68,8 @@ pub(super) enum Verbosity {
 
 type Line = (LogEntry, Tone);
 
+/// The longest series of the same output that a folded log prints in full.
+const MAX_REPEATS: usize = 3;
 /// How long after its line a command may start and still count as that line, as it does after `$(docker ps -q)`.
 const EXPANSION_TIME: Duration = Duration::from_millis(50);
 
@@ -177,8 +179,12 @@ fn output(run: &Run, commands: &StepCommands, verbosity: Verbosity) -> BTreeMap<
     let mut last_printed: BTreeMap<usize, &str> = BTreeMap::new();
     for (index, printed) in run.printed.iter().enumerate() {
         let text = printed.chunk.text.trim_end_matches('\n');
-        let is_repeat = printed.again || last_printed.get(&printed.step) == Some(&text);
-        if !text.is_empty() && (!is_repeat || verbosity == Verbosity::Full) {
+        let is_omitted = match verbosity {
+            Verbosity::Folded => printed.again,
+            Verbosity::Standard => printed.again || last_printed.get(&printed.step) == Some(&text),
+            Verbosity::Full => false,
+        };
+        if !text.is_empty() && !is_omitted {
             last_printed.insert(printed.step, text);
             pieces.push((index, text));
         }
@@ -190,13 +196,38 @@ fn output(run: &Run, commands: &StepCommands, verbosity: Verbosity) -> BTreeMap<
         Verbosity::Folded => without_frames(pieces.iter().map(|(index, text)| (run.printed[*index].step, *text))),
         _ => pieces.iter().map(|(_, text)| text.lines().collect()).collect(),
     };
-    let mut output: BTreeMap<_, Vec<Line>> = BTreeMap::new();
+    let mut indented = BTreeMap::new();
     for ((index, _), lines) in pieces.into_iter().zip(texts).filter(|(_, lines)| !lines.is_empty()) {
-        let text = Vec::from_iter(lines.into_iter().map(|line| format!("    {}", expand_tabs(line)))).join("\n");
+        let lines = Vec::from_iter(lines.into_iter().map(|line| format!("    {}", expand_tabs(line))));
+        indented.insert(index, lines.join("\n"));
+    }
+    if verbosity == Verbosity::Folded {
+        count_repeats(run, commands, &mut indented);
+    }
+    let mut output: BTreeMap<_, Vec<Line>> = BTreeMap::new();
+    for (index, text) in indented {
         let entry = LogEntry { at: run.printed[index].at, text, cause: None };
         output.entry(commands.after_output.get(&index).copied()).or_default().push((entry, Tone::Plain));
     }
     output
+}
+
+/// Replaces a long series of the same output of one command with its first piece and a count. The keys of `texts` are
+/// indices into the run's output.
+fn count_repeats(run: &Run, commands: &StepCommands, texts: &mut BTreeMap<usize, String>) {
+    let mut indices = Vec::from_iter(texts.keys().copied());
+    indices.sort_by_key(|index| run.printed[*index].step);
+    let all = Vec::from_iter(indices.chunk_by(|a, b| {
+        run.printed[*a].step == run.printed[*b].step && texts[a] == texts[b] && !commands.after_output.contains_key(a)
+    }));
+    for series in all.into_iter().filter(|series| series.len() > MAX_REPEATS) {
+        let repeats = &series[1..];
+        for index in repeats {
+            texts.remove(index);
+        }
+        let until = run.printed[series[repeats.len()]].at;
+        *texts.entry(series[0]).or_default() += &format!("\n    ({} more times by {until})", repeats.len());
+    }
 }
 
 /// Expands tabs to 8-column tab stops.

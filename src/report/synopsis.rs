@@ -56,7 +56,7 @@ impl Synopsis {
         events.extend(reactions::to_desired_state(world, verdicts));
         let mut causes: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
         causes.sort();
-        events.extend(reactions::of_cluster(world, &causes));
+        events.extend(reactions::of_cluster(world, verdicts, &causes));
         events.extend(reactions::of_tasks(world, &causes));
         let gap = if verbosity == Verbosity::Full { Duration::ZERO } else { RECURRENCE };
         events.extend(verdict_events("Control plane", &verdicts.control_plane, &causes, gap));

@@ -75,10 +75,16 @@ pub(super) fn to_desired_state(world: &World, log: &VerdictLog) -> Vec<Event> {
 }
 
 /// Elections, changes of membership, the nodes that go Down and come back, and how updates end.
-pub(super) fn of_cluster(world: &World, causes: &[Time]) -> Vec<Event> {
+pub(super) fn of_cluster(world: &World, log: &VerdictLog, causes: &[Time]) -> Vec<Event> {
     let mut down = BTreeSet::new();
+    let mut stored_downs = log.downs.iter().peekable();
     let mut changes = Vec::new();
     for record in world.env.trace.iter().filter(|record| record.at >= Time::ZERO) {
+        while let Some((at, node, name)) = stored_downs.next_if(|(at, ..)| *at <= record.at) {
+            if down.insert(node) {
+                changes.push(Change { at: *at, heading: "Marked Down".into(), object: name.clone() });
+            }
+        }
         let (heading, name) = match &record.what {
             TraceEvent::Elected { host, .. } => ("Leader elected", world.env.name(*host)),
             TraceEvent::MemberAdded { peer, .. } => ("Manager added", world.env.name(*peer)),
@@ -113,7 +119,9 @@ pub(super) fn of_tasks(world: &World, causes: &[Time]) -> Vec<Event> {
         let at = record.at;
         let name = mention(service, *slot, *by_node, node.as_deref());
         match (event, node) {
-            (TaskEvent::Replacement, _) if !loops.covers(&record.what) => _ = replacements.insert(task),
+            (TaskEvent::Replacement, _) if !loops.covers(&record.what) && !loops.is_next_round(&record.what) => {
+                _ = replacements.insert(task)
+            }
             (TaskEvent::Pending, _) => {
                 pending.entry(task).or_insert(Change {
                     at,

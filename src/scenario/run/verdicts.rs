@@ -3,7 +3,7 @@
 use crate::engine::{Duration, Time};
 use crate::observe::assessment::{Tone, Verdict};
 use crate::session::Session;
-use crate::swarm::object::{Mode, Task, TaskState};
+use crate::swarm::object::{Mode, NodeKey, NodeState, Task, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::{ChangeCounters, World};
 
@@ -32,6 +32,8 @@ pub(crate) struct VerdictLog {
     pub(crate) control_plane: Vec<VerdictChange>,
     /// Each change of a replica count, with the service's name. The trace lacks those that commit during an election.
     pub(crate) scales: Vec<(Time, String, u32)>,
+    /// Each time that a node went Down, with its name, for the same reason.
+    pub(crate) downs: Vec<(Time, NodeKey, String)>,
     /// The store in which the counts were last read.
     store: State,
     /// The time from which the run was too large to assess every change.
@@ -143,6 +145,16 @@ impl VerdictLog {
                 && old.spec.mode != new.spec.mode
             {
                 self.scales.push((world.now(), new.name().to_string(), replicas));
+            }
+        });
+        store.nodes.diff(&self.store.nodes, &mut |key| {
+            // With several swarms, the two stores may be unrelated.
+            if let (Some(old), Some(new)) = (self.store.nodes.get(key), store.nodes.get(key))
+                && old.status.state != NodeState::Down
+                && new.status.state == NodeState::Down
+                && !self.has_several_swarms
+            {
+                self.downs.push((world.now(), key, world.env.name(new.host).to_string()));
             }
         });
         store.tasks.diff(&self.store.tasks, &mut |key| {

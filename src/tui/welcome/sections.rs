@@ -5,7 +5,6 @@ use crate::i18n::{Text, t};
 
 /// The sections, in the order in which they are shown. Neighbours may share a heading.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[cfg_attr(not(feature = "native"), allow(dead_code, reason = "the browser has its own start page"))]
 pub(super) enum Section {
     /// The lesson of a returning student.
     Continue,

@@ -94,6 +94,20 @@ fn a_page_goes_to_the_pager_and_is_printed_if_that_fails() {
 }
 
 #[test]
+#[cfg(unix)]
+fn a_paged_guide_is_wrapped_and_keeps_every_word() {
+    let sandbox = Sandbox::empty("discovery-reflow");
+    let pager = [("PAGER", "cat > paged.md; echo finished")];
+    Pty::spawn_with(false, &sandbox.0, &sandbox.0, &["docs", "scenarios"], &pager).wait_for_text("finished");
+    let paged = sandbox.read("paged.md");
+    let page = sandbox.ok("docs scenarios", "");
+    assert!(paged.split_whitespace().eq(page.split_whitespace()));
+    assert!(paged.split("```").skip(1).step_by(2).eq(page.split("```").skip(1).step_by(2)));
+    let mut prose = paged.split("```").step_by(2).flat_map(str::lines);
+    assert!(prose.all(|line| line.starts_with('|') || line.chars().count() <= 100), "{paged}");
+}
+
+#[test]
 fn help_knows_the_lesson_command_back() {
     assert_eq!(Sandbox::empty("discovery-back").run_with(&["shell", "-c", "help back"], "").status, Some(0));
 }

@@ -174,6 +174,31 @@ fn removals_are_listed_also_for_an_inconclusive_seed() {
 }
 
 #[test]
+fn repeated_output_is_printed_or_counted() {
+    let script = "for word in a a b c c c c c a; do echo $word; sleep 1; done";
+    let rows = log(&with_script("repeats", script, "").ok("run s.toml", ""));
+    let output = Vec::from_iter(rows[1..].iter().map(|(_, row)| row.as_str()));
+    assert_eq!(output, ["a", "a", "b", "c (4 more times by 7.000s)", "a"]);
+}
+
+#[test]
+fn a_later_pass_does_not_hide_a_failed_scenario() {
+    let sandbox = with_script("several", "true", "[[expect]]\nat = '1s'\ncheck = 'nodes.size() == 9'");
+    sandbox.write("t.toml", &sandbox.read("s.toml").replace("'s'", "'t'").replace("== 9", "== 3"));
+    for command in ["run s.toml t.toml", "sweep s.toml t.toml --seeds 1..1 --shard 1/1 --json r.json", "merge r.json"] {
+        assert_eq!(sandbox.run(command, "").stdout.lines().last(), Some("Failed: s"), "{command}");
+    }
+}
+
+#[test]
+fn a_node_that_goes_down_with_an_election_is_listed() {
+    let sandbox = with_script("election", "wait 20s; kill m2; kill m3; wait 50s; boot m2", "");
+    let report = sandbox.ok("run s.toml --set cluster.managers=3 --set duration=4m", "");
+    let rows = timed_rows(summary(&report));
+    assert_eq!(rows.iter().filter(|(_, row)| row.contains("Down") && row.contains("m3")).count(), 1, "{report}");
+}
+
+#[test]
 fn an_overload_ends_when_its_queue_is_empty() {
     let report = cases("overload").ok("run overload.toml", "");
     assert_in_order(summary(&report), &["slowly (web) until 1m20s", "the last success"]);
