@@ -100,9 +100,14 @@ impl DataMount {
         let tree = host.engine.paths.written();
         let mut copy =
             NodeCopy { host, database: None, has_files: false, served_since: host.engine.served_since(&self.path) };
+        let mut oldest = Time::MAX;
         for (path, file) in tree.within(&self.path).filter_map(|(path, _)| Some((path, tree.file(path)?))) {
             match Database::parse(&file.content) {
-                Some(database) => copy.database = Some(database),
+                Some(database) if file.at < oldest => {
+                    oldest = file.at;
+                    copy.database = Some(database);
+                }
+                Some(_) => {}
                 None => copy.has_files |= !is_version_file(last_name(path)),
             }
         }
@@ -145,6 +150,7 @@ fn is_named_after_task(container: &Container, target: &str) -> bool {
 #[derive(Clone, Copy)]
 pub(crate) struct NodeCopy<'a> {
     pub host: &'a Host,
+    /// The oldest, if it has several.
     pub database: Option<Database<'a>>,
     /// It has other files than those of a new database.
     pub has_files: bool,
@@ -153,6 +159,13 @@ pub(crate) struct NodeCopy<'a> {
 }
 
 impl NodeCopy<'_> {
+    /// Whether the server of a container on `host` has opened another database than this copy's, as it does if its data
+    /// folder is not where the copy is mounted.
+    pub fn is_ignored_by(&self, host: &Host, container: &Container) -> bool {
+        let opened = container.runtime.data.as_ref().and_then(|data| data.database(&host.engine.paths));
+        opened.zip(self.database).is_some_and(|(opened, own)| opened != own)
+    }
+
     /// Whether it is the same copy, or has got its database by copying or sharing.
     pub fn has_data_of(&self, other: &NodeCopy<'_>) -> bool {
         self.host.id == other.host.id || (self.database.is_some() && self.database == other.database)

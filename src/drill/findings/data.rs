@@ -47,6 +47,7 @@ pub(super) fn of_service(drill: &Drill, service: &Service) -> impl Iterator<Item
         lost,
         replicas,
         migration::of_service(drill, service),
+        migration::moved_folder(drill, service),
         forbidden_copy(service),
         ownership(drill, service, &contents),
     ]

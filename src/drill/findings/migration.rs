@@ -2,8 +2,9 @@
 
 use super::Finding;
 use crate::drill::Drill;
-use crate::drill::data::last_name;
+use crate::drill::data::{DataMount, last_name};
 use crate::drill::stack::{Service, Stack};
+use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::servers::Server;
 use serde_json::Value;
 
@@ -40,6 +41,35 @@ pub(in crate::drill) fn of_service(drill: &Drill, service: &Service) -> Option<F
         return None;
     }
     Some(Finding::new("database-changed", service, changes.join("; it also ")).with_hint(key, steps.join("; ")))
+}
+
+/// The change makes a server look for its database in a place that is empty.
+pub(super) fn moved_folder(drill: &Drill, service: &Service) -> Option<Finding> {
+    let old = drill.previous.as_ref()?.services.iter().find(|old| old.name == service.name)?;
+    let store = old.store.as_ref().filter(|store| store.folder.is_some() && old.role.exclusive)?;
+    let (mount, subfolder) = location(drill, service)?;
+    let label = &mount.label;
+    let message = match location(drill, old) {
+        // A configuration may have named another folder.
+        None if store.may_be_volatile || old.has_configs || service.facts.data.is_some() => return None,
+        None => format!("starts empty on {label}, because its data is in the task that the change replaces"),
+        Some((before, path)) if before.key == mount.key && path != subfolder => {
+            format!("looks for its data in another folder of {label}")
+        }
+        Some(_) => return None,
+    };
+    let fix = "back up the data before the change, and restore it afterwards".into();
+    Some(Finding::new("volume-left-behind", service, message).with_hint("volumes", fix))
+}
+
+/// The mount that has a server's data folder, and the folder's path within it.
+fn location<'a>(drill: &Drill, service: &'a Service) -> Option<(&'a DataMount, &'a str)> {
+    let folder = &service.store.as_ref()?.folder.as_ref()?.path;
+    let mount = service.data.iter().filter(|it| is_within(folder, &it.target)).max_by_key(|it| it.target.len())?;
+    let contents = drill.cluster.catalogue.contents(&service.image);
+    let is_hidden =
+        contents.volumes.iter().any(|volume| is_within(folder, volume) && !is_within(&mount.target, volume));
+    (!is_hidden).then(|| (mount, &folder[mount.target.len()..]))
 }
 
 /// Whether a variable, or the secret that its `_FILE` form names, differs between two versions. Someone who moves a value

@@ -164,3 +164,15 @@ volumes: {{ data: {{}} }}"
         }
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_first_volume_or_another_data_folder_starts_empty() {
+    let sound = postgres("'data:/var/lib/postgresql/data'", PINNED);
+    let subfolder = sound.replace("=x]", "=x, PGDATA=/var/lib/postgresql/data/pg]");
+    assert_eq!(change(&sound, &subfolder), ["db volume-left-behind"]);
+    for volumes in ["", "'data:/var/lib/postgresql'"] {
+        assert_eq!(change(&postgres(volumes, PINNED), &sound), ["db volume-left-behind"]);
+    }
+    assert!(change(&sound, &postgres("'data:/pg'", PINNED).replace("=x]", "=x, PGDATA=/pg]")).is_empty());
+}

@@ -20,6 +20,8 @@ pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     storage::stale_options,
     storage::second_server,
     storage::separate_volumes,
+    storage::ignored_database,
+    storage::overlapping_update,
     storage::first_start,
     image::stale_tag,
     update::skipped,

@@ -163,7 +163,10 @@ impl Expected {
             for (host, container) in running {
                 let paths: Vec<String> = container.mounts.iter().filter_map(|own| container.host_path(own)).collect();
                 left.retain(|(id, path), mount| {
-                    !paths.contains(path) || !mount.copy_on(host).has_data_of(&mount.copy_on(cx.world.host(*id)))
+                    let copy = mount.copy_on(cx.world.host(*id));
+                    !paths.contains(path)
+                        || !mount.copy_on(host).has_data_of(&copy)
+                        || copy.is_ignored_by(host, container)
                 });
             }
             harm.raise(Part::Data(name.clone()), left.len());

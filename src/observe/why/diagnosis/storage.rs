@@ -12,7 +12,7 @@ use crate::observe::storage::{DataMount, Scope, is_shared};
 use crate::shell::quote;
 use crate::swarm::api::Mount;
 use crate::swarm::daemon::engine::filesystem::is_within;
-use crate::swarm::daemon::engine::{Container, DataPhase};
+use crate::swarm::daemon::engine::{Container, DataPhase, Refusal};
 use crate::swarm::daemon::image::facts::data::Store;
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
@@ -182,6 +182,29 @@ pub(super) fn second_server(cx: &Context<'_>, service: &Service) -> Option<Findi
     );
     let finding = data_not_open(cx, container).unwrap_or_else(|| Finding::warning(cause).advise(t!(next_one_server)));
     Some(finding.run(cx.list_tasks(service)))
+}
+
+/// A server has its earlier database mounted, but has created a new one in another folder.
+pub(super) fn ignored_database(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let [(host, container)] = cx.running(service)[..] else { return None };
+    let folder = &container.runtime.data.as_ref()?.folder;
+    let mut mounts = DataMount::of_container(host, container).into_iter();
+    let mount =
+        mounts.find(|it| it.copy_on(host).is_ignored_by(host, container) && !is_used_by_another(host, service, it))?;
+    let finding = Finding::warning(t!(cause_database_ignored, service = service.name(), folder, source = mount.source));
+    Some(finding.advise(t!(next_restore_data_folder)).run(cx.inspect(service)))
+}
+
+/// A start-first update has made the old and the new server of a database clash over their lock.
+pub(super) fn overlapping_update(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let starts_first = service.spec.api.update_config.as_ref().is_some_and(|config| config.order == "start-first");
+    if !starts_first || cx.running(service).len() != 1 {
+        return None;
+    }
+    let mut refusals = cx.tasks(service).filter_map(|task| cx.container_of(task)?.runtime.refusal);
+    refusals.find(|refusal| matches!(refusal, Refusal::Locked | Refusal::LockLost))?;
+    let finding = Finding::error(t!(cause_update_overlaps, service = service.name())).harms(Level::AtRisk);
+    Some(finding.advise(t!(next_one_server)).run(cx.update(service, "--update-order stop-first")))
 }
 
 /// A server is creating its database.

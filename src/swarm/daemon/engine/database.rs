@@ -78,6 +78,13 @@ pub(super) struct DataFolders {
     served_since: BTreeMap<String, Time>,
 }
 
+impl ServerData {
+    /// The database in its folder, unless that is in the container's own layer.
+    pub fn database<'a>(&self, disk: &'a HostFileSystem) -> Option<Database<'a>> {
+        Database::parse(&disk.written().file(&self.facts.id_path(self.on_disk.as_ref()?))?.content)
+    }
+}
+
 impl DataFolders {
     pub fn release_all(&mut self) {
         self.holders.clear();
@@ -309,7 +316,13 @@ impl Engine {
         let version = container.major_version().unwrap_or_else(|| "unknown".into());
         let mut files = Vec::new();
         let identity = match container.file(&container.layer, &self.paths, &facts.id_path(folder)) {
-            Some(file) => Database::parse(&file.content).map_or("of unknown origin", |it| it.id).to_owned(),
+            Some(file) => {
+                let database = Database::parse(&file.content);
+                if database.is_some_and(|it| it.version != version) {
+                    self.assumptions.push(t!(images_other_version, image = familiar(without_digest(&container.image))));
+                }
+                database.map_or("of unknown origin", |it| it.id).to_owned()
+            }
             None => {
                 let identity = format!("{:08x}", cx.seed.key("database", &(id.0, cx.now.nanos())).below(0, 1 << 32));
                 let content =

@@ -52,6 +52,7 @@ impl Engine {
         if container.behaviour.calls.is_empty() || container.behaviour.calls == calls {
             Arc::make_mut(&mut container.behaviour).calls = calls;
             container.runtime.database = Some(database);
+            self.assumptions.push(t!(images_login_assumed, image = familiar(without_digest(&container.image))));
         }
     }
 }
