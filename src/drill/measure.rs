@@ -49,7 +49,7 @@ pub(super) struct ServiceResult {
     pub own_outage: Duration,
     /// The outage has not ended.
     pub down: bool,
-    /// It had an outage, and for some time no ready task, whether or not they accepted connections.
+    /// It had an outage, and for some time no ready task but those that were being stopped.
     pub interrupted: bool,
     /// A task was ready before its server accepted connections.
     pub ready_too_early: bool,
@@ -124,7 +124,7 @@ impl Tracker {
     fn update(&mut self, new: Snapshot, elapsed: Duration) {
         if (&new.ready, new.serving, new.stopping) != (&self.current.ready, self.current.serving, self.current.stopping)
         {
-            self.interrupted |= self.current.ready.is_empty() && elapsed > self.changed;
+            self.interrupted |= self.current.ready.len() == self.current.stopping && elapsed > self.changed;
             (self.outage, self.changed) = (self.outage_until(elapsed), elapsed);
             self.ready_too_early |= new.serving < new.ready.len();
         }

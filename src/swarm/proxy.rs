@@ -195,6 +195,11 @@ impl Proxy {
         routes
     }
 
+    /// The most addresses that one route rotates through. They may include tasks that are gone.
+    pub fn largest_pool(&self) -> usize {
+        self.pools.values().map(Pool::size).max().unwrap_or(0)
+    }
+
     /// Whether it has the same routes and backends as `other`.
     pub fn routes_like(&self, other: &Self) -> bool {
         self.pools.keys().eq(other.pools.keys())

@@ -6,6 +6,7 @@ use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::network::path::{IpvsEntry, RequestSource};
 use crate::swarm::object::{Mode, PortConfig, Protocol, Service};
+use crate::swarm::proxy::Proxy;
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::world::dataplane::follow;
 use crate::swarm::world::{Host, Probe};
@@ -115,7 +116,10 @@ fn fan_out(containers: &Containers<'_>) -> usize {
         balancers.map(|balancer| balancer.backends().len()).max().unwrap_or(1)
     };
     let callers = containers.iter().filter(|(_, container)| calls(container));
-    callers.map(|(host, _)| widest(host)).sum::<usize>().min(MAX_PAIRS)
+    callers
+        .map(|(host, container)| widest(host).max(container.proxy().map_or(0, Proxy::largest_pool)))
+        .sum::<usize>()
+        .min(MAX_PAIRS)
 }
 
 /// The published TCP ports. Images often leave one, such as 443, unused, so that counts only if all of them are.

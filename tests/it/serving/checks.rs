@@ -125,3 +125,16 @@ fn an_update_that_waits_for_its_own_host_port_is_not_called_stuck() {
     assert!(!answer.contains("stuck") && !answer.contains("--mode global"), "{answer}");
     lab.eventually("services['web'].update.state == 'completed'", "1m").unwrap();
 }
+
+#[test]
+fn the_verdict_reaches_an_address_that_only_the_proxy_still_has() {
+    let mut lab = Lab::new(1, 0);
+    let stack = include_str!("../../cases/serving/sound-traefik.yml").replacen("replicas: 2", "replicas: 1", 1);
+    lab.put_file("stack.yml", &stack.replace("command: [", "command: [--providers.swarm.refreshseconds=100, "));
+    lab.run("docker stack deploy -d -c stack.yml app; wait 110s; docker service scale -d app_site=1; wait 10s")
+        .unwrap();
+    for _ in 0..2 {
+        let answer = lab.run("curl -s -m 1 m1 > /dev/null; why").unwrap();
+        assert!(answer.contains("partly serving"), "{answer}");
+    }
+}

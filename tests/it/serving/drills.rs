@@ -108,6 +108,10 @@ fn an_outage_lasts_as_long_as_requests_fail() {
 fn a_run_outlasts_the_grace_period_of_the_last_working_task() {
     let stack = case("slow-stop.yml") + "    deploy: { update_config: { order: start-first } }";
     assert_findings(&stack, "broken-update", &["api no-rollback"]);
+    let stack = stack.replace("start-first", "start-first, failure_action: rollback");
+    let report = report(&stack, "broken-update");
+    assert!(report["services"]["api"]["broken-update"]["outage_seconds"].as_f64() > Some(1.0), "{report:#}");
+    assert_eq!(ids(&report), ["api rollback-downtime"]);
 }
 
 #[test]
