@@ -109,9 +109,7 @@ impl RecordFile {
             FileAction::UseOtherFile => None,
         };
         if let Some(kept) = kept {
-            // An open retake may still win the file itself.
-            let passed = facts.present.is_some_and(|score| score.passed).then_some(present);
-            for version in found.version.iter().chain(passed) {
+            for version in found.version.iter().chain(facts.present.is_some().then_some(present)) {
                 self.keep_if_more_unaided(version, kept)?;
             }
         }
@@ -156,10 +154,10 @@ impl RecordFile {
     fn keep_if_more_unaided(&self, version: &Version, kept: Score) -> Result<(), Text> {
         let Some(score) = version.score.filter(|score| score.has_more_unaided_than(kept)) else { return Ok(()) };
         let path = self.unaided_path(&version.recording);
-        if self.files.score(&path).is_some_and(|old| !score.has_more_unaided_than(old)) {
+        if self.files.score(&path).is_some_and(|old| (old.unaided_share(), old) >= (score.unaided_share(), score)) {
             return Ok(());
         }
-        if self.files.disk.exists(&path) {
+        if self.files.recording(&path).is_some_and(|old| !continues(&version.recording, &old)) {
             back_up(&*self.files.disk, &path).map_err(write_failed)?;
         }
         let is_private = !version.recording.confidential_files().is_empty();

@@ -174,7 +174,9 @@ impl<'a> GradeColumn<'a> {
                 continue;
             };
             maxima.insert(most);
-            if grade.outcome == Outcome::Open {
+            // The file with the most unaided challenges may be open although another has passed.
+            let mut own = attempts.iter().filter(|it| it.student() == student && it.grade.lesson == lesson);
+            if !own.any(|it| it.grade.outcome == Outcome::Passed) {
                 notes.push(t!(grade_export_open, student, points = grade.points, most = grade.most));
             }
             if submissions.len() > 1 {

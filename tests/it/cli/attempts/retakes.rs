@@ -63,6 +63,7 @@ fn the_best_result_under_each_score_survives_in_either_order() {
     for (first, second, files, expected) in [
         (unaided, hinted, "s1.rec", ["100.00", "100.00"]),
         (hinted, unaided, "s1.rec", ["100.00", "100.00"]),
+        (hinted, ["true", "true", "exit"], "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
         (assisted, hinted, "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
         (hinted, assisted, "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
     ] {
