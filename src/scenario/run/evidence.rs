@@ -9,6 +9,9 @@ use crate::predicate::{Claim, Condition, Verdict, Watcher};
 use crate::scenario::warning::WarningKind;
 use crate::session::Session;
 
+/// How long the commands that run at the start of a period may take to create what its check reads.
+const CREATION_TIME: Duration = Duration::from_secs(1);
+
 /// What the whole run shows, which decides whether a doubt about one check stands.
 pub(crate) struct Review<'a> {
     pub(crate) session: &'a Session,
@@ -121,7 +124,8 @@ impl Evidence {
     /// Anything else that is missing, such as a label or a port, may be the very failure that the check is about.
     fn note_missing(&mut self, now: Time, condition: &Condition) {
         let (Some((from, _)), Some((_, reason))) = (self.period, &self.unknown) else { return };
-        let is_starting = !self.was_known && (from == Time::ZERO || condition.reads_requests());
+        let may_be_early = from == Time::ZERO || now - from <= CREATION_TIME || condition.reads_requests();
+        let is_starting = may_be_early && !self.was_known;
         if self.missing.is_none() && now > self.last_verdict && reason != live::NO_LEADER && !is_starting {
             self.missing = Some((self.last_verdict, format!("it was unknown from {} ({reason})", self.last_verdict)));
         }
