@@ -24,6 +24,7 @@ verdict_are_down = { $names } { $count ->
     [one] is
    *[other] are
 } down
+verdict_others_fail = { $down }; some requests to { $names } fail
 verdict_restart_loop = { $names } { $count ->
     [one] keeps
    *[other] keep

@@ -22,6 +22,7 @@ verdict_are_down = { $count ->
     [1] отказал
    *[other] отказали
 } { $names }
+verdict_others_fail = { $down }; часть запросов к { $names } не проходит
 verdict_restart_loop = { $names }: постоянные { $crashes ->
     [true] сбои
    *[false] перезапуски

@@ -138,3 +138,13 @@ fn the_verdict_reaches_an_address_that_only_the_proxy_still_has() {
         assert!(answer.contains("partly serving"), "{answer}");
     }
 }
+
+#[test]
+fn a_service_that_is_down_does_not_hide_one_that_partly_serves() {
+    let mut lab = Lab::new(1, 1);
+    lab.run("docker service create -q --name both --mode global -p 80:80 nginx").unwrap();
+    lab.run("docker service create -q --name closed --constraint node.role==manager -p 81:81 nginx").unwrap();
+    let answer = lab.run("power off w1; why").unwrap();
+    let verdict = answer.lines().find(|line| line.contains("partly serving")).expect(&answer);
+    assert!(verdict.contains("closed") && verdict.contains("both"), "{answer}");
+}

@@ -84,7 +84,14 @@ impl Verdict {
                 verdict(Tone::Warning, t!(verdict_partly_serving), details)
             }
             Serving::Nothing if statuses.iter().any(answers) => {
-                verdict(Tone::Warning, t!(verdict_partly_serving), vec![t!(verdict_are_down, names, count)])
+                let down = t!(verdict_are_down, names, count);
+                let partly: Vec<_> = statuses.iter().filter(|status| status.serving == Serving::Partly).collect();
+                let mut details = vec![down.clone()];
+                if !partly.is_empty() {
+                    let names = some_of(partly.iter().map(|status| &status.name));
+                    details.insert(0, t!(verdict_others_fail, down, names));
+                }
+                verdict(Tone::Warning, t!(verdict_partly_serving), details)
             }
             Serving::Nothing if has_clients => verdict(Tone::Bad, t!(verdict_not_serving), vec![names]),
             Serving::Nothing if count < statuses.len() => {
