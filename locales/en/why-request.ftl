@@ -98,6 +98,7 @@ why_daemon_down = the Docker daemon on { $node } is not running
 why_daemon_frozen = the Docker daemon on { $node } is paused
 why_gossip_keys = the two nodes have no gossip encryption key in common
 why_gossip_swarm_stopped = swarm mode is not running on { $node }
+why_gossip_unregistered = { $node } has not registered with a leader since its daemon started
 why_gossip_delay = the update is still propagating
 why_backend_unknown = { $node } has not learned about { $task } through gossip, because { $reason }
 why_packet_loss = this link has { $percent }% packet loss

@@ -99,6 +99,7 @@ why_daemon_down = демон Docker на { $node } не работает
 why_daemon_frozen = демон Docker на { $node } приостановлен
 why_gossip_keys = у двух узлов нет общего ключа шифрования gossip
 why_gossip_swarm_stopped = режим swarm на { $node } не запущен
+why_gossip_unregistered = { $node } не зарегистрировался у лидера после запуска демона
 why_gossip_delay = обновление ещё распространяется
 why_backend_unknown = { $node } не узнал о задаче { $task } через gossip, так как { $reason }
 why_packet_loss = на этом соединении теряется { $percent }% пакетов

@@ -144,7 +144,15 @@ fn a_service_that_is_down_does_not_hide_one_that_partly_serves() {
     let mut lab = Lab::new(1, 1);
     lab.run("docker service create -q --name both --mode global -p 80:80 nginx").unwrap();
     lab.run("docker service create -q --name closed --constraint node.role==manager -p 81:81 nginx").unwrap();
-    let answer = lab.run("power off w1; why").unwrap();
+    let answer = lab.run("kill w1; why").unwrap();
     let verdict = answer.lines().find(|line| line.contains("partly serving")).expect(&answer);
     assert!(verdict.contains("closed") && verdict.contains("both"), "{answer}");
+}
+
+#[test]
+fn a_node_that_boots_without_a_leader_is_not_said_to_wait_for_gossip() {
+    let mut lab = Lab::new(3, 1);
+    lab.run("docker service create -q --name web --constraint node.hostname==m1 -p 80:80 nginx").unwrap();
+    let answer = lab.run("kill m2; kill m3; kill w1; wait 30s; boot w1; wait 30s; curl -s w1; why request").unwrap();
+    assert!(answer.contains("leader") && !answer.contains("propagating"), "{answer}");
 }

@@ -80,6 +80,9 @@ impl PacketWalk<'_> {
                 t!(why_daemon_frozen, node = frozen)
             }
             None if node.agent.is_none() => t!(why_gossip_swarm_stopped, node = node.name),
+            None if node.agent.as_ref().is_some_and(|agent| !agent.has_registered()) => {
+                t!(why_gossip_unregistered, node = node.name)
+            }
             None if !node.understands(backend_host) => t!(why_gossip_keys),
             None => t!(why_gossip_delay),
         };
