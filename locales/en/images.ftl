@@ -34,6 +34,8 @@ cause_script_crlf = { $name } exits in the script { $path }, which has Windows (
 next_convert_crlf = Save the script with LF line endings, then build or deploy it again.
 images_no_signal_handler = the code in { $image } is assumed to have no handler for its stop signal, so without an init process it is killed after the grace period; if it has one, set the image's key `stop`, as in `image NAME stop=1s`
 images_settings_unchecked = the settings of the server in { $image } are checked only for a few common mistakes; the real server may reject others
+images_database_unknown = the lab cannot tell which database { $image } uses, so it is assumed to need none or to reach it
+images_append_only = { $image } is assumed to keep its data, but with a new `--appendonly yes` the real one starts empty unless `CONFIG SET appendonly yes` ran first
 images_database_outside = the database that { $variable } names for { $image } is assumed to be outside the swarm, and to work
 cause_lock_lost = { $name } exited because a second server removed its lock file.
 cause_data_version = { $name } exits because another major version of its server wrote its data.
@@ -57,5 +59,6 @@ evidence_handler_assumed = The lab does not run your code, and assumes that it h
 images_other_version = { $image } is assumed to read the data of another version; the real server may need an upgrade step, and usually refuses a downgrade
 images_login_assumed = { $image } must reach its database, but its user, password and database name are assumed to be right
 cause_database_ignored = { $service } uses a new database in { $folder }, although `{ $source }` has an earlier one.
+cause_database_unmounted = { $service } has used another database since its last change. The previous one is in `{ $source }`.
 next_restore_data_folder = Restore the earlier mount point and data folder, or move the data.
 cause_update_overlaps = An update of { $service } has run two servers on one data folder, because its order is start-first. One of them failed on the lock.

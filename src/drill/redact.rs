@@ -2,7 +2,7 @@
 
 use super::extension;
 use super::source::File;
-use crate::swarm::daemon::image::servers::is_database_variable;
+use crate::swarm::daemon::image::servers::{is_database_choice, is_database_variable, scheme_and_address};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A variable whose name contains one of these is replaced whatever its value.
@@ -49,6 +49,10 @@ impl Redactor {
 
     /// Keeps switches, small numbers and addresses within the stack, on which ports and health checks depend.
     pub fn variable(&mut self, name: &str, value: &str) -> String {
+        if let Some((scheme @ "mongodb", address)) = scheme_and_address(value).filter(|_| is_database_variable(name)) {
+            // The placeholder stands for the credentials and options.
+            return format!("{scheme}://{}@{}", self.placeholder(name, value), self.variable(name, address));
+        }
         let is_number = |text: &str| text.len() <= 5 && text.parse::<u16>().is_ok();
         let address = value.trim_start_matches("http://").trim_end_matches('/');
         let (host, port) = address.split_once(':').unwrap_or((address, "80"));
@@ -61,6 +65,7 @@ impl Redactor {
         let is_harmless = SWITCHES.contains(&value.to_lowercase().as_str())
             || is_number(value.strip_suffix(['s', 'm', 'h', 'd']).unwrap_or(value))
             || (is_number(port) && (LOCAL_HOSTS.contains(&host) || self.service_names.contains(host)))
+            || is_database_choice(name, value)
             || value.starts_with("/run/secrets/")
             || (name.ends_with("_FILE") && value.starts_with('/'));
         let is_sensitive =

@@ -37,6 +37,13 @@ pub(in crate::drill) fn of_service(drill: &Drill, service: &Service) -> Option<F
         changes.push(format!("changes {}, but an existing database keeps the old value", changed.join(" and ")));
         steps.push("make the same change inside the database");
     }
+    let append_only = [old, service].map(|it| it.store.as_ref().is_some_and(|store| store.is_append_only));
+    // A configuration may have turned it on before.
+    if append_only == [false, true] && !old.has_configs {
+        changes.push(format!("turns on `appendonly`, so it ignores the snapshot on {} and starts empty", kept.label));
+        steps.push("run `CONFIG SET appendonly yes` on the running server first");
+        key = "command";
+    }
     if changes.is_empty() {
         return None;
     }

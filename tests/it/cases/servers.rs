@@ -194,3 +194,39 @@ fn copy_knows_home_folders_and_the_files_of_other_stages() {
     lab.put_file("Dockerfile", &stages.replace("COPY a.sh /app/", "RUN make"));
     lab.run("docker build -q .").unwrap();
 }
+
+#[test]
+fn an_application_finds_its_database_by_a_url_or_a_default_port() {
+    for (database, application) in [
+        ("mongo:7", "-p 80:8081 -e ME_CONFIG_MONGODB_URL=mongodb://root:a@db/?tls=false mongo-express"),
+        ("postgres:17", "-p 80:3000 -e GITEA__database__DB_TYPE=postgres -e GITEA__database__HOST=db gitea/gitea"),
+    ] {
+        let script = format!(
+            "docker network create -d overlay net
+             docker service create -q --name db --network net -e POSTGRES_PASSWORD=a {database}
+             docker service create -q --name app --network net {application}"
+        );
+        let mut lab = lab_after(&script, 1, 0);
+        lab.run("curl -f m1 && docker service rm db && wait 10s").unwrap();
+        assert_fails(&mut lab, "curl -f m1", "500");
+    }
+    assert_has(&lab_after("docker run -d ghost:5", 1, 0).assumptions().concat(), "which database");
+}
+
+#[test]
+fn only_a_switch_to_append_only_mode_gets_a_note() {
+    for (before, is_switch) in [("no", true), ("yes", false)] {
+        let script = format!(
+            "docker service create -q --name db --mount src=data,dst=/data redis:7 redis-server --appendonly {before}
+             docker service update -q --force --args 'redis-server --appendonly yes' db"
+        );
+        assert_eq!(lab_after(&script, 1, 0).assumptions().concat().contains("CONFIG SET"), is_switch);
+    }
+}
+
+#[test]
+fn why_names_the_volume_that_a_database_has_given_up() {
+    let script = "docker service create -q --name db --mount src=original,dst=/data/db mongo:7
+                  docker service update -q --mount-add src=other,dst=/data/db db";
+    assert_has(&lab_after(script, 1, 0).run("why db").unwrap(), "`original`");
+}

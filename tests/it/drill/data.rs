@@ -176,3 +176,31 @@ fn a_first_volume_or_another_data_folder_starts_empty() {
     }
     assert!(change(&sound, &postgres("'data:/pg'", PINNED).replace("=x]", "=x, PGDATA=/pg]")).is_empty());
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_switch_to_append_only_mode_is_reported() {
+    let snapshot = format!(
+        "services:
+  db: {{ image: 'redis:7', command: redis-server, volumes: ['data:/data'], deploy: {{ {PINNED} }} }}
+volumes: {{ data: {{}} }}"
+    );
+    let append_only = snapshot.replace("redis-server", "redis-server --appendonly yes");
+    assert_eq!(change(&snapshot, &append_only), ["db database-changed"]);
+    assert!(change(&append_only, &append_only.replace(":7", ":7.2")).is_empty());
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_host_in_a_database_url_counts_and_its_password_stays_hidden() {
+    for (host, serves) in [("db:27017", true), ("db.example.com", true), ("mongo", false)] {
+        let stack = format!(
+            "services:
+  ui: {{ image: mongo-express, ports: ['80:8081'], environment: ['ME_CONFIG_MONGODB_URL=mongodb://root:hunter2@{host}/'] }}
+  db: {{ image: 'mongo:7' }}"
+        );
+        let report = report(&stack, "deploy");
+        assert_eq!(ids(&report).iter().any(|id| id.contains("not-serving")), !serves, "{host}");
+        assert!(!format!("{report:?}").contains("hunter2"));
+    }
+}

@@ -138,10 +138,10 @@ services:
 }
 
 fn seeds(sample: u64) -> std::ops::Range<u64> {
-    let Ok(range) = std::env::var("SWARMLAB_DATA_SEEDS") else {
+    let Some(range) = std::env::var_os("SWARMLAB_DATA_SEEDS") else {
         return 0..if full_run() { 10 * sample } else { sample };
     };
-    let (first, end) = range.split_once("..").unwrap();
+    let (first, end) = range.to_str().unwrap().split_once("..").unwrap();
     first.parse().unwrap()..end.parse().unwrap()
 }
 

@@ -134,6 +134,10 @@ pub(super) fn with_database_variable(cx: &Context<'_>, container: &Container, fi
     let neighbours = cx.services().filter(|other| names::is_visible(cx, service, other, other.name()));
     let servers = neighbours.filter(|other| cx.running(other).iter().any(|(_, server)| server.listens(port.into())));
     let [server] = servers.collect::<Vec<_>>()[..] else { return finding };
+    // The command would have to repeat the password in a URL.
+    if container.settings().get(&format!("${variable}")).is_some_and(|value| value.contains("://")) {
+        return finding;
+    }
     let has_port = container.env().contains(&format!("{variable}={host}:{port}"));
     let suffix = if has_port { format!(":{port}") } else { String::new() };
     finding.run(cx.update(service, &format!("--env-add {variable}={}{suffix}", server.name())))

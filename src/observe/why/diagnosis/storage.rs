@@ -184,13 +184,21 @@ pub(super) fn second_server(cx: &Context<'_>, service: &Service) -> Option<Findi
     Some(finding.run(cx.list_tasks(service)))
 }
 
-/// A server has its earlier database mounted, but has created a new one in another folder.
+/// A server has opened another database than the one that it mounts, or mounted before its last change.
 pub(super) fn ignored_database(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let [(host, container)] = cx.running(service)[..] else { return None };
     let folder = &container.runtime.data.as_ref()?.folder;
-    let mut mounts = DataMount::of_container(host, container).into_iter();
+    let mounted = DataMount::of_container(host, container);
+    let previous =
+        service.previous_spec.iter().flat_map(|spec| DataMount::of_spec(cx.world, &spec.task.api.container_spec));
+    let mut mounts = mounted.iter().cloned().chain(previous);
     let mount =
         mounts.find(|it| it.copy_on(host).is_ignored_by(host, container) && !is_used_by_another(host, service, it))?;
+    if !mounted.contains(&mount) {
+        // Another volume may be a fresh start, or the return to the original.
+        let cause = t!(cause_database_unmounted, service = service.name(), source = mount.source);
+        return Some(Finding::note(cause).run(cx.inspect(service)));
+    }
     let finding = Finding::warning(t!(cause_database_ignored, service = service.name(), folder, source = mount.source));
     Some(finding.advise(t!(next_restore_data_folder)).run(cx.inspect(service)))
 }

@@ -119,7 +119,7 @@ fn has_option(settings: &Settings, list: &str) -> bool {
 
 /// Whether Redis is told to write nothing.
 fn is_memory_only(settings: &Settings) -> bool {
-    settings.words.windows(2).any(|pair| pair == ["--save", ""]) && settings.get("--appendonly") != Some("yes")
+    settings.words.windows(2).any(|pair| pair == ["--save", ""]) && !settings.is_append_only()
 }
 
 impl Container {
@@ -314,6 +314,7 @@ impl Engine {
         let ServerData { folder, facts, .. } = &*data;
         let is_new = container.file(&container.layer, &self.paths, &facts.marker_path(folder)).is_none();
         let version = container.major_version().unwrap_or_else(|| "unknown".into());
+        let mode = if container.settings().is_append_only() { " in append-only mode" } else { "" };
         let mut files = Vec::new();
         let identity = match container.file(&container.layer, &self.paths, &facts.id_path(folder)) {
             Some(file) => {
@@ -321,12 +322,15 @@ impl Engine {
                 if database.is_some_and(|it| it.version != version) {
                     self.assumptions.push(t!(images_other_version, image = familiar(without_digest(&container.image))));
                 }
+                if !String::from_utf8_lossy(&file.content).contains(mode) {
+                    self.assumptions.push(t!(images_append_only, image = familiar(without_digest(&container.image))));
+                }
                 database.map_or("of unknown origin", |it| it.id).to_owned()
             }
             None => {
                 let identity = format!("{:08x}", cx.seed.key("database", &(id.0, cx.now.nanos())).below(0, 1 << 32));
                 let content =
-                    format!("{ID_PREFIX}{identity}\ncreated by {}, version {version}\n", container.contents.name);
+                    format!("{ID_PREFIX}{identity}\ncreated by {}{mode}, version {version}\n", container.contents.name);
                 files.push((facts.id_path(folder), content));
                 identity
             }

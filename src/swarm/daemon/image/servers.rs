@@ -88,6 +88,7 @@ pub(crate) struct Mistake {
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct DatabaseVariable {
     pub variable: String,
+    pub when: Option<String>,
     pub port: Option<u16>,
     pub port_setting: Option<String>,
     pub error: Option<String>,
@@ -111,4 +112,16 @@ pub(crate) fn is_version_file(name: &str) -> bool {
 /// Whether an application of the catalogue takes the address of its database from this variable.
 pub(crate) fn is_database_variable(name: &str) -> bool {
     SERVERS.iter().flat_map(|server| &server.database).any(|database| database.variable == name)
+}
+
+/// Whether this value of a variable chooses the kind of an application's database.
+pub(crate) fn is_database_choice(name: &str, value: &str) -> bool {
+    let mut choices = SERVERS.iter().flat_map(|server| &server.database).flat_map(|database| &database.when);
+    choices.any(|choice| choice.split_once('=') == Some((name, value)))
+}
+
+/// The scheme of a URL, and its host with any port.
+pub(crate) fn scheme_and_address(url: &str) -> Option<(&str, &str)> {
+    let (scheme, rest) = url.split_once("://")?;
+    Some((scheme, rest.rsplit('@').next()?.split(['/', '?']).next()?))
 }

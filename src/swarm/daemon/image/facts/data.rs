@@ -153,6 +153,11 @@ impl Settings {
         ports::values(name, &self.words, &self.env).pop().filter(|value| !value.is_empty())
     }
 
+    /// Whether Redis reads its append-only file instead of its snapshot. See <https://github.com/redis/redis/issues/12484>.
+    pub fn is_append_only(&self) -> bool {
+        self.get("--appendonly") == Some("yes")
+    }
+
     pub fn names_backend(&self) -> bool {
         BACKEND_SETTINGS.iter().filter_map(|name| self.get(name)).any(|value| value != "filesystem")
     }
@@ -236,6 +241,7 @@ pub(crate) struct Store {
     pub folder: Option<DataFolder>,
     /// It is a cache or a broker, and no flag asks it to persist anything.
     pub may_be_volatile: bool,
+    pub is_append_only: bool,
 }
 
 impl Store {
@@ -245,8 +251,8 @@ impl Store {
     }
 
     pub fn of(image: &str, contents: &Contents, settings: &Settings) -> Self {
-        let persists = settings.get("--appendonly") == Some("yes")
-            || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
+        let is_append_only = settings.is_append_only();
+        let persists = is_append_only || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
         let may_be_volatile = is_listed(server_name(image), CACHES) && !persists;
         let moved = FOLDER_SETTINGS.iter().find_map(|name| Some((name.trim_start_matches('$'), settings.get(name)?)));
         let folder = match moved {
@@ -266,6 +272,6 @@ impl Store {
                 DataFolder { path, place: volume.clone() }
             }),
         };
-        Self { source: contents.keeps_data(image, settings).source, folder, may_be_volatile }
+        Self { source: contents.keeps_data(image, settings).source, folder, may_be_volatile, is_append_only }
     }
 }
