@@ -227,6 +227,6 @@ fn shards_and_replays_agree_with_the_sweep() {
     assert!(whole.contains("faults:") && whole.contains("not retried"), "{whole}");
     let replay = sandbox.run("run hit.toml --seed 2", "").stdout;
     let (_, fingerprint) = replay.trim_end().rsplit_once(' ').unwrap();
-    assert!(replay.contains("Retried steps") && sandbox.read("whole.json").contains(fingerprint), "{replay}");
+    assert!(replay.contains("line 7 is retried") && sandbox.read("whole.json").contains(fingerprint), "{replay}");
     assert!(sandbox.ok("why hit.toml web --seed 2 --at 3m", "").contains("web"));
 }

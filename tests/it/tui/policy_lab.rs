@@ -53,8 +53,9 @@ fn the_command_of_a_question_needs_no_file_and_gives_the_same_figures() {
         let screen = ui.screen();
         let command = ui.press("y")["copied"].take();
         let report = assert_repeats(&Sandbox::empty("question-command"), command.as_str().unwrap(), &screen);
+        let answer = report.rsplit("\n\n").next().unwrap();
         for (index, metric) in leading.iter().enumerate() {
-            assert!(report.lines().nth(3 + index).unwrap().contains(metric), "{report}");
+            assert!(answer.lines().nth(1 + index).unwrap().contains(metric), "{report}");
         }
         assert!(screen.contains(" ±"), "{screen}");
     }

@@ -185,7 +185,7 @@ fn a_database_without_replicas_is_down_only_if_a_service_is_set_up_to_use_it() {
         assert!(answer.contains("docker service scale -d db=1"), "{answer}");
     }
     lab.run("kill m1; wait 1m");
-    assert_eq!(state(&verdicts(&lab), &SERVICES), "partly_serving");
+    assert_eq!(state(&verdicts(&lab), &SERVICES), "not_serving");
 }
 
 #[test]

@@ -27,7 +27,8 @@ fn compare_leads_with_the_tasks_that_a_policy_gets_killed() {
     let smaller = "--set duration=4m --set workload.light.count=2 --seeds 1..8";
     let compare = "compare unequal-hosts.toml --policy swarm --policy weighted.cel";
     let text = sandbox.ok(&format!("{compare} {smaller} --tasks t.csv --json r.json --csv r.csv"), "");
-    assert!(text.lines().nth(3).unwrap().contains("Failed tasks"), "{text}");
+    let answer = text.rsplit("\n\n").next().unwrap();
+    assert!(answer.lines().nth(1).unwrap().contains("Failed tasks"), "{text}");
     let report: Value = sandbox.read("r.json").parse().unwrap();
     let tasks = sandbox.read("t.csv");
     for (index, policy) in ["swarm", "weighted"].into_iter().enumerate() {
