@@ -100,18 +100,18 @@ fn the_start_menu_leads_to_a_question_and_back() {
     let program = Pty::start_in(&home.0, &home.0, &[]);
     program.wait_for_text("Policy lab");
     program.send("/policy lab: compare\r");
-    program.wait_for_text("Questions (4)");
+    program.wait_for_text("Each question plays one run");
     program.send("j\r");
     program.wait_for_text("B most-free");
     program.send("S");
     program.wait_for_text(" of 30 seeds");
     program.send("q");
     program.send("q");
-    program.wait_for_text("Questions (4)");
+    program.wait_for_text("Each question plays one run");
     // The selection is kept, so one step down reaches the third question.
     program.send("j\r");
     program.wait_for_text("Narrow jobs");
     program.send("q");
-    program.wait_for_text("Questions (4)");
+    program.wait_for_text("Each question plays one run");
     assert_eq!(program.exit_with("q"), 0);
 }
