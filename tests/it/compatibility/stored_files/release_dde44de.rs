@@ -78,6 +78,10 @@ fn a_drill_keeps_its_findings_ignores_and_patch() {
         .run(&format!("drill drill/stack.yml --seeds 1..2 --max-outage 5s --max-failed-requests 10 {reports}"), "");
     assert_eq!(result.status, Some(1), "{}", result.stderr);
     let stable = ["stack", "passed", "nodes", "id", "ruleId", "level", "service", "line", "startLine", "key"];
+    // That release missed the time in which every request to the patched `web` fails during a rollback.
+    let mut corrected: Value = sandbox.read("expected/drill.json").parse().unwrap();
+    corrected["revealed_by_patch"] = serde_json::json!([{"id": "rollback-downtime", "service": "web"}]);
+    sandbox.write("expected/drill.json", &corrected.to_string());
     assert_report(&sandbox, "drill.json", &|key| stable.contains(&key));
     assert_report(&sandbox, "drill.sarif", &|key| stable.contains(&key));
     assert_test_cases(&sandbox, "drill.xml");
