@@ -123,7 +123,7 @@ fn help_width() -> usize {
     columns.filter(|columns| *columns > 0).unwrap_or(80)
 }
 
-/// Prints an error in the arguments, and helps whoever seems to be looking for a scenario. Returns the exit status.
+/// Prints a usage error, with a hint if the user probably meant a scenario. Returns the exit status.
 fn usage_error(error: &clap::Error) -> u8 {
     let words: Vec<String> = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();

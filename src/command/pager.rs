@@ -18,7 +18,7 @@ pub fn show_markdown(text: &str) {
     if std::io::stdout().is_terminal() { show(&reflow(text, super::help_width())) } else { show(text) }
 }
 
-/// Wraps paragraphs and list items anew, and leaves code, tables and headings as they are.
+/// Rewraps paragraphs and list items, and leaves code, tables and headings as they are.
 fn reflow(markdown: &str, width: usize) -> String {
     let mut lines = Vec::new();
     let mut source = markdown.lines().peekable();

@@ -112,8 +112,8 @@ impl Baseline {
         let mut idle = Vec::new();
         for (service, result) in results().filter(|(_, result)| result.converged && stand_ins.is_empty()) {
             let name = &service.name;
-            let running =
-                running_container(session.world(), service).filter(|_| !result.one_shot && !is_setup(cluster, service));
+            let exits = result.one_shot || is_setup(cluster, service);
+            let running = if exits { None } else { running_container(session.world(), service) };
             let Some(container) = running else {
                 assumptions.push(format!("service {name} has no long-running task, so it is not measured"));
                 if !service.is_job() && !is_setup(cluster, service) {

@@ -49,7 +49,9 @@ impl Redactor {
 
     /// Keeps switches, small numbers and addresses within the stack, on which ports and health checks depend.
     pub fn variable(&mut self, name: &str, value: &str) -> String {
-        if let Some((scheme @ "mongodb", address)) = scheme_and_address(value).filter(|_| is_database_variable(name)) {
+        if is_database_variable(name)
+            && let Some((scheme @ "mongodb", address)) = scheme_and_address(value)
+        {
             // The placeholder stands for the credentials and options.
             return format!("{scheme}://{}@{}", self.placeholder(name, value), self.variable(name, address));
         }

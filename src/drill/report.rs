@@ -195,7 +195,10 @@ impl<'a> Report<'a> {
         if measurement.error.is_some() {
             return self.changes.clear();
         }
-        for (service, result) in experiment.results(measurement).filter(|_| kind != Kind::Deploy) {
+        if kind == Kind::Deploy {
+            return;
+        }
+        for (service, result) in experiment.results(measurement) {
             if let Some(change) =
                 self.changes.get_mut(&service.name).filter(|it| *it != "created" && *it != "restarted")
             {

@@ -77,7 +77,8 @@ impl MountUser<'_> {
         if is_scratch || mount.kind == "volume" {
             return !is_scratch;
         }
-        let (source, is_config) = (normalize_path(&mount.source), is_config(target, self.contents));
+        let source = normalize_path(&mount.source);
+        let is_config = is_config(target, self.contents);
         let is_named_data = has_word(last_name(target), DATA_NAMES) && !is_config
             || ["acme.json", "letsencrypt"].contains(&last_name(target))
             || is_database_file(target);

@@ -14,7 +14,7 @@ const RESOLUTION: Duration = Duration::from_millis(100);
 /// The interval of samples while only the [`strain`] changes, or while the services are harmed.
 const REFRESH: Duration = Duration::from_secs(1);
 
-/// How long after a sign of harm the reserve may be used. A container stops a little after its task is told to.
+/// How long after a possible failure the reserve may be used. A container stops shortly after its shutdown request.
 const ALERT: Duration = Duration::from_secs(3);
 
 /// A verdict, from the time at which it was first seen.

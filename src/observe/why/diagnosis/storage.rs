@@ -312,7 +312,10 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
 
 /// A bind mount has different files on the nodes where the service has run.
 pub(super) fn separate_binds(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let (host, container) = cx.running(service).into_iter().next().filter(|_| !service.spec.mode.is_by_node())?;
+    if service.spec.mode.is_by_node() {
+        return None;
+    }
+    let (host, container) = cx.running(service).into_iter().next()?;
     let database = container.runtime.data.as_ref().and_then(|data| data.on_disk.as_ref());
     mounts(service).iter().filter(|mount| mount.kind == "bind" && mount.source != "/").find_map(|mount| {
         let path = &mount.source;

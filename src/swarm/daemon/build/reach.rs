@@ -94,7 +94,7 @@ impl Reach {
     }
 }
 
-/// The folder that `adduser` or `useradd` is told to create.
+/// The home folder that `adduser` or `useradd` creates, if an option names it.
 fn home_folder(command: &Command, stage: &Stage) -> Option<String> {
     let words: Vec<String> = command.words.iter().filter_map(|word| expand(word, stage)).collect();
     let options = match command.name()? {

@@ -117,7 +117,7 @@ fn has_option(settings: &Settings, list: &str) -> bool {
     settings.words.iter().filter_map(|word| word.split('=').next()).any(|option| is_listed(option, list))
 }
 
-/// Whether Redis is told to write nothing.
+/// Whether the flags of Redis disable persistence.
 fn is_memory_only(settings: &Settings) -> bool {
     settings.words.windows(2).any(|pair| pair == ["--save", ""]) && !settings.is_append_only()
 }

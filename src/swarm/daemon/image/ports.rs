@@ -103,11 +103,11 @@ fn connection(
     let address = option("host_options").or(url).unwrap_or(text(probe, "default_host"));
     let (given_host, port) = address.split_once(':').map_or((address, None), |(host, port)| (host, Some(port)));
     let host = if given_host.is_empty() || given_host.starts_with('/') { "localhost" } else { given_host };
-    let port = match option("port_options").or(port) {
-        Some(port) => port.parse().ok()?,
-        None => server_port
-            .filter(|_| host == "localhost" && probe.get("socket").is_some())
-            .or_else(|| probe["port"].as_integer()?.try_into().ok())?,
+    let uses_socket = host == "localhost" && probe.get("socket").is_some();
+    let port = match (option("port_options").or(port), server_port) {
+        (Some(port), _) => port.parse().ok()?,
+        (None, Some(port)) if uses_socket => port,
+        (None, _) => probe["port"].as_integer()?.try_into().ok()?,
     };
     let output = |key| match text(probe, key) {
         line if line.is_empty() || option("quiet").is_some() => String::new(),
