@@ -9,8 +9,7 @@ use crate::swarm::daemon::engine::Gap;
 use crate::swarm::daemon::image::{familiar, without_registry};
 use crate::swarm::object::Protocol;
 
-pub(super) const NEEDS_WEB_SERVER: &str =
-    "put a web server in front of it, or publish it on the port of its own protocol";
+const NEEDS_WEB_SERVER: &str = "put a web server in front of it, or publish it on the port of its own protocol";
 
 /// The published and the target port of each TCP port.
 fn published_ports(container: &Container) -> Vec<(u16, u16)> {

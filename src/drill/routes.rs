@@ -8,7 +8,7 @@ use super::untested::Reason;
 use super::{cause, ports};
 use crate::engine::Duration;
 use crate::observe::assessment::Assessment;
-use crate::observe::serving::{External, Failure, Misdirection, RouteResult, RouteStatus, Survey};
+use crate::observe::serving::{External, Failure, RouteResult, RouteStatus, Survey};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::proxy::Proxy;
@@ -154,7 +154,6 @@ fn check(world: &World, stack: &[Service], services: &[&Service]) -> Vec<RouteCh
             let has_clients = routes.is_empty() && service.has_clients();
             routes.extend(survey.overlay_routes(deployed, port).into_iter().filter(|it| has_clients || it.answers()));
         }
-        routes.splice(..0, survey.unpublished_routes(deployed));
         for route in &routes {
             let named: Vec<_> = route.target.backends.iter().flat_map(|name| survey.services_named(name)).collect();
             let backends = stack.iter().filter(|own| named.iter().any(|it| **it.name() == *own.spec.name)).collect();
@@ -224,21 +223,9 @@ impl Case<'_> {
             _ if self.backends.iter().chain([&self.service]).any(|service| routes_by_unknown_value(service)) => {
                 Verdict::Untested(Reason::UnknownValue)
             }
-            RouteResult::Misdirected(Misdirection::ClosedRedirect(port)) => Verdict::Failed {
-                cause: format!("it redirects them to HTTPS, but no service publishes port {port}"),
-                advice: Some(format!("publish port {port}, or remove the redirect")),
-            },
-            RouteResult::Misdirected(Misdirection::NotHttp) => Verdict::Failed {
-                cause: "its server does not speak HTTP".into(),
-                advice: Some(ports::NEEDS_WEB_SERVER.into()),
-            },
-            RouteResult::Misdirected(Misdirection::Unpublished) => Verdict::Failed {
-                cause: "the route is only on that port of the proxy, which is not published".into(),
-                advice: Some(format!("publish port {}, or move the route to a published one", self.route.target.port)),
-            },
-            RouteResult::Misdirected(Misdirection::Shadowed(reason)) => Verdict::Failed {
-                cause: format!("another route takes them, because {}", cause::redacted(reason.clone(), self.stack)),
-                advice: Some("correct the labels of that router".into()),
+            RouteResult::Misdirected(misdirection) => Verdict::Failed {
+                cause: cause::redacted(misdirection.cause(&self.service.spec.name), self.stack),
+                advice: Some(cause::redacted(misdirection.advice(), self.stack)),
             },
             RouteResult::Failed(_) if self.is_parked() => Verdict::Untested(Reason::NoReplicas),
             RouteResult::Failed(None) => Verdict::Failed { cause: "it has no running task".into(), advice: None },

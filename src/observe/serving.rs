@@ -189,10 +189,11 @@ impl<'a> Survey<'a> {
         self.running.get(&service.id).map_or(&[], Vec::as_slice)
     }
 
-    /// Each route of each published TCP port, through every node that should answer on it.
+    /// Each route of each published TCP port, through every node that should answer on it. The routes that lack a
+    /// published port come first.
     pub(crate) fn routes(&mut self, service: &Service) -> Vec<RouteStatus> {
         let containers = &self.containers(service).to_vec();
-        let mut routes = Vec::new();
+        let mut routes = self.unpublished_routes(service);
         for port in probes::probed_ports(service, containers) {
             for (index, target) in probes::targets(port.target, containers).into_iter().enumerate() {
                 let mut probes = self.clients(service, port, containers, &target.request());
@@ -265,7 +266,8 @@ pub(crate) fn answer(world: &World, host: HostId, port: u16) -> &'static str {
     {
         let mut prober = Prober::new(world);
         for target in probes::targets(port, &[(server, container)]) {
-            let reply = prober.send(&Probe { from, to, entry: None, details: target.request() });
+            let probe = Probe { from, to, entry: None, details: target.request() };
+            let reply = prober.send(&probe);
             if reply.result == ProbeResult::Failed && !target.is_missed_by(&reply) {
                 return reply.outcome;
             }
@@ -273,9 +275,29 @@ pub(crate) fn answer(world: &World, host: HostId, port: u16) -> &'static str {
             if let Some(Ending::Lost(outcome) | Ending::Failed(outcome)) = endings.last() {
                 return outcome;
             }
+            // A survey reads the whole swarm, which is too slow for every evaluation of a condition.
+            if (reply.obstacle.is_some() || target.problem.is_some())
+                && let Some(misdirection) = misdirection_in(world, (server, container), target, probe)
+            {
+                return misdirection.outcome();
+            }
         }
     }
     packet_word(packet)
+}
+
+/// How the service of a container misdirects a probe.
+fn misdirection_in(
+    world: &World,
+    (host, container): (&Host, &Container),
+    target: Target,
+    probe: Probe,
+) -> Option<Misdirection> {
+    let swarm = world.swarms().into_iter().find(|swarm| swarm.contains(host.id))?;
+    let world = world.only(&swarm);
+    let mut survey = Survey::new(&world, &swarm)?;
+    let service = survey.state.services.get(container.task()?.service)?;
+    survey.route(service, Some(probe.to.1), target, vec![probe]).misdirection
 }
 
 pub(crate) fn published(service: &Service) -> &[PortConfig] {

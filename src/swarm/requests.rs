@@ -44,7 +44,7 @@ pub(crate) struct RequestDetails {
     pub headers: Vec<(String, String)>,
     /// Whether the client uses TLS. `None` if it speaks whatever the port expects.
     pub tls: Option<bool>,
-    /// The client uses the server's own protocol, so that a database responds too.
+    /// The client uses the server's own protocol, so that a database responds too, except on a port for browsers.
     pub native: bool,
     /// The path of a `load` or a call. Only a proxy looks at it; other servers respond as they do for `/`.
     pub proxy_path: Option<String>,

@@ -66,7 +66,7 @@ pub(crate) struct Rules {
     /// A condition knows which services exist while there is no leader.
     pub services_outlast_leader: bool,
     /// `answer` follows a request to its response, and only a successful request ends an outage. A server that does not
-    /// listen yet refuses a proxy like any other client.
+    /// listen yet refuses a proxy like any other client, and a load speaks HTTP to a port for browsers.
     pub requests_decide_serving: bool,
     /// A check on the output of `why` sees only the answer that was printed.
     pub why_has_one_answer: bool,

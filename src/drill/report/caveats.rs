@@ -65,7 +65,7 @@ impl Report<'_> {
         if parts.is_empty() { String::new() } else { format!(" Not tested: {}.", parts.join("; ")) }
     }
 
-    fn untested_notes(&self) -> Vec<String> {
+    pub(super) fn untested_notes(&self) -> Vec<String> {
         let all = Vec::from_iter(&self.drill.untested);
         let mut notes = Vec::new();
         for group in all.chunk_by(|a, b| a.reason == b.reason) {

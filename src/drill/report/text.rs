@@ -271,8 +271,13 @@ impl Report<'_> {
         join(lines)
     }
 
-    /// The findings alone, the most harmful first, and each cause once. Control characters are not escaped.
+    /// Only the findings, and what was not tested. Control characters are not escaped.
     pub fn to_quiet_text(&self) -> String {
+        self.findings_text() + &join(self.untested_notes())
+    }
+
+    /// The most harmful finding comes first, and each cause appears once.
+    fn findings_text(&self) -> String {
         let mut text = String::new();
         for part in partition(&self.ranked(), Entry::has_cause_of) {
             let others =
@@ -285,7 +290,7 @@ impl Report<'_> {
     /// The full report. Control characters are not escaped.
     pub fn to_text(&self) -> String {
         let mut text = join([vec![self.verdict(), self.scope()], self.remarks(), vec![String::new()]].concat());
-        text += &self.to_quiet_text();
+        text += &self.findings_text();
         text.extend(self.revealed_note().map(|note| note + "\n\n"));
         let mut section = |title: &str, lines: Vec<String>| {
             if !lines.is_empty() {

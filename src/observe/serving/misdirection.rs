@@ -1,7 +1,7 @@
 //! Recognises the routes whose clients never reach the backend, although no probe fails.
 
 use super::{Replies, RouteStatus, Survey, Target, probes, published};
-use crate::i18n::Text;
+use crate::i18n::{Text, t};
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::Service;
 use crate::swarm::world::{Obstacle, Probe};
@@ -16,10 +16,34 @@ pub(crate) enum Misdirection {
     ClosedRedirect(u16),
     /// Another route answers, because the proxy rejects this one for the given reason.
     Shadowed(Text),
-    /// Port 80 leads to a server with another protocol, such as FastCGI. Probes speak any.
-    NotHttp,
-    /// See [`Survey::unpublished_routes`].
-    Unpublished,
+    /// A route is only on this port. See [`Survey::unpublished_routes`].
+    Unpublished(u16),
+}
+
+impl Misdirection {
+    pub(crate) fn cause(&self, proxy: &str) -> Text {
+        match self {
+            Self::ClosedRedirect(port) => t!(cause_closed_redirect, proxy, port),
+            Self::Shadowed(reason) => t!(cause_shadowed_route, proxy, reason),
+            Self::Unpublished(port) => t!(cause_unpublished_route, proxy, port),
+        }
+    }
+
+    pub(crate) fn advice(&self) -> Text {
+        match self {
+            Self::ClosedRedirect(port) => t!(next_publish_redirect, port),
+            Self::Shadowed(_) => t!(next_correct_router),
+            Self::Unpublished(port) => t!(next_publish_route, port),
+        }
+    }
+
+    /// The [name](crate::swarm::network::connection::Outcome::word) of what a browser ends up with.
+    pub(super) fn outcome(&self) -> &'static str {
+        match self {
+            Self::ClosedRedirect(_) | Self::Unpublished(_) => "refused",
+            Self::Shadowed(_) => "error",
+        }
+    }
 }
 
 impl Survey<'_> {
@@ -33,12 +57,6 @@ impl Survey<'_> {
     ) -> Option<Misdirection> {
         if !replies.failed.is_empty() {
             return None;
-        }
-        let (_, container) = self.containers(service).first()?;
-        let runs_other_protocol =
-            container.program.own && !container.runtime.assumed_server && !container.contents.speaks_http();
-        if probe.to.1 == HTTP_PORT && probe.from == RequestSource::Outside && runs_other_protocol {
-            return Some(Misdirection::NotHttp);
         }
         let Some(Obstacle::Redirected(_, port)) = replies.bypassed else {
             return target.problem.clone().map(Misdirection::Shadowed);
@@ -56,7 +74,7 @@ impl Survey<'_> {
     }
 
     /// The routes of a public proxy that are only on a web port which it does not publish. Other ports may be internal.
-    pub(crate) fn unpublished_routes(&self, service: &Service) -> Vec<RouteStatus> {
+    pub(super) fn unpublished_routes(&self, service: &Service) -> Vec<RouteStatus> {
         let containers = self.containers(service);
         let open: Vec<u16> = published(service).iter().map(|port| port.target).collect();
         let unpublished = match (open.contains(&HTTP_PORT), open.contains(&HTTPS_PORT)) {
@@ -69,7 +87,7 @@ impl Survey<'_> {
         let mut routes = Vec::new();
         for target in probes::targets(unpublished, containers) {
             if target.backends.iter().any(|backend| !reachable.contains(backend)) {
-                let misdirection = Some(Misdirection::Unpublished);
+                let misdirection = Some(Misdirection::Unpublished(unpublished));
                 routes.push(RouteStatus {
                     published: Some(unpublished),
                     target,

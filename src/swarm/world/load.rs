@@ -164,13 +164,14 @@ impl World {
         let last = attempt.index == count;
         let sent = self.send(&connection, rng, 0, last);
         let mut queues = false;
-        if let PacketOutcome::Taken { by: backend, seen: source_address, .. } = sent.outcome
+        if let PacketOutcome::Taken { by: backend, seen: source_address, port, .. } = sent.outcome
             && !last
             && let Some(container) = self.hosts[backend.host.index()].engine.containers.get(&backend.container)
         {
             queues = container.contents.server.cpu.queues();
             let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
-            if !queues && responds_alone(container, sent.bottleneck) && latency <= timeout {
+            let is_rejected = self.env.rules.requests_decide_serving && container.rejects_browsers(to.1, port);
+            if !queues && !is_rejected && responds_alone(container, sent.bottleneck) && latency <= timeout {
                 if let Some(load) = self.env.asking.loads.get_mut(&number) {
                     load.record_success(
                         backend,

@@ -156,3 +156,20 @@ fn a_node_that_boots_without_a_leader_is_not_said_to_wait_for_gossip() {
     let answer = lab.run("kill m2; kill m3; kill w1; wait 30s; boot w1; wait 30s; curl -s w1; why request").unwrap();
     assert!(answer.contains("leader") && !answer.contains("propagating"), "{answer}");
 }
+
+#[test]
+fn a_port_for_browsers_is_served_only_by_http() {
+    for (ports, image, answer) in [
+        ("80:9000", "php:8-fpm", "empty"),
+        ("8080:6379", "redis:7", "empty"),
+        ("9000:9000", "php:8-fpm", "ok"),
+        ("8080:80", "nginx", "ok"),
+    ] {
+        let (port, _) = ports.split_once(':').unwrap();
+        let mut lab = Lab::new(1, 0);
+        lab.run(&format!("docker service create -q --name app -p {ports} {image}")).unwrap();
+        lab.check(&format!("answer('m1', {port}) == '{answer}'")).unwrap();
+        lab.run(&format!("(load http://m1:{port}/ rate=5/s for=2s) || true")).unwrap();
+        assert_eq!(lab.session().world().requests().failed, if answer == "ok" { 0 } else { 10 }, "{ports}");
+    }
+}

@@ -189,3 +189,10 @@ fn a_site_needs_a_published_port_that_speaks_http() {
     assert_eq!(ids(&deployed(&case("proxy.yml"), &site)), ["proxy not-serving"]);
     assert!(ids(&deployed(&case("proxy.yml"), &site.replace("443", "8081"))).is_empty());
 }
+
+#[test]
+fn quiet_output_names_what_was_not_tested() {
+    let sandbox = cases("quiet-drill");
+    assert_eq!(sandbox.ok("drill sound-traefik.yml --only quorum-loss --quiet", ""), "");
+    assert!(sandbox.ok("drill sound-traefik-alone.yml --only quorum-loss --quiet", "").contains("proxy"));
+}

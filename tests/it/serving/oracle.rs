@@ -29,6 +29,10 @@ const SHORT_TIMEOUT: Duration = Duration::from_millis(900);
 const REQUESTS_PER_NODE: usize = 6;
 /// Two series of requests differ in their latencies, and so may see each end of an outage a few requests apart.
 const TOLERANCE: Duration = Duration::from_millis(1_500);
+/// A request reaches its last server within this time.
+const TRANSIT: Duration = Duration::from_millis(20);
+/// nginx tries a failed backend again after 10 s.
+const RETRY: Duration = Duration::from_secs(11);
 
 type Period = (Time, Time);
 
@@ -75,10 +79,10 @@ fn truth(session: &Session, delay: Duration) -> (bool, bool) {
 }
 
 /// Whether a verdict on the services, such as "not serving (app)", allows this truth.
-fn allows(verdict: &str, (some_succeed, some_fail): (bool, bool)) -> bool {
+fn allows(session: &Session, verdict: &str, (some_succeed, some_fail): (bool, bool)) -> bool {
     if verdict.starts_with("serving slowly") {
         // A proxy waits for a lost task and then asks another, so the client's timeout decides.
-        some_fail
+        some_fail || truth(session, RETRY).1
     } else if verdict.starts_with("serving") {
         some_succeed && !some_fail
     } else if verdict.starts_with("partly serving") {
@@ -86,6 +90,11 @@ fn allows(verdict: &str, (some_succeed, some_fail): (bool, bool)) -> bool {
     } else {
         !some_succeed
     }
+}
+
+fn running_containers(session: &Session) -> usize {
+    let containers = session.world().hosts().iter().flat_map(|host| host.engine.containers.values());
+    containers.filter(|container| container.runs()).count()
 }
 
 /// Joins the periods that are less than `gap` apart.
@@ -138,6 +147,12 @@ impl Tally {
     }
 
     fn check_moment(&mut self, session: &Session) {
+        // Requests say nothing about this moment if a container starts or exits while they are on their way.
+        let mut later = session.clone();
+        pass(&mut later, TRANSIT);
+        if running_containers(&later) != running_containers(session) {
+            return self.check_moment(&later);
+        }
         let now = session.world().now();
         let actual = truth(session, Duration::ZERO);
         let answer = session.diagnose("").unwrap().render(Locale::ENGLISH);
@@ -145,7 +160,7 @@ impl Tally {
         let is_ok =
             Condition::parse(&format!("answer('{ENTRY}', 80) == 'ok'")).unwrap().judge(&WorldView(session.world()));
         let next = burst(session, Duration::ZERO, &[ENTRY], 1)[0];
-        self.add("verdict", allows(verdict, actual), format!("{verdict} at {now}, but {actual:?}"));
+        self.add("verdict", allows(session, verdict, actual), format!("{verdict} at {now}, but {actual:?}"));
         let agrees = (is_ok == Verdict::True) == next || verdict.starts_with("serving slowly");
         self.add("answer", agrees, format!("{is_ok:?} at {now}, {verdict}"));
     }
@@ -250,7 +265,7 @@ impl Case<'_> {
         let actual = truth(&sparse, Duration::ZERO);
         tally.add(
             "summary",
-            verdicts.last().is_some_and(|(_, it)| allows(it, actual)),
+            verdicts.last().is_some_and(|(_, it)| allows(&sparse, it, actual)),
             format!("{verdicts:?}, but {actual:?}"),
         );
     }

@@ -52,7 +52,13 @@ const TRAEFIK: &str = "
     deploy: { replicas: PROXIES, placement: { constraints: [node.role == manager] } }";
 
 /// Each replaces the first occurrence of a text, in the stacks that have it.
-const MISTAKES: [(&str, &str); 15] = [
+const MISTAKES: [(&str, &str); 18] = [
+    ("listen 80;", "listen 80; return 301 https://$host$request_uri;"),
+    (
+        "address=:80'",
+        "address=:80', '--entrypoints.tls.address=:443', --entrypoints.web.http.redirections.entrypoint.to=tls",
+    ),
+    ("entrypoints=web", "middlewares=missing"),
     ("'80:80'", "'80:8080'"),
     ("networks: [edge]", "networks: [back]"),
     ("app:80;", "app:8080;"),
@@ -104,10 +110,21 @@ services:
         if front == NGINX {
             stack.site = format!("server {{ listen 80; location / {{ {} }} }}\n", pick(random, &PASSES));
         }
-        if random.below(3) == 0 {
-            stack.make_mistake(random, server);
+        match random.below(24) {
+            0 => stack.use_fastcgi(server),
+            1..8 => stack.make_mistake(random, server),
+            _ => {}
         }
         stack
+    }
+
+    /// Sends HTTP to the port of PHP-FPM.
+    fn use_fastcgi(&mut self, server: &str) {
+        self.yaml = self.yaml.replacen(server, "image: php:8-fpm", 1).replace("server.port=80", "server.port=9000");
+        self.site = self.site.replace("app:80", "app:9000");
+        if self.front == "app" {
+            self.yaml = self.yaml.replace("'80:80'", "'80:9000'");
+        }
     }
 
     /// Some mistakes are harmless in some stacks. Only requests tell.

@@ -7,7 +7,9 @@ use super::harm::{Part, Parts};
 use super::replicas::Replicas;
 use super::status::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
-use super::{Question, command, failure, link, membership, network, node, ports, quorum, replicas, request, service};
+use super::{
+    Question, command, failure, link, membership, network, node, ports, proxy, quorum, replicas, request, service,
+};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::swarm::object::Service;
@@ -350,12 +352,17 @@ pub(super) fn probe_failures<'s>(
     cx: &Context<'_>,
     statuses: impl IntoIterator<Item = &'s ServiceStatus>,
 ) -> Vec<Entry> {
-    let failing =
-        statuses.into_iter().filter(|status| status.serving >= Serving::Partly && status.failed_probe.is_some());
-    failing.take(MAX_PROBED).filter_map(|status| probe_failure(cx, status)).collect()
+    let failing = statuses.into_iter().filter(|status| status.serving >= Serving::Partly);
+    let probed = failing.filter(|status| status.failed_probe.is_some() || status.misdirection.is_some());
+    probed.take(MAX_PROBED).filter_map(|status| probe_failure(cx, status)).collect()
 }
 
 fn probe_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
+    if let Some(misdirection) = &status.misdirection
+        && status.failed_probe.is_none()
+    {
+        return Some(Entry::new(&status.name, Topic::Request, proxy::misdirected(cx, &status.name, misdirection)));
+    }
     let finding = diagnose_probe(cx, &Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?)?;
     (finding.severity == Severity::Error).then(|| Entry::new(&status.name, Topic::Request, finding))
 }

@@ -4,6 +4,7 @@ use super::context::Context;
 use super::finding::{Finding, Severity, message_id, some_of};
 use super::{command, ports, request};
 use crate::i18n::t;
+use crate::observe::serving::Misdirection;
 use crate::shell::quote;
 use crate::swarm::daemon::image::{familiar, repository};
 use crate::swarm::network::connection::Outcome;
@@ -173,4 +174,17 @@ pub(super) fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Findin
         _ => finding.run(logs),
     };
     Some(finding.rated(if is_current { Severity::Error } else { Severity::Note }))
+}
+
+/// A proxy answers, but its clients never reach the backend.
+pub(super) fn misdirected(cx: &Context<'_>, name: &str, misdirection: &Misdirection) -> Finding {
+    let finding = Finding::error(misdirection.cause(name)).advise(misdirection.advice());
+    let Some(service) = cx.service(name) else { return finding };
+    if let Misdirection::ClosedRedirect(port) | Misdirection::Unpublished(port) = *misdirection
+        && ports::published(service).iter().all(|config| config.ingress)
+        && cx.running(service).iter().any(|(_, container)| container.listens(port.into()))
+    {
+        return finding.run(cx.update(service, &format!("--publish-add {port}:{port}")));
+    }
+    finding.run(cx.inspect(service))
 }

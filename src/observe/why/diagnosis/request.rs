@@ -265,7 +265,7 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         let lead = t!(cause_upstream_failed, server, url);
         return if finding.is_guess() { finding.fact(lead) } else { finding.after(lead) };
     }
-    if let Some(finding) = waited_too_long(cx, trace) {
+    if let Some(finding) = waited_too_long(cx, trace).or_else(|| not_http(cx, trace)) {
         return finding;
     }
     let found = match (&trace.to, &trace.outcome) {
@@ -304,6 +304,21 @@ fn waited_too_long(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
         };
         Finding::note(cause)
     }))
+}
+
+/// A port for browsers still leads to a server with another protocol.
+fn not_http(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
+    if trace.outcome != Some(Outcome::Empty) {
+        return None;
+    }
+    let attempt = attempt(cx, trace)?;
+    let container = server(cx, &attempt).filter(|container| container.runs())?;
+    let (service, config) = ports::publisher(cx, attempt.to.1)?;
+    if !container.rejects_browsers(config.published, config.target) {
+        return None;
+    }
+    let cause = t!(cause_not_http, service = service.name(), port = config.published, target = config.target);
+    Some(Finding::error(cause).advise(t!(next_web_server)).run(cx.inspect(service)))
 }
 
 fn last_hop(step: &Step, outcome: Text) -> Text {

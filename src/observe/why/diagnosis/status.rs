@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::{names, service};
 use crate::net::HostId;
-use crate::observe::serving::{self, Containers, Replies, Survey};
+use crate::observe::serving::{self, Containers, Misdirection, Replies, RouteResult, Survey};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::health::HealthStatus;
 use crate::swarm::network::record::Endpoint;
@@ -37,6 +37,7 @@ pub(super) struct ServiceStatus {
     /// The nodes at which every request fails, if none fails at any other.
     pub(super) failing_nodes: Vec<HostId>,
     pub(super) failed_probe: Option<Probe>,
+    pub(super) misdirection: Option<Misdirection>,
 }
 
 /// The status of each selected service that is meant to run, or that publishes a port.
@@ -78,17 +79,27 @@ fn has_completed(state: &State, job: &Service) -> bool {
 }
 
 fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Option<ServiceStatus> {
-    let mut replies = survey.traffic(service);
+    let mut traffic = survey.traffic(service);
     let routes = survey.routes(service);
-    let has_clients = !routes.is_empty() || !replies.answering.is_empty() || !replies.failed.is_empty();
+    let has_clients = !routes.is_empty() || !traffic.answering.is_empty() || !traffic.failed.is_empty();
+    let mut replies = Replies::default();
+    let mut misdirection = None;
     for route in routes {
-        replies.merge(route.replies);
+        match route.result() {
+            RouteResult::Misdirected(found) => misdirection = Some(found.clone()),
+            _ => replies.merge(route.replies),
+        }
     }
-    let Replies { answering, failed, is_slow, .. } = replies;
+    if misdirection.is_some() {
+        // A load counts only the status, whichever route has answered.
+        traffic.answering.clear();
+    }
+    traffic.merge(replies);
+    let Replies { answering, failed, is_slow, .. } = traffic;
     let containers = survey.containers(service);
     let serving = if !answering.is_empty() {
         let whole = if is_slow { Serving::Slowly } else { Serving::All };
-        if failed.is_empty() { whole } else { Serving::Partly }
+        if failed.is_empty() && misdirection.is_none() { whole } else { Serving::Partly }
     } else if !has_clients && containers.iter().any(|(_, container)| is_ready(cx, container)) {
         Serving::Running
     } else if !has_clients && is_idle(cx, survey.state, service) {
@@ -110,6 +121,7 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
         restarts: service::restart_loop(cx, service),
         failing_nodes,
         failed_probe: failed.into_iter().next().map(|failure| failure.probe),
+        misdirection,
     })
 }
 

@@ -357,6 +357,17 @@ impl Container {
             && (is_early || self.runtime.data.as_ref().is_some_and(|data| data.phase != super::DataPhase::Open))
     }
 
+    /// Whether the image's server speaks HTTP on a port. A database's or queue's secondary ports often serve a web interface.
+    pub(crate) fn speaks_http_on(&self, port: u16) -> bool {
+        self.contents.speaks_http() || self.ports.as_deref().unwrap_or(&self.behaviour.listen).first() != Some(&port)
+    }
+
+    /// Whether a host's port is one that browsers use, and leads to a `target` port with another protocol, such as FastCGI.
+    pub(crate) fn rejects_browsers(&self, published: u16, target: u16) -> bool {
+        let is_web_port = matches!(published, 80 | 8000 | 8080) && published != target;
+        is_web_port && self.program.own && !self.runtime.assumed_server && !self.speaks_http_on(target)
+    }
+
     /// The ports that its image exposes.
     pub fn exposed(&self) -> Vec<u16> {
         let mut ports = self.behaviour.listen.clone();

@@ -116,9 +116,9 @@ impl World {
         let Some(open) = self.env.asking.open.get_mut(&number) else { return false };
         let port = (open.connection.accepted_port, false);
         let listener = container.runtime.has_socket(port) || !container.program.own;
-        // A database's or queue's secondary ports often serve a web interface.
-        let main_port = container.ports.as_deref().unwrap_or(&container.behaviour.listen).first();
-        let http = open.details.native || container.contents.speaks_http() || main_port != Some(&port.0);
+        let fails_browser =
+            self.env.rules.requests_decide_serving && container.rejects_browsers(open.connection.to.1, port.0);
+        let http = (open.details.native && !fails_browser) || container.speaks_http_on(port.0);
         if !listener && http && open.request.method != TCP {
             return false;
         }

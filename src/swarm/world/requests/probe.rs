@@ -125,7 +125,7 @@ impl<'a> Prober<'a> {
         if outcome == PacketOutcome::Refused {
             reply.obstacle = Some(Obstacle::Refused(probe.to.1));
         }
-        let PacketOutcome::Taken { by, .. } = outcome else { return reply };
+        let PacketOutcome::Taken { by, port, .. } = outcome else { return reply };
         let Some(container) = world.running_container(by) else { return reply };
         let net = &world.env.net;
         let legs = walk.legs.into_iter().flatten().filter(|(a, b)| a != b);
@@ -134,7 +134,7 @@ impl<'a> Prober<'a> {
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
         let is_lossy = links.any(|link| link.loss_per_million > 0);
         let is_simple = responds_alone(container, walk.narrow) && transit + container.behaviour.answers_after < SLOW;
-        if is_simple {
+        if is_simple && !container.rejects_browsers(probe.to.1, port) {
             reply.result = ProbeResult::Served;
             reply.servers.push(by);
         } else {
