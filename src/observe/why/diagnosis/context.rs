@@ -8,6 +8,7 @@ use crate::observe::why::History;
 use crate::shell::quote;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::health::Health;
+use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::{Network, NetworkKey, Node, Service, ServiceKey, Task, TaskState};
 use crate::swarm::store::{ChangeReason, State};
 use crate::swarm::world::quorum::{Quorum, RaftMember};
@@ -108,7 +109,7 @@ pub(super) struct Context<'a> {
     pub(super) lab: Option<&'a dyn Sandbox>,
     pub(super) contact: Cache<HostId, Option<Finding>>,
     pub(super) network_findings: Cache<NetworkKey, Vec<Finding>>,
-    running: BTreeMap<ServiceKey, Vec<(&'a Host, &'a Container)>>,
+    running: Cache<ServiceKey, Vec<Endpoint>>,
     newest_nodes: BTreeMap<HostId, &'a Node>,
     ends: OnceCell<BTreeMap<SlotName, Vec<Time>>>,
     depth: Cell<u8>,
@@ -133,7 +134,7 @@ impl<'a> Context<'a> {
         if !quorum.is_available() {
             (followers, quorum) = (Vec::new(), world.quorum_of(&raft_members));
         }
-        let mut cx = Self {
+        Self {
             world,
             swarm,
             history: History::of(world),
@@ -148,7 +149,7 @@ impl<'a> Context<'a> {
             lab,
             contact: Cache::new(),
             network_findings: Cache::new(),
-            running: BTreeMap::new(),
+            running: Cache::new(),
             newest_nodes: state
                 .iter()
                 .flat_map(|state| state.nodes.values())
@@ -157,9 +158,7 @@ impl<'a> Context<'a> {
             ends: OnceCell::new(),
             depth: Cell::new(0),
             probing: Cell::new(0),
-        };
-        cx.running = cx.services().map(|service| (service.key, cx.find_running(service))).collect();
-        cx
+        }
     }
 
     /// Estimates the work of building and examining it so far, in events.
@@ -281,14 +280,22 @@ impl<'a> Context<'a> {
 
     /// The containers of a service that run and are meant to.
     pub(super) fn running(&self, service: &Service) -> Vec<(&'a Host, &'a Container)> {
-        self.running.get(&service.key).cloned().unwrap_or_default()
+        let Some(current) = self.state.and_then(|state| state.services.get(service.key)) else { return Vec::new() };
+        let endpoints = self.running.get(service.key, || self.find_running(current));
+        endpoints.into_iter().filter_map(|at| self.container_at(at)).collect()
     }
 
-    fn find_running(&self, service: &Service) -> Vec<(&'a Host, &'a Container)> {
+    pub(super) fn container_at(&self, at: Endpoint) -> Option<(&'a Host, &'a Container)> {
+        let host = self.world.host(at.host);
+        Some((host, host.engine.containers.get(&at.container)?))
+    }
+
+    fn find_running(&self, service: &Service) -> Vec<Endpoint> {
         let tasks = self.tasks(service);
         let tasks = tasks.filter(|task| task.status.state == TaskState::Running && task.desired <= TaskState::Complete);
         let containers = tasks.filter_map(|task| Some((self.host_of(task)?, self.container_of(task)?)));
-        containers.filter(|(_, container)| container.runs()).collect()
+        let running = containers.filter(|(_, container)| container.runs());
+        running.map(|(host, container)| Endpoint::new(host.id, container.id)).collect()
     }
 
     /// A container's health now. The stored state lags, because probes that change nothing are applied lazily.

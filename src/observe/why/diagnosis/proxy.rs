@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id, some_of};
-use super::{command, ports, request};
+use super::{command, ports};
 use crate::i18n::t;
 use crate::observe::serving::Misdirection;
 use crate::shell::quote;
@@ -152,7 +152,7 @@ pub(super) fn misrouted(cx: &Context<'_>, trace: &RequestTrace) -> Option<Findin
         return None;
     }
     let steps = cx.world.env.requests().paths(trace.number).last()?;
-    let (_, container) = request::container(cx, page.by)?;
+    let (_, container) = cx.container_at(page.by)?;
     let service = cx.owner(container);
     let labels = service.filter(|service| is_traefik(service) && page.is_error());
     let labels = labels.and_then(|service| api_client_on_worker(cx, service).or_else(|| traefik(cx, service)));

@@ -185,21 +185,16 @@ pub(super) fn diagnose_last(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     }
 }
 
-pub(super) fn container<'a>(cx: &Context<'a>, at: Endpoint) -> Option<(&'a Host, &'a Container)> {
-    let host = cx.world.host(at.host);
-    Some((host, host.engine.containers.get(&at.container)?))
-}
-
 /// The container that sent a request.
 pub(super) fn client<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<(&'a Host, &'a Container)> {
     let RequestSource::Container(at) = trace.from else { return None };
-    container(cx, at)
+    cx.container_at(at)
 }
 
 /// The container that a packet was meant for.
 fn server<'a>(cx: &Context<'a>, attempt: &Attempt<'_>) -> Option<&'a Container> {
     if let Some(backend) = attempt.backend {
-        return container(cx, backend).map(|(_, container)| container);
+        return cx.container_at(backend).map(|(_, container)| container);
     }
     let (address, port) = attempt.to;
     cx.hosts().find_map(|host| {
@@ -351,7 +346,7 @@ fn has_recovered(cx: &Context<'_>, trace: &RequestTrace) -> bool {
 fn answered(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     let Some(Outcome::Answered(page)) = &trace.outcome else { return Finding::note(t!(answer_no_response_yet)) };
     let (server, status) = (place_text(cx.world, RequestSource::Container(page.by)), page.status);
-    let owner = container(cx, page.by).and_then(|(_, container)| cx.owner(container));
+    let owner = cx.container_at(page.by).and_then(|(_, container)| cx.owner(container));
     let logs = owner.and_then(|service| cx.manager(&format!("docker service logs --tail 20 {}", service.name())));
     if status >= 400 {
         let is_current = status >= 500 && !super::command::changed_since(cx, trace.begun);
@@ -426,7 +421,7 @@ fn outside_name(cx: &Context<'_>, trace: &RequestTrace, name: &str) -> Option<Fi
 
 fn own_loopback(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     let (RequestSource::Container(at), (address, port)) = (attempt.from, attempt.to) else { return None };
-    let (_, own) = container(cx, at).filter(|_| address.is_loopback())?;
+    let (_, own) = cx.container_at(at).filter(|_| address.is_loopback())?;
     let listens = |service: &&Service| {
         let is_own = cx.owner(own).is_some_and(|owner| owner.key == service.key);
         !is_own && cx.running(service).iter().any(|(_, container)| container.listens(u32::from(port)))
@@ -473,7 +468,7 @@ fn closed_port(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     }
     let backend = server(cx, attempt)?;
     let port = refused_port(attempt)?;
-    let client = if let RequestSource::Container(at) = attempt.from { container(cx, at) } else { None };
+    let client = if let RequestSource::Container(at) = attempt.from { cx.container_at(at) } else { None };
     early_traffic(cx, attempt).or_else(|| match client {
         Some((_, proxy)) if attempt.for_another && proxy.proxy().is_some() => {
             ports::closed_to_proxy(cx, proxy, backend, port)
@@ -526,7 +521,7 @@ fn overlapping_subnet(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding
 fn no_gateway(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     let (RequestSource::Container(at), _) = (attempt.from, attempt.hop("why_hop_no_gateway")?) else { return None };
     let service = cx
-        .owner(container(cx, at)?.1)
+        .owner(cx.container_at(at)?.1)
         .filter(|service| cx.networks_of(service).iter().any(|each| each.spec.internal))?;
     Some(Finding::error(t!(cause_internal_network, name = service.name())).run(cx.inspect(service)))
 }
@@ -538,7 +533,7 @@ fn stale_address(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     let holds =
         |attachments: &[crate::swarm::object::Attachment]| attachments.iter().any(|each| each.address == Some(address));
     let sender = match attempt.from {
-        RequestSource::Container(at) => Some(container(cx, at)?),
+        RequestSource::Container(at) => Some(cx.container_at(at)?),
         _ => None,
     };
     let is_attached = sender.is_some_and(|(host, own)| {

@@ -42,8 +42,13 @@ pub(super) struct ServiceStatus {
 
 /// The status of each selected service that is meant to run, or that publishes a port.
 pub(super) fn statuses(cx: &Context<'_>, selects: impl Fn(&Service) -> bool) -> Vec<ServiceStatus> {
+    let all = serving::known_state(cx.world, cx.swarm).into_iter().flat_map(|state| state.services.values());
+    let mut services = all.filter(|service| !service.spec.mode.is_job() && selects(service)).peekable();
+    // A survey reads every container, and jobs leave many behind.
+    if services.peek().is_none() {
+        return Vec::new();
+    }
     let Some(mut survey) = Survey::new(cx.world, cx.swarm) else { return Vec::new() };
-    let services = survey.state.services.values().filter(|service| !service.spec.mode.is_job() && selects(service));
     let statuses = services.filter_map(|service| status(cx, &mut survey, service)).collect();
     cx.probing.set(cx.probing.get() + survey.work());
     statuses
