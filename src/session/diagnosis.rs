@@ -94,7 +94,7 @@ impl Session {
 
     /// The two verdicts of a swarm's assessment.
     pub(crate) fn verdicts(&self, swarm: &Swarm) -> [Verdict; 2] {
-        self.ask(HostId(0), |question| Assessment::verdicts_of(question, swarm))
+        Assessment::verdicts_of(&self.world, swarm)
     }
 
     pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {

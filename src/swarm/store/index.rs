@@ -37,7 +37,7 @@ pub(super) struct ServiceTasks {
 }
 
 impl ServiceTasks {
-    pub(super) fn iter(&self) -> impl Iterator<Item = &(TaskKey, u32)> {
+    pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = &(TaskKey, u32)> {
         self.older.iter().flat_map(|(chunk, _)| chunk.iter()).chain(&self.newest)
     }
 

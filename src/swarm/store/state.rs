@@ -144,7 +144,7 @@ impl State {
     }
 
     /// Tasks of a service, oldest first.
-    pub fn tasks_of_service(&self, service: ServiceKey) -> impl Iterator<Item = &Arc<Task>> {
+    pub fn tasks_of_service(&self, service: ServiceKey) -> impl DoubleEndedIterator<Item = &Arc<Task>> {
         self.tasks_of_service
             .get(service)
             .into_iter()

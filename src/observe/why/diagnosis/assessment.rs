@@ -175,9 +175,11 @@ impl Assessment {
         Self::new(&Context::new(question, &world, swarm))
     }
 
-    /// Only the verdicts on the services and on the control plane, which cost less than the findings.
-    pub(crate) fn verdicts_of(question: &Question<'_>, swarm: &Swarm) -> [Verdict; 2] {
-        let world = question.world.only(swarm);
+    /// Only the verdicts on the services and on the control plane, which cost less than the findings and do not depend
+    /// on the commands that were typed.
+    pub(crate) fn verdicts_of(world: &World, swarm: &Swarm) -> [Verdict; 2] {
+        let question = &Question { world, here: HostId(0), commands: &[], ufw: &[], lab: None };
+        let world = world.only(swarm);
         let cx = &Context::new(question, &world, swarm);
         [Verdict::of_services(cx, &status::statuses(cx, |_| true)), Verdict::of_control_plane(cx)]
     }

@@ -70,7 +70,8 @@ pub(super) fn completed_jobs<'a>(cx: &Context<'a>) -> Vec<&'a Arc<str>> {
 fn has_completed(state: &State, job: &Service) -> bool {
     let Some(status) = job.job_status else { return false };
     let mut completed = 0;
-    for task in state.tasks_of_service(job.key).filter(|task| task.job_iteration == Some(status.iteration)) {
+    // The newest tasks are the likeliest to be unfinished.
+    for task in state.tasks_of_service(job.key).rev().filter(|task| task.job_iteration == Some(status.iteration)) {
         if task.status.state == TaskState::Complete {
             completed += 1;
         } else if task.desired <= TaskState::Complete {
