@@ -30,6 +30,8 @@ const OLD_TASK_TIMEOUT: Duration = Duration::from_secs(60);
 const MARGIN: Duration = Duration::from_secs(20);
 const MAX_WINDOW: Duration = Duration::from_hours(6);
 const REQUESTS_PER_SECOND: u32 = 5;
+/// At the rate of its proxy, the two loads would take turns at a round robin, and each would always reach the same task.
+const BACKEND_REQUESTS_PER_SECOND: u32 = 7;
 
 const CLIENT_IMAGE: &str = "drill/client:1";
 pub(super) const BROKEN_IMAGE: &str = "drill/broken:1";
@@ -321,7 +323,7 @@ impl<'a> Setup<'a> {
     }
 
     /// Requests to a service until `end`. They enter at a node that is not `affected`, if there is one.
-    fn traffic(&self, profile: &Profile, affected: &[&str], end: Duration) -> Option<Step> {
+    fn traffic(&self, profile: &Profile, all: &[Profile], affected: &[&str], end: Duration) -> Option<Step> {
         let service = &profile.service;
         let entry = entry_hosts(self.cluster).into_iter().find(|host| !affected.contains(host));
         let published = |port: &u16| match entry {
@@ -337,7 +339,9 @@ impl<'a> Setup<'a> {
             Route::Overlay { port, .. } => format!("{}:{port}/ from={}", service.spec.name, client(entry?)),
         };
         let at = if service.has_host_port() { self.start - WARM_UP } else { self.start };
-        let load = format!("load http://{target} rate={REQUESTS_PER_SECOND}/s for={}", end - at);
+        let is_backend = all.iter().any(|proxy| proxy.service.backends.contains(&service.name));
+        let rate = if is_backend { BACKEND_REQUESTS_PER_SECOND } else { REQUESTS_PER_SECOND };
+        let load = format!("load http://{target} rate={rate}/s for={}", end - at);
         Some(self.step(traffic_step(service), at, load))
     }
 
@@ -350,7 +354,7 @@ impl<'a> Setup<'a> {
         window: Duration,
     ) -> Experiment {
         let end = self.start + window;
-        let mut steps: Vec<Step> = profiles.iter().filter_map(|it| self.traffic(it, affected, end)).collect();
+        let mut steps: Vec<Step> = profiles.iter().filter_map(|it| self.traffic(it, profiles, affected, end)).collect();
         steps.sort_by_key(|step| step.at);
         let mut tables = String::new();
         for step in &steps {

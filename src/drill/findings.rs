@@ -217,7 +217,7 @@ fn reason(result: &ServiceResult) -> &str {
 }
 
 /// Whether a short outage matters, can be prevented, and can be told from the failures that it has anyway.
-fn should_stay_up(service: &Service) -> bool {
+pub(super) fn should_stay_up(service: &Service) -> bool {
     !service.fails_from_start && !service.is_single_writer() && !service.role.auxiliary
 }
 

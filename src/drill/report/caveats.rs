@@ -47,7 +47,7 @@ impl Report<'_> {
 
     /// The lines below the verdict: the caveats, and what JSON has under `not_tested` and `services`.
     pub(super) fn remarks(&self) -> Vec<String> {
-        self.untested_notes().into_iter().chain(self.caveats()).chain(self.proxy_outages()).collect()
+        self.untested_notes().into_iter().chain(self.caveats()).chain(self.other_outages()).collect()
     }
 
     /// The sentence that follows the verdict, with a space before it. It is empty if everything was tested.
@@ -75,24 +75,30 @@ impl Report<'_> {
         notes
     }
 
-    /// A proxy's clients can have an outage while tasks run throughout, as when Traefik has yet to find the new ones.
-    fn proxy_outages(&self) -> Option<String> {
+    /// Clients can have an outage while tasks run throughout, as when Traefik has yet to find the new ones.
+    fn other_outages(&self) -> Option<String> {
         let mut outages = Vec::new();
-        for proxy in self.drill.stack.services.iter().filter(|it| it.forwards && !it.fails_from_start) {
+        for service in self.drill.stack.services.iter().filter(|it| !it.fails_from_start) {
+            if !service.forwards && !findings::should_stay_up(service) {
+                continue;
+            }
             let entries = self
                 .entries
                 .iter()
-                .filter(|it| it.finding.service == proxy.name || proxy.backends.contains(&it.finding.service));
+                .filter(|it| it.finding.service == service.name || service.backends.contains(&it.finding.service));
             let reported: Vec<&Kind> =
                 entries.flat_map(|it| &it.evidence).flat_map(|evidence| &evidence.kinds).collect();
-            let rows = self.rows.iter().filter(|row| row.service == proxy.name && row.outage > Duration::ZERO);
+            let rows = self
+                .rows
+                .iter()
+                .filter(|row| row.service == service.name && row.outage > Duration::ZERO && row.requests.0 > 0);
             // A short outage in a restart is a finding for no service.
             let rows = rows
                 .filter(|row| !reported.contains(&&row.kind) && !row.kind.is_restart() && !row.kind.stops_managers());
             if let Some(row) = rows.max_by_key(|row| row.outage) {
                 let length =
                     if row.outage == Duration::MAX { "to the end".into() } else { findings::seconds(row.outage) };
-                outages.push(format!("{} ({}, {length})", proxy.name, row.kind.name()));
+                outages.push(format!("{} ({}, {length})", service.name, row.kind.name()));
             }
         }
         listing("For a time, every request failed at", outages, " --max-outage makes that a finding.")

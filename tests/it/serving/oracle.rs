@@ -33,6 +33,8 @@ const TOLERANCE: Duration = Duration::from_millis(1_500);
 const TRANSIT: Duration = Duration::from_millis(20);
 /// nginx tries a failed backend again after 10 s.
 const RETRY: Duration = Duration::from_secs(11);
+/// How long the generated nginx remembers a failed lookup. The client's own requests decide when that begins.
+const DNS_CACHE: Duration = Duration::from_secs(5);
 
 type Period = (Time, Time);
 
@@ -248,7 +250,9 @@ impl Case<'_> {
         let sparse = self.run(&lines, duration);
         let reported = &sparse.world().requests().outages;
         let verdicts = summary_verdicts(&self.report(&lines, duration));
-        for (from, to) in total_outages(failures) {
+        let cached = if self.stack.site.contains("resolver") { DNS_CACHE } else { Duration::ZERO };
+        let certain = total_outages(failures).into_iter().map(|(from, to)| (from, to - cached));
+        for (from, to) in certain.filter(|(from, to)| *to - *from >= Duration::from_secs(1)) {
             let inside = from + TOLERANCE..to - TOLERANCE;
             tally.add(
                 "sparse load",
@@ -326,7 +330,10 @@ fn check(seed: u64, tally: &mut Tally) -> String {
     tally.check_moment(&session);
     let subject = if some_fail { "drill of a failing stack" } else { "drill of a serving stack" };
     tally.add(subject, report["passed"] != some_fail, format!("{} {}", report["findings"], report["caveats"]));
-    if let Some(row) = report["services"][stack.front].as_object().and_then(|rows| rows.values().next()) {
+    // A load does not follow a redirect, so it cannot measure one that leads nowhere.
+    if !stack.redirects()
+        && let Some(row) = report["services"][stack.front].as_object().and_then(|rows| rows.values().next())
+    {
         // The requests go on after the drill's, which may have stopped too early.
         let count = row["requests"].as_u64().unwrap() + 100;
         let length = INTERVAL * count as i64;
@@ -353,4 +360,15 @@ fn every_judge_agrees_with_plain_requests() {
     }
     println!("agreed: {:?}", tally.agreed);
     assert!(tally.disagreed.is_empty(), "disagreed: {:?}", tally.disagreed);
+}
+
+/// In the first, a proxy shares a load balancer with the drill's client. In the second, a rollback fails requests while tasks run.
+#[test]
+#[ignore = "slow"]
+fn a_drill_neither_invents_nor_hides_a_short_outage() {
+    let mut tally = Tally::default();
+    for seed in [2215, 2462] {
+        check(seed, &mut tally);
+    }
+    assert_eq!(tally.details, "");
 }

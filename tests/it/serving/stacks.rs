@@ -118,6 +118,10 @@ services:
         stack
     }
 
+    pub fn redirects(&self) -> bool {
+        self.site.contains("return 301") || self.yaml.contains(".redirections.")
+    }
+
     /// Sends HTTP to the port of PHP-FPM.
     fn use_fastcgi(&mut self, server: &str) {
         self.yaml = self.yaml.replacen(server, "image: php:8-fpm", 1).replace("server.port=80", "server.port=9000");
