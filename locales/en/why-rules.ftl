@@ -7,6 +7,7 @@ answer_next = Next:
 answer_also = Also found:
 answer_item = - { $item }
 answer_see = { $cause } See `{ $command }`.
+answer_details = For details, run `{ $command }`.
 answer_sentence = { $text }.
 answer_more = Not shown: { $count } more.
 answer_no_rules = { $name } is { $kind }; ask about a service that uses it, or run `why` alone
@@ -227,6 +228,7 @@ cause_not_published = { $service } listens on port { $port }, but does not publi
 evidence_command = Command:
 next_add_health_check = Add a health check that passes only when the server listens.
 next_publish_target = Forward to the port on which the server listens.
+next_target_or_swap = The order is PUBLISHED:TARGET. If you meant { $port }:{ $published }, publish that. To keep clients on port { $published }:
 next_use_port = Connect to port { $ports }.
 next_publish = Publish it.
 

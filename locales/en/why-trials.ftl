@@ -7,7 +7,14 @@ trial_serving = Tried on a copy: { $again ->
 trial_recovered = Tried on a copy: { $parts } recovered within { $time }.
 trial_helped = Tried on a copy: this repaired only a part of the problem.
 trial_left = Not repaired: { $parts }.
-trial_verdicts = Tried on a copy, with this result after { $time }. { $services }. { $control_plane }.
+trial_gain = Tried on a copy: { $gain } within { $time }.
+trial_managers = { $reachable } of { $total } managers reachable
+trial_nodes_ready = { $nodes } { $count ->
+    [one] was
+   *[other] were
+} Ready
+trial_cause_gone = Tried on a copy: this cause was gone after { $time }.
+trial_election = An election briefly interrupted the control plane.
 trial_recovers_alone = On a copy that was left alone, { $parts } recovered within { $time }.
 trial_settles_alone = On a copy that was left alone, the change was complete within { $time }.
 trial_still_changing = On a copy that was left alone, the change was still under way after { $time }.
@@ -28,7 +35,12 @@ trial_requests = requests to port { $port }
 trial_data = the data of { $service }
 next_sequence = No single command was enough. Run these in order:
 next_end_faults = End the faults that are still active:
-next_no_repair_needed = No repair is needed. To see what you could change:
 next_back_up_first = The new image could have changed the data of { $service }, so back it up first.
 next_partial = This helps only { $parts }:
 next_other_repair = This command repaired it:
+next_one_update = Make these changes in one update:
+next_only_wait = Give Swarm time:
+next_boot = Power the host on:
+next_start_daemon = Start the daemon:
+next_resume_daemon = Resume the daemon:
+next_match_stack_file = Correct the stack file too if it differs, or the next deploy undoes this.

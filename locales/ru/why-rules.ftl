@@ -7,6 +7,7 @@ answer_next = Что дальше:
 answer_also = Также найдено:
 answer_item = - { $item }
 answer_see = { $cause } См. `{ $command }`.
+answer_details = Подробности: `{ $command }`.
 answer_sentence = { $text }.
 answer_more = Не показано: ещё { $count }.
 answer_no_rules = { $name } — это { $kind }; спросите о сервисе, который использует этот объект, или выполните `why` без аргументов
@@ -227,6 +228,7 @@ cause_not_published = { $service } слушает порт { $port }, но не 
 evidence_command = Команда:
 next_add_health_check = Добавьте health check, который проходит, только когда сервер слушает порт.
 next_publish_target = Направьте трафик на порт, который слушает сервер.
+next_target_or_swap = Порядок такой: ОПУБЛИКОВАННЫЙ:ЦЕЛЕВОЙ. Если имелось в виду { $port }:{ $published }, опубликуйте так. Чтобы клиенты остались на порту { $published }:
 next_use_port = Подключайтесь к порту { $ports }.
 next_publish = Опубликуйте его.
 

@@ -2,12 +2,19 @@ trial_serving = Проверено на копии: запросы { $again ->
     [true] снова обслуживаются
    *[false] обслуживаются
 } не позже чем через { $time }.
-trial_recovered = Проверено на копии. Восстановлено не позже чем через { $time }: { $parts }.
+trial_recovered = Проверено на копии. Восстановлено в пределах { $time }: { $parts }.
 trial_helped = Проверено на копии: это устраняет только часть проблемы.
 trial_left = Не исправлено: { $parts }.
-trial_verdicts = Проверено на копии, результат через { $time }. { $services }. { $control_plane }.
-trial_recovers_alone = На копии без вмешательства восстановлено не позже чем через { $time }: { $parts }.
-trial_settles_alone = На копии без вмешательства изменение завершилось не позже чем через { $time }.
+trial_gain = Проверено на копии: { $gain } в пределах { $time }.
+trial_managers = доступно менеджеров { $reachable } из { $total }
+trial_nodes_ready = { $nodes } { $count ->
+    [1] перешёл
+   *[other] перешли
+} в Ready
+trial_cause_gone = Проверено на копии: через { $time } этой причины уже не было.
+trial_election = Выборы лидера ненадолго прервали управление.
+trial_recovers_alone = На копии без вмешательства восстановлено в пределах { $time }: { $parts }.
+trial_settles_alone = На копии без вмешательства изменение завершилось в пределах { $time }.
 trial_still_changing = На копии без вмешательства изменение не завершилось и через { $time }.
 trial_alone_fails = На копии без вмешательства не восстановлено и через { $time }: { $parts }.
 trial_nothing_worked = Ни одного из исправлений, проверенных на копиях, не хватило (всего { $count }).
@@ -23,7 +30,12 @@ trial_requests = запросы на порт { $port }
 trial_data = данные { $service }
 next_sequence = Одной команды не хватило. Выполните по порядку:
 next_end_faults = Устраните действующие сбои:
-next_no_repair_needed = Исправлять ничего не нужно. Чтобы узнать, что можно изменить:
 next_back_up_first = Новый образ мог изменить данные { $service }, поэтому сначала сделайте резервную копию.
 next_partial = Это поможет только частично ({ $parts }):
 next_other_repair = Помогла эта команда:
+next_one_update = Внесите эти изменения одним обновлением:
+next_only_wait = Дайте Swarm время:
+next_boot = Включите хост:
+next_start_daemon = Запустите демон:
+next_resume_daemon = Возобновите работу демона:
+next_match_stack_file = Исправьте и файл стека, если он отличается, иначе deploy это отменит.

@@ -336,7 +336,7 @@ impl StepEvaluator {
                 self.counted.extend(self.commands_seen..session.done());
             }
             self.missed_why |= self.fails_only_on_why(&view);
-            // An earlier model also matched answers that it did not print. Its recording shows that by entering the next step.
+            // An earlier model matched text that today's answer lacks. Its recording shows that by entering the next step.
             self.was_held |= self.missed_why && !session.world().env.rules.why_has_one_answer;
             self.commands_seen = session.done();
         }

@@ -44,6 +44,13 @@ pub struct Restored {
     pub(super) remarks: Vec<Text>,
 }
 
+/// Whether a recording ends in a step that its own model may have completed with another answer of `why`.
+fn may_need_other_why(recording: &Recording, flow: &Flow) -> bool {
+    !Rules::of_model(&recording.model).why_has_one_answer
+        && flow.phase() == Phase::Works
+        && flow.evaluator().is_some_and(|evaluator| evaluator.missed_why)
+}
+
 impl Restored {
     /// Replays a recording of `lesson`.
     ///
@@ -84,8 +91,9 @@ impl Restored {
             match replay_exactly(recording, start_index, lesson) {
                 // The events are the same, but that model may have judged them by other rules.
                 Ok((_, Some(flow))) if !same_model && (flow.missed_step || flow.phase() == Phase::Broken) => {}
+                Ok((_, Some(flow))) if may_need_other_why(recording, &flow) => {}
                 Ok((session, Some(flow))) if same_setup && flow.foul.is_none() => {
-                    return Ok(Self { session, flow, remarks }.with_remark_on_why(recording));
+                    return Ok(Self { session, flow, remarks });
                 }
                 Err(error) if same_model => return Err(Outcome::Refused(error.to_string())),
                 _ => {}
@@ -97,12 +105,9 @@ impl Restored {
         Ok(restored.with_remark_on_why(recording))
     }
 
-    /// Says so if the recording ends in a step that its own model may have completed with an answer that it did not print.
+    /// Says so if the last step may have lost its points to a change of `why`.
     fn with_remark_on_why(mut self, recording: &Recording) -> Self {
-        if !Rules::of_model(&recording.model).why_has_one_answer
-            && self.flow.phase() == Phase::Works
-            && self.flow.evaluator().is_some_and(|evaluator| evaluator.missed_why)
-        {
+        if may_need_other_why(recording, &self.flow) {
             self.remarks.extend(self.flow.step().map(|step| t!(replay_why_not_matched, step = step.id)));
         }
         self

@@ -68,6 +68,9 @@ impl Session {
 
     fn full_answer(&self, here: HostId, arguments: &str) -> Result<Explanation, Error> {
         if arguments.trim().is_empty() {
+            if self.is_in_challenge() {
+                return Ok(self.ask(here, diagnosis::leading_finding));
+            }
             return Ok(self.ask(here, diagnosis::overview));
         }
         let (subject, wants_events) = parse_query(arguments);

@@ -68,7 +68,7 @@ pub(crate) struct Rules {
     /// `answer` follows a request to its response, and only a successful request ends an outage. A server that does not
     /// listen yet refuses a proxy like any other client, and a load speaks HTTP to a port for browsers.
     pub requests_decide_serving: bool,
-    /// A check on the output of `why` sees only the answer that was printed.
+    /// Bare `why` leaves out evidence and notes, and a check on its output sees only the answer that was printed.
     pub why_has_one_answer: bool,
     /// An update's worker may take the next slot before the failure of its task is evaluated.
     pub worker_races_failure: bool,
@@ -157,6 +157,7 @@ impl Rules {
 
     const MODEL_1_7: Self = Self {
         requests_decide_serving: false,
+        why_has_one_answer: false,
         programs_have_own_signals: false,
         stores_keep_data: false,
         server_settings_apply: false,
@@ -168,7 +169,6 @@ impl Rules {
 
     const MODEL_1_6: Self = Self {
         services_outlast_leader: false,
-        why_has_one_answer: false,
         worker_races_failure: false,
         overlays_take_time: false,
         neighbours_expire: false,

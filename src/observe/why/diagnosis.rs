@@ -28,8 +28,10 @@ mod names;
 mod network;
 mod node;
 mod overload;
+mod overview;
 mod ping;
 mod placement;
+mod plan;
 mod ports;
 mod proxy;
 mod quorum;
@@ -37,6 +39,7 @@ mod refusal;
 mod repair;
 mod replicas;
 mod request;
+mod roster;
 mod running;
 mod search;
 mod service;
@@ -121,7 +124,15 @@ pub(crate) fn overview(question: &Question<'_>) -> Explanation {
     let cx = &Context::new(question, &world, swarm);
     let others = question.world.swarms().into_iter().filter(|other| other != swarm);
     let others: Vec<Assessment> = others.map(|other| Assessment::of(question, &other)).collect();
-    answer::overview(cx, &Assessment::new(cx), &others)
+    overview::brief(cx, &Assessment::new(cx), &others)
+}
+
+/// The finding with which [`overview`] leads, with its evidence.
+pub(crate) fn leading_finding(question: &Question<'_>) -> Explanation {
+    let swarm = &swarm_for(question, "");
+    let world = question.world.only(swarm);
+    let cx = &Context::new(question, &world, swarm);
+    overview::in_full(cx, &Assessment::new(cx))
 }
 
 fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, Error>) -> Result<Explanation, Error> {

@@ -80,9 +80,11 @@ fn why_names_a_wrong_proxy_port_and_its_source() {
     let mut lab = proxied(8078, "", "");
     assert_eq!(status(&mut lab), "502");
     let answer = why(&mut lab);
-    for part in ["proxy forwards", "8078", "listens on 8087", "EXPOSE"] {
+    for part in ["8078", "listens on 8087", "EXPOSE"] {
         assert_has(&answer, part);
     }
+    let details = answer.rsplit('`').nth(1).unwrap();
+    assert_has(&lab.run(details).unwrap(), "proxy forwards");
 }
 
 #[test]

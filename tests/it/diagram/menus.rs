@@ -113,8 +113,9 @@ fn the_first_advice_of_why_restores_the_service_after_every_suggested_fault() {
         lab.run("docker service create -q --name web --replicas 6 -p 80:80 nginx:1.25; on m3").unwrap();
         lab.run(fault).unwrap();
         let answer = lab.run(&format!("wait {delay}s; why")).unwrap();
-        let next = answer.split_once("\nNext:\n").unwrap().1.lines().take_while(|line| line.starts_with(' '));
-        lab.run(next.last().unwrap()).unwrap();
+        if let Some((_, next)) = answer.split_once("\nNext:\n") {
+            lab.run(next.lines().take_while(|line| line.starts_with(' ')).last().unwrap()).unwrap();
+        }
         lab.run("wait 4m; load http://m1,m2,m3,w1,w2,w3/ rate=36/s for=1s").unwrap();
         let restored = lab.check(
             r#"requests.failed == 0 && services["web"].live == 6 && services["web"].image.startsWith("nginx:1.25")"#,

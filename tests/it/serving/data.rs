@@ -126,11 +126,11 @@ services:
     /// Runs the advised command after a user's delay. Returns false if there is nothing to repair.
     fn follow_why(&mut self) -> bool {
         let answer = self.run("why");
-        let (_, next) = answer.split_once("\nNext:\n").expect(&answer);
-        let command = next.lines().take_while(|line| line.starts_with(' ')).last().unwrap();
         if answer.contains("Nothing is failing") {
             return false;
         }
+        let (_, next) = answer.split_once("\nNext:\n").expect(&answer);
+        let command = next.lines().take_while(|line| line.starts_with(' ')).last().unwrap();
         let delay = pick(&mut self.random, &["1s", "7s", "20s"]);
         self.run(&format!("wait {delay}; {command}; wait 90s"));
         true

@@ -18,6 +18,7 @@ mod requests;
 mod rules;
 mod services;
 mod soundness;
+mod stories;
 mod subjects;
 mod sufficiency;
 mod tasks;

@@ -81,29 +81,48 @@ impl Case {
         after.to_owned()
     }
 
-    fn served_after(&self, actions: &str) -> usize {
-        self.output(actions, &format!("for i in $(seq {REQUESTS}); do {REQUEST}; done")).matches("status 200").count()
+    /// The number of requests that succeed after `actions`, and what `last` prints before them.
+    fn served_after(&self, actions: &str, last: &str) -> (usize, String) {
+        let output = self.output(actions, &format!("{last}\necho ---\nfor i in $(seq {REQUESTS}); do {REQUEST}; done"));
+        let (printed, statuses) = output.rsplit_once("---\n").expect(&output);
+        (statuses.matches("status 200").count(), printed.to_owned())
     }
 
     /// Asks at most once for each mistake, and types each command after `delay`. Returns the requests that then
-    /// succeed after each command, and the answers.
-    fn follow(&self, delay: &str) -> (Vec<usize>, String) {
+    /// succeed after each command, and the answers. Counts the findings that outlive their repair.
+    fn follow(&self, delay: &str, outlived: &mut usize) -> (Vec<usize>, String) {
         let (mut actions, mut answers, mut served) = (String::new(), String::new(), Vec::new());
         while served.len() < self.mistakes && served.last() != Some(&REQUESTS) {
             actions += &format!("{REQUEST}\n");
             let answer = self.output(&actions, "why");
             actions += &format!("wait {delay}\n{}\n{SETTLE}\n", command_of(&answer));
             answers += &answer;
-            served.push(self.served_after(&actions));
+            let (count, after) = self.served_after(&actions, "why");
+            served.push(count);
+            let is_repaired = count == REQUESTS && answer.contains("Tried on a copy");
+            if is_repaired && one_line(&after).contains(&cause_of(&answer)) {
+                println!("seed {}: the finding outlives its repair\n{}{answer}{after}", self.seed, self.changes);
+                *outlived += 1;
+            }
         }
         (served, answers)
     }
 }
 
-/// The last line under "Next".
+/// The last line under "Next". A healthy swarm's answer has none.
 fn command_of(answer: &str) -> &str {
-    let (_, next) = answer.split_once("\nNext:\n").expect(answer);
+    let Some((_, next)) = answer.split_once("\nNext:\n") else { return "true" };
     next.lines().take_while(|line| line.starts_with(' ')).last().expect(answer)
+}
+
+fn one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The last sentence of the cause, which does not depend on the rule that led to it.
+fn cause_of(answer: &str) -> String {
+    let opening: Vec<&str> = answer.lines().skip(2).take_while(|line| !["Evidence:", "Next:"].contains(line)).collect();
+    one_line(&opening.join(" ")).rsplit(". ").next().expect(answer).to_owned()
 }
 
 #[derive(Debug, Default)]
@@ -115,6 +134,8 @@ struct Tally {
     restored_by_first_answer: usize,
     restored_20s_later: usize,
     worse: usize,
+    /// The answers whose finding was still reported after their command had restored the clients.
+    outlived: usize,
 }
 
 #[test]
@@ -128,11 +149,11 @@ fn following_the_advice_restores_the_clients() {
     let mut tallies = [Tally::default(), Tally::default()];
     for seed in first.parse().unwrap()..=last.parse().unwrap() {
         let case = Case::draw(&catalogue, seed);
-        let alone = case.served_after(&format!("{REQUEST}\n{SETTLE}\n"));
-        let (at_once, answers) = case.follow("0s");
-        let (later, _) = case.follow("20s");
-        let is_worse = at_once.iter().chain(&later).any(|served| *served < alone);
         let tally = &mut tallies[case.mistakes - 1];
+        let (alone, _) = case.served_after(&format!("{REQUEST}\n{SETTLE}\n"), "true");
+        let (at_once, answers) = case.follow("0s", &mut tally.outlived);
+        let (later, _) = case.follow("20s", &mut tally.outlived);
+        let is_worse = at_once.iter().chain(&later).any(|served| *served < alone);
         tally.cases += 1;
         tally.worse += usize::from(is_worse);
         if alone < REQUESTS {
@@ -149,6 +170,7 @@ fn following_the_advice_restores_the_clients() {
     println!("one mistake: {one:?}\ntwo mistakes: {two:?}");
     assert!(one.broken + two.broken > 0);
     assert_eq!(one.worse + two.worse, 0);
+    assert_eq!(one.outlived + two.outlived, 0);
     assert!(one.restored * 100 >= one.broken * 95 && two.restored * 100 >= two.broken * 90);
     assert!((one.restored_20s_later + two.restored_20s_later) * 100 >= (one.restored + two.restored) * 95);
 }

@@ -36,7 +36,10 @@ fn states(facts: &[Fact], rule: &str) -> bool {
 }
 
 fn suggestion(answer: &Explanation) -> String {
-    let next = answer.facts().into_iter().find(|fact| fact.kind == "next").expect("every answer has a command");
+    let Some(next) = answer.facts().into_iter().find(|fact| fact.kind == "next") else {
+        assert!(states(&answer.facts(), "assessment_no_fault"), "only a healthy swarm needs no command:\n{answer}");
+        return "true".to_owned();
+    };
     next.arguments[0].1.clone()
 }
 

@@ -1,10 +1,10 @@
 //! Arranges findings into an answer: the most serious in three parts, and the others as a list.
 
-use super::assessment::{Assessment, Entry, Level, Tone, Verdict};
+use super::assessment::{Assessment, Entry, Level};
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
 use super::harm::Part;
-use super::{caution, repair, stack};
+use super::{caution, plan, repair, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::why::Explanation;
@@ -12,8 +12,8 @@ use crate::observe::why::explanation::Line;
 use crate::shell::quote;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Maximum number of further findings that are listed for a subject, and for the cluster.
-const MAX_OTHERS: (usize, usize) = (3, 8);
+/// Maximum number of further findings that are listed.
+const MAX_OTHERS: usize = 3;
 /// Number of links that are shown from the root end of a chain.
 const ROOT_LINKS: usize = 3;
 /// Maximum length of a command in a cause.
@@ -31,7 +31,7 @@ impl Answer<'_> {
         findings.sort_by_key(|finding| (finding.severity, finding.is_past, finding.is_setting));
         let mut causes = BTreeSet::new();
         findings.retain(|finding| causes.insert(finding.cause.to_string()));
-        let mut findings = with_notes_merged(findings, |finding| finding).into_iter();
+        let mut findings = with_notes_merged(findings).into_iter();
         let lines = self.events.map_or(&[][..], |events| &events.lines);
         let full = self.events.map(|_| format!("why {} --events", quote(self.subject)));
         let Some(first) = findings.next() else {
@@ -48,7 +48,7 @@ impl Answer<'_> {
         let others = findings.filter(|finding| finding.severity != Severity::Status);
         let others: Vec<Text> = others.map(|finding| finding.summary()).collect();
         let mut out = three_parts(self.cx, first);
-        list(&mut out, others, MAX_OTHERS.0);
+        list(&mut out, others, MAX_OTHERS);
         out
     }
 
@@ -78,65 +78,6 @@ impl Answer<'_> {
     }
 }
 
-/// The first finding of the answer without a subject, with its next step.
-fn leading(cx: &Context<'_>, assessment: &Assessment, entry: &Entry, is_healthy: bool) -> Finding {
-    let finding = entry.finding.clone();
-    let Some(lab) = cx.lab else { return finding };
-    if !is_healthy || entry.is_attempt() {
-        // A request that its user has given up on is no reason to change the swarm.
-        return repair::advise(cx, lab, assessment, finding, &|part| {
-            !matches!(part, Part::Requests(_)) || assessment.entries.iter().any(|entry| entry.reports(cx, part))
-        });
-    }
-    if finding.command.as_ref().is_none_or(|command| lab.is_query(command)) {
-        return finding;
-    }
-    finding.instead(t!(next_no_repair_needed), format!("why {}", quote(&entry.subject)))
-}
-
-/// The answer without a subject: the assessment of one swarm, and a line for each of the others.
-pub(super) fn overview(cx: &Context<'_>, assessment: &Assessment, others: &[Assessment]) -> Explanation {
-    let entries = with_notes_merged(assessment.ranked().into_iter().cloned().collect(), |entry| &mut entry.finding);
-    let (first, has_swarm) = (entries.first(), assessment.quorum.total > 0 || !assessment.swarm.hosts.is_empty());
-    let nothing = Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject));
-    let is_healthy = has_swarm && assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good;
-    let finding = &first.map_or(nothing, |entry| leading(cx, assessment, entry, is_healthy));
-    let mut out = three_parts(cx, finding.clone());
-    if is_healthy && finding.reversed.is_empty() {
-        let opening = assessment.opening(first);
-        match first {
-            Some(_) => out = prefixed(&opening, out),
-            None => out.lines[0] = Line::Note(opening),
-        }
-    }
-    let further = entries.iter().skip(1);
-    let further = further.filter(|entry| !is_repetition(entry, finding));
-    list(&mut out, further.map(reference).collect(), MAX_OTHERS.1);
-    if has_swarm {
-        let verdicts = assessment.verdicts().map(Verdict::text);
-        out.lines.insert(0, Line::Verdicts { verdicts, level: assessment.level.label() });
-    }
-    for other in others {
-        let [services, control_plane] = other.verdicts().map(Verdict::text);
-        let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
-        out.note(Text::join([verdicts].into_iter().chain(other.own_cause()), " "));
-    }
-    out
-}
-
-/// Whether the first finding of an answer quotes an entry's cause as evidence.
-fn is_repetition(entry: &Entry, first: &Finding) -> bool {
-    first.evidence.iter().any(|line| matches!(line, Line::Detail(text) if *text == entry.finding.cause))
-}
-
-/// A finding's cause, with the command that shows it in full.
-fn reference(entry: &Entry) -> Text {
-    match &*entry.subject {
-        "" => entry.finding.summary(),
-        subject => t!(answer_see, cause = entry.finding.summary(), command = format!("why {}", quote(subject))),
-    }
-}
-
 /// Starts an answer with a sentence.
 pub(super) fn prefixed(sentence: &Text, mut out: Explanation) -> Explanation {
     if let Some(Line::Note(cause)) = out.lines.iter_mut().find(|line| !matches!(line, Line::Verdicts { .. })) {
@@ -146,12 +87,11 @@ pub(super) fn prefixed(sentence: &Text, mut out: Explanation) -> Explanation {
 }
 
 /// Keeps the first note of each kind, and adds the other services or tasks that have it.
-fn with_notes_merged<T>(items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding) -> Vec<T> {
+fn with_notes_merged(findings: Vec<Finding>) -> Vec<Finding> {
     let mut kept = Vec::new();
     let mut first_of_kind = BTreeMap::new();
     let mut others: BTreeMap<usize, Vec<Text>> = BTreeMap::new();
-    for mut item in items {
-        let note = &*finding(&mut item);
+    for note in findings {
         if note.severity == Severity::Note
             && let Some(service) = argument(&note.cause, "service").or(argument(&note.cause, "task"))
         {
@@ -161,16 +101,23 @@ fn with_notes_merged<T>(items: Vec<T>, finding: impl Fn(&mut T) -> &mut Finding)
                 continue;
             }
         }
-        kept.push(item);
+        kept.push(note);
     }
     for (first, services) in others {
-        let cause = &mut finding(&mut kept[first]).cause;
+        let cause = &mut kept[first].cause;
         *cause = Text::join([&*cause, &t!(answer_also_applies, services = some_of(services))], " ");
     }
     kept
 }
 
-fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
+/// The cause, its evidence, and the next step with what a copy showed.
+pub(super) fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
+    let changed = plan::changed_services(cx, finding.command.as_deref().unwrap_or_default());
+    if changed.into_iter().any(|service| stack::of(service).is_some())
+        && !finding.observations.contains(&t!(next_correct_stack_file))
+    {
+        finding.observations.push(t!(next_match_stack_file));
+    }
     let warnings_for = |command: &Option<String>| command.as_deref().map_or(Vec::new(), |line| caution::of(cx, line));
     let warnings = warnings_for(&finding.command);
     let alternative = finding.alternative.take();
@@ -196,11 +143,11 @@ fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
     }
     out.note(t!(answer_next));
     out.extend(warnings.into_iter().map(|warning| Line::Detail(t!(answer_warning, warning))));
-    if !finding.observations.is_empty() {
-        out.detail(Text::join(finding.observations, " "));
-    }
     out.extend(finding.advice.map(Line::Detail));
     out.extend([Line::Command(finding.command.unwrap_or_else(|| "look".into()))]);
+    if !finding.observations.is_empty() {
+        out.note(Text::join(finding.observations, " "));
+    }
     out
 }
 
@@ -216,7 +163,7 @@ pub(crate) fn evidence_only(answer: Explanation, assessments: &[Assessment]) -> 
     out
 }
 
-fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {
+pub(super) fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {
     if !others.is_empty() {
         out.note(t!(answer_also));
     }

@@ -76,7 +76,7 @@ pub(super) struct Entry {
     /// The subject of `why` that shows it in full, if there is one.
     pub(super) subject: String,
     pub(super) finding: Finding,
-    topic: Topic,
+    pub(super) topic: Topic,
     pub(super) level: Level,
 }
 

@@ -38,6 +38,9 @@ pub(super) struct Candidate<'a> {
 
 impl<'a> Candidate<'a> {
     pub(super) fn new(command: String, advice: Option<Text>) -> Self {
+        // A rule heals two hosts, which can leave the rest of a partition in place.
+        let command = if command.starts_with("heal ") { "heal".to_owned() } else { command };
+        let advice = advice.or_else(|| purpose(&command));
         let disruption = if caution::is_irreversible(&command) {
             Disruption::Loss
         } else if ["docker service ", "docker node ", "docker stack "].iter().any(|start| command.contains(start)) {
@@ -99,6 +102,17 @@ impl<'a> Candidate<'a> {
     }
 }
 
+/// What a command that ends a fault of a host or a link does, for the rules that give no advice.
+fn purpose(command: &str) -> Option<Text> {
+    match command.split(' ').collect::<Vec<_>>()[..] {
+        ["boot", _] => Some(t!(next_boot)),
+        ["resume", _] => Some(t!(next_resume_daemon)),
+        [.., "start", "docker"] => Some(t!(next_start_daemon)),
+        ["link", ..] | [.., "eth0", "up"] => Some(t!(next_heal)),
+        _ => None,
+    }
+}
+
 /// The candidates in the state of `cx`, which is the lab's or a copy's, the least disruptive first.
 pub(super) fn propose<'a>(
     trials: &Trials<'a>,
@@ -124,10 +138,6 @@ pub(super) fn propose<'a>(
         let advice = if Some(finding) == first { finding.advice.clone() } else { Some(t!(next_other_repair)) };
         all.extend(command.map(|command| Candidate::new(command, advice)));
     }
-    // A rule heals two hosts, which can leave the rest of a partition in place.
-    for candidate in all.iter_mut().filter(|candidate| candidate.command.starts_with("heal ")) {
-        candidate.command = "heal".to_owned();
-    }
     all.extend(network_repairs(cx).into_iter().map(|command| Candidate::new(command, Some(t!(next_end_faults)))));
 
     let faults = all.iter().filter(|candidate| candidate.disruption == Disruption::Infrastructure);
@@ -142,6 +152,13 @@ pub(super) fn propose<'a>(
     all.sort_by_cached_key(|candidate| (caution::loses_data(cx, &candidate.command), candidate.disruption));
     let with_pins = all.into_iter().flat_map(|candidate| candidate.pinned(cx).into_iter().chain([candidate]));
     with_pins.collect()
+}
+
+/// The line that ends a finding's fault together with the other active ones, if there are any.
+pub(super) fn with_other_faults<'a>(trials: &Trials<'a>, now: &Assessment, finding: &Finding) -> Option<Candidate<'a>> {
+    let start = format!("{}; ", finding.command.as_ref()?);
+    let mut all = propose(trials, trials.cx, now, Some(finding), &Parts::new()).into_iter();
+    all.find(|candidate| candidate.disruption == Disruption::Infrastructure && candidate.command.starts_with(&start))
 }
 
 /// The repairs of the cut links and of each link's MTU, whether or not a rule has noticed them.

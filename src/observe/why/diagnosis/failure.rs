@@ -214,6 +214,11 @@ pub(super) fn on_other_node(cx: &Context<'_>, service: &Service, task: &Task, ol
     let mut candidates = older.iter().rev().filter(|old| old.node != task.node && old.spec.api == task.spec.api);
     candidates.find_map(|old| {
         let failure = failure_of(cx, service, old)?;
+        // A new constraint keeps the tasks that satisfy it, with their earlier spec.
+        let node = cx.node_of(failure.host)?;
+        if !service.spec.task.constraints.iter().all(|constraint| constraint.matches(node)) {
+            return None;
+        }
         let finding = NODE_RULES.iter().find_map(|rule| rule(cx, &failure))?;
         let lead = t!(cause_avoids_node, service = service.name(), node = failure.host.name);
         (finding.severity == Severity::Error)

@@ -40,6 +40,8 @@ pub(super) struct Finding {
     pub(super) reversed: Vec<Text>,
     /// What trials on a copy have shown.
     pub(super) observations: Vec<Text>,
+    /// The ids of the causes that its command left on a copy, if that was a single repair. The others were its effects.
+    pub(super) remaining: Option<Vec<&'static str>>,
     pub(super) alternative: Option<Alternative>,
     /// Its harm to the swarm, if its severity does not imply that.
     pub(super) level: Option<Level>,
@@ -68,6 +70,7 @@ impl Finding {
             change: None,
             observations: Vec::new(),
             reversed: Vec::new(),
+            remaining: None,
             alternative: None,
             lead: None,
             cause,
@@ -134,6 +137,13 @@ impl Finding {
     /// Whether its cause is this message.
     pub(super) fn is(&self, id: &str) -> bool {
         message_id(&self.cause) == id
+    }
+
+    /// Whether two findings have one cause. All cut links count as one partition.
+    pub(super) fn has_cause_of(&self, other: &Self) -> bool {
+        let is_boot_of_several = self.is("cause_managers_off")
+            && self.command.iter().flat_map(|line| line.split("; ")).any(|boot| Some(boot) == other.command.as_deref());
+        self.cause == other.cause || (self.is("cause_link_down") && other.is("cause_link_down")) || is_boot_of_several
     }
 
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.

@@ -5,12 +5,13 @@ use super::data;
 use super::finding::Severity;
 use super::status::{self, ServiceStatus, Serving};
 use super::verdict::accepts_writes;
-use super::{command, proxy, replicas, service};
+use super::{command, ports, proxy, replicas, service};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope};
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, Service, UpdateState};
+use crate::swarm::requests::table::SentRequest;
 use crate::swarm::world::{Probe, ProbeResult, Prober};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -104,7 +105,9 @@ pub(super) struct Expected {
 
 impl Expected {
     pub(super) fn of(cx: &Context<'_>, statuses: &[ServiceStatus]) -> Self {
-        let mut expected = Self { services: Parts::new(), requests: user_requests(cx), volumes: BTreeMap::new() };
+        let requests =
+            external_requests(cx, |sent| command::is_recent(cx, sent.at) && !ports::was_made_private(cx, sent.to.1));
+        let mut expected = Self { services: Parts::new(), requests, volumes: BTreeMap::new() };
         for status in statuses {
             let name = &status.name;
             expected.services.extend(status.has_clients.then(|| Part::Clients(name.clone())));
@@ -223,14 +226,21 @@ fn has_task_trouble(cx: &Context<'_>, name: &str) -> bool {
         || service::task_findings(cx, service, &|_| true).iter().any(|finding| finding.severity == Severity::Error)
 }
 
-/// The last request, if it is recent, and one of each running load. A container may be replaced, so its own are left out.
-fn user_requests(cx: &Context<'_>) -> Vec<Probe> {
+/// The last request, if it is selected, and one of each running load. A container may be replaced, so its own are left out.
+pub(super) fn external_requests(cx: &Context<'_>, selects: impl Fn(&SentRequest) -> bool) -> Vec<Probe> {
     let table = cx.world.env.requests();
-    let last = table.last_external.iter().filter(|sent| command::is_recent(cx, sent.at));
+    let last = table.last_external.iter().filter(|sent| selects(sent));
     let last = last.map(|sent| (sent.from, sent.to, &sent.details));
     let loads = table.loads.values().filter(|load| load.balancer.is_none());
     let all = last.chain(loads.map(|load| (load.parameters.from, load.parameters.to, &load.details)));
     all.filter(|(from, ..)| !matches!(from, RequestSource::Container(_)))
         .map(|(from, to, details)| Probe { from, to, entry: None, details: details.clone() })
         .collect()
+}
+
+/// Whether clients outside the swarm have sent requests, and each would succeed now.
+pub(super) fn are_clients_served(cx: &Context<'_>) -> bool {
+    let requests = external_requests(cx, |_| true);
+    let mut prober = Prober::new(cx.world);
+    !requests.is_empty() && requests.iter().all(|request| prober.send(request).result != ProbeResult::Failed)
 }

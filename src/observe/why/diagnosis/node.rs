@@ -265,7 +265,7 @@ fn is_reported_down(cx: &Context<'_>, host: &Host) -> bool {
 }
 
 /// The node is not Ready, and no other rule knows why.
-fn reported_down(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+pub(super) fn reported_down(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     cx.node_of(host).filter(|_| cx.swarm.contains(host.id) && out_of_contact(cx, host).is_none())?;
     let finding = if cx.node_of(host).is_some_and(|node| node.status.state == NodeState::Unknown) {
         Finding::note(t!(cause_not_reported, node = host.name)).harms(Level::Changing)

@@ -1,7 +1,7 @@
 //! Rules for a task that no node can take, and for replicas that are spread unevenly.
 
 use super::context::Context;
-use super::finding::{Finding, message_id, some_of};
+use super::finding::{Finding, message_id, some_of, some_texts};
 use super::{caution, data, membership, node};
 use crate::i18n::{Text, t};
 use crate::observe::decision::{self, Placement};
@@ -55,10 +55,22 @@ pub(super) fn diagnose(cx: &Context<'_>, service: &Service, task: &Task) -> Opti
     let pending = Pending { service, task, name: docker_name_of(task).trim_end_matches('.').to_owned(), candidates };
     let mut finding = RULES.iter().find_map(|rule| rule(cx, &pending))?;
     finding.command = finding.command.or_else(|| cx.list_tasks(service));
-    // Leave out the legends, which have one column.
-    let is_table = |line: &&Line| matches!(line, Line::Table(rows) if rows.len() > 1);
-    let rows = table.text.lines.iter().filter(is_table).cloned();
+    let rows = table.text.lines.iter().filter_map(rejections);
     Some(finding.quote(t!(evidence_scheduler), task.status.err.as_deref()).lines(rows))
+}
+
+/// The scheduler's table with one row for each reason, and without the counts that only rank eligible nodes.
+fn rejections(line: &Line) -> Option<Line> {
+    let Line::Table(rows) = line else { return None };
+    let filter = rows.first()?.iter().position(|cell| *cell == t!(why_column_filter))?;
+    let mut groups: Vec<(Vec<Text>, &[Text])> = Vec::new();
+    for row in rows {
+        match groups.iter_mut().find(|(_, reason)| **reason == row[filter..]) {
+            Some((nodes, _)) => nodes.push(row[0].clone()),
+            None => groups.push((vec![row[0].clone()], &row[filter..])),
+        }
+    }
+    Some(Line::Table(groups.into_iter().map(|(nodes, reason)| [&[some_texts(&nodes)][..], reason].concat()).collect()))
 }
 
 fn satisfies(task: &Task, node: &Node) -> bool {

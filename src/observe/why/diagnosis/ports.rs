@@ -2,7 +2,8 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, shortened, some_of};
-use super::{change, dependency, service};
+use super::harm::external_requests;
+use super::{change, dependency, names, proxy, service};
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
@@ -132,13 +133,17 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
         let finding = finding.quote(t!(evidence_command), [&container.program.command]);
         return Some(finding.advise(t!(next_add_health_check)).run(service.and_then(|service| cx.inspect(service))));
     };
-    if let Some(finding) = service.and_then(|service| super::proxy::label_names_port(cx, service, port)) {
+    if let Some(finding) = service.and_then(|service| proxy::label_names_port(cx, service, port)) {
         return Some(finding.rated(Severity::Error));
     }
     let ports = some_of(&open);
     if let Some(config) = configs.iter().find(|config| config.target == port) {
-        let is_swapped = open.contains(&config.published);
-        let (outer, inner) = if is_swapped { (port, config.published) } else { (config.published, actual) };
+        // Only a client that has asked for the other port shows that the published one is not meant.
+        let may_be_swapped = open.contains(&config.published);
+        let is_asked_for = external_requests(cx, |_| true).iter().any(|request| request.to.1 == port);
+        let is_swapped = may_be_swapped && is_asked_for && publisher(cx, port).is_none();
+        let outer = if is_swapped { port } else { config.published };
+        let inner = if may_be_swapped { config.published } else { actual };
         let mode = if config.ingress { "" } else { ",mode=host" };
         let flags = format!(
             "--publish-rm published={},target={port}{mode} --publish-add published={outer},target={inner}{mode}",
@@ -148,9 +153,12 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
             true => t!(cause_ports_swapped, name, published = config.published, port),
             false => t!(cause_wrong_target, name, published = config.published, port, ports),
         };
-        let is_free = outer == config.published || publisher(cx, outer).is_none();
-        let command = service.filter(|_| is_free).and_then(|service| cx.update(service, &flags));
-        return Some(Finding::error(cause).advise(t!(next_publish_target)).run(command));
+        let advice = match may_be_swapped && !is_swapped {
+            true => t!(next_target_or_swap, published = config.published, port),
+            false => t!(next_publish_target),
+        };
+        let command = service.and_then(|service| cx.update(service, &flags));
+        return Some(Finding::error(cause).advise(advice).run(command));
     }
     let cause = match configs.iter().find(|config| config.published == port) {
         Some(config) => t!(cause_published_port_inside, name, port, target = config.target),
@@ -272,10 +280,20 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
 
 /// Whether a service is a data store, has chosen other ports to publish, or has a network on which others can call it.
 fn may_be_private(cx: &Context<'_>, service: &Service) -> bool {
-    let is_store = |container: &Container| container.is_data_store() || !container.contents.speaks_http();
-    !cx.networks_of(service).is_empty()
-        || !published(service).is_empty()
-        || cx.running(service).iter().any(|(_, container)| is_store(container))
+    !cx.networks_of(service).is_empty() || !published(service).is_empty() || is_store(cx, service)
+}
+
+fn is_store(cx: &Context<'_>, service: &Service) -> bool {
+    cx.running(service).iter().any(|(_, container)| container.is_data_store() || !container.contents.speaks_http())
+}
+
+/// Whether an update has closed this port of a data store, or of a service that others reach by name. That is good
+/// practice, and a request to the port is how a user checks it.
+pub(super) fn was_made_private(cx: &Context<'_>, port: u16) -> bool {
+    let Some(state) = cx.state else { return false };
+    let mut owners = cx.services().filter(|own| change::earlier(cx, own).any(|old| publishes(old, port)));
+    publisher(cx, port).is_none()
+        && owners.any(|own| is_store(cx, own) || names::has_configured_client(state, own) || proxy::is_backend(own))
 }
 
 /// A host-mode port answers only where a task runs.

@@ -50,6 +50,11 @@ pub(super) fn routes_at_random(cx: &Context<'_>, name: &str) -> bool {
     cx.services().any(|backend| ambiguous_network(cx, proxy, backend).is_some())
 }
 
+/// Whether a service asks Traefik to route to it.
+pub(super) fn is_backend(service: &Service) -> bool {
+    !is_traefik(service) && labels(service).is_some()
+}
+
 /// The service's labels for Traefik, unless they disable it.
 fn labels(service: &Service) -> Option<impl Iterator<Item = (&String, &String)> + Clone> {
     let labels = &service.spec.api.labels;

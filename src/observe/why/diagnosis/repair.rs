@@ -1,12 +1,14 @@
 //! Decides the next step of an answer by trials, and says what they showed. The cause and its evidence need none of this.
 
-use super::assessment::{Assessment, Level};
+use super::assessment::{Assessment, Level, Tone};
 use super::candidate::{self, Candidate, Disruption};
 use super::change::{self, DataAccess};
 use super::context::Context;
-use super::finding::{Alternative, Finding, argument, shortened, some_texts};
+use super::finding::{Alternative, Finding, argument, message_id, shortened, some_texts};
 use super::harm::{Part, Parts};
-use super::search::{self, Plan, Search};
+use super::plan::{self, Plan};
+use super::search::Search;
+use super::status::Serving;
 use super::trial::{Abort, Sandbox, Trial, Trials};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
@@ -28,10 +30,10 @@ pub(super) fn advise(
     let goal = now.parts().filter(|part| is_asked(part) && !trials.traffic_ends()).cloned().collect();
     let mut search = Search::new(&trials, goal, now);
     if search.goal.is_empty() {
-        return checked(&mut search, finding);
+        return checked(&mut search, assessment, finding);
     }
     let Ok(alone) = trials.run("", &search.goal) else {
-        return checked(&mut search, finding).observed(t!(trial_out_of_budget));
+        return checked(&mut search, assessment, finding).observed(t!(trial_out_of_budget));
     };
     let (later, mut harm) = trials.examine(&alone, |cx| {
         let later = Assessment::new(cx);
@@ -45,26 +47,32 @@ pub(super) fn advise(
     search.tolerated.merge(&harm);
     if failing.is_empty() {
         let loss = (!lost.is_empty()).then(|| t!(trial_data_left, parts = names(&lost)));
-        return recovers_alone(&mut search, &alone, &later, finding).observed(loss);
+        return recovers_alone(&mut search, assessment, &alone, &later, finding).observed(loss);
     }
     if later.is_only_changing(&failing) {
-        return checked(&mut search, finding).observed(t!(trial_still_changing, time = alone.length()));
+        return checked(&mut search, assessment, finding).observed(t!(trial_still_changing, time = alone.length()));
+    }
+    let mut harmed = search.goal.clone();
+    for status in assessment.statuses.iter().filter(|status| status.serving == Serving::All) {
+        harmed.remove(&Part::Clients(status.name.clone()));
     }
     search.goal.extend(failing.iter().cloned());
     let result = search.repair(candidate::propose(&trials, cx, assessment, Some(&finding), &search.goal));
-    let unrepaired = t!(trial_alone_fails, time = alone.length(), parts = names(&failing));
+    // Only a change that is under way looks as if waiting could help.
+    let unrepaired = (assessment.level == Level::Changing)
+        .then(|| t!(trial_alone_fails, time = alone.length(), parts = names(&failing)));
     if let Ok(Some(plan)) = &result {
         let alternative = alternative(&mut search, plan, &finding);
         let finding = Finding { alternative, ..finding };
-        return advised(&search, plan, finding.fact((assessment.level == Level::Changing).then_some(unrepaired)));
+        return advised(&search, &harmed, plan, finding).observed(unrepaired);
     }
     let finding = match search.partial_repair(&failing) {
-        Some(plan) => advised(&search, plan, finding),
+        Some(plan) => advised(&search, &harmed, plan, finding),
         // A request that the swarm was never meant to serve needs no repair.
-        None if assessment.level == Level::Healthy => return checked(&mut search, finding),
+        None if assessment.level == Level::Healthy => return checked(&mut search, assessment, finding),
         None => {
             let others = (search.count > 0).then(|| t!(trial_nothing_worked, count = search.count));
-            checked(&mut search, finding.observed(unrepaired).observed(others))
+            checked(&mut search, assessment, finding).observed(unrepaired).observed(others)
         }
     };
     finding.observed(result.is_err().then(|| t!(trial_out_of_budget)))
@@ -83,22 +91,30 @@ fn names(parts: &Parts) -> Text {
 }
 
 /// Advises waiting, unless the cause is still there `later`.
-fn recovers_alone(search: &mut Search<'_>, alone: &Trial, later: &Assessment, finding: Finding) -> Finding {
+fn recovers_alone(
+    search: &mut Search<'_>,
+    now: &Assessment,
+    alone: &Trial,
+    later: &Assessment,
+    finding: Finding,
+) -> Finding {
     let time = alone.recovery(&search.goal);
     let seen = if finding.level == Some(Level::Changing) {
         t!(trial_settles_alone, time)
     } else {
         t!(trial_recovers_alone, parts = names(&search.goal), time)
     };
-    if later.entries.iter().any(|entry| entry.finding.cause == finding.cause) {
+    if later.entries.iter().any(|entry| entry.finding.has_cause_of(&finding)) {
         // With an intermittent fault, the last surveys may only have been lucky.
         let is_lasting = !alone.has_relapsed(&search.goal);
-        return checked(search, finding.observed(is_lasting.then_some(seen)));
+        let is_noticed = now.services.tone > Tone::Good || search.goal.contains(&Part::ControlPlane);
+        return checked(search, now, finding).observed((is_lasting && is_noticed).then_some(seen));
     }
+    let finding = Finding { remaining: Some(cause_ids(later)), ..finding };
     if finding.advice.is_some() && own_candidate(search, &finding).is_none() {
         return finding.observed(seen);
     }
-    finding.instead(None, format!("wait {time}")).observed(seen)
+    finding.instead(t!(next_only_wait), format!("wait {time}")).observed(seen)
 }
 
 /// The finding's command, if it changes something, in a form that keeps data in reach.
@@ -108,41 +124,69 @@ fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate
     Some(plain.pinned(search.trials.cx).into_iter().next().unwrap_or(plain))
 }
 
-/// Tries a command that is not known to repair anything, and withdraws it if it fails or does harm.
-fn checked(search: &mut Search<'_>, finding: Finding) -> Finding {
+/// Tries a command that is not known to repair anything, and withdraws it if it fails or does lasting harm.
+fn checked(search: &mut Search<'_>, now: &Assessment, finding: Finding) -> Finding {
     let Some(Candidate { command, advice, .. }) = own_candidate(search, &finding) else { return finding };
     let finding = finding.instead(advice, command.clone());
     let trials = search.trials;
     trials.reserve();
-    let lacks_traffic = trials.is_overloaded && search.earlier_trial(&command).is_none();
-    let outcome = match search.earlier_trial(&command) {
-        Some(trial) => Ok((trial.length(), search.outcome(trial))),
-        None => trials.run(&command, &Parts::new()).map(|trial| (trial.length(), search.outcome(&trial))),
-    };
+    let earlier = search.take_trial(&command);
+    let lacks_traffic = trials.is_overloaded && earlier.is_none();
+    let result = earlier.map_or_else(|| trials.run(&command, &Parts::new()), Ok);
     let command = shortened(&command, 70);
-    let (time, (harm, verdicts)) = match outcome {
-        Ok(outcome) => outcome,
+    let trial = match result {
+        Ok(trial) => trial,
         Err(Abort::NeedsInput) => return finding.observed(t!(trial_needs_input)),
         Err(Abort::OutOfBudget) => return finding.observed(t!(trial_not_tried)),
         Err(Abort::Failed(error)) => {
             return finding.instead(None, None).observed(t!(trial_failed, command, error = shortened(&error, 170)));
         }
     };
-    if !search.worsened(&harm).is_empty()
-        && let Ok(alone) = trials.run("", &Parts::new())
-    {
-        let (harm, _) = search.outcome(&alone);
-        search.tolerated.merge(&harm);
-    }
-    let worsened = search.worsened(&harm);
+    let worsened = lasting_harm(search, &trial);
     if !worsened.is_empty() {
+        // The harm may come from another fault: a frozen node does not learn that a restart has moved tasks.
+        if let Some(all) = candidate::with_other_faults(trials, now, &finding) {
+            return checked(search, now, finding.instead(all.advice, all.command));
+        }
         return finding.instead(None, None).observed(t!(trial_worse, command, parts = names(&worsened)));
     }
     if lacks_traffic {
         return finding.observed(t!(trial_without_traffic));
     }
-    let [services, control_plane] = verdicts.map(|verdict| verdict.text());
-    finding.observed(t!(trial_verdicts, time, services, control_plane))
+    let Some(remaining) = remaining_causes(trials, &trial) else { return finding };
+    // A failed attempt leaves the assessment with any change, whether or not that helps.
+    let was_found = now.entries.iter().any(|entry| entry.finding.cause == finding.cause && !entry.is_attempt());
+    let is_gone = was_found && !remaining.contains(&message_id(&finding.cause));
+    let gain = trial.gain().or_else(|| is_gone.then(|| t!(trial_cause_gone, time = trial.length())));
+    Finding { remaining: Some(remaining), ..finding }.observed(gain).observed(trial.cost())
+}
+
+/// The parts that a trial has certainly left worse off than doing nothing would.
+fn lasting_harm(search: &mut Search<'_>, trial: &Trial) -> Parts {
+    let harm = search.outcome(trial);
+    if search.worsened(&harm).is_empty() {
+        return Parts::new();
+    }
+    search.trials.reserve();
+    let alone = search.trials.run("", &Parts::new());
+    if let Ok(alone) = &alone {
+        let unavoidable = search.outcome(alone);
+        search.tolerated.merge(&unavoidable);
+    }
+    let can_tell = alone.is_ok() && trial.has_settled();
+    let mut worsened = search.worsened(&harm);
+    // Data that was left behind does not come back with time.
+    worsened.retain(|part| can_tell || matches!(part, Part::Data(_)));
+    worsened
+}
+
+/// The causes on a copy after its trial. Without a leader, most rules are quiet whatever is wrong.
+fn remaining_causes(trials: &Trials<'_>, trial: &Trial) -> Option<Vec<&'static str>> {
+    trials.examine(trial, |cx| cx.leader.is_some().then(|| cause_ids(&Assessment::new(cx))))
+}
+
+fn cause_ids(assessment: &Assessment) -> Vec<&'static str> {
+    assessment.entries.iter().map(|entry| message_id(&entry.finding.cause)).collect()
 }
 
 /// The rule's own advice as a way to keep the change that a repair reverses. Its command must work too.
@@ -155,7 +199,7 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
     {
         return finding.alternative.clone();
     }
-    if finding.is_setting {
+    if finding.is_setting || finding.level == Some(Level::Changing) {
         return None;
     }
     let advice = finding.advice.clone()?;
@@ -168,12 +212,11 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
     Some(Alternative { heading: t!(answer_alternative), advice, command })
 }
 
-/// Makes a plan the next step, and names the changes that it reverses.
-fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Finding {
+/// Makes a plan the next step, and names the changes that it reverses. `harmed` are the parts that suffer already.
+fn advised(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, mut finding: Finding) -> Finding {
     let cx = search.trials.cx;
     let left = plan.trial.harm.among(&search.goal);
-    let mut edits: Vec<&Edit> = plan.steps.iter().filter_map(|(_, step)| step.reverses).collect();
-    edits.sort_by_key(|edit| edit.at);
+    let edits = &plan.edits;
     let ends_fault = plan.steps.iter().any(|(_, step)| step.disruption == Disruption::Infrastructure);
     if let [edit] = edits[..]
         && left.is_empty()
@@ -207,9 +250,13 @@ fn advised(search: &Search<'_>, plan: &Plan<'_>, mut finding: Finding) -> Findin
         [(_, step)] => step.advice.clone(),
         _ => Some(t!(next_sequence)),
     };
-    cautions.extend(edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file)));
     let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
-    finding.instead(advice, search::line(&plan.steps)).observed(success(&search.goal, &left, plan))
+    if plan.steps.len() == 1 && edits.len() <= 1 {
+        finding.remaining = remaining_causes(search.trials, &plan.trial);
+    }
+    let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
+    let finding = finding.instead(advice, plan::line(&plan.steps));
+    finding.observed(success(&search.goal, harmed, &left, plan)).observed(plan.trial.cost()).observed(reminder)
 }
 
 /// Whether a fault came after an edit. The problem may then have begun with that.
@@ -219,12 +266,12 @@ fn has_later_fault(cx: &Context<'_>, edit: &Edit) -> bool {
     later.any(|index| history.fault_role(*index) == Some(FaultRole::Failure))
 }
 
-fn success(goal: &Parts, left: &Parts, Plan { steps, trial }: &Plan<'_>) -> Text {
+fn success(goal: &Parts, harmed: &Parts, left: &Parts, Plan { edits, trial, .. }: &Plan<'_>) -> Text {
     let clients: Parts = goal.iter().filter(|part| part.affects_clients()).cloned().collect();
     let mut repaired = goal - left;
     repaired.retain(|part| left.iter().all(|other| other.name() != part.name()));
-    let seen = if !clients.is_empty() && clients.is_disjoint(left) {
-        let again = steps.iter().any(|(_, step)| step.reverses.is_some());
+    let seen = if !clients.is_disjoint(harmed) && clients.is_disjoint(left) {
+        let again = !edits.is_empty();
         t!(trial_serving, again, time = trial.recovery(&clients))
     } else if repaired.is_empty() {
         t!(trial_helped)

@@ -137,6 +137,9 @@ pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option
     if finding.is("cause_last_hop") && super::command::changed_since(cx, trace.begun) {
         return None;
     }
+    if is_superseded(cx, &trace) {
+        return None;
+    }
     let finding = finding.fact(t!(evidence_request, number = trace.number, to = trace.to.to_string()));
     let mut later = recent(cx).take_while(|later| later.number > trace.number && !trace.for_another);
     let cause = message_id(&finding.cause);
@@ -155,7 +158,18 @@ pub(super) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option
     if is_corrected || (is_attempt && !super::command::is_recent(cx, trace.begun)) {
         return Some(finding.after(t!(cause_earlier_request)).rated(Severity::Note));
     }
-    Some(if is_attempt && is_misdirected { finding.harmless() } else { finding })
+    let is_private = matches!(trace.to, Target::Address(_, port) if ports::was_made_private(cx, port));
+    Some(if is_attempt && (is_misdirected || is_private) { finding.harmless() } else { finding })
+}
+
+/// Whether a server sent a request for an outside client that would now be served. After a repair, the server sends
+/// another request, so it does not matter that the old one would fail again.
+fn is_superseded(cx: &Context<'_>, trace: &RequestTrace) -> bool {
+    if !trace.for_another || cx.world.now() - trace.begun < SENDING_TAKES {
+        return false;
+    }
+    let mut external = recent(cx).filter(|whole| !matches!(whole.from, RequestSource::Container(_)));
+    external.any(|whole| is_part_of(cx, trace, whole.number)) && super::harm::are_clients_served(cx)
 }
 
 /// Whether a request has this number, or was sent in order to answer the one that has.

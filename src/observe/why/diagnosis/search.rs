@@ -3,9 +3,9 @@
 use super::assessment::Assessment;
 use super::candidate::{self, Candidate, Disruption};
 use super::harm::{Harm, Part, Parts};
+use super::plan::{self, Plan, Step, line};
 use super::status;
 use super::trial::{Abort, Trial, Trials};
-use super::verdict::Verdict;
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::world::edits::Edited;
@@ -15,27 +15,6 @@ use std::collections::BTreeSet;
 const MAX_STEPS: usize = 4;
 /// Added to the time that a command took on the copy before the next is run, because the user starts later.
 const MARGIN: Duration = Duration::from_secs(10);
-
-/// A command, and the time to wait before it.
-type Step<'a> = (Duration, Candidate<'a>);
-
-/// Commands that have been tried.
-pub(super) struct Plan<'a> {
-    pub(super) steps: Vec<Step<'a>>,
-    pub(super) trial: Trial,
-}
-
-/// The line that runs these steps.
-pub(super) fn line(steps: &[Step<'_>]) -> String {
-    let mut line = String::new();
-    for (pause, candidate) in steps {
-        if !line.is_empty() {
-            line += &format!("; wait {pause}; ");
-        }
-        line += &candidate.command;
-    }
-    line
-}
 
 pub(super) struct Search<'a> {
     pub(super) trials: &'a Trials<'a>,
@@ -57,12 +36,12 @@ impl<'a> Search<'a> {
     }
 
     /// Surveys the whole swarm at the end of a trial.
-    pub(super) fn outcome(&self, trial: &Trial) -> (Harm, [Verdict; 2]) {
+    pub(super) fn outcome(&self, trial: &Trial) -> Harm {
         self.trials.examine(trial, |cx| {
             let statuses = status::statuses(cx, |_| true);
             let mut harm = self.trials.expected.harm(cx, &statuses);
             harm.merge(&trial.harm);
-            (harm, [Verdict::of_services(cx, &statuses), Verdict::of_control_plane(cx)])
+            harm
         })
     }
 
@@ -83,12 +62,12 @@ impl<'a> Search<'a> {
             Err(Abort::Failed(_) | Abort::NeedsInput) => return Ok(None),
         };
         if trial.harm.among(&self.goal).is_empty() {
-            trial.harm = self.outcome(&trial).0;
+            trial.harm = self.outcome(&trial);
             if self.worsened(&trial.harm).is_empty() {
-                return Ok(Some(Plan { steps, trial }));
+                return Ok(Some(Plan::new(steps, trial)));
             }
         }
-        self.open.push(Plan { steps, trial });
+        self.open.push(Plan::new(steps, trial));
         Ok(None)
     }
 
@@ -108,7 +87,8 @@ impl<'a> Search<'a> {
                     && seen.insert((commands, restart))
                     && let Some(plan) = self.attempt(steps)?
                 {
-                    return Ok(Some(self.simplified(plan)));
+                    let plan = self.simplified(plan);
+                    return Ok(Some(self.shortened(plan)));
                 }
             }
             let short = (0..self.open.len()).filter(|index| self.open[*index].steps.len() < MAX_STEPS);
@@ -124,9 +104,36 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Sorts the plan with the least harm first, and then the shortest.
-    fn rank(&self, plan: &Plan<'_>) -> (usize, usize) {
-        (self.goal.iter().map(|part| plan.trial.harm.of(part)).sum(), plan.steps.len())
+    /// Sorts the plan with the least harm to clients first, then that with the least harm, and then the shortest.
+    fn rank(&self, plan: &Plan<'_>) -> (usize, usize, usize) {
+        let harm = &plan.trial.harm;
+        let to_clients = self.goal.iter().filter(|part| part.affects_clients()).map(|part| harm.of(part)).sum();
+        (to_clients, self.goal.iter().map(|part| harm.of(part)).sum(), plan.steps.len())
+    }
+
+    /// Merges the updates of each service, drops each wait and ends the faults first, wherever the repair still works.
+    fn shortened(&mut self, mut plan: Plan<'a>) -> Plan<'a> {
+        let cx = self.trials.cx;
+        for index in (1..plan.steps.len()).rev() {
+            let prompt = plan::without_wait(cx, &plan.steps, index);
+            let is_merged = plan::merged(cx, &plan.steps, index).is_some_and(|steps| self.adopt(&mut plan, steps));
+            if !is_merged {
+                self.adopt(&mut plan, prompt);
+            }
+        }
+        if let Some(steps) = plan::faults_first(&plan.steps) {
+            self.adopt(&mut plan, steps);
+        }
+        plan
+    }
+
+    /// Replaces a plan's steps if these work too.
+    fn adopt(&mut self, plan: &mut Plan<'a>, steps: Vec<Step<'a>>) -> bool {
+        self.trials.reserve();
+        let Ok(Some(other)) = self.attempt(steps) else { return false };
+        plan.steps = other.steps;
+        plan.trial = other.trial;
+        true
     }
 
     /// Drops the steps that a repair does not need. A reversal also restarts tasks, so its change is to blame only if
@@ -158,11 +165,14 @@ impl<'a> Search<'a> {
         let helpful = plans.filter(|plan| plan.trial.harm.among(failing) != *failing);
         let best =
             helpful.filter(|plan| self.worsened(&plan.trial.harm).is_empty()).min_by_key(|plan| self.rank(plan))?;
-        self.worsened(&self.outcome(&best.trial).0).is_empty().then_some(best)
+        self.worsened(&self.outcome(&best.trial)).is_empty().then_some(best)
     }
 
-    /// The trial of a line that was not enough.
-    pub(super) fn earlier_trial(&self, command: &str) -> Option<&Trial> {
-        self.closed.iter().chain(&self.open).find(|plan| line(&plan.steps) == command).map(|plan| &plan.trial)
+    /// Takes the trial of a line that was not enough.
+    pub(super) fn take_trial(&mut self, command: &str) -> Option<Trial> {
+        [&mut self.closed, &mut self.open].into_iter().find_map(|plans| {
+            let index = plans.iter().position(|plan| line(&plan.steps) == command)?;
+            Some(plans.remove(index).trial)
+        })
     }
 }

@@ -3,8 +3,10 @@
 use super::assessment::Assessment;
 use super::context::Context;
 use super::harm::{Expected, Harm, Part, Parts};
+use super::roster::Roster;
 use super::{Question, failure, overload};
 use crate::engine::{Duration, Time};
+use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::rollout::is_outdated;
@@ -26,6 +28,8 @@ const HORIZON: Duration = Duration::from_minutes(3);
 const SHORT_HORIZON: Duration = Duration::from_minutes(1);
 /// The same under an overload, where each request costs events.
 const LOADED_HORIZON: Duration = Duration::from_secs(30);
+/// How long nodes may take to reconnect and elect a leader: the longest backoff of TCP, in both directions.
+const SETTLING: Duration = Duration::from_minutes(4);
 /// How much longer an update may take.
 const OVERTIME: Duration = Duration::from_minutes(7);
 
@@ -57,6 +61,8 @@ pub(super) struct Trial {
     copy: Box<dyn Sandbox>,
     /// The time since the first command and the harm, at each survey.
     surveys: Vec<(Duration, Harm)>,
+    /// The time and the roster before the commands, and at each survey.
+    rosters: Vec<(Duration, Roster)>,
     /// The worst of the last surveys, so that a restart loop does not pass between two crashes.
     pub(super) harm: Harm,
     /// How long the last command took to have its effect.
@@ -66,6 +72,29 @@ pub(super) struct Trial {
 impl Trial {
     pub(super) fn length(&self) -> Duration {
         self.surveys.last().map_or(Duration::ZERO, |(time, _)| *time)
+    }
+
+    fn last_roster(&self) -> &Roster {
+        &self.rosters[self.rosters.len() - 1].1
+    }
+
+    /// Whether the copy's last state is one that lasts.
+    pub(super) fn has_settled(&self) -> bool {
+        self.rosters.iter().rev().take(STEADY).all(|(_, roster)| !roster.is_settling)
+    }
+
+    /// Says which managers or nodes came back for good, and when.
+    pub(super) fn gain(&self) -> Option<Text> {
+        let (_, before) = &self.rosters[0];
+        let gain = self.last_roster().gain_over(before)?;
+        let rosters = self.rosters.iter().rev();
+        let (time, _) = rosters.take_while(|(_, roster)| roster.gain_over(before).as_ref() == Some(&gain)).last()?;
+        Some(t!(trial_gain, gain, time))
+    }
+
+    /// Mentions an election that interrupted a working leader.
+    pub(super) fn cost(&self) -> Option<Text> {
+        self.last_roster().has_elected_since(&self.rosters[0].1).then(|| t!(trial_election))
     }
 
     /// Whether these parts were harmed again after a survey had found them unharmed.
@@ -108,7 +137,7 @@ impl<'a> Trials<'a> {
 
     /// Leaves enough of the budget to check a result, even if the search has spent it.
     pub(super) fn reserve(&self) {
-        self.budget.set(self.budget.get().max(budget(self.cx) / 6));
+        self.budget.set(self.budget.get().max(budget(self.cx) / 3));
     }
 
     fn spend(&self, work: u64) {
@@ -149,7 +178,9 @@ impl<'a> Trials<'a> {
         let start = copy.world().now();
         let typing = Duration::from_secs((start - self.cx.world.now() + Duration::from_millis(500)).as_secs());
         let horizon = if with_traffic { LOADED_HORIZON } else { self.horizon(goal) };
-        let mut trial = Trial { copy, surveys: Vec::new(), harm: Harm::default(), settled: Duration::ZERO };
+        let mut roster = Roster::of(self.cx);
+        let rosters = vec![(Duration::ZERO, roster.clone())];
+        let mut trial = Trial { copy, rosters, surveys: Vec::new(), harm: Harm::default(), settled: Duration::ZERO };
         let mut last = Survey::default();
         let mut steady = 0;
         for seconds in SURVEYS.into_iter().chain((3..).map(|minutes| minutes * 60)) {
@@ -158,8 +189,11 @@ impl<'a> Trials<'a> {
             // A proxy's cache expires without an event, so an unchanged copy that fails is surveyed now and then.
             let is_due = !last.harm.among(goal).is_empty() && (seconds == 30 || seconds % 60 == 0);
             let has_changed = last.revision != WorldView(trial.copy.world()).revision();
-            if !goal.is_empty() && (has_changed || is_due) {
-                let survey = self.examine(&trial, |cx| self.survey(cx, goal));
+            if has_changed || is_due || roster.is_settling {
+                let survey = self.examine(&trial, |cx| {
+                    roster = Roster::of(cx);
+                    self.survey(cx, goal)
+                });
                 let is_news = survey.harm.among(goal) != last.harm.among(goal) && !survey.is_failing;
                 if is_news || last.is_updating || trial.surveys.is_empty() {
                     trial.settled = elapsed;
@@ -167,7 +201,9 @@ impl<'a> Trials<'a> {
                 }
                 last = survey;
             }
-            steady = if last.is_updating { 0 } else { steady + 1 };
+            let is_moving = last.is_updating || (roster.is_settling && elapsed < SETTLING && !with_traffic);
+            steady = if is_moving { 0 } else { steady + 1 };
+            trial.rosters.push((typing + elapsed, roster.clone()));
             trial.surveys.push((typing + elapsed, last.harm.clone()));
             let is_over = elapsed >= horizon || (last.is_failing && elapsed >= SHORT_HORIZON);
             if (is_over && steady >= STEADY) || elapsed >= horizon + OVERTIME {
@@ -195,10 +231,14 @@ impl<'a> Trials<'a> {
     }
 
     fn survey(&self, cx: &Context<'_>, goal: &Parts) -> Survey {
+        let revision = WorldView(cx.world).revision();
+        if goal.is_empty() {
+            return Survey { revision, ..Survey::default() };
+        }
         let harm = self.expected.survey(cx, goal);
         let harmed = harm.among(goal);
         Survey {
-            revision: WorldView(cx.world).revision(),
+            revision,
             is_updating: cx.services().any(|service| is_updating(cx, service)),
             is_failing: services(cx, &harmed).any(|service| has_just_failed(cx, service)),
             harm,

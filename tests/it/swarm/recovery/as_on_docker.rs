@@ -207,7 +207,7 @@ fn unlock_blocks_until_there_is_a_leader_and_holds_up_a_forced_cluster() {
         assert_eq!(lab.run(line).unwrap_err().status, Some(124), "{line}");
     }
     assert_eq!(lab.run(STATE).unwrap(), "pending true\n");
-    assert!(lab.run("why").unwrap().contains("docker swarm unlock"));
+    assert!(lab.run("why quorum").unwrap().contains("docker swarm unlock"));
 }
 
 const AUTOLOCK: &str =

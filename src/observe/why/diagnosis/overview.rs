@@ -1,0 +1,200 @@
+//! The answer without a subject: the verdicts, one cause with its repair, and a list of the other causes.
+
+use super::answer::{list, prefixed, three_parts};
+use super::assessment::{self, Assessment, Entry, Level, Tone, Topic, Verdict};
+use super::context::Context;
+use super::finding::{Alternative, Finding, message_id};
+use super::harm::Part;
+use super::repair;
+use crate::i18n::{Locale, Text, t};
+use crate::observe::why::Explanation;
+use crate::observe::why::explanation::Line;
+use crate::observe::why::layout::WIDTH;
+use crate::shell::quote;
+use unicode_width::UnicodeWidthStr;
+
+/// The rows in which the answer for one cause should fit: half of a small terminal.
+const MAX_ROWS: usize = 12;
+/// Maximum number of other causes that are listed.
+const MAX_OTHERS: usize = 8;
+/// The causes that only say where a request ended, as it may between two crashes.
+const SYMPTOMS: [&str; 3] = ["cause_last_hop", "cause_no_listener", "cause_no_listener_unchecked"];
+
+/// The assessment of one swarm, and a line for each of the others.
+pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessment]) -> Explanation {
+    let mut out = Explanation::default();
+    if has_swarm(assessment) {
+        let verdicts = assessment.verdicts().map(Verdict::text);
+        out.extend([Line::Verdicts { verdicts, level: assessment.level.label() }]);
+    }
+    match leading(cx, assessment) {
+        first if !cx.world.env.rules.why_has_one_answer => out.append(unabridged(cx, assessment, first)),
+        Some(entry) => {
+            let finding = advised(cx, assessment, &entry);
+            let causes = other_causes(assessment, &entry, &finding);
+            out = with_finding(cx, assessment, &out, &entry, finding);
+            list(&mut out, causes, MAX_OTHERS);
+        }
+        None if is_healthy(assessment) => out.note(assessment.opening(None)),
+        None => out.append(three_parts(cx, nothing_found())),
+    }
+    for other in others {
+        let [services, control_plane] = other.verdicts().map(Verdict::text);
+        let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
+        out.note(Text::join([verdicts].into_iter().chain(other.own_cause()), " "));
+    }
+    out
+}
+
+/// The answer with its evidence and every note. A check in an attempt of an earlier model may have matched those.
+fn unabridged(cx: &Context<'_>, assessment: &Assessment, first: Option<Entry>) -> Explanation {
+    let ranked = assessment.ranked();
+    let finding = match &first {
+        Some(entry) => advised(cx, assessment, entry),
+        None => ranked.first().map_or_else(nothing_found, |note| note.finding.clone()),
+    };
+    let others = ranked.into_iter().filter(|entry| entry.finding.cause != finding.cause).map(reference).collect();
+    let is_harmless = is_healthy(assessment) && finding.reversed.is_empty();
+    let mut out = three_parts(cx, finding);
+    list(&mut out, others, MAX_OTHERS);
+    if is_harmless { prefixed(&assessment.opening(first.as_ref()), out) } else { out }
+}
+
+/// The leading finding with its evidence, and without trials.
+pub(super) fn in_full(cx: &Context<'_>, assessment: &Assessment) -> Explanation {
+    three_parts(cx, leading(cx, assessment).map_or_else(nothing_found, |entry| entry.finding))
+}
+
+fn nothing_found() -> Finding {
+    Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject))
+}
+
+fn has_swarm(assessment: &Assessment) -> bool {
+    assessment.quorum.total > 0 || !assessment.swarm.hosts.is_empty()
+}
+
+fn is_healthy(assessment: &Assessment) -> bool {
+    has_swarm(assessment) && assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good
+}
+
+/// The entry to lead with: what fails requests, and otherwise the most harmful.
+fn leading(cx: &Context<'_>, assessment: &Assessment) -> Option<Entry> {
+    let ranked = assessment.ranked();
+    let first = *ranked.first()?;
+    if is_healthy(assessment) {
+        return first.is_attempt().then(|| first.clone());
+    }
+    let chosen = harm_to_clients(cx, assessment, first).unwrap_or_else(|| first.clone());
+    if chosen.finding.lead.is_some() {
+        return Some(chosen);
+    }
+    // The rules about nodes also say what the fault means for the swarm.
+    let mut of_nodes = assessment.entries.iter().filter(|entry| matches!(entry.topic, Topic::Quorum | Topic::Node));
+    let fuller = of_nodes.find(|entry| entry.finding.lead.is_some() && entry.finding.has_cause_of(&chosen.finding));
+    Some(fuller.cloned().unwrap_or(chosen))
+}
+
+/// Why requests fail, if `first` is not the reason.
+fn harm_to_clients(cx: &Context<'_>, assessment: &Assessment, first: &Entry) -> Option<Entry> {
+    if first.topic == Topic::Request && !first.is_attempt() {
+        return None;
+    }
+    let mut probed = assessment::probe_failures(cx, &assessment.statuses);
+    probed.retain(|probe| !SYMPTOMS.contains(&message_id(&probe.finding.cause)));
+    if probed.iter().any(|probe| first.finding.has_cause_of(&probe.finding)) {
+        return None;
+    }
+    // Without a leader, a node that returns gets no tasks. Only a firewall can be repaired before the quorum.
+    if cx.leader.is_none() {
+        return probed.into_iter().find(|probe| message_id(&probe.finding.cause).starts_with("cause_blocked"));
+    }
+    // A probe that no other rule confirms may only have met an effect of `first`.
+    probed.into_iter().find_map(|probe| {
+        let known = assessment.ranked().into_iter().find(|entry| entry.finding.has_cause_of(&probe.finding))?;
+        match known.level {
+            Level::Changing => None,
+            Level::Healthy => known.finding.is_setting.then_some(probe),
+            _ => Some(known.clone()),
+        }
+    })
+}
+
+fn advised(cx: &Context<'_>, assessment: &Assessment, entry: &Entry) -> Finding {
+    let Some(lab) = cx.lab else { return entry.finding.clone() };
+    // A request that its user has given up on is no reason to change the swarm.
+    repair::advise(cx, lab, assessment, entry.finding.clone(), &|part| {
+        !matches!(part, Part::Requests(_)) || assessment.entries.iter().any(|entry| entry.reports(cx, part))
+    })
+}
+
+/// The verdicts and a finding without its evidence. Its alternative, and a reference to the rest, follow if they fit.
+fn with_finding(
+    cx: &Context<'_>,
+    assessment: &Assessment,
+    verdicts: &Explanation,
+    entry: &Entry,
+    mut finding: Finding,
+) -> Explanation {
+    let is_harmless = is_healthy(assessment) && finding.reversed.is_empty();
+    let mut has_more = !finding.evidence.is_empty() || !finding.reversed.is_empty();
+    finding.evidence.clear();
+    finding.reversed.clear();
+    has_more |= finding.alternative.take_if(|alternative| only_looks(cx, alternative)).is_some();
+    let mut out = verdicts.clone();
+    out.append(three_parts(cx, finding.clone()));
+    if finding.alternative.take().is_some() && rows(&out) > MAX_ROWS {
+        has_more = true;
+        out = verdicts.clone();
+        out.append(three_parts(cx, finding));
+    }
+    if is_harmless {
+        out = prefixed(&assessment.opening(Some(entry)), out);
+    }
+    if has_more && !entry.subject.is_empty() && rows(&out) < MAX_ROWS {
+        out.note(t!(answer_details, command = format!("why {}", quote(&entry.subject))));
+    }
+    out
+}
+
+/// Whether an alternative leaves the repair to the user. The remark that none may be needed is worth its rows.
+fn only_looks(cx: &Context<'_>, alternative: &Alternative) -> bool {
+    let is_query = cx.lab.zip(alternative.command.as_ref()).is_some_and(|(lab, command)| lab.is_query(command));
+    is_query && alternative.advice != t!(next_may_be_private)
+}
+
+/// The rows of an answer apart from its warnings. The longest language counts, so that all state the same facts.
+fn rows(answer: &Explanation) -> usize {
+    let mut answer = answer.clone();
+    answer.lines.retain(|line| !matches!(line, Line::Detail(text) if message_id(text) == "answer_warning"));
+    let texts = Locale::all().map(|locale| answer.render(locale));
+    texts.map(|text| text.lines().map(|line| line.width().div_ceil(WIDTH)).sum()).max().unwrap_or(0)
+}
+
+/// The faults that are neither the leading one nor its effects, each with the command that shows it in full.
+fn other_causes(assessment: &Assessment, first: &Entry, advised: &Finding) -> Vec<Text> {
+    let mut listed = vec![first];
+    for entry in assessment.ranked().into_iter().filter(|entry| entry.level >= Level::AtRisk) {
+        let is_listed = listed.iter().any(|other| other.finding.has_cause_of(&entry.finding));
+        if !is_listed && !is_effect(&entry.finding, advised) {
+            listed.push(entry);
+        }
+    }
+    listed[1..].iter().map(|entry| reference(entry)).collect()
+}
+
+/// Whether a finding ended on the copy, although the advised line has no separate command for it.
+fn is_effect(finding: &Finding, advised: &Finding) -> bool {
+    let Some(remaining) = &advised.remaining else { return false };
+    let commands: Vec<&str> = advised.command.iter().flat_map(|line| line.split("; ")).collect();
+    let own = if finding.is("cause_link_down") { Some("heal") } else { finding.command.as_deref() };
+    let own: Vec<&str> = own.iter().flat_map(|line| line.split("; ")).collect();
+    let has_own_repair = own.len() < commands.len() && own.iter().any(|command| commands.contains(command));
+    !has_own_repair && !remaining.contains(&message_id(&finding.cause))
+}
+
+fn reference(entry: &Entry) -> Text {
+    match &*entry.subject {
+        "" => entry.finding.summary(),
+        subject => t!(answer_see, cause = entry.finding.summary(), command = format!("why {}", quote(subject))),
+    }
+}
