@@ -423,6 +423,7 @@ evidence_mounted_at = The volume { $volume } is mounted at { $path } instead.
 evidence_mounted_files = Mounted secrets and configs: { $files }
 next_rotate = Create it under a new name (`name:` in a stack file), switch the services to it, and then remove the old one.
 next_shared_storage = Use shared storage such as NFS, or constrain the service to one node.
+next_return_then_pin = { $node } cannot take tasks now. Return it to service first, and then constrain the service to it.
 next_pin_to_data = Constrain the service to the node with its data, or use shared storage such as NFS.
 next_recreate_volume = Rename the volume, or remove it on each node once no container uses it. Removing it deletes its data.
 next_check_device = Check the address and path. Then rename or remove the volume, which keeps its options. Removing a local volume deletes its data.

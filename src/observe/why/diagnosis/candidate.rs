@@ -149,7 +149,7 @@ pub(super) fn propose<'a>(
     }
     let mut seen = BTreeSet::new();
     all.retain(|candidate| seen.insert(candidate.command.clone()));
-    all.sort_by_cached_key(|candidate| (caution::loses_data(cx, &candidate.command), candidate.disruption));
+    all.sort_by_cached_key(|candidate| (caution::data_losses(cx, &candidate.command), candidate.disruption));
     let with_pins = all.into_iter().flat_map(|candidate| candidate.pinned(cx).into_iter().chain([candidate]));
     with_pins.collect()
 }

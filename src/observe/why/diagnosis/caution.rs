@@ -56,22 +56,35 @@ impl<'a> Replacement<'a> {
         Some(replacement)
     }
 
-    fn warning(&self, cx: &Context<'_>) -> Option<Text> {
-        let service = self.service.name();
-        let mounts = data::mounts(cx, self.service);
-        let home = data::home(cx, self.service);
-        let has_database = home.as_ref().is_some_and(|(_, home)| home.database.is_some());
-        // A database's other anonymous volumes, such as MongoDB's `/data/configdb`, stay empty.
-        let first =
-            mounts.iter().find(|mount| !has_database || mount.scope == Scope::Node || self.has_content(cx, mount))?;
+    fn warnings(&self, cx: &Context<'_>) -> Vec<Text> {
+        let mut mounts = data::mounts(cx, self.service);
+        if data::home(cx, self.service).is_some_and(|(_, home)| home.database.is_some()) {
+            // The other anonymous volumes of a database's image, such as MongoDB's `/data/configdb`, stay empty.
+            mounts.retain(|mount| mount.scope == Scope::Node || self.declares(mount) || self.has_content(cx, mount));
+        }
+        let Some(first) = mounts.first() else { return Vec::new() };
         if mounts.iter().all(|mount| self.came_with_wrong_image(cx, mount)) {
-            return Some(t!(caution_added_volume, path = first.target));
+            return vec![t!(caution_added_volume, path = first.target)];
         }
+        let mut warnings = Vec::new();
         if first.scope == Scope::Task {
-            return Some(t!(caution_new_volume, service, path = first.target));
+            warnings.push(t!(caution_new_volume, service = self.service.name(), path = first.target));
         }
+        if let Some(local) = mounts.iter().find(|mount| mount.scope != Scope::Task) {
+            warnings.extend(self.separation(cx, local));
+        }
+        warnings
+    }
+
+    fn declares(&self, mount: &DataMount) -> bool {
+        self.spec.mounts.iter().any(|own| own.target == mount.target)
+    }
+
+    /// The warning that the new tasks may run on another node than their data.
+    fn separation(&self, cx: &Context<'_>, local: &DataMount) -> Option<Text> {
+        let service = self.service.name();
         let may_move = !self.service.spec.mode.is_by_node() && data::may_move(cx, &self.constraints);
-        if let Some((mount, home)) = home {
+        if let Some((mount, home)) = data::home(cx, self.service) {
             let mut others = cx.members().filter(|host| !mount.copy_on(host).has_data_of(&home));
             if !data::can_run_on(cx, home.host, &self.constraints)
                 && others.any(|host| data::can_run_on(cx, host, &self.constraints))
@@ -87,7 +100,7 @@ impl<'a> Replacement<'a> {
                 return Some(t!(caution_later_data_stays, service, node = host.name));
             }
         }
-        may_move.then(|| t!(caution_data_stays, service, source = first.source))
+        may_move.then(|| t!(caution_data_stays, service, source = local.source))
     }
 
     fn has_content(&self, cx: &Context<'_>, mount: &DataMount) -> bool {
@@ -132,7 +145,7 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
         ["swarm", "init", "--force-new-cluster"] => vec![t!(caution_force_new_cluster, node = host.name)],
         ["swarm", "leave", ..] if host.disk.raft.is_some() => vec![t!(caution_manager_leaves, node = host.name)],
         ["swarm", "leave", ..] => vec![t!(caution_worker_leaves, node = host.name)],
-        ["service", ..] => Vec::from_iter(Replacement::of(cx, docker).and_then(|replacement| replacement.warning(cx))),
+        ["service", ..] => Replacement::of(cx, docker).map(|replacement| replacement.warnings(cx)).unwrap_or_default(),
         ["node", "update", "--label-add", label, node] => {
             cx.services().filter_map(|service| labelling(cx, service, label, node)).collect()
         }
@@ -140,7 +153,7 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
             let services = cx.services().filter(|service| stack::of(service).is_some_and(|own| rest.contains(&own)));
             let (dropped, kept): (Vec<&Service>, _) = services.partition(|service| stack::is_dropped(cx, service));
             let removes = t!(caution_prune, services = some_of(dropped.iter().map(|service| service.name())));
-            let replaced = kept.iter().filter_map(|service| Replacement::new(service, &service.spec).warning(cx));
+            let replaced = kept.iter().flat_map(|service| Replacement::new(service, &service.spec).warnings(cx));
             rest.contains(&"--prune").then_some(removes).into_iter().chain(replaced).collect()
         }
         _ => Vec::new(),
@@ -158,9 +171,13 @@ fn labelling(cx: &Context<'_>, service: &Service, label: &str, node: &str) -> Op
     (!is_home).then(|| t!(caution_starts_empty, service = service.name(), source = mount.source, node = home.host.name))
 }
 
-/// Whether a command line certainly makes a service start without its data.
-pub(super) fn loses_data(cx: &Context<'_>, line: &str) -> bool {
-    of(cx, line).iter().any(|warning| matches!(message_id(warning), "caution_starts_empty" | "caution_new_volume"))
+/// The number of warnings that a command line certainly makes a service start without some of its data.
+pub(super) fn data_losses(cx: &Context<'_>, line: &str) -> usize {
+    let warnings = of(cx, line);
+    warnings
+        .iter()
+        .filter(|warning| matches!(message_id(warning), "caution_starts_empty" | "caution_new_volume"))
+        .count()
 }
 
 /// The service that a single command may move away from its data, and the host to which it can be pinned.

@@ -124,6 +124,13 @@ pub(super) fn is_deploy(cx: &Context<'_>, edit: &Edit) -> bool {
     typed_line(cx, edit).is_some_and(|line| line.contains("stack deploy"))
 }
 
+/// Whether the last command that changed a service was `docker stack deploy`.
+pub(super) fn was_last_deployed(cx: &Context<'_>, service: &Service) -> bool {
+    let mut typed = cx.world.env.edits().filter(|edit| edit.request.is_some());
+    let last = typed.find(|edit| matches!(&edit.what, Edited::Service { new, .. } if new.id == service.id));
+    last.is_some_and(|edit| is_deploy(cx, edit))
+}
+
 /// When an edit was made, and by which command.
 pub(super) fn evidence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
     Some(t!(evidence_change, time = edit.at, command = shortened(typed_line(cx, edit)?, MAX_COMMAND)))

@@ -30,8 +30,12 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
     match leading(cx, assessment) {
         first if !cx.world.env.rules.why_has_one_answer => out.append(unabridged(cx, assessment, first)),
         Some(entry) => {
-            let finding = advised(cx, assessment, &entry);
+            let mut finding = advised(cx, assessment, &entry);
             let causes = other_causes(assessment, &entry, &finding);
+            if causes.is_empty() && finding.change.is_none() && finding.remaining.is_none() {
+                // Nothing else would explain why a sequence of repairs reverses these.
+                finding.observations.append(&mut finding.reversed);
+            }
             out = with_finding(cx, assessment, &out, &entry, finding);
             list(&mut out, causes, MAX_OTHERS);
         }
@@ -175,7 +179,7 @@ fn other_causes(assessment: &Assessment, first: &Entry, advised: &Finding) -> Ve
     let mut listed = vec![first];
     for entry in assessment.ranked().into_iter().filter(|entry| entry.level >= Level::AtRisk) {
         let is_listed = listed.iter().any(|other| other.finding.has_cause_of(&entry.finding));
-        if !is_listed && !is_effect(&entry.finding, advised) {
+        if !is_listed && !entry.finding.is("cause_last_hop") && !is_effect(&entry.finding, advised) {
             listed.push(entry);
         }
     }

@@ -271,6 +271,9 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         if let Some((_, container)) = client(cx, &part) {
             finding = super::dependency::with_database_variable(cx, container, finding);
         }
+        if matches!(part.outcome, Some(Outcome::Answered(_))) {
+            return finding;
+        }
         let lead = t!(cause_upstream_failed, server, url);
         return if finding.is_guess() { finding.fact(lead) } else { finding.after(lead) };
     }

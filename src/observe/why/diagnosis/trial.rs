@@ -206,7 +206,9 @@ impl<'a> Trials<'a> {
             trial.rosters.push((typing + elapsed, roster.clone()));
             trial.surveys.push((typing + elapsed, last.harm.clone()));
             let is_over = elapsed >= horizon || (last.is_failing && elapsed >= SHORT_HORIZON);
-            if (is_over && steady >= STEADY) || elapsed >= horizon + OVERTIME {
+            // An update that ends just before the limit still gets the surveys that confirm its result.
+            let confirmation = if is_moving { Duration::ZERO } else { Duration::from_minutes(1) * STEADY as i64 };
+            if (is_over && steady >= STEADY) || elapsed >= horizon + OVERTIME + confirmation {
                 break;
             }
         }

@@ -2,8 +2,8 @@
 
 use super::assessment::Level;
 use super::context::Context;
-use super::failure;
 use super::finding::{Finding, Severity, message_id};
+use super::{change, failure};
 use crate::i18n::t;
 use crate::observe::why::rollout;
 use crate::swarm::api;
@@ -116,10 +116,11 @@ pub(super) fn status(cx: &Context<'_>, service: &Service) -> Option<Finding> {
             failed.sort_by_key(|task| std::cmp::Reverse(task.key));
             let lead = t!(cause_rolled_back, service = name);
             let reason = failed.into_iter().find_map(|task| failure::diagnose(cx, service, task));
-            match reason.filter(|finding| finding.severity == Severity::Error) {
+            let finding = match reason.filter(|finding| finding.severity == Severity::Error) {
                 Some(finding) => finding.after(lead).rated(Severity::Warning),
                 None => Finding::warning(lead).run(cx.list_tasks(service)),
-            }
+            };
+            finding.observed(change::was_last_deployed(cx, service).then(|| t!(next_correct_stack_file)))
         }
         _ => {
             let finding = Finding::note(rollout::update_wait_note(cx.world, service)?);
