@@ -6,6 +6,7 @@ use super::finding::Finding;
 use super::{network, node};
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::shell::quote;
 use crate::swarm::object::{Node, NodeState, Role};
 use crate::swarm::world::{Host, SWARM_PORT};
 
@@ -21,6 +22,20 @@ pub(super) fn join_command(cx: &Context<'_>, host: &Host) -> Option<String> {
     // A join that timed out continues in the background, and blocks a new one.
     let is_free = host.disk.node.is_none() && host.calls.is_empty();
     cx.docker_on(host, &format!("docker swarm join --token {token} {}:{port}", manager.interface)).filter(|_| is_free)
+}
+
+/// Extends the removal of a worker that has left, so that it joins again with its labels.
+pub(super) fn with_rejoin(cx: &Context<'_>, host: &Host, finding: Finding) -> Finding {
+    if !finding.is("cause_left") {
+        return finding;
+    }
+    let Some((remove, join)) = finding.command.clone().zip(join_command(cx, host)) else { return finding };
+    let mut commands = vec![remove, join];
+    for (key, value) in cx.node_of(host).iter().flat_map(|node| node.spec.labels.iter()) {
+        let label = quote(&format!("{key}={value}"));
+        commands.extend(cx.manager(&format!("docker node update --label-add {label} {}", host.name)));
+    }
+    finding.instead(t!(next_join_again), commands.join("; "))
 }
 
 pub(super) fn not_in_swarm(cx: &Context<'_>, host: &Host) -> Option<Finding> {

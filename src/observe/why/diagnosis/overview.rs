@@ -89,6 +89,9 @@ fn leading(cx: &Context<'_>, assessment: &Assessment) -> Option<Entry> {
         return first.is_attempt().then(|| first.clone());
     }
     let chosen = harm_to_clients(cx, assessment, first).unwrap_or_else(|| first.clone());
+    if let Some(stranded) = ranked.iter().find(|entry| strands_data(&chosen.finding, &entry.finding)) {
+        return Some(Entry::clone(stranded));
+    }
     if chosen.finding.lead.is_some() {
         return Some(chosen);
     }
@@ -96,6 +99,13 @@ fn leading(cx: &Context<'_>, assessment: &Assessment) -> Option<Entry> {
     let mut of_nodes = assessment.entries.iter().filter(|entry| matches!(entry.topic, Topic::Quorum | Topic::Node));
     let fuller = of_nodes.find(|entry| entry.finding.lead.is_some() && entry.finding.has_cause_of(&chosen.finding));
     Some(fuller.cloned().unwrap_or(chosen))
+}
+
+/// Whether a fault has left a database without its data. Clients suffer from that, and its repair ends the fault too.
+fn strands_data(fault: &Finding, effect: &Finding) -> bool {
+    let Some((start, _)) = effect.command.as_ref().and_then(|line| line.split_once("; ")) else { return false };
+    let is_about_data = effect.is("cause_volume_left_behind") || effect.is("cause_folder_left_behind");
+    is_about_data && fault.command.as_deref() == Some(start)
 }
 
 /// Why requests fail, if `first` is not the reason.

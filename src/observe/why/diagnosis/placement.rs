@@ -73,6 +73,17 @@ fn rejections(line: &Line) -> Option<Line> {
     Some(Line::Table(groups.into_iter().map(|(nodes, reason)| [&[some_texts(&nodes)][..], reason].concat()).collect()))
 }
 
+/// The flags that remove the constraints which keep a service off a node, each after a space.
+pub(super) fn flags_to_allow(service: &Service, node: &Node) -> String {
+    let mut flags = String::new();
+    for text in service.spec.task.api.placement.iter().flat_map(|placement| &placement.constraints) {
+        if Constraint::parse(text).is_ok_and(|constraint| !constraint.matches(node)) {
+            flags += &format!(" --constraint-rm {}", quote(text));
+        }
+    }
+    flags
+}
+
 fn satisfies(task: &Task, node: &Node) -> bool {
     task.spec.constraints.iter().all(|constraint| constraint.matches(node))
 }
@@ -309,7 +320,7 @@ pub(super) fn none_available(cx: &Context<'_>, service: &Service, nodes: &[&Node
     };
     let host = cx.world.host(nodes.iter().min_by_key(|node| node.status.state != NodeState::Ready)?.host);
     Some(match node::unavailable(cx, host) {
-        Some(finding) => finding.after(lead).rated(super::finding::Severity::Error),
+        Some(finding) => membership::with_rejoin(cx, host, finding).after(lead).rated(super::finding::Severity::Error),
         None => Finding::error(lead).run(format!("why {}", host.name)),
     })
 }

@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id, some_of};
-use super::{command, ports};
+use super::{command, placement, ports};
 use crate::i18n::t;
 use crate::observe::serving::Misdirection;
 use crate::shell::quote;
@@ -31,9 +31,11 @@ pub(super) fn api_client_on_worker(cx: &Context<'_>, service: &Service) -> Optio
     spec.mounts.iter().find(|mount| needs_manager && mount.source.ends_with("/docker.sock"))?;
     let (host, _) = cx.running(service).into_iter().find(|(host, _)| !host.manages())?;
     let finding = Finding::warning(t!(cause_socket_on_worker, service = service.name(), node = host.name));
-    let command =
-        cx.update(service, "--constraint-add node.role==manager").filter(|_| service.spec.task.constraints.is_empty());
-    Some(finding.advise(t!(next_constrain_to_managers)).run(command.or_else(|| cx.inspect(service))))
+    let managers = cx.managers().filter_map(|manager| cx.node_of(manager));
+    let removals = managers.map(|node| placement::flags_to_allow(service, node)).min_by_key(String::len);
+    let removals = removals.unwrap_or_default();
+    let advice = if removals.is_empty() { t!(next_constrain_to_managers) } else { t!(next_allow_managers) };
+    Some(finding.advise(advice).run(cx.update(service, &format!("--constraint-add node.role==manager{removals}"))))
 }
 
 /// Traefik cannot route to this service or, if this is Traefik, to one of its backends.

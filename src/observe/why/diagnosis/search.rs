@@ -143,7 +143,9 @@ impl<'a> Search<'a> {
         for index in (0..plan.steps.len()).rev() {
             let mut steps = plan.steps.clone();
             let (pause, step) = steps.remove(index);
-            if steps.len() > index.max(1)
+            let has_failed = self.closed.iter().chain(&self.open).any(|tried| line(&tried.steps) == line(&steps));
+            if steps.len() > index
+                && !has_failed
                 && let Ok(Some(shorter)) = self.attempt(steps.clone())
             {
                 plan = shorter;

@@ -4,7 +4,7 @@ use super::assessment::Level;
 use super::context::Context;
 use super::failure::Failure;
 use super::finding::{Finding, between, shortened, some_of};
-use super::{change, data, node};
+use super::{change, data, node, placement};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
@@ -16,7 +16,6 @@ use crate::swarm::daemon::engine::{Container, DataPhase, Refusal};
 use crate::swarm::daemon::image::facts::data::Store;
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
-use crate::swarm::object::constraint::Constraint;
 use crate::swarm::object::{Availability, Service, TaskState};
 use crate::swarm::world::Host;
 use std::collections::BTreeMap;
@@ -163,24 +162,22 @@ fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Ho
     Some(finding.run(inspect.unwrap_or_else(|| format!("why {origin}"))))
 }
 
-/// The line that updates a service with `flags`, and lifts the drain and the constraints that keep it off a host.
+/// The line that updates a service with `flags`, after booting or activating a host, and lets it run there.
 fn return_to(cx: &Context<'_>, service: &Service, host: &Host, mut flags: String) -> Option<String> {
     let node = cx.node_of(host)?;
-    if !cx.swarm.contains(host.id) || node::out_of_contact(cx, host).is_some() {
+    if !cx.swarm.contains(host.id) {
         return None;
     }
-    for text in service.spec.task.api.placement.iter().flat_map(|placement| &placement.constraints) {
-        if Constraint::parse(text).is_ok_and(|constraint| !constraint.matches(node)) {
-            flags += &format!(" --constraint-rm {}", quote(text));
-        }
+    let mut commands = Vec::new();
+    if node::out_of_contact(cx, host).is_some() {
+        commands.push(node::powered_off(cx, host)?.command?);
     }
-    let update = cx.update(service, &flags)?;
-    if node.spec.availability == Availability::Active {
-        return Some(update);
+    if node.spec.availability != Availability::Active {
+        commands.push(cx.manager(&format!("docker node update --availability active {}", node::reference(cx, node)))?);
     }
-    let name = node::reference(cx, node);
-    let activate = cx.manager(&format!("docker node update --availability active {name}"))?;
-    Some(format!("{activate}; {update}"))
+    flags += &placement::flags_to_allow(service, node);
+    commands.push(cx.update(service, &flags)?);
+    Some(commands.join("; "))
 }
 
 /// Whether the server of another service has that host's copy open. Servers on different nodes may use one volume name.
