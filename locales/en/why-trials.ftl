@@ -44,3 +44,4 @@ next_boot = Power the host on:
 next_start_daemon = Start the daemon:
 next_resume_daemon = Resume the daemon:
 next_match_stack_file = Correct the stack file too if it differs, or the next deploy undoes this.
+next_other_cause = Repair another cause first:

@@ -39,3 +39,4 @@ next_boot = Включите хост:
 next_start_daemon = Запустите демон:
 next_resume_daemon = Возобновите работу демона:
 next_match_stack_file = Исправьте и файл стека, если он отличается, иначе deploy это отменит.
+next_other_cause = Сначала устраните другую причину:

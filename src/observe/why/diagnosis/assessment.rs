@@ -365,7 +365,12 @@ fn probe_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
     {
         return Some(Entry::new(&status.name, Topic::Request, proxy::misdirected(cx, &status.name, misdirection)));
     }
-    let finding = diagnose_probe(cx, &Prober::new(cx.world).trace(status.failed_probe.as_ref()?)?)?;
+    let probe = status.failed_probe.as_ref()?;
+    let mut finding = diagnose_probe(cx, &Prober::new(cx.world).trace(probe)?)?;
+    if finding.severity != Severity::Error || finding.is("cause_last_hop") {
+        // A proxy may still have been waiting for its backend.
+        finding = diagnose_probe(cx, &Prober::patient(cx.world).trace(probe)?).unwrap_or(finding);
+    }
     (finding.severity == Severity::Error).then(|| Entry::new(&status.name, Topic::Request, finding))
 }
 

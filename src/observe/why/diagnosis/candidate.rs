@@ -5,8 +5,10 @@ use super::context::Context;
 use super::finding::Finding;
 use super::harm::{Part, Parts};
 use super::trial::Trials;
-use super::{caution, change, data};
+use super::{caution, change, data, network};
 use crate::i18n::{Text, t};
+use crate::swarm::network::{DATA_PORT, GOSSIP_PORT};
+use crate::swarm::world::SWARM_PORT;
 use crate::swarm::world::edits::{Edit, Edited};
 use std::collections::BTreeSet;
 
@@ -161,11 +163,14 @@ pub(super) fn with_other_faults<'a>(trials: &Trials<'a>, now: &Assessment, findi
     all.find(|candidate| candidate.disruption == Disruption::Infrastructure && candidate.command.starts_with(&start))
 }
 
-/// The repairs of the cut links and of each link's MTU, whether or not a rule has noticed them.
+/// The repairs of the cut links, of Swarm's blocked ports and of each link's MTU, whether or not a rule has noticed them.
 fn network_repairs(cx: &Context<'_>) -> Vec<String> {
     let net = &cx.world.env.net;
     let mtu = net.default_link().mtu();
     let narrow = net.own_links().filter(|(a, b, link)| a < b && link.mtu() < mtu).take(MAX_REVERSALS);
     let widened = narrow.map(|(a, b, _)| format!("link {} {} mtu={mtu}", cx.name(a), cx.name(b)));
-    (!net.cuts().is_empty()).then(|| "heal".to_owned()).into_iter().chain(widened).collect()
+    let blocked = net.blocked().filter(|(_, port)| [SWARM_PORT, GOSSIP_PORT, DATA_PORT].contains(port));
+    let firewalls = blocked.take(MAX_REVERSALS).map(|(host, port)| network::firewall(cx, &[cx.world.host(host)], port));
+    let opened = firewalls.filter_map(|finding| finding.command);
+    (!net.cuts().is_empty()).then(|| "heal".to_owned()).into_iter().chain(widened).chain(opened).collect()
 }

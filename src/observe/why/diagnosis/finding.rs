@@ -139,6 +139,11 @@ impl Finding {
         message_id(&self.cause) == id
     }
 
+    /// Whether a cause of its kind was still there after its command had run on a copy.
+    pub(super) fn outlasts_command(&self) -> bool {
+        self.remaining.as_ref().is_some_and(|causes| causes.contains(&message_id(&self.cause)))
+    }
+
     /// Whether two findings have one cause. All cut links count as one partition.
     pub(super) fn has_cause_of(&self, other: &Self) -> bool {
         let is_boot_of_several = self.is("cause_managers_off")

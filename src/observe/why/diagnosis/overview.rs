@@ -29,8 +29,13 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
     }
     match leading(cx, assessment) {
         first if !cx.world.env.rules.why_has_one_answer => out.append(unabridged(cx, assessment, first)),
-        Some(entry) => {
+        Some(mut entry) => {
             let mut finding = advised(cx, assessment, &entry);
+            if let Some(repaired) = repaired_instead(cx, assessment, &entry, &finding) {
+                entry = repaired;
+                let Finding { observations, remaining, .. } = finding;
+                finding = Finding { observations, remaining, ..entry.finding.clone() };
+            }
             let causes = other_causes(assessment, &entry, &finding);
             if causes.is_empty() && finding.change.is_none() && finding.remaining.is_none() {
                 // Nothing else would explain why a sequence of repairs reverses these.
@@ -139,6 +144,15 @@ fn advised(cx: &Context<'_>, assessment: &Assessment, entry: &Entry) -> Finding 
     repair::advise(cx, lab, assessment, entry.finding.clone(), &|part| {
         !matches!(part, Part::Requests(_)) || assessment.entries.iter().any(|entry| entry.reports(cx, part))
     })
+}
+
+/// The entry whose own command the trials have chosen, if that left the cause of `first` in place.
+fn repaired_instead(cx: &Context<'_>, assessment: &Assessment, first: &Entry, advised: &Finding) -> Option<Entry> {
+    if !advised.outlasts_command() || advised.command == first.finding.command || !advised.reversed.is_empty() {
+        return None;
+    }
+    let probed = assessment::probe_failures(cx, &assessment.statuses);
+    assessment.ranked().into_iter().chain(&probed).find(|other| other.finding.command == advised.command).cloned()
 }
 
 /// The verdicts and a finding without its evidence. Its alternative, and a reference to the rest, follow if they fit.

@@ -245,15 +245,18 @@ fn advised(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, mut finding: Fi
         }
         cautions.push(t!(next_back_up_first, service = service.name()));
     }
+    if plan.steps.len() == 1 && edits.len() <= 1 {
+        finding.remaining = remaining_causes(search.trials, &plan.trial);
+    }
     let advice = match &plan.steps[..] {
         _ if !left.is_empty() => Some(t!(next_partial, parts = names(&(&search.goal - &left)))),
+        [(_, step)] if finding.outlasts_command() && step.advice == Some(t!(next_other_repair)) => {
+            Some(t!(next_other_cause))
+        }
         [(_, step)] => step.advice.clone(),
         _ => Some(t!(next_sequence)),
     };
     let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
-    if plan.steps.len() == 1 && edits.len() <= 1 {
-        finding.remaining = remaining_causes(search.trials, &plan.trial);
-    }
     let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
     let finding = finding.instead(advice, plan::line(&plan.steps));
     finding.observed(success(&search.goal, harmed, &left, plan)).observed(plan.trial.cost()).observed(reminder)
