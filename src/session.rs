@@ -39,6 +39,7 @@ mod sandbox;
 pub mod scheduling;
 mod share;
 pub mod shell;
+mod suggestion;
 mod terminal;
 mod timeline;
 mod verbs;
@@ -70,6 +71,7 @@ pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
 #[cfg(feature = "native")]
 pub(crate) use share::VAGRANT_FOLDER;
+pub(crate) use suggestion::command_words;
 pub(crate) use terminal::PreparedLine;
 pub(crate) use terminal::notice;
 pub use terminal::{Chunk, Terminal, TerminalId};
@@ -362,8 +364,7 @@ impl Session {
             Some(directive) => self.lesson_limits.apply(id, directive),
             None => {}
         }
-        let is_basic = !self.world.env.rules.start_up_scripts_run;
-        self.terminals[id.0].shell.set_grammar(crate::shell::Grammar { is_basic, ..shell::LAB });
+        self.terminals[id.0].shell.set_grammar(shell::grammar(&self.world.env.rules));
         let lines = self.begin_lines(host, text);
         self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared);
         if let Err(index) = self.busy.binary_search(&id) {

@@ -78,3 +78,18 @@ help_lesson_topic =
     Available during a lesson (`swarmlab learn`).
 help_unknown_near = unknown lab command `{ $name }`; did you mean `{ $near }`?
 help_unknown = unknown lab command `{ $name }`; run `help` for a list
+help_group_first = Start with these:
+help_group_hosts = Hosts and files:
+help_group_faults = Faults of hosts and tasks:
+help_group_network = Network faults:
+help_group_other = Other:
+help_several = Several: `{ $verb } m2 m3`.
+help_group_time = Timeline:
+help_group_scheduling = Scheduling experiments:
+
+## Suggestions after an unknown command
+
+suggest_command = did you mean `{ $command }`?
+suggest_exit = to leave, type `exit` or press Ctrl-D
+suggest_seek = `seek TIME` shows an earlier moment, and `undo` reverts the last change
+suggest_help = run `help` for the available commands

@@ -78,3 +78,18 @@ help_lesson_topic =
     Доступна во время урока (`swarmlab learn`).
 help_unknown_near = неизвестная команда `{ $name }`; возможно, имелось в виду `{ $near }`?
 help_unknown = неизвестная команда `{ $name }`; список команд: `help`
+help_group_first = Для начала:
+help_group_hosts = Хосты и файлы:
+help_group_faults = Сбои хостов и задач:
+help_group_network = Сбои сети:
+help_group_other = Прочее:
+help_several = Несколько: `{ $verb } m2 m3`.
+help_group_time = История:
+help_group_scheduling = Эксперименты с планировщиком:
+
+## Suggestions after an unknown command
+
+suggest_command = возможно, имелось в виду `{ $command }`?
+suggest_exit = чтобы выйти, введите `exit` или нажмите Ctrl-D
+suggest_seek = `seek TIME` покажет прошлый момент, а `undo` отменит последнее изменение
+suggest_help = список доступных команд: `help`

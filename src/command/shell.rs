@@ -256,7 +256,7 @@ impl<'a> ShellFrontend<'a> {
             if self.interactive {
                 self.repeat_save_warning();
                 let prompt_text =
-                    if pending.is_empty() { self.timeline.prompt(self.terminal).to_string() } else { "> ".to_owned() };
+                    if pending.is_empty() { self.timeline.prompt_text(self.terminal) } else { "> ".to_owned() };
                 out!("{prompt_text}");
                 stdout::flush();
             }
@@ -349,7 +349,7 @@ impl<'a> ShellFrontend<'a> {
         match entered {
             Ok(EnterOutcome::Begun) => {
                 let continues = self.wait_for_command() && self.propagate_failed_save();
-                self.show_hint();
+                self.show_hint(text);
                 self.show_feedback();
                 self.autosave();
                 return continues;
@@ -384,12 +384,14 @@ impl<'a> ShellFrontend<'a> {
         true
     }
 
-    /// Prints a suggestion for a failed docker command, if hints are enabled.
-    fn show_hint(&self) {
+    /// Prints a suggestion for an unknown command or a failed docker command, if hints are enabled.
+    fn show_hint(&self, line: &str) {
         if !self.hints {
             return;
         }
-        if let Some(text) = self.timeline.present().hint(self.terminal) {
+        let session = self.timeline.present();
+        let suggestion = session.suggestion_after(self.terminal, line).map(|text| text.render(self.timeline.locale()));
+        if let Some(text) = suggestion.or_else(|| session.hint(self.terminal)) {
             self.notice_stderr(&format!("swarmlab: {text}\n"));
         }
     }

@@ -81,13 +81,14 @@ impl Session {
 
 /// Parses one lab command.
 pub fn parse_verb(line: &str) -> Result<Verb, ShellError> {
-    verb::parse_command(line).map(released_verb)
+    verb::parse_with_one_name(line).map(released_verb)
 }
 
 /// [`Verb`] cannot gain variants, so a scheduling command that it cannot express becomes `Policy(None)`.
 fn released_verb(command: LabCommand) -> Verb {
     match command {
         LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => verb,
+        LabCommand::Each(mut verbs) => verbs.swap_remove(0).0,
         LabCommand::Ssh(host) => Verb::On { host },
         LabCommand::Heartbeats(_) | LabCommand::Background(_) => Verb::Look { what: None },
         LabCommand::Scheduling(SchedulingCommand::Policy(Some(Strategy::Docker(policy)))) => Verb::Policy(Some(policy)),

@@ -415,6 +415,12 @@ impl CommandChecker<'_, '_> {
     }
 
     fn check_lab_command(&self, run: &SpannedText, command: &LabCommand, text: &str, span: Span) {
+        if let LabCommand::Each(verbs) = command {
+            for (verb, _) in verbs {
+                self.check_lab_command(run, &LabCommand::Verb(verb.clone()), text, span);
+            }
+            return;
+        }
         let command_span = run.range(span.start, span.end);
         if matches!(command, LabCommand::Verb(verb) if !verb.in_scenarios()) {
             let word = text.split_whitespace().next().unwrap_or("");

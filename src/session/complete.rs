@@ -135,7 +135,7 @@ impl Session {
 }
 
 /// The commands that can start a line, or with `piped` those that read stdin.
-fn programs(piped: bool) -> Vec<Completion> {
+pub(super) fn programs(piped: bool) -> Vec<Completion> {
     const PIPE_COMMANDS: &[(&str, &str)] = &[
         ("awk", "Select columns: awk '{print $1}'"),
         ("cat", "Print the input unchanged"),

@@ -49,7 +49,7 @@ const INSPECTABLE: &[Objects] = &[
 ];
 
 /// Programs that a real host may have, for which "command not found" would be misleading.
-const NOT_SIMULATED: &str = "\
+pub(super) const NOT_SIMULATED: &str = "\
     addgroup adduser ansible apk arp bc brctl bzip2 chgrp chown cmp column comm conntrack containerd crontab ctr dd df \
     diff dig dmesg dockerd du emacs envsubst ethtool expand file find free gcc git go gpg groups gunzip \
     gzip helm hexdump host hostnamectl htop htpasswd ifconfig ipcalc iperf3 ipvsadm join \
@@ -105,7 +105,7 @@ fn hint(args: &[String], stderr: &str, names: &dyn Fn(&[Objects]) -> Vec<String>
     })
 }
 
-fn candidates(before: &[&str], last: &str) -> Vec<String> {
+pub(super) fn candidates(before: &[&str], last: &str) -> Vec<String> {
     let words: Vec<String> = before.iter().chain([&last]).map(|&word| word.to_owned()).collect();
     docker::complete(&words).words.into_iter().map(|completion| completion.word).collect()
 }

@@ -5,7 +5,7 @@ use crate::engine::Time;
 use crate::i18n::{Locale, t};
 use crate::net::HostId;
 use crate::observe::{View, WorldView};
-use crate::swarm::world::World;
+use crate::swarm::world::{DaemonState, Host, World};
 use std::fmt;
 
 /// The prompt of a terminal.
@@ -25,6 +25,13 @@ impl Timeline {
         let (session, host) = self.looked_at(id);
         Prompt { past: self.is_past(), ..Prompt::of(session.world(), host) }
     }
+
+    /// The prompt at which the user types. It also says if its host is powered off.
+    pub(crate) fn prompt_text(&self, id: TerminalId) -> String {
+        let (session, host) = self.looked_at(id);
+        let prompt = self.prompt(id);
+        format!("{} {}", prompt.host, prompt.rest_on(session.world().host(host)))
+    }
 }
 
 impl Prompt {
@@ -36,6 +43,11 @@ impl Prompt {
     /// The prompt that a host showed at a time.
     pub(crate) fn at(world: &World, host: HostId, time: Time) -> Self {
         Self { host: world.env.name(host).to_string(), at: seconds(time), past: false }
+    }
+
+    /// Like [`Self::rest`], after a mark if the host is powered off.
+    pub(crate) fn rest_on(&self, host: &Host) -> String {
+        format!("{}{}", if host.daemon == DaemonState::Off { "(off) " } else { "" }, self.rest())
     }
 
     /// The part of the prompt after the host name.

@@ -3,7 +3,7 @@
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
 use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text};
-use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command};
+use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command, parse_with_one_name};
 use super::terminal::Process;
 use super::timeline::NOW;
 use super::{Directive, Mark, Session, TerminalId};
@@ -31,7 +31,9 @@ impl Session {
 
     /// Like [`Self::run_verb`], for a command whose start is already in the log.
     pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
-        let result = match parse_command(text) {
+        let parse = if self.world.env.rules.faults_take_several_names { parse_command } else { parse_with_one_name };
+        let result = match parse(text) {
+            Ok(LabCommand::Each(verbs)) => self.run_each(id, &verbs).map(|()| None),
             Ok(LabCommand::Autoscale(command)) => self.run_autoscale(id, command).map(|text| Some(text.line())),
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
@@ -57,6 +59,20 @@ impl Session {
             Ok(None) => self.terminals[id.0].status = 0,
             Err(text) => self.terminals[id.0].reject(1, text),
         }
+    }
+
+    /// Runs a command for each of its names, or for none if one is unknown: `kill w1 deamon` must not cut the power.
+    fn run_each(&mut self, id: TerminalId, verbs: &[(Verb, String)]) -> Result<(), Text> {
+        for (verb, _) in verbs {
+            self.hosts(&verb.hosts())?;
+            if let Verb::Kill { target: KillTarget::Named(name) } = verb
+                && self.world.host_named(name).is_none()
+            {
+                self.container(name)?;
+            }
+        }
+        let errors: Vec<Text> = verbs.iter().filter_map(|(verb, text)| self.verb(id, verb, text).err()).collect();
+        if errors.is_empty() { Ok(()) } else { Err(Text::join(errors, "; ")) }
     }
 
     /// Runs `why` for each subject that came from a variable or a command substitution.

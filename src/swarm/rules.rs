@@ -99,6 +99,8 @@ pub(crate) struct Rules {
     pub overlay_neighbours_expire: bool,
     /// `COPY` knows the home folders of new users, and fails on a file that another stage certainly lacks.
     pub copy_checks_stages: bool,
+    /// `kill` and `boot` take several names.
+    pub faults_take_several_names: bool,
 }
 
 impl Default for Rules {
@@ -153,6 +155,7 @@ impl Rules {
         clients_need_database: true,
         overlay_neighbours_expire: true,
         copy_checks_stages: true,
+        faults_take_several_names: true,
     };
 
     const MODEL_1_7: Self = Self {
@@ -164,6 +167,7 @@ impl Rules {
         clients_need_database: false,
         overlay_neighbours_expire: false,
         copy_checks_stages: false,
+        faults_take_several_names: false,
         ..Self::CURRENT
     };
 

@@ -154,8 +154,11 @@ impl Terminal {
             (true, false) => "\x1b[39m",
             (true, true) => "\x1b[33m",
         };
-        let editor_prompt =
-            LeftPrompt(format!("{} {colour}{}", crate::command::printable(&prompt.host), prompt.rest()));
+        let editor_prompt = LeftPrompt(format!(
+            "{} {colour}{}",
+            crate::command::printable(&prompt.host),
+            prompt.rest_on(session.world().host(host))
+        ));
         self.editing.store(true, Ordering::SeqCst);
         let input = self.exit_signal().map_or_else(
             || edit(&mut self.editor, &editor_prompt, &self.has_text, &self.type_ahead, is_complete),

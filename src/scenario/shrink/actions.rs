@@ -225,6 +225,7 @@ impl LabCommand {
     fn effects(&self, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {
         match self {
             Self::Verb(verb) | Self::Image(verb, _) => verb_effects(verb, text, healthy),
+            Self::Each(verbs) => verbs.iter().flat_map(|(verb, text)| verb_effects(verb, text, healthy)).collect(),
             Self::Request(..)
             | Self::Background(_)
             | Self::Ssh(_)

@@ -3,6 +3,7 @@
 use super::verb::{self, LabCommand};
 use crate::shell::syntax::{Command, Kind, List};
 use crate::shell::{self, Grammar, ShellError};
+use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 pub(crate) const LAB: Grammar = Grammar {
@@ -14,6 +15,15 @@ pub(crate) const LAB: Grammar = Grammar {
     is_basic: false,
     keeps_cr: false,
 };
+
+/// The grammar of the scripts that a line runs under these rules.
+pub(crate) fn grammar(rules: &Rules) -> Grammar {
+    let mut grammar = Grammar { is_basic: !rules.start_up_scripts_run, ..LAB };
+    if !rules.faults_take_several_names {
+        grammar.raw_line = Some(verb_length_with_one_name);
+    }
+    grammar
+}
 
 /// Parses one or more lines.
 pub(crate) fn parse_script(source: &str) -> Result<Arc<List>, ShellError> {
@@ -62,6 +72,17 @@ fn verb_length(source: &str, word: &str, in_parentheses: bool) -> Result<Option<
         return Ok(None);
     }
     verb::parse_unexpanded(&join_lines(text)).map(|_| Some(text.len()))
+}
+
+fn verb_length_with_one_name(source: &str, word: &str, in_parentheses: bool) -> Result<Option<usize>, ShellError> {
+    let Some(length) = verb_length(source, word, in_parentheses)? else { return Ok(None) };
+    let text = join_lines(&source[..length]);
+    // A variable in second place may hold `daemon`.
+    let may_be_daemon = matches!(text.split_whitespace().collect::<Vec<_>>()[..], [_, _, last] if last.contains('$'));
+    if !may_be_daemon && matches!(verb::parse_unexpanded(&text), Ok(Some(LabCommand::Each(_)))) {
+        verb::parse_with_one_name(&text)?;
+    }
+    Ok(Some(length))
 }
 
 /// The end of the `&` that sends a `load` to the background. Its URL may contain that character.

@@ -21,7 +21,7 @@ pub use self::expand_variables as filled_in;
 pub use crate::compat::shell::parse_verb as parse;
 pub(crate) use command::LabCommand;
 pub use help::{VerbDoc, documentation, help, table};
-pub(crate) use help::{help_text, overview};
+pub(crate) use help::{help_text, lesson_commands, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
 pub(crate) use read::autoscale::AutoscaleCommand;
 pub(crate) use read::request::BackgroundCommand;
@@ -442,6 +442,12 @@ fn has_no_remote_command(rest: &str) -> bool {
 
 /// Parses a lab command whose variables have been expanded.
 pub(crate) fn parse_command(line: &str) -> Result<LabCommand, ShellError> {
+    let mut reader = read::Reader::new(line);
+    if reader.has_several_names() { reader.several() } else { reader.command() }
+}
+
+/// Like [`parse_command`], but `kill` and `boot` take one name, as they did up to model 1.7.
+pub(crate) fn parse_with_one_name(line: &str) -> Result<LabCommand, ShellError> {
     read::Reader::new(line).command()
 }
 

@@ -1,6 +1,7 @@
 //! Tests of clock, disk, link and process faults.
 
 use super::*;
+use crate::swarm::rules::Rules;
 
 fn swarm(managers: usize, workers: usize) -> TestShell {
     TestShell::of(&WorldConfig::swarm(7, managers, workers))
@@ -232,4 +233,16 @@ fn clock_offset_is_limited_to_100_years() {
     lab.out("clock w1 -876000h; clock w1 -876000h; docker ps; wait 1m");
     let date = lab.out("date");
     assert!(date.starts_with("1926-01-30T09:01:00"), "{date}");
+}
+
+#[test]
+fn several_hosts_are_still_refused_under_the_rules_of_a_release() {
+    for (line, killed) in [("X='w1 w2'; kill $X", 2), ("bash -c 'kill w3; kill w1 w2'", 3)] {
+        for (model, expected) in [("1.7", 0), ("1.8", killed)] {
+            let mut lab = swarm(1, 3);
+            lab.session.world.env.rules = Rules::of_model(model);
+            lab.run(line);
+            assert_eq!(lab.out("hosts").matches(" off ").count(), expected, "{model}: {line}");
+        }
+    }
 }

@@ -9,6 +9,8 @@ use std::net::IpAddr;
 #[derive(Clone, Debug)]
 pub(crate) enum LabCommand {
     Verb(Verb),
+    /// `kill` or `boot` with several names: the command for each name, with its text.
+    Each(Vec<(Verb, String)>),
     /// `open` or `load` with options that [`Verb`] lacks.
     Request(Verb, RequestOptions),
     /// `load ... &`, `load` or `load stop`.
@@ -40,6 +42,7 @@ impl LabCommand {
                 }
                 _ => verb.hosts(),
             },
+            Self::Each(verbs) => verbs.iter().flat_map(|(verb, _)| verb.hosts()).collect(),
             Self::Ssh(host) => vec![host],
             Self::Background(_) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => Vec::new(),
         }
@@ -54,6 +57,7 @@ impl LabCommand {
     pub(crate) fn is_read_only(&self) -> bool {
         match self {
             Self::Verb(verb) => verb.is_read_only(),
+            Self::Each(_) => false,
             Self::Request(..) | Self::Ssh(_) | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => {
                 true
             }
@@ -72,7 +76,7 @@ impl LabCommand {
             Self::Verb(verb) => !verb.is_read_only(),
             Self::Request(..) | Self::Ssh(_) => false,
             Self::Background(command) => !matches!(command, BackgroundCommand::List),
-            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => true,
+            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) | Self::Each(_) => true,
         }
     }
 }

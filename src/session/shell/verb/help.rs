@@ -135,7 +135,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
     ]
 });
 
-/// All verbs, in the order in which help shows them.
+/// All verbs, in the order of the reference page.
 pub fn table() -> &'static [VerbDoc] {
     static TABLE: LazyLock<Vec<VerbDoc>> = LazyLock::new(|| {
         let english = |entry: &HelpEntry| VerbDoc {
@@ -196,7 +196,7 @@ pub fn help(topic: Option<&str>) -> Result<String, String> {
 }
 
 /// Commands that a lesson handles before the shell sees them.
-fn lesson_commands() -> [(&'static str, Text); 6] {
+pub(crate) fn lesson_commands() -> [(&'static str, Text); 6] {
     [
         ("hint", t!(help_hint)),
         ("goal", t!(help_goal)),
@@ -207,11 +207,29 @@ fn lesson_commands() -> [(&'static str, Text); 6] {
     ]
 }
 
+/// The headings of `help` with their commands. The first group has those of the tutorial. Stored checks expect
+/// `help` in the last row.
+fn groups() -> [(Text, &'static [&'static str]); 7] {
+    [
+        (t!(help_group_first), &["open", "load", "kill", "boot", "wait", "why", "image", "undo", "save", "on"]),
+        (t!(help_group_hosts), &["hosts", "look", "put", "backup", "restore"]),
+        (t!(help_group_faults), &["stop", "pause", "resume", "crash", "unhealthy", "clock", "disk", "registry"]),
+        (t!(help_group_network), &["partition", "cut", "heal", "block", "unblock", "link"]),
+        (t!(help_group_time), &["seek", "fork", "mark", "note"]),
+        (t!(help_group_scheduling), &["policy", "queue", "rebalance", "autoscale"]),
+        (t!(help_group_other), &["heartbeats", "help"]),
+    ]
+}
+
 /// The list of all commands. In a lesson, the lesson commands come first.
 pub(crate) fn overview(in_lesson: bool) -> Text {
     // Stored scenarios may match these rows, so a longer name must not move the second column.
     let row = |name: &str, about: &Text| Text::Joined(vec![format!("  {name:10}").into(), about.clone()], " ");
-    let lab = t!(help_lab_commands, rows = Text::lines(HELP_ENTRIES.iter().map(|entry| row(entry.name, &entry.about))));
+    let sections = groups().map(|(heading, names)| {
+        let entries = names.iter().filter_map(|name| HELP_ENTRIES.iter().find(|entry| entry.name == *name));
+        Text::lines(std::iter::once(heading).chain(entries.map(|entry| row(entry.name, &entry.about))))
+    });
+    let lab = t!(help_lab_commands, rows = Text::join(sections, "\n"));
     let lesson = t!(help_lesson_commands, rows = Text::lines(lesson_commands().map(|(name, about)| row(name, &about))));
     let (first, second) = if in_lesson { (lesson, lab) } else { (lab, lesson) };
     t!(help_overview, first, second).line()
@@ -220,7 +238,8 @@ pub(crate) fn overview(in_lesson: bool) -> Text {
 /// Details that do not fit in a verb's one-line summary.
 fn details(verb: &str) -> Option<Text> {
     Some(match verb {
-        "kill" => t!(help_kill_details),
+        "kill" => Text::join([t!(help_kill_details), t!(help_several, verb)], " "),
+        "boot" => t!(help_several, verb),
         "clock" => t!(help_clock_details),
         "backup" => t!(help_backup_details),
         "restore" => t!(help_restore_details),

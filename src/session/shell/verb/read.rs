@@ -7,6 +7,7 @@ pub(super) mod autoscale;
 mod clock;
 pub(super) mod request;
 pub(super) mod scheduling;
+mod several;
 
 use super::super::amount::Share;
 use super::help::table;

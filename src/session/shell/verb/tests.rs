@@ -90,7 +90,7 @@ fn errors_show_the_expected_form() {
     let mut rendered = String::new();
     for line in [
         "kill",
-        "kill w1 w2",
+        "kill w1 daemon w2",
         "on w1 w2",
         "on -w",
         "wait",
@@ -123,7 +123,7 @@ fn errors_show_the_expected_form() {
         "clock w1 +99999999h",
         "clock w1 -876001h",
         "clock w1 +5x",
-        "boot w1 containers",
+        "boot w1 daemon containers",
         "link m1 m1 down",
         "cut m1 -> m1",
         "disk m1 empty",
