@@ -7,12 +7,16 @@ use crate::swarm::network::path::{DropCause, RequestSource};
 use crate::swarm::network::record::Endpoint;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
 /// After this long without a request, the counts start again.
 const IDLE: Duration = Duration::from_secs(30);
 
 /// Number of requests whose routes are kept.
 const MAX_LATEST: usize = 128;
+
+/// An idle period forgets the names of backends if there are more than this.
+const MAX_NAMES: usize = 512;
 
 /// Number of outcomes in [`Counts::latest`].
 const RECENT: u64 = 20;
@@ -23,6 +27,7 @@ pub(crate) struct Route {
     pub(crate) from: RequestSource,
     /// The address that the client connected to.
     pub(crate) address: Ipv4Addr,
+    pub(crate) port: u16,
     /// The container that answered, or that the load balancer chose.
     pub(crate) backend: Option<Endpoint>,
     pub(crate) ending: Ending,
@@ -39,7 +44,13 @@ pub(crate) enum Ending {
 
 impl Route {
     pub(crate) fn served(connection: &Connection, backend: Endpoint) -> Self {
-        Self { from: connection.from, address: connection.to.0, backend: Some(backend), ending: Ending::Served }
+        Self {
+            from: connection.from,
+            address: connection.to.0,
+            port: connection.to.1,
+            backend: Some(backend),
+            ending: Ending::Served,
+        }
     }
 
     pub(crate) fn finished(connection: &Connection, outcome: &Outcome) -> Self {
@@ -58,7 +69,7 @@ impl Route {
             _ => Ending::Failed(outcome),
         };
         let backend = connection.entry.map(|entry| entry.backend);
-        Self { from: connection.from, address: connection.to.0, backend, ending }
+        Self { from: connection.from, address: connection.to.0, port: connection.to.1, backend, ending }
     }
 }
 
@@ -82,6 +93,14 @@ pub(crate) struct Finished {
     pub(crate) number: u64,
     pub(crate) at: Time,
     pub(crate) route: Route,
+    pub(crate) is_subrequest: bool,
+}
+
+/// What is remembered of a container that has been sent a request.
+#[derive(Clone, Debug)]
+pub(crate) struct BackendName {
+    pub(crate) name: String,
+    pub(crate) service: Option<Arc<str>>,
 }
 
 /// The numbers of successful and failed requests.
@@ -117,6 +136,8 @@ pub(crate) struct Activity {
     pub(crate) backends: BTreeMap<Endpoint, Counts>,
     /// The latest requests, oldest first.
     pub(crate) latest: VecDeque<Finished>,
+    /// They outlast the containers and the counts, as the traces of requests do.
+    pub(crate) names: Arc<BTreeMap<Endpoint, BackendName>>,
 }
 
 impl Activity {
@@ -131,14 +152,15 @@ impl Activity {
 
     pub(crate) fn record(&mut self, now: Time, route: Route, is_subrequest: bool) {
         if !self.is_current(now) {
-            *self = Self { first: Some(now), ..Self::default() };
+            let names = if self.names.len() > MAX_NAMES { Arc::default() } else { self.names.clone() };
+            *self = Self { first: Some(now), names, ..Self::default() };
         }
         self.last = Some(now);
         let number = self.latest.back().map_or(0, |last| last.number + 1);
         if self.latest.len() == MAX_LATEST {
             self.latest.pop_front();
         }
-        self.latest.push_back(Finished { number, at: now, route });
+        self.latest.push_back(Finished { number, at: now, route, is_subrequest });
         let served = route.ending == Ending::Served;
         if !is_subrequest {
             self.clients.record(served);

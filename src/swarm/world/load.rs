@@ -16,7 +16,7 @@ use crate::swarm::daemon::engine::access_log::{AccessLogEntry, HttpRequest, MAX_
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::PacketOutcome;
-use crate::swarm::requests::activity::Route;
+use crate::swarm::requests::activity::{BackendName, Route};
 use crate::swarm::requests::client::Network;
 use crate::swarm::requests::load::Attempt;
 use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
@@ -182,13 +182,28 @@ impl World {
                         load.access_log.push((now + latency, backend, source_address));
                     }
                 }
-                self.env.asking.traffic.activity.record(now, Route::served(&connection, backend), false);
+                self.record_route(Route::served(&connection, backend), false);
                 return self.finish_load_if_done(number);
             }
         }
         let Some(details) = self.env.asking.loads.get(&number).map(|load| load.details.clone()) else { return };
         let open = OpenRequest::new(connection, RequestOrigin::Load(number));
         self.track_sent_request(OpenRequest { details, attempt, traced: !queues, ..open }, sent);
+    }
+
+    /// Notes a finished request for display, with the name of its backend.
+    pub(super) fn record_route(&mut self, route: Route, is_subrequest: bool) {
+        let now = self.now();
+        let activity = &mut self.env.asking.traffic.activity;
+        activity.record(now, route, is_subrequest);
+        if let Some(backend) = route.backend
+            && !activity.names.contains_key(&backend)
+            && let Some(container) = self.hosts[backend.host.index()].engine.containers.get(&backend.container)
+        {
+            let name = container.task().map_or_else(|| container.name.to_string(), |task| task.name());
+            let service = container.task().map(|task| task.service_name.clone());
+            Arc::make_mut(&mut activity.names).insert(backend, BackendName { name, service });
+        }
     }
 
     /// Records the outcome of an attempt that was `sent` through the request table, or plans its retry. `trace` is the

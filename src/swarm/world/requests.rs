@@ -518,7 +518,7 @@ impl World {
         };
         if !open.connection.unlisted {
             let is_subrequest = matches!(open.origin, RequestOrigin::Program(..));
-            self.env.asking.traffic.activity.record(now, Route::finished(&open.connection, &outcome), is_subrequest);
+            self.record_route(Route::finished(&open.connection, &outcome), is_subrequest);
         }
         if keeps_trace {
             self.unrecorded_steps(number, &open, &outcome)
