@@ -39,3 +39,14 @@ diagram_block_overlay = Block the overlay network port
 diagram_crash_container = Crash the container with exit code 1
 diagram_fail_health_check = Make the health check fail
 diagram_link_take_down = Take the link down
+
+## Docker's commands in the menus
+
+menu_drain = Drain the node
+menu_activate = Let the node take tasks
+menu_tasks = List the tasks
+menu_logs = Show the logs
+menu_scale_up = Add a replica
+menu_scale_down = Remove a replica
+menu_restart = Replace all tasks
+menu_rollback = Roll back the last change

@@ -83,7 +83,6 @@ cluster_surplus_short = { $counts } includes { $count } old { $count ->
 
 ## Other views
 
-scheduler_column_at = { $column } ({ $time })
 scheduler_nodes_at = as of { $time }
 detail_key_events = e: events
 detail_key_summary = e: summary

@@ -90,3 +90,9 @@ seeds_no_comparison = Choose a second policy first: press { $view } and then { $
 seeds_policy_changes = The scheduling of { $side } changes during the run, so it is not one policy. Set the changed settings for both sides in the policy dialog.
 seeds_no_scenario = This session cannot be run with other seeds: { $reason }
 seeds_overridden = A script changes the scheduling of { $policy } during the run, so the results would not describe it.
+
+## The notes below the nodes
+
+scheduler_scored_next = { $service }: one more replica
+scheduler_task_failed = { $task } failed on { $node }: { $reason }
+scheduler_not_eligible = { $nodes } not eligible: { $reason }

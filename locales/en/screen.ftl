@@ -15,7 +15,7 @@ screen_lines_above = { $count } earlier { $count ->
 screen_earlier_events = { $count } earlier in the Time view
 screen_log_ends_short = ends at { $index }
 screen_log_ends_earlier = log ends at entry { $index }
-screen_ask_why = Type `why` to see the cause.
+screen_ask_why = (see `why`)
 screen_more_services = Other services: { $count }
 
 ## Tasks and hosts in the Cluster view
@@ -34,6 +34,7 @@ screen_failed_requests = { $count ->
         [one] request failed
        *[other] requests failed
     }
+screen_replicas_unknown = ?/{ $desired } no leader
 screen_notices = notices
 screen_volumes = { $count } { $count ->
         [one] volume
@@ -70,3 +71,29 @@ footer_answer = after your answer
 footer_commands = show the commands
 footer_wait = wait
 footer_waiting = Waiting for the cluster
+footer_actions = actions
+footer_held = { $letters }: type on for a command, or wait for the key
+
+## The routing mesh and the overlays in the Net view
+
+mesh_last_request = Last request, at { $time }:
+mesh_request = Request #{ $number }, at { $time }:
+mesh_client = CLIENT
+mesh_node = NODE
+mesh_vip = VIRTUAL IP
+mesh_address = ADDRESS
+mesh_backends = BACKENDS
+mesh_backends_on = BACKENDS (network { $network })
+mesh_outside = external
+mesh_on = on { $host }
+mesh_answered = answered
+mesh_dead_host = dead, still listed ({ $host } is powered off)
+mesh_dead = dead, still listed
+mesh_dead_short = dead
+mesh_unlisted = not listed
+mesh_removed = removed
+mesh_failure = This request: { $reason }
+mesh_other_failure = Other request: { $reason }
+mesh_overlays = Overlay networks
+mesh_detached = On no overlay network
+mesh_gone = now gone

@@ -19,7 +19,6 @@ ui_manager_short = mgr
 ui_worker = worker
 ui_unmanaged = unmanaged
 ui_unmanaged_details = { $name } is a standalone container on { $host } (image { $image }). Swarm does not manage it and will not replace it if it fails.
-ui_state_unavailable_short = No leader: state unavailable
 
 ## Raft diagram
 

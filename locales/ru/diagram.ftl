@@ -39,3 +39,14 @@ diagram_block_overlay = Закрыть порт overlay-сети
 diagram_crash_container = Аварийно завершить контейнер с кодом 1
 diagram_fail_health_check = Вызвать сбой проверки работоспособности
 diagram_link_take_down = Отключить канал
+
+## Docker's commands in the menus
+
+menu_drain = Освободить узел от задач
+menu_activate = Разрешить задачи на узле
+menu_tasks = Показать задачи
+menu_logs = Показать логи
+menu_scale_up = Добавить реплику
+menu_scale_down = Убрать реплику
+menu_restart = Заменить все задачи
+menu_rollback = Откатить последнее изменение

@@ -65,7 +65,6 @@ cluster_removed_status = нет в списке узлов
 cluster_surplus = { $service } { $counts }: старых задач, которые ещё числятся Running: { $count }
 cluster_surplus_short = { $counts }: из них старых задач { $count }
 
-scheduler_column_at = { $column } ({ $time })
 scheduler_nodes_at = на момент { $time }
 detail_key_events = e: события
 detail_key_summary = e: кратко

@@ -90,3 +90,9 @@ seeds_no_comparison = Сначала выберите вторую страте�
 seeds_policy_changes = Настройки планировщика в прогоне { $side } меняются по ходу, поэтому это не одна стратегия. Задайте изменённые настройки обоим прогонам в диалоге выбора стратегии.
 seeds_no_scenario = Этот сеанс нельзя повторить с другими seed: { $reason }
 seeds_overridden = Скрипт меняет настройки стратегии { $policy } по ходу прогона, поэтому результаты к ней не относятся.
+
+## The notes below the nodes
+
+scheduler_scored_next = { $service }: ещё одна реплика
+scheduler_task_failed = Сбой { $task } на { $node }: { $reason }
+scheduler_not_eligible = Исключено: { $nodes } ({ $reason })

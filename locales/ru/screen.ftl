@@ -9,7 +9,7 @@ screen_lines_above = строк выше — { $count }
 screen_earlier_events = ещё { $count } на вкладке «Время»
 screen_log_ends_short = до записи { $index }
 screen_log_ends_earlier = журнал кончается на записи { $index }
-screen_ask_why = Введите `why`, чтобы узнать причину.
+screen_ask_why = (см. `why`)
 screen_more_services = Других сервисов: { $count }
 
 ## Tasks and hosts in the Cluster view
@@ -28,6 +28,7 @@ screen_failed_requests = { $count ->
         [one] запрос с ошибкой
        *[other] запр. с ошибкой
     }
+screen_replicas_unknown = ?/{ $desired } нет лидера
 screen_notices = сообщения
 screen_volumes = { $count } { $count ->
         [one] том
@@ -65,3 +66,29 @@ footer_answer = после ответа
 footer_commands = показать команды
 footer_wait = подождать
 footer_waiting = Ожидание кластера
+footer_actions = действия
+footer_held = { $letters }: введите команду до конца или подождите
+
+## The routing mesh and the overlays in the Net view
+
+mesh_last_request = Последний запрос, { $time }:
+mesh_request = Запрос #{ $number }, { $time }:
+mesh_client = КЛИЕНТ
+mesh_node = УЗЕЛ
+mesh_vip = VIP
+mesh_address = АДРЕС
+mesh_backends = БЭКЕНДЫ
+mesh_backends_on = БЭКЕНДЫ (сеть { $network })
+mesh_outside = внешний
+mesh_on = на { $host }
+mesh_answered = ответил
+mesh_dead_host = не работает, но в списке ({ $host } выключен)
+mesh_dead = мёртв, но в списке
+mesh_dead_short = мёртв
+mesh_unlisted = нет в списке
+mesh_removed = удалён
+mesh_failure = Этот запрос: { $reason }
+mesh_other_failure = Другой запрос: { $reason }
+mesh_overlays = Overlay-сети
+mesh_detached = Вне overlay-сетей
+mesh_gone = уже нет

@@ -11,7 +11,6 @@ ui_manager_short = мен
 ui_worker = рабочий узел
 ui_unmanaged = вне Swarm
 ui_unmanaged_details = { $name } — отдельный контейнер на { $host } (образ { $image }). Swarm им не управляет и не заменит его при сбое.
-ui_state_unavailable_short = Нет лидера: данные недоступны
 
 ## Raft diagram
 

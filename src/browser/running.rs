@@ -63,7 +63,7 @@ impl Running {
             panes,
             saved,
             unsaved_text: self.lab.has_unsaved_text(),
-            running: self.lab.speed() > 0 || self.lab.is_computing(),
+            running: self.lab.speed() > 0 || self.lab.is_computing() || self.lab.awaits_letter(),
             speed: f64::from(self.lab.shown_speed()) / 1000.0,
             title: self.lab.lesson().map(|teller| teller.words().title.clone()),
             lesson_text: self.lesson_text(),
@@ -106,10 +106,10 @@ impl Running {
     fn apply(&mut self, input: Input) -> Result<TerminalAction, Problem> {
         let lab = &mut self.lab;
         match input {
-            Input::Key(name) => return Ok(key(&name).map_or(TerminalAction::Nothing, |key| lab.key(&key))),
+            Input::Key(name) => return Ok(key(&name).map_or(TerminalAction::Nothing, |key| lab.type_key(&key))),
             Input::Text(text) => {
                 let mut keys = text.chars().map(|letter| KeyEvent::new(KeyCode::Char(letter), KeyModifiers::NONE));
-                if keys.any(|key| lab.key(&key) == TerminalAction::Quit) {
+                if keys.any(|key| lab.type_key(&key) == TerminalAction::Quit) {
                     return Ok(TerminalAction::Quit);
                 }
             }
@@ -128,6 +128,7 @@ impl Running {
             }
             Input::Upload(_) if lab.timeline().is_past() => return Err(Problem::new("upload_in_past", "")),
             Input::Upload(files) => {
+                lab.forget_word();
                 for (path, content) in files {
                     let content =
                         BASE64_STANDARD.decode(content).map_err(|error| Problem::new("bad_request", error))?;

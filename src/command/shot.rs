@@ -57,8 +57,9 @@ pub fn shot(args: &ShotArgs) -> u8 {
     lab.act(Action::Back);
     commentary.add_to(&mut lab);
     for key in &keys {
-        let _ = lab.key(key);
+        let _ = lab.type_key(key);
     }
+    lab.release_keys();
     if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|actual| actual == "cast")) {
         let until = args.until.map(|until| Time::ZERO + until);
         let span = until.unwrap_or(lab.timeline().present().world().now()) - lab.timeline().now();

@@ -6,6 +6,7 @@
 mod cpu;
 mod failures;
 mod hosts;
+pub(crate) mod mesh;
 mod overlays;
 mod raft;
 pub(crate) mod request;
@@ -27,8 +28,9 @@ use crate::swarm::world::World;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
+pub(crate) use failures::failed_tasks;
 pub(crate) use hosts::{Role, SLOW_DISK, capitalised};
-pub(crate) use overlays::{OverlayDetail, Overlays};
+pub(crate) use overlays::{Discovery, OverlayDetail, OverlayMember, Overlays};
 pub(crate) use raft::VOTES_SHOWN;
 pub(crate) use rollout::tag;
 pub(crate) use services::{ProblemKind, ServiceSummary};

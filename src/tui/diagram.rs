@@ -5,6 +5,7 @@
 mod menu;
 mod timeline;
 
+use super::canvas::Subject;
 use super::comparison::{ComparisonView, Reservation};
 use super::lab::Lab;
 use super::lab::teaching::Poll;
@@ -18,7 +19,7 @@ use crate::scenario::presentation::Tab;
 use crate::session::TrafficSwitch;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use menu::Menu;
+pub(crate) use menu::{Entry, EntryKind, Menu};
 
 /// Only this many services are checked for a traffic switch, which bounds the work for a frame.
 const MAX_SWITCHES: usize = 12;
@@ -45,6 +46,20 @@ pub enum DiagramSubject {
     Requests,
     /// The banner.
     Assessment,
+}
+
+impl DiagramSubject {
+    /// The counterpart of an item that is selected in a view.
+    pub(super) fn of(subject: &Subject) -> Option<Self> {
+        match subject {
+            Subject::Node(name) | Subject::Member(name) => Some(Self::Host(name.to_string())),
+            Subject::Service(name) => Some(Self::Service(name.to_string())),
+            Subject::Task(id, _) => Some(Self::Task(id.to_string())),
+            Subject::Link(a, b) => Some(Self::Link(a.to_string(), b.to_string())),
+            Subject::Request(_) => Some(Self::Requests),
+            Subject::Event(_) | Subject::Entry(_) | Subject::Other(_) => None,
+        }
+    }
 }
 
 /// An input from the timeline or the presenter's poll. Each has an equivalent key in the terminal UI.
@@ -194,7 +209,8 @@ impl Lab {
     }
 
     pub(crate) fn menu_of(&self, subject: &DiagramSubject) -> Option<Menu> {
-        (!self.is_restricted()).then(|| menu::of(&self.view_context(), subject, self.hides_cause()))
+        let (_, host) = self.timeline.looked_at(self.terminal);
+        (!self.is_restricted()).then(|| menu::of(&self.view_context(), subject, host, self.hides_cause()))
     }
 
     /// Applies an input.

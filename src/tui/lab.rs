@@ -15,6 +15,7 @@ pub(super) mod teaching;
 mod traffic;
 mod travel;
 mod typing;
+mod word;
 
 use super::config::Config;
 use super::keymap::Keymap;
@@ -61,7 +62,7 @@ pub enum Focus {
 /// The terminal UI's state.
 pub struct Lab {
     pub(super) timeline: Timeline,
-    terminal: TerminalId,
+    pub(super) terminal: TerminalId,
     clock: Clock,
     pub(super) labels: &'static Messages,
     pub(super) theme: Theme,
@@ -76,6 +77,9 @@ pub struct Lab {
     editor: Option<Box<Editor>>,
     popup: Option<Popup>,
     focus: Focus,
+    word: word::Word,
+    /// A held key has quit.
+    has_quit: bool,
     /// The focused pane fills the screen.
     zoomed: bool,
 
@@ -110,6 +114,8 @@ impl Lab {
             keymap: config.keymap,
             // A replay starts with the focus on the view.
             focus: if running { Focus::Prompt } else { Focus::View },
+            word: word::Word::default(),
+            has_quit: false,
             zoomed: false,
             popup: None,
             console: Console::new(80, command_history),

@@ -2,7 +2,7 @@
 //!
 //! A lesson and a presentation divide a screen of one size in one way, so that nothing moves between their steps.
 //! Elsewhere, every pane first gets its least size. The remaining rows go to an incident's report, the last output, the
-//! view and the timeline, in that order.
+//! view and the timeline, in that order. Output covers the view from below, and gets the whole screen if it needs more.
 
 use super::lab::Focus;
 use super::pane::timeline::RULER;
@@ -22,8 +22,8 @@ const SHORT_HEIGHT: u16 = 18;
 /// From this width, Docker's tables fit in half of a tall screen, so the console stands beside the view.
 const DOUBLE_WIDTH: u16 = 200;
 
-/// From this width, a tall screen keeps room for a box for each host of a small cluster.
-const BOXES_WIDTH: u16 = 100;
+/// The rows of a view that output leaves uncovered, unless it takes the whole screen.
+const UNCOVERED_ROWS: u16 = 7;
 
 /// The rows of one page of a lesson's text.
 const INSTRUCTION_ROWS: u16 = PAGE.1 as u16 + 2;
@@ -37,7 +37,7 @@ const REPORT_ROWS: u16 = 9;
 /// The rows of the tabs, the banner's verdicts and the footer.
 const CHROME_ROWS: u16 = 3;
 
-/// The most rows that the banner adds to its first on a tall screen.
+/// The rows that a tall screen keeps for the banner's cause and for notices.
 const CAUSE_ROWS: u16 = 2;
 
 /// The rows that a long caption leaves to the view on a tiny screen.
@@ -136,10 +136,6 @@ pub(super) fn is_tall(screen: Rect) -> bool {
     screen.height >= TALL_HEIGHT && screen.width >= NARROW_WIDTH
 }
 
-pub(super) fn has_room_for_boxes(screen: Rect) -> bool {
-    is_tall(screen) && screen.width >= BOXES_WIDTH
-}
-
 fn has_two_columns(screen: Rect) -> bool {
     is_tall(screen) && screen.width >= DOUBLE_WIDTH
 }
@@ -190,17 +186,18 @@ impl Budget {
 /// The heights of the view or the report, of the console and of the timeline.
 fn heights(screen: Rect, total: u16, needs: &Needs) -> [u16; 3] {
     let is_short = screen.height < TALL_HEIGHT;
-    let hides_view = needs.console.preferred > needs.console.least.max(total.saturating_sub(needs.view.least));
+    let uncovered = needs.view.least.min(UNCOVERED_ROWS);
+    let hides_view = needs.console.preferred > needs.console.least.max(total.saturating_sub(uncovered));
     let report = match needs.content {
         Content::Report(rows) => Some(rows),
-        _ if is_short && hides_view => return [0, total, 0],
+        _ if hides_view => return [0, total, 0],
         _ => None,
     };
     let mut budget = Budget(total);
     let [mut upper, mut console, mut timeline] = [0; 3];
 
     budget.grow(&mut console, needs.console.least);
-    budget.grow(&mut upper, report.unwrap_or(needs.view).least);
+    budget.grow(&mut upper, report.map_or(uncovered, |rows| rows.least));
     if let Some(report) = report {
         budget.grow(&mut upper, report.preferred.min(REPORT_ROWS.max(total / 5 * 2)));
         budget.grow(&mut console, needs.console.preferred);
@@ -210,6 +207,7 @@ fn heights(screen: Rect, total: u16, needs: &Needs) -> [u16; 3] {
         return [upper, console + budget.0, 0];
     }
     budget.grow(&mut console, needs.console.preferred);
+    budget.grow(&mut upper, needs.view.least);
     budget.grow_fully(&mut timeline, needs.timeline.least);
     budget.grow(&mut upper, needs.view.preferred);
     budget.grow_fully(&mut timeline, needs.timeline.preferred);
@@ -230,6 +228,13 @@ fn steady_upper_rows(screen: Rect) -> u16 {
 /// The rows that the view has throughout a lesson or a presentation, whatever the banner says.
 pub(super) fn steady_view_rows(screen: Rect) -> u16 {
     steady_upper_rows(screen) - if screen.height >= TALL_HEIGHT { CAUSE_ROWS } else { 0 }
+}
+
+/// The rows that the view has outside a lesson or a presentation while no output covers it. A tiny screen has no such
+/// height, because the focus decides.
+pub(super) fn usual_view_rows(screen: Rect, header: u16) -> Option<u16> {
+    let total = screen.height.saturating_sub(header + 1);
+    (screen.height >= SHORT_HEIGHT).then(|| total - least_console_rows(screen, Focus::Prompt).max(total / 3))
 }
 
 /// The height of a lesson's console or of a slide. Only a tiny screen lets the focus or the caption change it.
@@ -347,7 +352,7 @@ mod tests {
     #[test]
     fn output_takes_rows_from_the_timeline_and_then_the_view() {
         let rows = |output| heights(Rect::new(0, 0, 120, 38), 34, &needs(Content::View, output));
-        assert_eq!([12, 15, 21, 100].map(rows), [[17, 12, 5], [19, 15, 0], [13, 21, 0], [6, 28, 0]]);
+        assert_eq!([12, 15, 21, 100].map(rows), [[17, 12, 5], [19, 15, 0], [13, 21, 0], [0, 34, 0]]);
     }
 
     #[test]

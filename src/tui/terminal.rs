@@ -190,12 +190,12 @@ impl Screen {
             }
             let timeout = match lab.speed() {
                 _ if lab.is_computing() => SHORTEST_POLL,
-                0 => IDLE_TIMEOUT,
+                0 if !lab.awaits_letter() => IDLE_TIMEOUT,
                 _ => FRAME.saturating_sub(last.elapsed()),
             };
             if let Some(event) = next_event(lab, timeout.max(SHORTEST_POLL))? {
                 let action = match event {
-                    Event::Key(key) => lab.key(&key),
+                    Event::Key(key) => lab.type_key(&key),
                     Event::Mouse(event) => {
                         lab.mouse(&event);
                         TerminalAction::Nothing

@@ -161,6 +161,9 @@ pub(super) struct Symbols {
     /// The boundary between network partitions.
     pub wall: &'static str,
     pub heartbeat: &'static str,
+    /// Where a branch leaves a vertical line to the right.
+    pub branch: &'static str,
+    pub crossing: &'static str,
 }
 
 const UNICODE_SYMBOLS: Symbols = Symbols {
@@ -170,6 +173,8 @@ const UNICODE_SYMBOLS: Symbols = Symbols {
     scroll: ["↑", "↓"],
     wall: "╳",
     heartbeat: "♥",
+    branch: "├",
+    crossing: "┼",
 };
 
 const ASCII_SYMBOLS: Symbols = Symbols {
@@ -179,6 +184,8 @@ const ASCII_SYMBOLS: Symbols = Symbols {
     scroll: ["^", "v"],
     wall: "X",
     heartbeat: "^",
+    branch: "+",
+    crossing: "+",
 };
 
 /// The number of distinct service colours.

@@ -14,7 +14,7 @@ use super::branch::ComparedBranch;
 use super::canvas::{Canvas, Subject};
 use super::filter::Filter;
 use super::history::EventHistory;
-use super::layout::{self, Rows};
+use super::layout::Rows;
 use super::messages::Messages;
 use super::snapshot::ClusterSnapshot;
 use crate::engine::Time;
@@ -96,6 +96,7 @@ pub const VIEWS: &[View] = &[
 // The indices of the views in [`VIEWS`].
 pub(super) const CLUSTER: usize = 0;
 const RAFT: usize = 1;
+const NETWORK: usize = 2;
 pub(super) const TIME: usize = 3;
 pub(super) const SCHEDULER: usize = 4;
 
@@ -107,8 +108,9 @@ pub(super) fn rows(cx: &ViewContext<'_>, view: usize, width: u16, screen: Rect, 
     let half = Rows::new(LEAST_ROWS, (screen.height / 2).into());
     match view {
         _ if cx.other.is_some() => half,
-        CLUSTER => cluster::rows(cx, width, layout::has_room_for_boxes(screen), steady_rows).unwrap_or(half),
+        CLUSTER => cluster::rows(cx, width, steady_rows).unwrap_or(half),
         RAFT => raft::rows(cx),
+        NETWORK => Rows::new(LEAST_ROWS, (screen.height / 3 * 2).into()),
         _ => half,
     }
 }

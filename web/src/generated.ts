@@ -141,7 +141,7 @@ export type End = "served" | "lost" | "failed";
 
 export type Entry = { kind: EntryKind, text: string, command: string, };
 
-export type EntryKind = "explain" | "repair" | "fault";
+export type EntryKind = "explain" | "manage" | "repair" | "fault";
 
 /**
  * A link that is cut or degraded.
@@ -293,7 +293,7 @@ export type MarkerKind = "fault" | "repair" | "bookmark";
 
 export type Menu = { title: string, details: Array<string>,
 /**
- * Explanations first, then repairs, then faults.
+ * Explanations first, then Docker's operations, then repairs, then faults.
  */
 entries: Array<Entry>, };
 

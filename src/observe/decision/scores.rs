@@ -20,6 +20,8 @@ pub(crate) struct NodeScores {
     pub(crate) decided: Option<Time>,
     /// The store as the scheduler saw it.
     pub(crate) state: Arc<State>,
+    /// The world just before the decision, if there was one.
+    pub(crate) world: Option<Arc<World>>,
     pub(crate) selected: Option<NodeKey>,
     pub(crate) verdicts: BTreeMap<NodeKey, Verdict>,
     pub(crate) parts: Vec<ScorePart>,
@@ -35,9 +37,25 @@ impl NodeScores {
     /// Computes the scores. `world` is the state just before the decision, or the current state for a Pending task.
     /// Tasks of global services are not scored.
     pub(crate) fn of(world: &World, placement: &Placement) -> Option<Self> {
+        Self::compute(world, placement.task, Some(placement))
+    }
+
+    /// The scores that one more replica like this task would get now.
+    pub(crate) fn of_next_replica(world: &World, task: TaskKey) -> Option<Self> {
+        Self::compute(world, task, None)
+    }
+
+    fn compute(world: &World, task: TaskKey, placement: Option<&Placement>) -> Option<Self> {
         let (scheduler, state) = scheduler(world)?;
-        let task = state.tasks.get(placement.task).filter(|task| task.node.is_none())?;
-        let earlier = earlier_in_turn(world, state, placement);
+        let stored = state.tasks.get(task)?;
+        if placement.is_some() && stored.node.is_some() {
+            return None;
+        }
+        let mut unassigned = stored.clone();
+        Arc::make_mut(&mut unassigned).node = None;
+        let task = &unassigned;
+        let made = placement.and_then(|placement| placement.made.as_ref());
+        let earlier = placement.map(|placement| earlier_in_turn(world, state, placement)).unwrap_or_default();
         let mut verdicts = scheduler.explain_after(&earlier, state, task, world.now());
         if !task.spec.preferences.is_empty() {
             spread::rank_within_branches(&mut verdicts);
@@ -50,7 +68,7 @@ impl NodeScores {
             parts.remove(0);
             scores.values_mut().flatten().for_each(|values| drop(values.remove(0)));
         }
-        let selected = placement.made.as_ref().and_then(|made| made.key);
+        let selected = made.and_then(|made| made.key);
         let tie_break = match selected {
             None => None,
             Some(_) if scheduler.nominated_node(task.key) == selected => Some(t!(score_by_rebalancer)),
@@ -61,7 +79,8 @@ impl NodeScores {
         Some(Self {
             task: task.key,
             policy: strategy.name().to_owned(),
-            decided: placement.made.as_ref().map(|made| made.decision.at),
+            world: made.map(|_| Arc::new(world.clone())),
+            decided: made.map(|made| made.decision.at),
             state: Arc::new(state.clone()),
             selected,
             verdicts: verdicts.iter().map(|verdict| (verdict.node, verdict.verdict)).collect(),

@@ -65,6 +65,20 @@ pub(super) fn current(world: &World, state: &State, now: Time) -> BTreeMap<TaskK
     slots.into_values().filter_map(failure).collect()
 }
 
+/// A sentence for each of the [`current`] failures that the leader reports, newest first.
+pub(crate) fn failed_tasks(world: &World) -> Vec<Text> {
+    let Some((host, leader)) = world.swarm_leader() else { return Vec::new() };
+    let state = &leader.state;
+    let failures = current(world, state, world.host(host).clock.wall(world.now()));
+    let sentences = failures.iter().rev().filter_map(|(key, failure)| {
+        let task = state.tasks.get(*key)?;
+        let node = world.env.name(state.nodes.get(task.node?)?.host);
+        let name = if task.slot == 0 { task.service_name.to_string() } else { task.name() };
+        Some(t!(scheduler_task_failed, task = name, node, reason = failure.summary()))
+    });
+    sentences.collect()
+}
+
 fn reason(world: &World, state: &State, task: &Task) -> Text {
     let error = task.status.err.as_deref().unwrap_or(task.status.message);
     let node = task.node.and_then(|node| state.nodes.get(node));

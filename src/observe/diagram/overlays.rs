@@ -26,49 +26,49 @@ pub(crate) enum OverlayDetail {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(crate) struct Overlays {
     /// By name. An unused ingress network is left out.
-    networks: Vec<Overlay>,
+    pub networks: Vec<Overlay>,
     /// The services whose tasks are on no overlay network.
-    detached: Vec<OverlayMember>,
+    pub detached: Vec<OverlayMember>,
     request: Option<RequestPath>,
 }
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct Overlay {
-    name: Name,
-    subnets: Vec<String>,
+pub(crate) struct Overlay {
+    pub name: Name,
+    pub subnets: Vec<String>,
     ingress: bool,
-    members: Vec<OverlayMember>,
+    pub members: Vec<OverlayMember>,
 }
 
 /// A service, or all standalone containers.
 #[derive(Default, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct OverlayMember {
+pub(crate) struct OverlayMember {
     /// Empty for standalone containers.
-    service: Name,
+    pub service: Name,
     /// `None` while it is concealed, and without a network or a service.
-    discovery: Option<Discovery>,
+    pub discovery: Option<Discovery>,
     /// On the ingress network, the ports of the routing mesh. Without a network, those published in host mode.
-    ports: Vec<u16>,
-    containers: Vec<OverlayContainer>,
+    pub ports: Vec<u16>,
+    pub containers: Vec<OverlayContainer>,
 }
 
 /// What the name of a service resolves to.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-enum Discovery {
+pub(crate) enum Discovery {
     Vip(String),
     Dnsrr,
 }
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct OverlayContainer {
+pub(crate) struct OverlayContainer {
     id: String,
-    name: String,
-    host: Name,
+    pub name: String,
+    pub host: Name,
     address: Option<String>,
 }
 

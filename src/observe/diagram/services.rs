@@ -5,6 +5,7 @@ use super::swarms::{SwarmView, index_of};
 use super::{Inventory, Name};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
+use crate::observe::serving::known_state;
 use crate::swarm::control;
 use crate::swarm::object::{Service, Task, TaskState};
 use crate::swarm::store::State;
@@ -85,6 +86,25 @@ impl Inventory<'_> {
             }
         }
         services.into_values().collect()
+    }
+
+    /// Like [`Self::services`], with the last committed specification of each service whose swarm has no leader.
+    pub fn last_known_services(&self) -> Vec<ServiceSummary> {
+        let mut services = self.services();
+        for (index, swarm) in self.swarms.iter().enumerate().filter(|(_, swarm)| swarm.reported.is_none()) {
+            let own = self.world.only(&swarm.assessment.swarm);
+            let Some(state) = known_state(&own, &swarm.assessment.swarm) else { continue };
+            for service in state.services.values() {
+                let key = (Some(index), service.name());
+                let found = services.binary_search_by(|other| (other.swarm, &other.name).cmp(&key));
+                let at = found.unwrap_or_else(|at| {
+                    services.insert(at, self.summary(Some(index), service.name()));
+                    at
+                });
+                services[at].reported = Some(service.clone());
+            }
+        }
+        services
     }
 
     fn summary(&self, swarm: Option<usize>, name: &Name) -> ServiceSummary {

@@ -1,7 +1,10 @@
-//! The menus of the diagram. Every entry is a command for the prompt, so the recording is the same as if it were typed.
+//! The menus of the diagram and the views. Every entry is a command for the prompt, so the recording is the same as if it were typed.
+
+mod docker;
 
 use super::DiagramSubject;
 use crate::i18n::{Text, t};
+use crate::net::HostId;
 use crate::observe::diagram::{Inventory, SLOW_DISK};
 use crate::observe::look::quality_text;
 use crate::observe::topology::Topology;
@@ -19,25 +22,26 @@ const MAX_FINDINGS: usize = 4;
 #[derive(Default, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(crate) struct Menu {
-    title: String,
+    pub title: String,
     details: Vec<String>,
-    /// Explanations first, then repairs, then faults.
-    entries: Vec<Entry>,
+    /// Explanations first, then Docker's operations, then repairs, then faults.
+    pub entries: Vec<Entry>,
 }
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct Entry {
-    kind: EntryKind,
-    text: String,
-    command: String,
+pub(crate) struct Entry {
+    pub kind: EntryKind,
+    pub text: String,
+    pub command: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-enum EntryKind {
+pub(crate) enum EntryKind {
     Explain,
+    Manage,
     Repair,
     Fault,
 }
@@ -45,13 +49,15 @@ enum EntryKind {
 struct Builder<'a> {
     cx: &'a ViewContext<'a>,
     world: &'a World,
+    /// The host of the prompt.
+    prompt: HostId,
     menu: Menu,
 }
 
 /// The menu of a subject. It is empty if the subject no longer exists.
-pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject, hides_cause: bool) -> Menu {
+pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject, prompt: HostId, hides_cause: bool) -> Menu {
     let world = cx.world;
-    let mut builder = Builder { cx, world, menu: Menu::default() };
+    let mut builder = Builder { cx, world, prompt, menu: Menu::default() };
     let host = |name: &str| world.host_named(name).map(|id| world.host(id));
     match subject {
         DiagramSubject::Host(name) => host(name).into_iter().for_each(|host| builder.host(host)),
@@ -62,6 +68,10 @@ pub(super) fn of(cx: &ViewContext<'_>, subject: &DiagramSubject, hides_cause: bo
         DiagramSubject::Network => builder.network(),
         DiagramSubject::Requests => builder.requests(),
         DiagramSubject::Assessment => builder.assessment(hides_cause),
+    }
+    // In a challenge, the student has to find these commands.
+    if !hides_cause {
+        builder.docker_commands(subject);
     }
     builder.menu.entries.sort_by_key(|entry| entry.kind);
     builder.menu

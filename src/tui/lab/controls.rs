@@ -21,6 +21,7 @@ pub(in crate::tui) const COMMAND_SPEED: usize = 4;
 const SLICE: Duration = Duration::from_millis(100);
 
 /// Whether virtual time runs, and how fast.
+#[derive(Clone, Copy)]
 pub(in crate::tui) struct Clock {
     /// Time is running.
     pub running: bool,
@@ -85,6 +86,7 @@ impl Lab {
     /// Simulates the virtual time that corresponds to `real` at the current speed. Stops early once `has_time` returns
     /// false, so that a slow machine still responds to keys. While a comparison over many seeds is open, that runs instead.
     pub fn advance(&mut self, real: std::time::Duration, has_time: &dyn Fn() -> bool) {
+        self.wait_for_letter(real);
         if let Some(Popup::Seeds(dialog)) = &mut self.popup {
             self.changed |= dialog.is_running();
             return dialog.advance(has_time);
@@ -143,6 +145,7 @@ impl Lab {
 
     /// Switches the language of the UI and of the scrollback. A lesson also needs [`Lab::translate_lesson`].
     pub fn set_locale(&mut self, locale: Locale) {
+        self.forget_word();
         self.labels = Messages::for_locale(locale);
         self.footer.message = None;
         self.popup = None;

@@ -176,6 +176,7 @@ impl Lab {
     /// Applies an input of a graphical front end.
     pub fn pane_input(&mut self, input: PaneInput) -> TerminalAction {
         self.catch_up();
+        self.forget_word();
         self.focus = Focus::Prompt;
         self.changed = true;
         // The front end scrolls long output itself.

@@ -4,13 +4,13 @@ use super::{Focus, Lab, TerminalAction};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::tui::canvas::{Direction, DrawResult};
-use crate::tui::export;
-use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind, without_altgr};
+use crate::tui::input::{KeyEvent, MouseButton, MouseEvent, MouseEventKind, without_altgr};
 use crate::tui::keymap::{self, Action};
 use crate::tui::pane::lesson::{Keyboard, LessonPane};
-use crate::tui::pane::popup::{Help, Popup};
+use crate::tui::pane::popup::{ActionMenu, Help, Popup};
 use crate::tui::pane::views::ViewPane;
 use crate::tui::pane::{Response, console, lesson, narration, popup, timeline, views};
+use crate::tui::{DiagramSubject, export};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 
@@ -24,7 +24,9 @@ impl Lab {
         self.catch_up();
         self.changed = true;
         let previous_message = self.footer.message.take();
+        self.leave_menu_for_word(key);
         if let Some(popup) = self.popup.take() {
+            self.forget_word();
             return self.route_to_popup(popup, key);
         }
         if self.editor.is_some() {
@@ -32,11 +34,11 @@ impl Lab {
             return TerminalAction::Nothing;
         }
         if self.route_to_lesson(key) || (self.shows_slide() && self.route_to_slide(key)) {
+            self.forget_word();
             return TerminalAction::Nothing;
         }
-        if self.focus == Focus::View && self.starts_command(key) {
-            self.focus = Focus::Prompt;
-            self.zoomed = false;
+        if let Some(action) = self.route_to_word(key) {
+            return action;
         }
         if self.focus == Focus::Prompt
             && let Some(action) = self.route_to_console(key)
@@ -67,6 +69,7 @@ impl Lab {
 
     /// Inserts pasted text.
     pub fn paste(&mut self, text: &str) {
+        self.forget_word();
         self.changed = true;
         if let Some(editor) = &mut self.editor {
             editor.insert(text);
@@ -87,6 +90,7 @@ impl Lab {
         }
         self.catch_up();
         self.changed = true;
+        self.forget_word();
         match event.kind {
             MouseEventKind::ScrollUp => self.views.move_selection(self.positions(), Direction::Up),
             MouseEventKind::ScrollDown => self.views.move_selection(self.positions(), Direction::Down),
@@ -131,12 +135,12 @@ impl Lab {
             | Action::Go
             | Action::Compare
             | Action::Cause
-            | Action::Faults
             | Action::Find
             | Action::FindNext
             | Action::FindPrevious
             | Action::Filter
             | Action::Copy => self.route_to_views(action),
+            Action::Faults => self.open_actions(),
             Action::Pause => {
                 self.clock.toggle(self.is_waiting());
                 self.lesson.iter_mut().for_each(LessonPane::stop_waiting);
@@ -168,16 +172,12 @@ impl Lab {
         TerminalAction::Nothing
     }
 
-    /// Whether a key that the view receives is the first letter of a command: a letter without an action, or in a
-    /// lesson one whose action has no target.
-    fn starts_command(&self, key: &KeyEvent) -> bool {
-        let is_letter =
-            matches!(key.code, KeyCode::Char(letter) if letter.is_lowercase()) && key.modifiers == KeyModifiers::NONE;
-        // Presentation remotes send letters too.
-        if !is_letter || self.shows_slide() {
-            return false;
-        }
-        self.keymap.action(key).is_none_or(|action| self.lesson.is_some() && self.views.has_no_target(action))
+    /// Opens the menu of the selection, or else that of all faults.
+    fn open_actions(&mut self) {
+        let subject = self.views.selected().and_then(DiagramSubject::of);
+        let own = subject.and_then(|subject| ActionMenu::of(self.menu_of(&subject)?, &subject));
+        let menu = own.unwrap_or_else(|| ActionMenu::of_faults(self.labels, &self.views.snapshot));
+        self.popup = Some(Popup::Actions(menu));
     }
 
     /// Draws off-screen to find the positions of the items.
@@ -287,13 +287,7 @@ impl Lab {
     }
 
     pub(super) fn popup_context(&self) -> popup::Context<'_> {
-        popup::Context {
-            labels: self.labels,
-            keymap: &self.keymap,
-            snapshot: &self.views.snapshot,
-            selected: self.views.selected(),
-            screen: self.size,
-        }
+        popup::Context { labels: self.labels, keymap: &self.keymap, screen: self.size }
     }
 
     /// Gives a key to a popup that was taken from the lab, and puts the popup back if it stays open.
@@ -311,7 +305,7 @@ impl Lab {
                 return self.enter(&line);
             }
             Request::Suggest { line, about } => {
-                self.say(about.to_owned());
+                self.say(about);
                 self.focus = Focus::Prompt;
                 self.console.line = line.as_str().into();
             }

@@ -39,9 +39,9 @@ impl Lab {
         let banner = || Banner {
             labels: self.labels,
             assessments: self.view_context().assessments(),
-            is_crowded: self.lesson.is_some() || self.shows_slide() || self.views.scheduling.comparison.is_some(),
-            // A slide's caption takes its place.
-            hides_cause: self.hides_cause() || self.shows_slide(),
+            is_crowded: self.lesson.is_some(),
+            is_presented: self.narration.is_presentation(),
+            hides_cause: self.hides_cause(),
             sides: self.views.side_assessments(),
         };
         Header {
@@ -51,6 +51,12 @@ impl Lab {
             filter: self.view_context().filter.map(|filter| filter.text.as_str()),
             banner: (!self.is_restricted()).then(banner),
         }
+    }
+
+    /// Whether a long help text covers the lesson. Its other output stays in the console, below the instruction.
+    pub(super) fn shows_help(&self) -> bool {
+        let rows = self.console.help_rows(self.console_context());
+        self.lesson.is_some() && !self.is_graphical && rows > usize::from(self.size.height / 3)
     }
 
     /// The slide, while it takes the console's place.
@@ -87,16 +93,23 @@ impl Lab {
             view: self.view_rows(screen),
             timeline: self.timeline_rows(screen),
             focus: self.focus,
-            zoomed: self.zoomed || is_crowded,
+            zoomed: self.zoomed || is_crowded || self.shows_help(),
         };
         layout::divide(screen, &needs)
     }
 
     /// The rows from which the cluster's form is chosen, if it has to keep that form.
     fn steady_rows(&self, screen: Rect) -> Option<u16> {
-        let is_beside_lesson = self.lesson.is_some() && screen.width >= layout::NARROW_WIDTH;
-        let is_steady = (is_beside_lesson || self.shows_slide()) && !self.zoomed;
-        is_steady.then(|| layout::steady_view_rows(screen))
+        if self.zoomed || (self.lesson.is_some() && screen.width < layout::NARROW_WIDTH) {
+            None
+        } else if self.lesson.is_some() || self.narration.is_presentation() {
+            Some(layout::steady_view_rows(screen))
+        } else if self.view_context().assessments().len() > 1 {
+            // Each swarm gets an outline with its own services.
+            None
+        } else {
+            layout::usual_view_rows(screen, self.header().rows(screen))
+        }
     }
 
     fn view_rows(&self, screen: Rect) -> Rows {
@@ -195,14 +208,24 @@ impl Lab {
             // A slide has its own caption.
             let captions =
                 if self.shows_slide() { None } else { self.narration.captions(&self.timeline, canvas.locale) };
-            let area = captions.map_or(layout.view, |pane| pane.draw(canvas, layout.view));
+            let view_rows = self.view_rows(screen).least.saturating_sub(captions::USUAL_ROWS);
+            let lines = captions.map_or_else(Vec::new, |pane| pane.lines(canvas, layout.view, view_rows));
+            let area = Rect { height: layout.view.height.saturating_sub(lines.len() as u16), ..layout.view };
             self.views.draw(&cx, steady_rows, canvas, area);
+            // The hosts keep their size, so what stands below them may have to cover them.
+            let rest = below(layout.view, area.height);
+            [rest, layout.console, layout.timeline, layout.footer].into_iter().for_each(|pane| canvas.clear(pane));
+            for (number, (line, role)) in (0..).zip(&lines) {
+                canvas.row(indented(rest), number, &[(line, *role)]);
+            }
         }
         match self.shown_slide() {
             _ if layout.console.is_empty() => {}
             Some(slide) => slide.draw(&self.keymap.key_of(Action::Prompt), canvas, layout.console),
             None => {
-                self.console.draw(self.console_context(), &self.timeline.prompt(self.terminal), canvas, layout.console)
+                let (session, host) = self.timeline.looked_at(self.terminal);
+                let prompt = self.timeline.prompt_text(self.terminal);
+                self.console.draw(self.console_context(), session.world().host(host), &prompt, canvas, layout.console);
             }
         }
         timeline::draw_below_view(&cx, canvas, indented(layout.timeline));

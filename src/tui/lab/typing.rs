@@ -40,7 +40,15 @@ impl Lab {
 
     /// Runs a line at the prompt.
     pub fn enter(&mut self, text: &str) -> TerminalAction {
+        self.forget_word();
         self.print_journal();
+        // The help covers the lesson, which must not go on unseen.
+        if self.shows_help() {
+            self.console.close_pager();
+            if text.trim().is_empty() {
+                return TerminalAction::Nothing;
+            }
+        }
         if self.wants_line() {
             self.console.close_pager();
             // The running command is reading from the terminal.
@@ -101,9 +109,9 @@ impl Lab {
         }
     }
 
-    /// Whether the shell has exited.
+    /// Whether the shell has exited, or the user has quit.
     pub fn is_over(&self) -> bool {
-        self.timeline.present().terminal(self.terminal).exited
+        self.has_quit || self.timeline.present().terminal(self.terminal).exited
     }
 
     /// Runs a line at an idle terminal.
@@ -121,6 +129,9 @@ impl Lab {
             Ok(EnterOutcome::Begun) => {
                 self.clock.run_for_command = true;
                 self.print_journal();
+                if let Some(suggestion) = self.timeline.present().suggestion_after(terminal, text) {
+                    self.print_notice(&suggestion);
+                }
                 if self.is_over() {
                     return TerminalAction::Quit;
                 }
@@ -132,12 +143,19 @@ impl Lab {
             }
             Ok(EnterOutcome::Aside { session, terminal }) => {
                 self.console.print(&echo);
-                self.run_in_past(*session, terminal);
+                self.run_in_past(*session, terminal, text);
             }
-            Ok(EnterOutcome::Asks) => {
-                self.popup = Some(Popup::Fork(text.to_owned()));
-                self.console.close_pager();
-            }
+            // A mistyped command is not worth a branch.
+            Ok(EnterOutcome::Asks) => match self.timeline.session().suggestion(text) {
+                Some(suggestion) => {
+                    self.console.print(&echo);
+                    self.print_notice(&suggestion);
+                }
+                None => {
+                    self.popup = Some(Popup::Fork(text.to_owned()));
+                    self.console.close_pager();
+                }
+            },
             Err(TravelError::Shell(error)) => {
                 self.console.print(&format!("{echo}swarmlab: {}", error.render(text)));
             }
@@ -152,7 +170,7 @@ impl Lab {
     }
 
     /// Runs a read-only line in a copy of the past.
-    fn run_in_past(&mut self, mut session: Session, terminal: TerminalId) {
+    fn run_in_past(&mut self, mut session: Session, terminal: TerminalId, text: &str) {
         let until = session.world().now() + PAST_COMMAND_TIMEOUT;
         while session.run_terminal(terminal, until) == Stop::Wants {
             self.timeline.keep_saves(&mut session);
@@ -161,5 +179,8 @@ impl Lab {
         self.timeline.finish_aside(self.terminal, &session, terminal);
         let output = session.take_output(terminal);
         output.iter().for_each(|chunk| self.console.print(&chunk.text));
+        if let Some(suggestion) = session.suggestion_after(terminal, text) {
+            self.print_notice(&suggestion);
+        }
     }
 }

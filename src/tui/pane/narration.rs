@@ -56,6 +56,11 @@ impl Narration {
         self.inputs.is_some()
     }
 
+    /// Whether the scenario has stops, even if the user has changed its run since.
+    pub fn is_presentation(&self) -> bool {
+        !self.slides.is_empty()
+    }
+
     pub fn set_finding(&mut self, text: &str) {
         self.finding = Some(on_one_line(text));
     }

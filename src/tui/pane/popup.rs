@@ -1,6 +1,6 @@
 //! Modal popups: the help, the menus, text dialogs and input lines.
 
-mod faults;
+mod actions;
 mod help;
 mod policy;
 mod seeds;
@@ -13,10 +13,10 @@ use crate::tui::filter::Filter;
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::keymap::{self, Action, Keymap};
 use crate::tui::messages::Messages;
-use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 
+pub(in crate::tui) use actions::ActionMenu;
 pub(in crate::tui) use help::Help;
 pub(in crate::tui) use policy::Picker;
 pub(in crate::tui) use seeds::SeedsDialog;
@@ -30,8 +30,7 @@ pub(in crate::tui) enum Popup {
     Help(Help),
     /// Asks for confirmation before this line, typed in the past, forks the timeline.
     Fork(String),
-    /// The fault menu, with the selected index.
-    Faults(usize),
+    Actions(ActionMenu),
     /// The choice of a policy for a rerun.
     Policy(Picker),
     Seeds(SeedsDialog),
@@ -46,8 +45,6 @@ pub(in crate::tui) enum Popup {
 pub(in crate::tui) struct Context<'a> {
     pub labels: &'static Messages,
     pub keymap: &'a Keymap,
-    pub snapshot: &'a ClusterSnapshot,
-    pub selected: Option<&'a Subject>,
     pub screen: Rect,
 }
 
@@ -59,7 +56,7 @@ pub(in crate::tui) enum Request {
     /// Put a command at the prompt, and say what it does.
     Suggest {
         line: String,
-        about: &'static str,
+        about: String,
     },
     Copy(String),
     /// Write a file.
@@ -92,7 +89,7 @@ impl Popup {
             }
             Self::Fork(_) => Some(Request::Close),
             Self::Help(help) => help.key(cx, key),
-            Self::Faults(chosen) => faults::key(cx, chosen, key),
+            Self::Actions(menu) => menu.key(cx, key),
             Self::Policy(picker) => picker.key(key),
             Self::Seeds(dialog) => dialog.key(cx, key),
             Self::Text(dialog) => dialog.key(cx, key),
@@ -136,7 +133,7 @@ impl Popup {
             }
             Self::Policy(picker) => picker.draw(cx, canvas, area),
             Self::Help(help) => help.draw(cx, canvas, area),
-            Self::Faults(chosen) => faults::draw(cx, canvas, area, *chosen),
+            Self::Actions(menu) => menu.draw(cx, canvas, area),
             Self::Seeds(dialog) => dialog.draw(cx, canvas, area),
             Self::Text(dialog) => dialog.draw(cx, canvas, area),
         }

@@ -43,6 +43,9 @@ pub(in crate::tui) struct ViewPane {
     step: (Option<usize>, Option<Tab>),
 }
 
+/// The open view, and what is selected in it.
+pub(in crate::tui) struct Selection(usize, Option<Subject>);
+
 impl ViewPane {
     pub fn new(timeline: &Timeline) -> Self {
         Self {
@@ -62,6 +65,15 @@ impl ViewPane {
 
     pub fn selected(&self) -> Option<&Subject> {
         self.selected[self.current].as_ref()
+    }
+
+    pub fn selection(&self) -> Selection {
+        Selection(self.current, self.selected().cloned())
+    }
+
+    pub fn restore_selection(&mut self, Selection(view, subject): Selection) {
+        self.current = view;
+        self.selected[view] = subject;
     }
 
     fn select(&mut self, subject: Subject) {

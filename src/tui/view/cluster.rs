@@ -1,13 +1,13 @@
 //! The Cluster view: a box for each host with its tasks, and the table of services.
 //!
-//! It shows the state that the leader reports, and marks every place where the actual state differs. Each swarm gets
-//! its own outline as soon as there is a host outside it.
+//! It shows the state that the leader reports, and marks every place where the actual state differs. The hosts come
+//! first, so that nothing can push them down. Unless they keep a [`Form`], each swarm gets its own outline.
 
 mod boxes;
 mod cell;
 mod compact;
 mod form;
-mod overlay;
+pub(super) mod overlay;
 mod services;
 
 use super::ViewContext;
@@ -35,7 +35,7 @@ const MIN_BODY_ROWS: usize = 6;
 const MIN_OUTLINE: (u16, u16) = (boxes::USUAL_WIDTH + 2, 8);
 /// The width that the hosts outside a swarm get beside its outline.
 const OUTSIDE_WIDTH: u16 = boxes::USUAL_WIDTH;
-/// Up to this many hosts, the view asks for the rows of its content. Up to half as many always get boxes if there is room.
+/// Up to this many hosts, the view asks for the rows of its content.
 const FEW_HOSTS: usize = 12;
 
 /// A host that passes the filter.
@@ -101,14 +101,14 @@ fn shown_hosts<'a>(cx: &ViewContext<'a>, inventory: &Inventory<'_>) -> Vec<Shown
     hosts
 }
 
-/// The columns for the event list. A presentation keeps them free while there are no events.
+/// The columns for the event list. Outside a lesson, a steady view keeps them while there are no events.
 fn events_width(cx: &ViewContext<'_>, width: u16, is_steady: bool) -> u16 {
     let has_events = super::time::has_recent_events(cx) || (is_steady && !cx.timeline.is_in_lesson());
     if width >= WIDE && has_events { width / 3 } else { 0 }
 }
 
 /// The rows of a small cluster: at least its hosts and a service, and preferably a line for each task in a box.
-pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool, steady_rows: Option<u16>) -> Option<Rows> {
+pub(super) fn rows(cx: &ViewContext<'_>, width: u16, steady_rows: Option<u16>) -> Option<Rows> {
     let snapshot = cx.picture;
     let hosts = snapshot.hosts.len();
     if hosts > FEW_HOSTS {
@@ -125,9 +125,14 @@ pub(super) fn rows(cx: &ViewContext<'_>, width: u16, keeps_boxes: bool, steady_r
     let tasks = snapshot.hosts.iter().map(containers).max().unwrap_or(0).clamp(2, 6);
     let lines = boxes::lines(hosts, width);
     let box_rows = usize::from(boxes::MIN_HEIGHT);
-    let least = match steady_rows {
-        Some(rows) => notices + usize::from(Form::choose(hosts, width, rows).rows()) + 1 + services,
-        None if keeps_boxes && hosts <= FEW_HOSTS / 2 => notices + lines * box_rows + 1 + services.min(2),
+    let least = match steady_rows.map(|rows| Form::choose(hosts, width, rows, cx.timeline.is_in_lesson())) {
+        Some(form) => {
+            let least = notices + usize::from(form.rows()) + 1 + services;
+            if matches!(form, Form::Boxes(_, Some(_))) {
+                return Some(Rows::new(least, least + 2));
+            }
+            least
+        }
         None => (hosts.div_ceil((width / compact::USUAL_LINE_WIDTH).max(1).into()) + 2).clamp(6, 8),
     };
     let has_tasks = |(host, placed): (&observe::Host, &Vec<usize>)| !placed.is_empty() || containers(host) > 0;
@@ -146,12 +151,13 @@ pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, steady_rows: Option<u16>, 
     let assessments = cx.assessments();
     let inventory = Inventory::of(cx.world, cx.diagram_options(&assessments));
     let mut hosts = shown_hosts(cx, &inventory);
-    let form = steady_rows.map(|rows| Form::choose(hosts.len(), area.width - events_width(cx, area.width, true), rows));
-    if let Some(Form::Boxes(_)) = form {
+    let steady_width = area.width - events_width(cx, area.width, true);
+    let form = steady_rows.map(|rows| Form::choose(hosts.len(), steady_width, rows, cx.timeline.is_in_lesson()));
+    if let Some(Form::Boxes(..)) = form {
         // A box stays in its place when its host joins or leaves a swarm.
         hosts.sort_by_key(|host| host.actual.id);
     }
-    let mut services = inventory.services();
+    let mut services = inventory.last_known_services();
     if let Some(kept) = cx.picture.services.as_ref().filter(|_| cx.filter.is_some()) {
         services.retain(|service| kept.iter().any(|kept| kept.name == service.name));
     }
@@ -176,31 +182,45 @@ pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, steady_rows: Option<u16>, 
     let mut notices = overlay::notices(&all, canvas.theme, area);
     let host_rows = hosts.len().div_ceil((area.width / compact::USUAL_LINE_WIDTH).max(1).into());
     let room = match form {
+        Some(form @ Form::Boxes(_, Some(_))) if area.height <= form.rows() => 0,
         Some(form) => area.height.saturating_sub(form.rows() + services::rows(&all).least).max(1).into(),
         None => usize::from(area.height).saturating_sub(MIN_BODY_ROWS.min(host_rows + 1 + services.len().max(1))),
     };
     if notices.len() > room {
         notices.truncate(room);
-        if let [_, .., last] = &mut notices[..] {
-            *last = vec![(canvas.hidden_note(&cx.words.render(&t!(screen_notices)), area.width - 1), StyleRole::Quiet)];
+        let note = canvas.hidden_note(&cx.words.render(&t!(screen_notices)), area.width - 1);
+        match &mut notices[..] {
+            [] => {}
+            [only] => only.push((format!("  {note}"), StyleRole::Quiet)),
+            [.., last] => *last = vec![(note, StyleRole::Quiet)],
         }
     }
-    for (number, notice) in (0..).zip(&notices) {
-        let line = row(indented(area), number);
-        draw_spans(canvas, line.x, line, notice);
-    }
-    let area = below(area, notices.len() as u16);
+    let whole = area;
+    let area = Rect { height: area.height.saturating_sub(notices.len() as u16), ..area };
     let has_outlines =
         form.is_none() && groups.len() > 1 && needed <= usize::from(area.width) && area.height >= MIN_OUTLINE.1;
     // The box of a host says that it is in no swarm, so a single swarm gives up its outline before its boxes.
     let outlined_lines = || boxes::lines(groups[0].len(), area.width - OUTSIDE_WIDTH - 2);
     let fit =
         |lines: usize, other_rows: usize| lines * usize::from(boxes::MIN_HEIGHT) + other_rows <= area.height.into();
-    if has_outlines && (all.is_mixed() || fit(outlined_lines(), 4) || !fit(boxes::lines(hosts.len(), area.width), 2)) {
+    let used = if has_outlines
+        && (all.is_mixed() || fit(outlined_lines(), 4) || !fit(boxes::lines(hosts.len(), area.width), 2))
+    {
         draw_outlines(&all, &groups, canvas, area);
+        area.height
     } else {
-        let spare = draw_panel(&all, form, canvas, area);
-        events = if has_events { events } else { spare };
+        draw_panel(&all, form, canvas, area)
+    };
+    let rest = below(whole, used);
+    for (number, notice) in (0..rest.height).zip(&notices) {
+        let line = row(indented(rest), number);
+        draw_spans(canvas, line.x, line, notice);
+    }
+    let spare = below(rest, notices.len() as u16);
+    if !has_events && spare.height >= MIN_EVENT_ROWS {
+        events = spare;
+    } else if has_events && !super::time::has_recent_events(cx) {
+        canvas.pane(events, &[(cx.words.events, StyleRole::Plain)], cx.focused);
     }
     super::time::draw_recent_events(cx, canvas, events);
 }
@@ -226,15 +246,16 @@ fn draw_outlines(all: &Panel<'_>, groups: &[&[Shown<'_>]], canvas: &mut Canvas<'
     }
 }
 
-/// Draws the hosts above their services. Returns the rows that the event list can have.
-fn draw_panel(cx: &Panel<'_>, form: Option<Form>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
+/// Draws the hosts above their services. Returns the number of rows that they take.
+fn draw_panel(cx: &Panel<'_>, form: Option<Form>, canvas: &mut Canvas<'_>, area: Rect) -> u16 {
     let table = services::rows(cx);
     // The table's border goes first, and then its rows beyond a third of the view.
     let table_rows = table.least.min((area.height / 3).max(3)).min(area.height);
     let available = (area.height - table_rows).max(form.map_or(0, Form::rows)).min(area.height);
     let box_area = Rect { height: available, ..area };
     let grid = match form {
-        Some(Form::Boxes(lines)) => boxes::Grid::fit(cx, box_area, lines.into()),
+        Some(Form::Boxes(lines, Some(height))) => Some(boxes::Grid::fixed(cx, lines.into(), height)),
+        Some(Form::Boxes(lines, None)) => boxes::Grid::fit(cx, box_area, lines.into()),
         // Lines have a bracket for each swarm, which is clearer than a name on each box.
         None if !cx.is_mixed() => boxes::Grid::fit(cx, box_area, boxes::lines(cx.hosts.len(), area.width)),
         _ => None,
@@ -255,6 +276,5 @@ fn draw_panel(cx: &Panel<'_>, form: Option<Form>, canvas: &mut Canvas<'_>, area:
     let rest = below(area, hosts.height);
     let table = Rect { height: table.preferred.min(rest.height), ..rest };
     services::draw(cx, canvas, table);
-    let spare = below(rest, table.height);
-    if spare.height < MIN_EVENT_ROWS { Rect::default() } else { spare }
+    hosts.height + table.height
 }

@@ -12,9 +12,11 @@ use ratatui::layout::Rect;
 /// The height of the pane, with its border.
 const HEIGHT: u16 = 5;
 /// The rows that must remain for the rest of the view.
-const MIN_REST: u16 = 10;
+const MIN_REST: u16 = 1;
+/// Latency varies if its peak is twice its lowest value, and at least this much above it.
+const MIN_RISE: Duration = Duration::from_millis(5);
 
-/// Draws the chart at the top of `area` if there is a load and room for it. Returns the rest of the area.
+/// Draws the chart at the top of `area` if the latency of a load varies and there is room. Returns the rest of the area.
 pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) -> Rect {
     let timeline = &cx.world.env.requests().traffic.timeline;
     let intervals: Vec<_> = timeline.intervals().map(|(_, interval)| interval).collect();
@@ -24,6 +26,10 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) ->
     let shown = &intervals[intervals.len().saturating_sub(area.width.saturating_sub(4).into())..];
     let latencies: Vec<Option<Duration>> = shown.iter().map(|interval| (*interval)?.latency(990)).collect();
     let peak = latencies.iter().flatten().copied().max().unwrap_or_default();
+    let lowest = latencies.iter().flatten().copied().min().unwrap_or_default();
+    if peak - lowest < lowest.max(MIN_RISE) {
+        return area;
+    }
     let title = cx.words.render(&t!(load_chart_title, peak = round(peak), step = timeline.step()));
     let inside = indented(canvas.pane(Rect { height: HEIGHT, ..area }, &[(&title, StyleRole::Plain)], false));
     let (glyphs, full) = (canvas.theme.glyphs.heights, i64::from(inside.height) * 8);

@@ -1,10 +1,13 @@
-//! The Network view: recent requests, the path of the selected one, responses per backend, DNS answers inside a
-//! container, and link faults.
+//! The Network view: the path of a request through the routing mesh, the overlay networks, recent requests, DNS answers
+//! inside a container, and link faults.
+
+mod mesh;
+mod overlays;
 
 use super::ViewContext;
-use crate::engine::Time;
 use crate::i18n::t;
 use crate::net::HostId;
+use crate::observe::diagram::mesh::{Request, backend_name};
 use crate::observe::diagram::request::{last_hops, succeeded, target};
 use crate::observe::look::quality_text;
 use crate::observe::{Container, Text, reach};
@@ -16,7 +19,7 @@ use crate::tui::text::round;
 use crate::tui::text::wrap_line;
 use crate::tui::theme::{Glyphs, StyleRole};
 use ratatui::layout::Rect;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Minimum width for the two-column layout.
@@ -31,8 +34,8 @@ const USUAL_ROWS: usize = 6;
 /// Minimum height of the event list.
 const MIN_EVENT_ROWS: u16 = 6;
 
-/// Columns of a bar.
-const BAR: usize = 12;
+/// The rows that the picture leaves to the other sections of a tall view, or to the list of a selected request.
+const LIST_ROWS: u16 = 5;
 
 /// Maximum number of DNS names to resolve.
 const MAX_NAMES: usize = 12;
@@ -44,33 +47,56 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
         Some(Subject::Request(number)) => traces.iter().position(|trace| trace.number == *number),
         _ => None,
     };
-    let trace = traces.get(chosen.unwrap_or(0)).copied();
-    let area = super::latency::draw(cx, canvas, area);
-    let left =
-        Rect { width: if area.width >= WIDE && trace.is_some() { area.width * 3 / 5 } else { area.width }, ..area };
-    let right = Rect { x: left.right(), width: area.width - left.width, ..area };
     let labels = cx.words;
+    let request = match chosen {
+        Some(index) => Some(Request::of_trace(cx.world, traces[index].clone())),
+        None => Request::last(cx.world),
+    };
+    let height = if let Some(request) = &request {
+        let picture = mesh::Picture::new(cx, request, chosen.is_some());
+        // The last row names the sections that do not fit.
+        let kept = if chosen.is_some() || area.height > 4 * LIST_ROWS { LIST_ROWS } else { 1 };
+        let height = picture.rows(area.width).min(area.height.saturating_sub(kept));
+        picture.draw(canvas, Rect { height, ..area });
+        height
+    } else {
+        // A lesson suggests its own commands.
+        let hint = if cx.timeline.is_in_lesson() { labels.no_hops } else { labels.no_requests };
+        let lines = wrap_line(hint, area.width.saturating_sub(1).max(1).into());
+        for (row, line) in (0..).zip(&lines) {
+            canvas.row(indented(area), row, &[(line, StyleRole::Quiet)]);
+        }
+        lines.len() as u16
+    };
+    let mut area = below(area, height);
+    if chosen.is_none() {
+        area = super::latency::draw(cx, canvas, area);
+    }
+    if area.height < LIST_ROWS {
+        // The keys still reach the hidden list, which gets its rows once a request is selected.
+        let subjects: Vec<Subject> = traces.iter().map(|trace| Subject::Request(trace.number)).collect();
+        canvas.unmarked_list(Rect { height: 0, ..area }, &subjects, |_, _, _| {});
+    }
+    let left =
+        Rect { width: if area.width >= WIDE && !traces.is_empty() { area.width / 2 } else { area.width }, ..area };
+    let right = Rect { x: left.right(), width: area.width - left.width, ..area };
+    // Under a load, the last request has a trace only now and then, so its hops would flicker.
+    let is_steady = chosen.is_some() || cx.world.env.requests().loads.is_empty();
+    let trace = if is_steady { request.as_ref().and_then(|request| request.trace.as_deref()) } else { None };
     let path = trace.map(|trace| {
         let rows = path_rows(cx, trace, left.width.saturating_sub(3));
         Section::new(labels.hops, rows.len(), move |canvas, area| draw_path(cx, canvas, area, trace, &rows))
     });
     let requests = Section::new(labels.requests, traces.len(), |canvas, area| draw_requests(cx, canvas, area, &traces));
-    let mut sections = vec![path, Some(requests)];
-    let dns_width = if right.is_empty() { left.width } else { right.width };
-    let mut others = vec![Some(links(cx, canvas.theme.glyphs)), dns(cx, dns_width), responses(cx, &traces)];
+    let mut sections = vec![Some(requests), path];
+    let width = if right.is_empty() { left.width } else { right.width };
+    let mut others =
+        vec![Some(links(cx, canvas.theme.glyphs)), dns(cx, width), Some(overlays::section(cx, canvas.theme, width))];
     if right.is_empty() {
         sections.append(&mut others);
     }
-    let mut rest = stack(canvas, left, sections);
+    let rest = stack(canvas, left, sections);
     stack(canvas, right, others);
-    // A lesson suggests its own commands.
-    if traces.is_empty() {
-        let hint = if cx.timeline.is_in_lesson() { labels.no_hops } else { labels.no_requests };
-        for line in wrap_line(hint, rest.width.saturating_sub(1).into()) {
-            canvas.row(indented(rest), 0, &[(&line, StyleRole::Quiet)]);
-            rest = below(rest, 1);
-        }
-    }
     if rest.height >= MIN_EVENT_ROWS {
         super::time::draw_recent_events(cx, canvas, rest);
     }
@@ -95,12 +121,10 @@ impl<'a> Section<'a> {
 /// Draws the sections that have content from the top down, and names those that do not fit. Returns the free rows.
 fn stack(canvas: &mut Canvas<'_>, mut area: Rect, sections: Vec<Option<Section<'_>>>) -> Rect {
     let sections: Vec<Section<'_>> = sections.into_iter().flatten().filter(|section| section.rows > 0).collect();
-    // The first section is shown whole. Of each other, a row and the note about the rest are enough.
-    let least =
-        |(index, section): (usize, &Section<'_>)| 2 + if index == 0 { section.rows } else { section.rows.min(2) };
-    let mut heights: Vec<usize> = sections.iter().enumerate().map(least).collect();
+    // A row and the note about the rest are enough.
+    let mut heights: Vec<usize> = sections.iter().map(|section| 2 + section.rows.min(2)).collect();
     let mut total = usize::from(area.height);
-    while heights.len() > 1 && heights.iter().sum::<usize>() > total {
+    while heights.iter().sum::<usize>() > total {
         heights.pop();
         total = usize::from(area.height).saturating_sub(1);
     }
@@ -134,7 +158,7 @@ fn draw_requests(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, trac
         .take(selected.unwrap_or(0) + usize::from(inside.height))
         .map(|trace| {
             let responder = match &trace.outcome {
-                Some(Outcome::Answered(response)) => reach::answered_by(world, response.by).0,
+                Some(Outcome::Answered(response)) => labels.render(&backend_name(world, response.by)),
                 Some(other) => other.word().to_owned(),
                 None => labels.still_waits.to_owned(),
             };
@@ -210,56 +234,6 @@ fn path_rows(cx: &ViewContext<'_>, trace: &RequestTrace, width: u16) -> Vec<(Str
         }
     }
     lines
-}
-
-/// A bar chart of responses per backend.
-fn responses<'a>(cx: &'a ViewContext<'_>, traces: &[&Arc<RequestTrace>]) -> Option<Section<'a>> {
-    let (labels, world) = (cx.words, cx.world);
-    let mut by_backend: BTreeMap<_, u64> = BTreeMap::new();
-    let last = traces.first().map_or(Time::ZERO, |trace| trace.begun);
-    // Use the latest load test if it is more recent than the individual requests.
-    if let Some(load) = world.env.requests().loads().last().filter(|load| load.span().1 >= last) {
-        load.by().for_each(|(endpoint, count)| *by_backend.entry(endpoint).or_default() += count);
-    } else {
-        for trace in traces {
-            if let Some(Outcome::Answered(response)) = &trace.outcome {
-                *by_backend.entry(response.by).or_default() += 1;
-            }
-        }
-    }
-    let max = by_backend.values().copied().max()?.max(1);
-    let mut counts: Vec<(String, Arc<str>, u64)> = by_backend
-        .into_iter()
-        .map(|(endpoint, count)| {
-            let (name, host) = reach::answered_by(world, endpoint);
-            (name, host, count)
-        })
-        .collect();
-    counts.sort();
-    Some(Section::new(labels.answered, counts.len(), move |canvas, area| {
-        let inside = indented(canvas.pane(area, &[(labels.answered, StyleRole::Plain)], false));
-        let inside = canvas.fit_list(inside, counts.len());
-        draw_bars(canvas, inside, &counts, max);
-    }))
-}
-
-/// Draws a bar for each task, given with its host and its count.
-fn draw_bars(canvas: &mut Canvas<'_>, inside: Rect, counts: &[(String, Arc<str>, u64)], max: u64) {
-    // Use a partial block, so that adjacent bars do not merge.
-    let full = canvas.theme.glyphs.heights[4];
-    let rows: Vec<Vec<String>> = counts
-        .iter()
-        .map(|(name, host, count)| {
-            let length = usize::try_from((count * BAR as u64).div_ceil(max)).unwrap_or(0);
-            vec![name.clone(), host.to_string(), format!("{}{} {count}", full.repeat(length), " ".repeat(BAR - length))]
-        })
-        .collect();
-    let columns = Columns::of(&[""; 3], rows.iter().map(Vec::as_slice));
-    for (row, cells) in (0..inside.height).zip(&rows) {
-        let rect = Rect { y: inside.y + row, height: 1, ..inside };
-        let style = |column| if column == 2 { StyleRole::Good } else { StyleRole::Plain };
-        columns.draw(canvas, rect, cells.iter().enumerate().map(|(column, cell)| (&**cell, style(column))));
-    }
 }
 
 /// Maximum number of containers to try as the DNS client.

@@ -9,6 +9,7 @@ pub(in crate::tui) use tasks::{is_named, live_tasks, short_name};
 
 use super::ViewContext;
 use crate::i18n::t;
+use crate::observe::decision::NodeScores;
 use crate::scenario::compare::Metric;
 use crate::tui::canvas::{Canvas, Subject, columns};
 use crate::tui::comparison::Comparison;
@@ -42,8 +43,18 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
 
 pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, state: &Scheduling, canvas: &mut Canvas<'_>, area: Rect) {
     let task = state.task.as_deref();
+    // A row shows one moment: that of the assignment of a selected task, or else the displayed time.
+    let next = [0, 1].map(|side| {
+        let scores = state.scores[side].as_ref()?;
+        if cx.task.is_some() || scores.decided.is_none() {
+            return None;
+        }
+        let world = state.comparison.as_ref().map_or(cx.world, |comparison| comparison.session(side).world());
+        NodeScores::of_next_replica(world, scores.task)
+    });
+    let scores = [0, 1].map(|side| next[side].as_ref().or(state.scores[side].as_ref()));
     let Some(comparison) = &state.comparison else {
-        let side = Side::alone(cx, task, state.scores[0].as_ref());
+        let side = Side { label: "", session: cx.timeline.session(), task, scores: scores[0] };
         let height = side.rows(cx, area.width).min(area.height * 3 / 4).min(area.height.saturating_sub(3));
         nodes::draw(cx, &[side], 0, canvas, Rect { height, ..area });
         return tasks::draw(cx, task, canvas, below(area, height));
@@ -55,7 +66,7 @@ pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, state: &Scheduling, canvas
     if area.width < WIDE {
         return draw_metrics(cx, comparison, canvas, area);
     }
-    let sides = [0, 1].map(|it| Side::paired(SIDES[it], comparison.session(it), task, state.scores[it].as_ref()));
+    let sides = [0, 1].map(|it| Side { label: SIDES[it], session: comparison.session(it), task, scores: scores[it] });
     let wanted = sides[0].rows(cx, area.width / 2).max(sides[1].rows(cx, area.width / 2));
     let share = (area.height / 2).max(9).max(area.height.saturating_sub(LOWER_ROWS).min(14));
     let top = Rect { height: wanted.min(share).min(area.height.saturating_sub(3)), ..area };

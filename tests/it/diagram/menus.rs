@@ -62,7 +62,7 @@ fn each_of_two_tasks_with_one_name_can_be_crashed_and_explained() {
     for task in tasks(&cluster) {
         let subject = DiagramSubject::Task(task["id"].as_str().unwrap().into());
         let (why, faults) = (commands(&lab, &subject, "explain"), commands(&lab, &subject, "fault"));
-        assert_eq!((why.len(), faults.len()), (1, 1), "{task}");
+        assert_eq!((why.iter().filter(|line| line.starts_with("why ")).count(), faults.len()), (1, 1), "{task}");
         why.iter().chain(&faults).for_each(|command| assert_works(&lab, command));
     }
 }

@@ -265,6 +265,8 @@ fn counters_state_their_period_and_the_lane_shows_the_share_of_failures() {
     let sum = |key| column(&lane, key).iter().filter_map(Value::as_u64).sum::<u64>();
     assert_eq!((sum("served"), sum("failed")), (200, 40));
     assert!(list(&lane).iter().all(|span| span["served"].as_u64() > span["failed"].as_u64()), "{lane}");
+    // Closes the summary of the load, which covers the counters.
+    lab.act(swarmlab::tui::keymap::Action::Back);
     shows(&mut lab, &["since 15s: 200 succeeded, 40 failed"]);
     lab.act(swarmlab::tui::keymap::Action::View(3));
     let text = screen(&mut lab, 80, 24);

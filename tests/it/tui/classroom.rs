@@ -73,6 +73,8 @@ fn six_hosts_are_boxes_with_their_states_in_words() {
         ui.watch(5);
         for line in ["", "seq 100"] {
             ui.enter(line);
+            // Long output has the whole screen until it is closed.
+            ui.press("enter");
             let screen = ui.screen();
             assert!(boxes(&screen) && screen.contains("powered off") && screen.contains(" lost"), "{screen}");
         }
@@ -124,7 +126,7 @@ fn an_undo_by_key_is_still_reported_after_the_next_keys() {
     let mut ui = lesson("orchestration", NORMAL);
     ui.enter("docker volume create data");
     ui.watch(5);
-    ui.press("esc u n d o");
+    ui.press("esc u i l s");
     assert!(ui.screen().contains("docker volume create data"), "{}", ui.screen());
     assert!(ui.replay().world().hosts().iter().all(|host| !host.engine.volumes.has("data")));
 }

@@ -5,11 +5,14 @@ mod editor;
 mod lesson_panel;
 mod lesson_screens;
 pub(crate) mod live;
+mod network;
 mod panes;
 mod policy_lab;
 mod random;
 mod reading;
 mod slides;
+mod steady;
+mod typing;
 mod undo;
 mod views;
 mod walkthrough;
@@ -274,9 +277,9 @@ fn every_popup_at_every_size() {
         }
     }
     lab.resize(SIZES[1].0, SIZES[1].1);
-    press(&mut lab, "esc esc esc g f down down enter");
+    press(&mut lab, "esc esc esc g right f down down enter");
     let text = export::text(&render(&mut lab, SIZES[1]));
-    assert!(text.contains("│kill m1 daemon"), "the command is entered but not run: {text}");
+    assert!(text.contains("│kill m2 daemon"), "the command is entered but not run: {text}");
 }
 
 #[allow(deprecated, reason = "`key` wraps `press`, so this tests both")]

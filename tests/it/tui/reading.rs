@@ -29,7 +29,7 @@ fn long_output_opens_at_its_first_line_and_can_be_searched() {
         assert!(!shows(&mut lab, size, &["$ seq", "│1001 ", "of 601"]).contains("│1600"));
     }
     press(&mut lab, "pagedown down up");
-    assert!(!shows(&mut lab, NORMAL, &["│1018 "]).contains("│1017 "));
+    assert!(!shows(&mut lab, NORMAL, &["│1017 "]).contains("│1016 "));
     press(&mut lab, "/ 7 7 enter");
     shows(&mut lab, NORMAL, &["│1077 "]);
     press(&mut lab, "/ enter");
@@ -61,7 +61,7 @@ fn a_table_keeps_its_header_and_a_progress_display_its_end() {
     run(&mut lab, "docker service create --name web --replicas 6 nginx:1.25", 20);
     shows(&mut lab, NORMAL, &["converged", "w1 worker"]);
     run(&mut lab, "docker service ps web", 1);
-    assert_eq!(shows(&mut lab, NORMAL, &["│ID ", "REPLICAS"]).matches("seconds ago").count(), 6);
+    assert_eq!(shows(&mut lab, NORMAL, &["│ID ", "w3 worker"]).matches("seconds ago").count(), 6);
 }
 
 #[test]

@@ -96,11 +96,7 @@ fn quorum_loss_is_explained_and_disappears_on_rewind() {
     lab.pass(Duration::from_secs(30));
     press(&mut lab, "1");
     let banner = "Quorum lost: 1 of 3 managers reachable, 2 needed";
-    shows(
-        &mut lab,
-        NORMAL,
-        &[banner, "No leader: cluster state unavailable", "web: 4 running", "m2 manager", "log.w1 running"],
-    );
+    shows(&mut lab, NORMAL, &[banner, "?/6 no leader  4 ", "nginx:1.25", "m2 manager", "log.w1 running"]);
     lab.enter("seek 10s");
     shows(&mut lab, NORMAL, &["available (3 of 3", "REPLICAS  ACTUAL"]);
 }

@@ -9,7 +9,7 @@ import { Sign } from "./glyphs";
 import { clamp } from "./layout";
 import { boundsOf, subjectOf, targetOf } from "./target";
 
-const SIGNS = { explain: "question", repair: "check", fault: "bolt" } as const;
+const SIGNS = { explain: "question", manage: "check", repair: "check", fault: "bolt" } as const;
 const MARGIN = 8;
 
 interface Options {

@@ -5,7 +5,7 @@ use super::pager::Window;
 use super::scrollback::{Row, wrapped};
 use super::{Console, Context, Menu};
 use crate::i18n::t;
-use crate::session::Prompt;
+use crate::swarm::world::{DaemonState, Host};
 use crate::tui::canvas::{Canvas, columns, fitting};
 use crate::tui::search::matches;
 use crate::tui::table::{below, indented, row};
@@ -27,8 +27,12 @@ impl Row {
 
 impl Console {
     /// Draws the pane.
-    pub fn draw(&self, cx: Context, prompt: &Prompt, canvas: &mut Canvas<'_>, area: Rect) {
-        let title = [(cx.labels.prompt, StyleRole::Plain), (" ", StyleRole::Plain), (&*prompt.host, StyleRole::Strong)];
+    pub fn draw(&self, cx: Context, host: &Host, prompt: &str, canvas: &mut Canvas<'_>, area: Rect) {
+        let (name, style) = match host.daemon {
+            DaemonState::Off => (format!("{} ({})", host.name, cx.labels.no_power), StyleRole::Bad),
+            _ => (host.name.to_string(), StyleRole::Strong),
+        };
+        let title = [(cx.labels.prompt, StyleRole::Plain), (" ", StyleRole::Plain), (&*name, style)];
         // A border would fill the whole pane on a very short screen.
         let inside = if area.height <= 2 { indented(area) } else { canvas.pane(area, &title, cx.is_focused) };
         if inside.is_empty() {
@@ -45,7 +49,7 @@ impl Console {
             if let Some(note) = self.draw_output(cx, &window, canvas, output) {
                 canvas.footnote(area, &note);
             }
-            let start = area.x + columns(cx.labels.prompt) + columns(&prompt.host) + 6;
+            let start = area.x + columns(cx.labels.prompt) + columns(&name) + 6;
             let position = position(cx, &window, area.right().saturating_sub(start + 2));
             let style = if window.pager.is_some() { StyleRole::Key } else { StyleRole::Quiet };
             canvas.text_right(area.right() - 2, area.y, start, &position, style);

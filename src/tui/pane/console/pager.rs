@@ -24,6 +24,7 @@ pub(super) struct Pager {
     text: String,
     /// The number of lines in the command, of which only the first is shown.
     command_lines: usize,
+    is_help: bool,
     layout: OnceLock<Scrollback>,
     /// The first row that is shown, once the user has scrolled.
     first: Option<usize>,
@@ -34,7 +35,8 @@ pub(super) struct Pager {
 
 impl Pager {
     pub fn new(command: &str) -> Self {
-        Self { command_lines: command.trim_end().lines().count(), ..Self::default() }
+        let is_help = command.split_whitespace().any(|word| matches!(word, "help" | "--help"));
+        Self { is_help, command_lines: command.trim_end().lines().count(), ..Self::default() }
     }
 
     /// Appends output. Returns false if it cannot be paged: a progress display redraws itself, and its end matters.
@@ -112,6 +114,14 @@ impl Console {
     fn last_output(&self, cx: Context) -> Option<&Scrollback> {
         let pager = self.pager.as_ref()?;
         (cx.is_focused && !cx.is_busy).then(|| pager.layout(self.width()))
+    }
+
+    /// The rows of the last output if it is a help text that is being shown, or else 0.
+    pub fn help_rows(&self, cx: Context) -> usize {
+        match &self.pager {
+            Some(pager) if pager.is_help => self.last_output(cx).map_or(0, |output| output.rows.len()),
+            _ => 0,
+        }
     }
 
     /// At least `idle` rows, and preferably the whole of the last output.

@@ -72,7 +72,9 @@ impl Scrollback {
         let (mut output, mut rest) = (Self::default(), lines);
         while let Some(first) = rest.first() {
             let starts = column_starts(&first.concat());
-            let table: Vec<Vec<String>> = rest.iter().map_while(|line| cells(&line.concat(), &starts)).collect();
+            let body = rest[1..].iter().map(|line| line.concat()).take_while(|line| !is_header(line));
+            let own_lines = std::iter::once(first.concat()).chain(body);
+            let table: Vec<Vec<String>> = own_lines.map_while(|line| cells(&line, &starts)).collect();
             let (block, after) = rest.split_at(table.len().max(1));
             let first_line = output.lines.len();
             let errors = table.first().and_then(|head| error_column(head));
@@ -170,6 +172,11 @@ fn column_starts(line: &str) -> Vec<usize> {
         return Vec::new();
     }
     (0..bytes.len()).filter(|at| *at == 0 || (bytes[*at] != b' ' && bytes[..*at].ends_with(b"  "))).collect()
+}
+
+/// Whether a line begins another table. Its columns may happen to line up with those of the table above it.
+fn is_header(line: &str) -> bool {
+    column_starts(line).len() > 1 && !line.contains(|letter: char| letter.is_ascii_digit())
 }
 
 /// Splits a line at the given columns, if it is a row of that table.

@@ -13,11 +13,8 @@ use ratatui::layout::Rect;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-/// From this height of the terminal, the banner may have several rows unless it is crowded.
+/// From this height of the terminal, the banner may have two rows unless it is crowded.
 const NORMAL_HEIGHT: u16 = 24;
-
-/// Maximum number of swarms that get a row. The worst are chosen.
-const MAX_SWARMS: usize = 3;
 
 /// The columns between the two verdicts.
 const GAP: u16 = 3;
@@ -84,37 +81,35 @@ pub(in crate::tui) fn swarm_count(labels: &Messages, assessments: &[Assessment])
 pub(in crate::tui) struct Banner {
     pub labels: &'static Messages,
     pub assessments: Arc<[Assessment]>,
-    /// A lesson, a slide or a rerun needs the rows of a short screen.
+    /// A lesson needs the rows of a short screen.
     pub is_crowded: bool,
+    /// The captions of a presentation give the causes.
+    pub is_presented: bool,
     pub hides_cause: bool,
     /// Those of A and B, which replace `assessments` while two policies are shown side by side.
     pub sides: Option<[Arc<[Assessment]>; 2]>,
 }
 
 impl Banner {
+    /// The height does not depend on the state of the cluster, so that a fault does not move the view.
     pub fn rows(&self, screen: Rect) -> u16 {
         let has_room = screen.height >= TALL_HEIGHT || (screen.height >= NORMAL_HEIGHT && !self.is_crowded);
-        match &self.assessments[..] {
-            [] => 0,
-            _ if !has_room || self.sides.is_some() => 1,
-            [only] => {
-                let limit = if screen.height >= TALL_HEIGHT { 2 } else { 1 };
-                1 + self.cause_rows(only, screen.width, limit).len() as u16
-            }
-            several => several.len().min(MAX_SWARMS) as u16,
-        }
+        1 + u16::from(has_room && !self.is_presented && self.sides.is_none())
     }
 
-    /// As many whole sentences of the main cause as fit in `limit` rows, or else where to find it.
-    fn cause_rows(&self, assessment: &Assessment, width: u16, limit: u16) -> Vec<String> {
+    /// As many whole sentences of the main cause as fit in a row, or else its start and where to find the rest.
+    fn cause(&self, assessment: &Assessment, width: u16, ellipsis: &str) -> String {
         if assessment.level < Level::AtRisk || self.hides_cause {
-            return Vec::new();
+            return String::new();
         }
         let cause = self.labels.render(&assessment.cause().unwrap_or_default());
         let ends = std::iter::once(cause.len()).chain(cause.rmatch_indices(". ").map(|(at, _)| at + 1));
-        let mut wrapped = ends.map(|end| wrap_line(&cause[..end], usize::from(width.saturating_sub(2)).max(1)));
-        let fitted = wrapped.find(|rows| rows.len() <= usize::from(limit));
-        fitted.unwrap_or_else(|| vec![self.labels.render(&t!(screen_ask_why))])
+        if let Some(sentences) = ends.map(|end| &cause[..end]).find(|text| columns(text) <= width) {
+            return sentences.to_owned();
+        }
+        let pointer = format!("{ellipsis} {}", self.labels.render(&t!(screen_ask_why)));
+        let lines = wrap_line(&cause, width.saturating_sub(columns(&pointer)).max(1).into());
+        format!("{}{pointer}", lines.first().map_or("", String::as_str))
     }
 
     /// Draws the name of a side and its worst verdict.
@@ -148,10 +143,8 @@ impl Banner {
             draw_verdicts(self.labels, assessment, canvas, line);
         }
         if let [only] = assessments {
-            for (number, text) in (1..area.height).zip(self.cause_rows(only, area.width, area.height.saturating_sub(1)))
-            {
-                canvas.row(indented(area), number, &[(&text, StyleRole::Plain)]);
-            }
+            let cause = self.cause(only, area.width.saturating_sub(1), canvas.theme.glyphs.more);
+            canvas.row(indented(area), 1, &[(&cause, StyleRole::Plain)]);
         }
     }
 }

@@ -1,10 +1,12 @@
-//! The fault menu. Each entry is shown as a shell command, so that students learn the syntax.
+//! The menu of actions on the selection, or of faults. Each entry is shown as a command, so that students learn the syntax.
 
 use super::{Context, Request, centred_pane, draw_keys};
-use crate::observe::Container;
-use crate::tui::canvas::{Canvas, Direction, Subject};
+use crate::tui::canvas::{Canvas, Direction, columns};
+use crate::tui::diagram::{DiagramSubject, Entry, EntryKind, Menu};
 use crate::tui::input::KeyEvent;
 use crate::tui::keymap::Action;
+use crate::tui::messages::Messages;
+use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::text::wrap_line;
 use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
@@ -29,38 +31,14 @@ const FAULTS: [&str; 16] = [
     "crash TASK exit 1",
 ];
 
-/// Fills in the templates for the selection, or else for the leader. An entry is `None` if it needs a task or another
-/// host and there is none.
-fn lines(cx: &Context<'_>) -> Vec<Option<String>> {
-    let snapshot = cx.snapshot;
+/// Fills in the templates for the leader. An entry is `None` if it needs a task or another host and there is none.
+fn fault_lines(snapshot: &ClusterSnapshot) -> Vec<Option<String>> {
     let hosts = &snapshot.hosts;
-    let selected = cx.selected;
-    let tasks = snapshot.tasks.as_deref();
-    let task_named = |id: &str| tasks.and_then(|tasks| tasks.iter().find(|task| &*task.id == id));
-    let host = match selected {
-        Some(Subject::Node(name) | Subject::Member(name)) => Some(name.clone()),
-        Some(Subject::Task(id, _)) => {
-            let container = || snapshot.containers.iter().find(|container| container.id == *id);
-            task_named(id).map(|task| &task.node).or_else(|| Some(&container()?.node)).cloned()
-        }
-        _ => None,
-    };
-    let leader = Some(&snapshot.raft.leader).filter(|leader| !leader.is_empty());
-    let host =
-        host.or_else(|| leader.cloned()).or_else(|| hosts.first().map(|host| host.name.clone())).unwrap_or_default();
+    let leader = hosts.iter().find(|host| host.name == snapshot.raft.leader);
+    let host = leader.or(hosts.first()).map(|host| host.name.clone()).unwrap_or_default();
     let others: Vec<&str> = hosts.iter().map(|host| &*host.name).filter(|name| *name != &*host).collect();
-    let task = match selected {
-        Some(Subject::Task(_, name)) => Some(name.to_string()),
-        _ => tasks.and_then(|tasks| {
-            tasks.iter().find(|task| task.node == host && &*task.state == "running").map(|task| task.name.to_string())
-        }),
-    };
-    // Without a leader there is no task list, so fall back to running containers.
-    let is_running_task = |item: &&Container| item.running && !item.task.is_empty();
-    let local = snapshot.containers.iter().filter(is_running_task).find(|item| item.node == host);
-    let task = task.or_else(|| {
-        local.or_else(|| snapshot.containers.iter().find(is_running_task)).map(|item| item.task.to_string())
-    });
+    let running = snapshot.containers.iter().filter(|item| item.running && !item.task.is_empty());
+    let task = running.min_by_key(|item| item.node != host).map(|item| item.task.to_string());
     // `boot` and `resume` target a host that is off or paused.
     let inactive_host = |template: &str| match template.split(' ').next() {
         Some("boot") => hosts.iter().find(|item| !item.up),
@@ -79,51 +57,82 @@ fn lines(cx: &Context<'_>) -> Vec<Option<String>> {
     FAULTS.iter().map(line).collect()
 }
 
-pub(super) fn key(cx: &Context<'_>, chosen: &mut usize, key: &KeyEvent) -> Option<Request> {
-    let last = FAULTS.len() - 1;
-    *chosen = match cx.keymap.action(key) {
-        Some(Action::Move(Direction::Up | Direction::Left)) => chosen.saturating_sub(1),
-        Some(Action::Move(Direction::First)) => 0,
-        Some(Action::Move(Direction::Last)) => last,
-        Some(Action::Move(_)) => (*chosen + 1).min(last),
-        Some(Action::Open) => {
-            let about = cx.labels.fault_about[*chosen];
-            let line = lines(cx).swap_remove(*chosen);
-            return Some(line.map_or(Request::Close, |line| Request::Suggest { line, about }));
-        }
-        _ => return Some(Request::Close),
-    };
-    None
+/// The least width of the column of descriptions. With less, only the chosen entry is described, below the list.
+const MIN_DESCRIPTION_WIDTH: u16 = 20;
+
+/// A longer command is cut in the list.
+const MAX_COMMAND_WIDTH: u16 = 56;
+
+pub(in crate::tui) struct ActionMenu {
+    title: String,
+    /// Never empty.
+    entries: Vec<Entry>,
+    chosen: usize,
 }
 
-/// Minimum width for showing descriptions beside the commands. Otherwise only the selected one is shown, below the
-/// list.
-const MIN_DESCRIPTION_WIDTH: u16 = 44;
+impl ActionMenu {
+    /// The page's menu of a subject, unless it is empty. That of a host opens at its repair, or else at `kill`.
+    pub fn of(menu: Menu, subject: &DiagramSubject) -> Option<Self> {
+        let chosen = match subject {
+            DiagramSubject::Host(_) => menu.entries.iter().position(|entry| entry.kind >= EntryKind::Repair)?,
+            _ => 0,
+        };
+        (!menu.entries.is_empty()).then_some(Self { title: menu.title, entries: menu.entries, chosen })
+    }
 
-pub(super) fn draw(cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect, chosen: usize) {
-    let lines = lines(cx);
-    let widest = lines.iter().flatten().map(|line| line.chars().count()).max().unwrap_or(0).min(34);
-    let widest = u16::try_from(widest).unwrap_or(0);
-    let beside = area.width >= widest + MIN_DESCRIPTION_WIDTH;
-    let below = if beside { 0 } else { 2 };
-    let inside = centred_pane(canvas, area, cx.labels.faults, 86, lines.len() + 2 + usize::from(below));
-    let height = usize::from(inside.height.saturating_sub(2 + below));
-    let first = (chosen + 1).saturating_sub(height);
-    for (row, number) in (0..).zip(first..lines.len().min(first + height)) {
-        let line = lines[number].as_deref().unwrap_or(canvas.theme.glyphs.none);
-        let rect = Rect { y: inside.y + row, height: 1, ..inside };
-        let end = if beside { rect.x + 1 + widest } else { rect.right() };
-        canvas.text(rect.x + 1, rect.y, end, line, StyleRole::Strong);
-        canvas.text(end + 2, rect.y, rect.right(), cx.labels.fault_about[number], StyleRole::Plain);
-        if number == chosen {
-            canvas.restyle(rect, Theme::selected());
-            canvas.set_cursor(rect.x, rect.y);
+    /// An example of each kind of fault.
+    pub fn of_faults(labels: &Messages, snapshot: &ClusterSnapshot) -> Self {
+        let lines = fault_lines(snapshot).into_iter().zip(labels.fault_about);
+        let entries = lines.map(|(line, text)| Entry {
+            kind: EntryKind::Fault,
+            text: text.to_owned(),
+            command: line.unwrap_or_default(),
+        });
+        Self { title: labels.faults.to_owned(), entries: entries.collect(), chosen: 0 }
+    }
+
+    pub(super) fn key(&mut self, cx: &Context<'_>, key: &KeyEvent) -> Option<Request> {
+        let last = self.entries.len() - 1;
+        let entry = &self.entries[self.chosen];
+        self.chosen = match cx.keymap.action(key) {
+            Some(Action::Move(Direction::Up | Direction::Left)) => self.chosen.saturating_sub(1),
+            Some(Action::Move(Direction::First)) => 0,
+            Some(Action::Move(Direction::Last)) => last,
+            Some(Action::Move(_)) => (self.chosen + 1).min(last),
+            Some(Action::Open) if !entry.command.is_empty() => {
+                return Some(Request::Suggest { line: entry.command.clone(), about: entry.text.clone() });
+            }
+            _ => return Some(Request::Close),
+        };
+        None
+    }
+
+    pub(super) fn draw(&self, cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect) {
+        let count = self.entries.len();
+        let widest = self.entries.iter().map(|entry| columns(&entry.command)).max().unwrap_or(0).min(MAX_COMMAND_WIDTH);
+        let longest = self.entries.iter().map(|entry| columns(&entry.text)).max().unwrap_or(0);
+        let room = area.width.saturating_sub(widest + 5);
+        let below = if room >= longest { 0 } else { 2 };
+        let inside =
+            centred_pane(canvas, area, &self.title, (widest + longest + 4).into(), count + 2 + usize::from(below));
+        let height = usize::from(inside.height.saturating_sub(2 + below));
+        let first = (self.chosen + 1).saturating_sub(height);
+        for (y, (number, entry)) in (inside.y..).zip(self.entries.iter().enumerate().skip(first).take(height)) {
+            let command = if entry.command.is_empty() { canvas.theme.glyphs.none } else { &entry.command };
+            let rect = Rect { y, height: 1, ..inside };
+            let end = if room >= MIN_DESCRIPTION_WIDTH { rect.x + 1 + widest } else { rect.right() };
+            canvas.text(rect.x + 1, y, end, command, StyleRole::Strong);
+            canvas.text(end + 2, y, rect.right(), &entry.text, StyleRole::Plain);
+            if number == self.chosen {
+                canvas.restyle(rect, Theme::selected());
+                canvas.set_cursor(rect.x, y);
+            }
         }
+        let last = inside.height.saturating_sub(1);
+        let description = wrap_line(&self.entries[self.chosen].text, usize::from(inside.width.saturating_sub(2)));
+        for (row, line) in (last.saturating_sub(below)..last).zip(&description) {
+            canvas.row(inside, row, &[(" ", StyleRole::Plain), (line, StyleRole::Plain)]);
+        }
+        draw_keys(canvas, inside, count.saturating_sub(height), cx.labels.faults_keys);
     }
-    let last = inside.height.saturating_sub(1);
-    let description = wrap_line(cx.labels.fault_about[chosen], usize::from(inside.width.saturating_sub(2)));
-    for (row, line) in (last.saturating_sub(below)..last).zip(&description) {
-        canvas.row(inside, row, &[(" ", StyleRole::Plain), (line, StyleRole::Plain)]);
-    }
-    draw_keys(canvas, inside, lines.len().saturating_sub(height), cx.labels.faults_keys);
 }

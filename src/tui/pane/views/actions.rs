@@ -5,6 +5,7 @@ use crate::engine::{Duration, EventId, Time};
 use crate::i18n::t;
 use crate::observe::why::event::causes;
 use crate::session::Timeline;
+use crate::tui::DiagramSubject;
 use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::{Direction, DrawResult, Hit, Subject, nearest_item};
 use crate::tui::events::{concerns, describe_record};
@@ -88,7 +89,6 @@ impl ViewPane {
                 Request::Open(Popup::Policy(self.scheduling.picker(cx.timeline.session().world(), 1)))
             }
             Action::Compare => self.compare_next_branch(cx),
-            Action::Faults => Request::Open(Popup::Faults(0)),
             Action::Find => Request::Open(Popup::Find(String::new())),
             Action::FindNext => self.find(cx, drawn.hits)?,
             Action::FindPrevious => self.find(cx, drawn.hits.into_iter().rev().collect())?,
@@ -229,6 +229,9 @@ impl ViewPane {
         }
         actions.push((Action::Pause, if is_playing { t!(ui_hint_pause) } else { t!(ui_hint_resume) }));
         actions.extend(match self.current {
+            _ if self.selected().and_then(DiagramSubject::of).is_some() => {
+                [(Action::Faults, t!(footer_actions)), (Action::Open, t!(ui_hint_open))]
+            }
             CLUSTER | SCHEDULER => [(Action::Faults, t!(ui_key_fault)), (Action::Open, t!(ui_hint_open))],
             TIME => [(Action::Go, t!(ui_key_go)), (Action::Fork, t!(ui_key_fork))],
             _ => [(Action::StepOn, t!(ui_hint_step)), (Action::Open, t!(ui_hint_open))],

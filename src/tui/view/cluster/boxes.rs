@@ -57,6 +57,13 @@ impl Grid {
         Some(grid)
     }
 
+    /// Gives each of `lines` rows the same height.
+    pub fn fixed(cx: &Panel<'_>, lines: usize, height: u16) -> Self {
+        let columns = cx.hosts.len().div_ceil(lines).max(1);
+        let cells = cx.hosts.iter().map(|host| cells(cx, host)).collect();
+        Self { columns, heights: vec![height; cx.hosts.len().div_ceil(columns)], cells }
+    }
+
     pub fn height(&self) -> u16 {
         self.heights.iter().sum()
     }
@@ -117,7 +124,14 @@ fn draw_box(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect, host: &Shown<'_
     match overlay::meter(cx, canvas.theme, host.actual, inside.width) {
         Some(meter) if is_unremarkable => status = vec![meter],
         _ if is_unremarkable && host.swarm.is_some() => status.truncate(spare_rows),
-        _ => status.truncate(usize::from(inside.height) - usize::from(!cells.is_empty())),
+        _ => {
+            // What has no row stands on the border.
+            let rows = usize::from(inside.height).saturating_sub(usize::from(!cells.is_empty()));
+            for (text, style) in status.split_off(rows.min(status.len())) {
+                let text = fitting([format!(" {text} "), String::new()], border.right().saturating_sub(x));
+                x = canvas.text(x, border.y, border.right(), &text, style);
+            }
+        }
     }
     for (number, (text, style)) in (0..).zip(&status) {
         canvas.row(inside, number, &[(text, *style)]);

@@ -15,7 +15,7 @@ use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
 
 /// Text in several styles.
-pub(super) type Spans = Vec<(String, StyleRole)>;
+pub(in crate::tui::view) type Spans = Vec<(String, StyleRole)>;
 
 /// Maximum number of hosts that are named for one side of a partition.
 const MAX_NAMES: usize = 6;
@@ -32,17 +32,22 @@ const TALL: u16 = 20;
 /// The cells of a CPU bar.
 const BAR: i64 = 5;
 
-pub(super) fn width(spans: &Spans) -> u16 {
+pub(in crate::tui::view) fn width(spans: &Spans) -> u16 {
     spans.iter().map(|(text, _)| columns(text)).sum()
 }
 
 /// Draws spans from column `x`, and returns the next column.
-pub(super) fn draw_spans(canvas: &mut Canvas<'_>, x: u16, line: Rect, spans: &[(String, StyleRole)]) -> u16 {
+pub(in crate::tui::view) fn draw_spans(
+    canvas: &mut Canvas<'_>,
+    x: u16,
+    line: Rect,
+    spans: &[(String, StyleRole)],
+) -> u16 {
     spans.iter().fold(x, |x, (text, role)| canvas.text(x, line.y, line.right(), text, *role))
 }
 
 /// The counts as ` ✓12 ✗3`, without zeros.
-pub(super) fn count_spans(theme: Theme, counts: Counts) -> Spans {
+pub(in crate::tui::view) fn count_spans(theme: Theme, counts: Counts) -> Spans {
     let short = |count: u64| if count < 10_000 { count.to_string() } else { format!("{}k", count / 1_000) };
     let parts =
         [(theme.glyphs.done, counts.served, StyleRole::Good), (theme.glyphs.down, counts.failed, StyleRole::Bad)];
@@ -51,7 +56,7 @@ pub(super) fn count_spans(theme: Theme, counts: Counts) -> Spans {
 }
 
 /// The failed requests that were routed to containers of a host that are no longer shown. A bare number would
-/// need a legend, so it is empty without `room` for words. The total above the hosts includes them.
+/// need a legend, so it is empty without `room` for words. The total below the hosts includes them.
 pub(super) fn failures_elsewhere(cx: &Panel<'_>, theme: Theme, host: HostId, shown: &[Cell], room: u16) -> Spans {
     let activity = &cx.world.env.requests().traffic.activity;
     if !activity.is_current(cx.world.now()) || cx.filter.is_some() {
@@ -207,7 +212,7 @@ fn surplus(cx: &Panel<'_>, room: u16) -> Option<Spans> {
     Some(vec![(fitting(variants.map(|text| cx.words.render(&text)), room), StyleRole::Waiting)])
 }
 
-/// The lines above the hosts, most important first. Pending tasks have no host, so their reason is only here.
+/// The lines below the hosts, most important first. Pending tasks have no host, so their reason is only here.
 pub(super) fn notices(cx: &Panel<'_>, theme: Theme, area: Rect) -> Vec<Spans> {
     let room = area.width.saturating_sub(1);
     // A few hosts show their own failures and volumes, and need the rows.

@@ -4,8 +4,8 @@ use super::Panel;
 use super::cell::service_style;
 use crate::i18n::t;
 use crate::observe::diagram::ServiceSummary;
-use crate::swarm::object::Service;
-use crate::tui::canvas::{Canvas, Subject, columns, fitting};
+use crate::swarm::object::{Mode, Service};
+use crate::tui::canvas::{Canvas, Subject, columns};
 use crate::tui::layout::Rows;
 use crate::tui::table::{below, indented};
 use crate::tui::theme::StyleRole;
@@ -29,20 +29,9 @@ const MIN_SHORTENED_WIDTH: u16 = 8;
 /// Below this width, the border would take the columns of a usual image name.
 const MIN_BORDERED_WIDTH: u16 = 40;
 
-/// Whether the panel's hosts are in a swarm, but none with a leader.
-fn lacks_leader(cx: &Panel<'_>) -> bool {
-    let swarms = &cx.inventory.swarms;
-    let own = match cx.hosts.first().and_then(|host| host.swarm) {
-        Some(index) if cx.hosts.len() < cx.picture.hosts.len() => &swarms[index..=index],
-        _ => &swarms[..],
-    };
-    !own.is_empty() && own.iter().all(|swarm| swarm.reported.is_none())
-}
-
 /// The rows of the table without and with its border. An empty table has none.
 pub(super) fn rows(cx: &Panel<'_>) -> Rows {
     match &cx.services {
-        Some(_) if lacks_leader(cx) => Rows::new(2, 4),
         Some(services) if !services.is_empty() => Rows::new(services.len() + 1, services.len() + 3),
         _ => Rows::default(),
     }
@@ -50,7 +39,7 @@ pub(super) fn rows(cx: &Panel<'_>) -> Rows {
 
 pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let Some(services) = &cx.services else { return };
-    if area.is_empty() {
+    if area.height < 2 {
         return;
     }
     // Omit the border if it would hide a service or a column, or inside an outline.
@@ -61,9 +50,6 @@ pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     } else {
         area
     });
-    if lacks_leader(cx) {
-        return draw_without_leader(cx, services, canvas, inside);
-    }
     let hidden = draw_table(cx, services, canvas, inside);
     if hidden.is_empty() {
         return;
@@ -78,7 +64,20 @@ pub(super) fn draw(cx: &Panel<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     }
 }
 
-/// The cells of a service. Without a leader, only its name and its containers are known.
+/// The running and the desired tasks. Only a leader reports the first number.
+fn replicas(cx: &Panel<'_>, service: &ServiceSummary) -> String {
+    if let Some((running, desired)) = service.replicas {
+        return format!("{running}/{desired}");
+    }
+    let desired = match service.reported.as_ref().map(|known| &known.spec.mode) {
+        Some(Mode::Replicated { replicas }) => replicas.to_string(),
+        Some(_) => "?".to_owned(),
+        None => return String::new(),
+    };
+    cx.words.render(&t!(screen_replicas_unknown, desired))
+}
+
+/// The cells of a service.
 fn cells(cx: &Panel<'_>, service: &ServiceSummary) -> [String; 7] {
     let reported = |cell: fn(&Service) -> String| service.reported.as_deref().map(cell).unwrap_or_default();
     let swarm = service.swarm.filter(|_| cx.is_mixed()).map(|index| cx.inventory.swarms[index].assessment);
@@ -91,7 +90,7 @@ fn cells(cx: &Panel<'_>, service: &ServiceSummary) -> [String; 7] {
     [
         format!("{}{}", service.name, swarm.unwrap_or_default()),
         reported(|service| service.spec.mode.as_str().to_owned()),
-        service.replicas.map(|(running, desired)| format!("{running}/{desired}")).unwrap_or_default(),
+        replicas(cx, service),
         service.actual.to_string(),
         reported(|service| without_digest(&service.spec.task.image).to_owned()),
         reported(ports),
@@ -150,8 +149,8 @@ fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<
         let service = services[number];
         let (running, desired) = service.replicas.unwrap_or_default();
         line(canvas, area, &rows[number].each_ref().map(String::as_str), &|column| match column {
-            REPLICAS if running < desired => StyleRole::Waiting,
-            ACTUAL if service.actual != running => StyleRole::Differs,
+            REPLICAS if running < desired || service.replicas.is_none() => StyleRole::Waiting,
+            ACTUAL if service.replicas.is_some() && service.actual != running => StyleRole::Differs,
             _ => StyleRole::Plain,
         });
         canvas.styled(area.x, area.y, area.right(), &service.name, service_style(cx, canvas.theme, &service.name));
@@ -161,17 +160,4 @@ fn draw_table(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<
         .filter(|column| widths[*column] == 0 && has_content(*column))
         .map(|column| headers[column])
         .collect()
-}
-
-/// Explains why the table is unavailable, and counts the containers that are still running.
-fn draw_without_leader(cx: &Panel<'_>, services: &[&ServiceSummary], canvas: &mut Canvas<'_>, area: Rect) {
-    let labels = cx.words;
-    let variants = [labels.nothing_believed.to_owned(), labels.render(&t!(ui_state_unavailable_short))];
-    canvas.row(area, 0, &[(&fitting(variants, area.width), StyleRole::Bad)]);
-    let mut x = area.x;
-    for ServiceSummary { name, actual, .. } in services.iter().filter(|_| area.height > 1) {
-        let text = format!("{name}: {}", labels.render(&t!(ui_actual_count, count = actual)));
-        let style = service_style(cx, canvas.theme, name);
-        x = canvas.styled(x, area.y + 1, area.right(), &text, style).min(area.right()) + 2;
-    }
 }

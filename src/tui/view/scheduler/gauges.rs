@@ -23,8 +23,7 @@ pub(super) enum Gauge {
 #[derive(Clone, Copy)]
 pub(super) struct Nodes<'a> {
     pub state: &'a State,
-    /// `None` for a past state, whose actual use is not known.
-    pub world: Option<&'a World>,
+    pub world: &'a World,
 }
 
 fn percent(part: i128, capacity: i64) -> usize {
@@ -46,10 +45,10 @@ impl Gauge {
     pub fn choose(tables: &[Nodes<'_>], limit: usize) -> Vec<Self> {
         let mut all = BTreeSet::from([Self::CpuReserved, Self::MemoryReserved]);
         for table in tables {
-            if table.world.is_some_and(|world| !world.env.asking.servers.is_empty()) {
+            if !table.world.env.asking.servers.is_empty() {
                 all.insert(Self::CpuUsed);
             }
-            if table.world.is_some_and(uses_memory) {
+            if uses_memory(table.world) {
                 all.insert(Self::MemoryUsed);
             }
             let generic = table.state.nodes.values().flat_map(|node| &node.description.generic);
@@ -100,8 +99,8 @@ impl Gauge {
         match self {
             Self::CpuReserved => Some(usage(state, node).0[0]),
             Self::MemoryReserved => Some(usage(state, node).0[1]),
-            Self::CpuUsed => Some(percent(world?.host_cpu_cores(node.host).into(), node.description.nano_cpus)),
-            Self::MemoryUsed => Some(memory_percent(world?, world?.host(node.host))),
+            Self::CpuUsed => Some(percent(world.host_cpu_cores(node.host).into(), node.description.nano_cpus)),
+            Self::MemoryUsed => Some(memory_percent(world, world.host(node.host))),
             Self::Generic(kind) => generic_usage(state, node).into_iter().find(|(own, _)| own == kind).map(|it| it.1),
         }
     }

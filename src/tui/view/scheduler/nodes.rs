@@ -5,6 +5,7 @@ use super::{WIDE, hidden_rows};
 use crate::i18n::{Text, t};
 use crate::observe::WorldView;
 use crate::observe::decision::NodeScores;
+use crate::observe::diagram::failed_tasks;
 use crate::scenario::compare::Settings;
 use crate::session::Session;
 use crate::swarm::object::{Availability, Node, NodeKey, NodeState};
@@ -22,6 +23,10 @@ use ratatui::layout::Rect;
 const CHROME_ROWS: usize = 3;
 /// The rows of nodes that the notes on a score never take.
 const LEAST_NODE_ROWS: usize = 3;
+/// The same for two runs, whose nodes are compared row by row.
+const COMPARED_NODE_ROWS: usize = 6;
+/// The most failed tasks, and the most reasons for rejecting nodes, that get a note.
+const MAX_REASONS: usize = 2;
 const COUNT_WIDTH: u16 = 6;
 /// The least width of the scores, in a wide table and in a narrow one.
 const SCORE_WIDTHS: [u16; 2] = [12, 5];
@@ -30,30 +35,18 @@ const SCORE_WIDTHS: [u16; 2] = [12, 5];
 #[derive(Clone, Copy)]
 pub(super) struct Side<'a> {
     /// Empty unless there are two.
-    label: &'a str,
+    pub label: &'a str,
     pub session: &'a Session,
-    task: Option<&'a str>,
-    scores: Option<&'a NodeScores>,
-    /// The bars are those of the moment at which the task was assigned.
-    is_past: bool,
+    pub task: Option<&'a str>,
+    /// The bars are those of the same moment.
+    pub scores: Option<&'a NodeScores>,
 }
 
 impl<'a> Side<'a> {
-    /// A row shows one moment. For a task that the user selected, that is the moment of its assignment.
-    pub fn alone(cx: &ViewContext<'a>, task: Option<&'a str>, scores: Option<&'a NodeScores>) -> Self {
-        let is_past = cx.task.is_some() && scores.is_some_and(|scores| scores.decided.is_some());
-        Self { label: "", session: cx.timeline.session(), task, scores, is_past }
-    }
-
-    /// Two runs are always compared at the displayed time.
-    pub fn paired(label: &'a str, session: &'a Session, task: Option<&'a str>, scores: Option<&'a NodeScores>) -> Self {
-        Self { label, session, task, scores, is_past: false }
-    }
-
     /// The height of a pane of this width that shows everything.
     pub fn rows(&self, cx: &ViewContext<'_>, width: u16) -> u16 {
         let notes = self.notes(cx.words, width.saturating_sub(3));
-        u16::try_from(cx.picture.hosts.len() + CHROME_ROWS + notes.len()).unwrap_or(u16::MAX)
+        u16::try_from(cx.picture.hosts.len() + CHROME_ROWS + notes.concat().len()).unwrap_or(u16::MAX)
     }
 
     /// `None` without a leader.
@@ -61,8 +54,8 @@ impl<'a> Side<'a> {
         let world = self.session.world();
         let (_, leader) = WorldView(world).leader()?;
         Some(match self.scores {
-            Some(scores) if self.is_past => Nodes { state: &scores.state, world: None },
-            _ => Nodes { state: &leader.state, world: Some(world) },
+            Some(NodeScores { state, world: Some(world), .. }) => Nodes { state, world },
+            _ => Nodes { state: &leader.state, world },
         })
     }
 
@@ -70,8 +63,42 @@ impl<'a> Side<'a> {
         self.scores.is_some_and(|scores| matches!(scores.verdicts.get(&node), Some(Verdict::Stopped(_))))
     }
 
-    /// The lines that name the parts of the score, and say how a tie was broken.
-    fn notes(&self, labels: &Messages, width: u16) -> Vec<String> {
+    /// The lines of each note below the nodes, the most important first.
+    fn notes(&self, labels: &Messages, width: u16) -> Vec<Vec<(String, StyleRole)>> {
+        let failures = failed_tasks(self.session.world()).into_iter().take(if width < WIDE { 1 } else { MAX_REASONS });
+        let mut notes: Vec<_> = failures.map(|text| (labels.render(&text), StyleRole::Bad)).collect();
+        notes.extend(self.rejections(labels, width).iter().map(|text| (labels.render(text), StyleRole::Waiting)));
+        notes.extend(self.score_notes(labels, width).into_iter().map(|text| (text, StyleRole::Quiet)));
+        let wrapped = notes.iter().map(|(text, style)| (wrap_line(text, width.max(1).into()), *style));
+        wrapped.map(|(lines, style)| lines.into_iter().map(|line| (line, style)).collect()).collect()
+    }
+
+    /// Why nodes are not eligible, where neither their status nor their row of a table of this width says so.
+    fn rejections(&self, labels: &Messages, width: u16) -> Vec<Text> {
+        let Some((scores, shown)) = self.scores.zip(self.nodes()) else { return Vec::new() };
+        let env = &shown.world.env;
+        let longest_name = shown.state.nodes.values().map(|node| columns(env.name(node.host))).max().unwrap_or(0);
+        let table = Table::new(&[*self], longest_name, Rect::new(0, 0, width + 1, 1));
+        let mut groups: Vec<(&Text, Vec<&str>)> = Vec::new();
+        for node in shown.state.nodes.values().filter(|node| status(labels, shown.world, node).is_none()) {
+            let Some(reason) = scores.obstacles.get(&node.key) else { continue };
+            if table.is_wide && columns(&labels.render(reason)) <= table.end.saturating_sub(table.score) {
+                continue;
+            }
+            match groups.iter_mut().find(|(other, _)| *other == reason) {
+                Some((_, names)) => names.push(env.name(node.host)),
+                None => groups.push((reason, vec![env.name(node.host)])),
+            }
+        }
+        let notes = groups.into_iter().take(MAX_REASONS).map(|(reason, names)| {
+            let nodes = fitting([names.join(", "), format!("{} +{}", names[0], names.len() - 1)], width / 2);
+            t!(scheduler_not_eligible, nodes, reason)
+        });
+        notes.collect()
+    }
+
+    /// Names the parts of the score, and says how a tie was broken.
+    fn score_notes(&self, labels: &Messages, width: u16) -> Vec<String> {
         let Some(scores) = self.scores else { return Vec::new() };
         let mut notes = Vec::new();
         if !scores.parts.is_empty() && scores.verdicts.values().any(|verdict| matches!(verdict, Verdict::Rank(_))) {
@@ -82,7 +109,7 @@ impl<'a> Side<'a> {
         if !notes.is_empty() && columns(&together) <= width {
             return vec![together];
         }
-        notes.iter().flat_map(|note| wrap_line(&labels.render(note), width.max(1).into())).collect()
+        notes.iter().map(|note| labels.render(note)).collect()
     }
 
     /// Draws the border, and returns the area inside it. The policy's name is shortened so that "(not Swarm)" fits.
@@ -92,7 +119,7 @@ impl<'a> Side<'a> {
         let is_swarm = Settings::of(self.session.world()) == Settings::swarm();
         let warning = if is_swarm { String::new() } else { spaced(t!(scheduler_not_swarm)) };
         let moment = match self.scores.and_then(|scores| scores.decided) {
-            Some(time) if self.is_past => spaced(t!(scheduler_nodes_at, time)),
+            Some(time) if self.label.is_empty() => spaced(t!(scheduler_nodes_at, time)),
             _ => String::new(),
         };
         let policy = labels.render(&self.session.policy_label());
@@ -161,12 +188,8 @@ impl Table {
         canvas.text(x, y, (next - 1).min(self.end), text, style);
     }
 
-    fn draw_headers(&self, labels: &Messages, side: &Side<'_>, canvas: &mut Canvas<'_>, y: u16) {
-        let result = match side.scores.and_then(|scores| scores.decided) {
-            _ if !self.is_wide => t!(policy_column_score),
-            Some(time) if !side.is_past => t!(scheduler_column_at, column = t!(scheduler_column_result), time),
-            _ => t!(scheduler_column_result),
-        };
+    fn draw_headers(&self, labels: &Messages, canvas: &mut Canvas<'_>, y: u16) {
+        let result = if self.is_wide { t!(scheduler_column_result) } else { t!(policy_column_score) };
         let mut headers = vec![
             ([self.name, self.first_gauge], [t!(why_column_node), t!(why_column_node)]),
             ([self.count, self.score], [t!(scheduler_column_tasks), t!(scheduler_column_tasks)]),
@@ -196,7 +219,7 @@ impl Table {
 
     fn draw_score(&self, labels: &Messages, side: &Side<'_>, node: NodeKey, canvas: &mut Canvas<'_>, y: u16) {
         let Some(scores) = side.scores else { return };
-        let Some((forms, style)) = verdict(scores, node, self.is_wide, scores.decided.is_none() || side.is_past) else {
+        let Some((forms, style)) = verdict(scores, node, self.is_wide) else {
             return;
         };
         let (mark, style) = if scores.selected == Some(node) {
@@ -227,32 +250,42 @@ pub(super) fn draw(cx: &ViewContext<'_>, sides: &[Side<'_>], index: usize, canva
     let is_shown = |name: &str| cx.filter.is_none() || cx.picture.hosts.iter().any(|host| *host.name == *name);
     let mut nodes: Vec<_> = shown.state.nodes.values().filter(|node| is_shown(env.name(node.host))).collect();
     let all_nodes = nodes.len();
-    let note_rows = side.notes(labels, indented(inside).width).len();
+    let mut notes = side.notes(labels, indented(inside).width);
+    let note_rows = notes.concat().len();
     if sides.len() > 1 && 1 + all_nodes + note_rows > usize::from(inside.height) {
         // No policy chooses a drained node, so it says nothing about the two runs.
         nodes.retain(|node| node.spec.availability != Availability::Drain);
     }
     let subjects: Vec<_> = nodes.iter().map(|node| Subject::Node(env.name(node.host).clone())).collect();
     let table = Table::new(sides, nodes.iter().map(|node| columns(env.name(node.host))).max().unwrap_or(0), inside);
-    table.draw_headers(labels, side, canvas, inside.y);
+    table.draw_headers(labels, canvas, inside.y);
 
     let body = below(inside, 1);
-    let mut notes = side.notes(labels, indented(body).width);
-    if notes.len() + nodes.len().min(LEAST_NODE_ROWS) > usize::from(body.height) {
-        notes.clear();
-    }
+    let node_rows = nodes.len().min(if sides.len() > 1 { COMPARED_NODE_ROWS } else { LEAST_NODE_ROWS });
+    let mut free = usize::from(body.height).saturating_sub(node_rows);
+    notes.retain(|lines| {
+        let fits = lines.len() <= free;
+        if fits {
+            free -= lines.len();
+        }
+        fits
+    });
+    let notes = notes.concat();
     let list = Rect { height: body.height - notes.len() as u16, ..body };
-    for (y, note) in (list.height..).zip(&notes) {
-        canvas.row(indented(body), y, &[(note, StyleRole::Quiet)]);
+    for (y, (note, style)) in (list.height..).zip(&notes) {
+        canvas.row(indented(body), y, &[(note, *style)]);
     }
     let selected = subjects.iter().position(|subject| Some(subject) == cx.selected);
-    let chosen = side.scores.and_then(|scores| nodes.iter().position(|node| Some(node.key) == scores.selected));
+    let chosen = side.scores.and_then(|scores| {
+        let best = nodes.iter().position(|node| scores.verdicts.get(&node.key) == Some(&Verdict::Rank(1)));
+        nodes.iter().position(|node| Some(node.key) == scores.selected).or(best)
+    });
     let subject = |index: usize| subjects[index].clone();
     canvas.long_list(list, (nodes.len(), selected.or(chosen), None), subject, |canvas, line, index| {
         let node = nodes[index];
         let style = if node.is_ready() { StyleRole::Strong } else { StyleRole::Bad };
         table.cell(canvas, [table.name, table.first_gauge], line.y, env.name(node.host), style);
-        let status = status(cx, shown.world, node);
+        let status = status(labels, shown.world, node);
         if let Some(status) = status {
             let text = format!("{} {status}", canvas.theme.glyphs.down);
             table.cell(canvas, [table.first_gauge, table.count], line.y, &text, StyleRole::Bad);
@@ -274,32 +307,38 @@ pub(super) fn draw(cx: &ViewContext<'_>, sides: &[Side<'_>], index: usize, canva
     if let (Some(task), Some(scores)) = (side.task, side.scores) {
         let caption = match scores.decided {
             Some(time) => t!(scheduler_scored_at, task, policy = scores.policy, time),
-            None => t!(scheduler_scored_now, task),
+            None => match shown.state.tasks.get(scores.task) {
+                Some(placed) if placed.node.is_some() => t!(scheduler_scored_next, service = placed.service_name),
+                _ => t!(scheduler_scored_now, task),
+            },
         };
         let caption = format!(" {} ", labels.render(&caption));
         canvas.text_right(inside.right(), inside.bottom(), x, &caption, StyleRole::Quiet);
     }
 }
 
-/// The status label that replaces the bars of a node that cannot run tasks. `world` is `None` for a past state.
-fn status(cx: &ViewContext<'_>, world: Option<&World>, node: &Node) -> Option<&'static str> {
+/// The status label that replaces the bars of a node that cannot run tasks.
+fn status(labels: &Messages, world: &World, node: &Node) -> Option<&'static str> {
     if node.status.state == NodeState::Down {
         Some("Down")
-    } else if world.is_some_and(|world| world.host(node.host).daemon == DaemonState::Off) {
-        Some(cx.words.no_power)
+    } else if world.host(node.host).daemon == DaemonState::Off {
+        Some(labels.no_power)
     } else {
         (node.spec.availability == Availability::Drain).then_some("Drain")
     }
 }
 
-/// A node's score or the filter that rejected it, in forms from the longest to the shortest. The filter's figures are
-/// omitted beside bars of another moment.
-fn verdict(scores: &NodeScores, node: NodeKey, wide: bool, is_same_moment: bool) -> Option<(Vec<Text>, StyleRole)> {
+/// A node's score or the filter that rejected it, in forms from the longest to the shortest.
+fn verdict(scores: &NodeScores, node: NodeKey, wide: bool) -> Option<(Vec<Text>, StyleRole)> {
     let detailed = |head: Text, detail: Text| vec![if wide { Text::join([head, detail], ": ") } else { head }];
     Some(match (scores.verdicts.get(&node)?, scores.scores.get(&node)?) {
-        (Verdict::Stopped(filter), _) if !is_same_moment => (vec![filter.name().into()], StyleRole::Waiting),
         (Verdict::Stopped(filter), _) => {
-            (detailed(filter.name().into(), scores.obstacles.get(&node)?.clone()), StyleRole::Waiting)
+            let reason = scores.obstacles.get(&node)?;
+            let mut forms = detailed(filter.name().into(), reason.clone());
+            if wide {
+                forms.push(reason.clone());
+            }
+            (forms, StyleRole::Waiting)
         }
         (Verdict::Rank(_), Err(error)) => (detailed(t!(policy_score_error), error.as_str().into()), StyleRole::Bad),
         (Verdict::Rank(_), Ok(values)) if values.is_empty() => (vec!["-".into()], StyleRole::Plain),

@@ -150,6 +150,10 @@ impl List<'_> {
 
 /// Draws the tasks of the session.
 pub(super) fn draw(cx: &ViewContext<'_>, scored: Option<&str>, canvas: &mut Canvas<'_>, area: Rect) {
+    // Without a leader, the number of tasks is unknown, and not zero.
+    if cx.picture.tasks.is_none() {
+        return;
+    }
     let queue = queue::waiting(cx.world);
     let tasks = live_tasks(cx.picture, &queue);
     let pending = tasks.iter().take_while(|task| &*task.state == "pending").count();
@@ -159,7 +163,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, scored: Option<&str>, canvas: &mut Canv
     }
     // The list is indented relative to the node list, so that Left and Right move between the two.
     let inside = indented(canvas.pane(area, &[(&cx.words.render(&title), StyleRole::Plain)], cx.focused));
-    if tasks.is_empty() && cx.picture.tasks.is_some() {
+    if tasks.is_empty() {
         canvas.row(inside, 0, &[(&cx.words.render(&t!(scheduler_no_tasks)), StyleRole::Quiet)]);
     }
     let mut headers = vec![Text::default(); 3];

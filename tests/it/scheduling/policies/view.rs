@@ -123,7 +123,7 @@ fn the_queue_is_listed_in_order_and_beside_that_of_a_rerun() {
         run(&mut lab, &format!("docker service create -d --name {name} --reserve-cpu 4 nginx"), 10);
     }
     let mut screens = screen(&mut lab);
-    assert!(screens.find("job-5.1 ").unwrap() < screens.find("job-10.1 ").unwrap(), "{screens}");
+    assert!(screens.find("│ job-5.1 ").unwrap() < screens.find("│ job-10.1 ").unwrap(), "{screens}");
     rerun(&mut lab, "queue first-come");
     screens += &screen(&mut lab);
     snapshot_settings().bind(|| insta::assert_snapshot!("scheduler_queue", screens));
@@ -157,6 +157,7 @@ fn a_tie_is_reported_only_if_there_was_one() {
         let mut lab = small_lab(shuffles_ties);
         run(&mut lab, &format!("policy {policy}"), 1);
         run(&mut lab, "docker service create -d --name web nginx", 5);
+        press(&mut lab, "down");
         let screen = screen(&mut lab);
         assert_eq!(screen.contains("Tie of"), expected.is_some(), "{screen}");
         assert!(screen.contains(expected.unwrap_or_default()), "{screen}");
@@ -191,7 +192,7 @@ fn a_waiting_job_has_its_size_and_sort_key_and_a_running_one_its_scores() {
         let flags = "--mode replicated-job --reserve-cpu 2.5 --reserve-memory 1g --constraint node.role==manager";
         run(&mut lab, &format!("docker service create -d --name {name} {flags} alpine sleep {seconds}"), 3);
     }
-    press(&mut lab, "+");
+    press(&mut lab, "+ down");
     let screen = screen(&mut lab);
     assert!(
         row(&screen, "short.0").contains("2.5 CPU, 1 GiB  40 ") && row(&screen, "long.0").contains(" 90 "),

@@ -1,0 +1,50 @@
+//! The Net view's picture of the routing mesh, checked against what the requests did.
+
+use super::press;
+use super::views::{CREATE, NORMAL, run, shows, swarm};
+use swarmlab::observe::reach::answered_by;
+use swarmlab::tui::Lab;
+
+fn published() -> Lab {
+    let mut lab = swarm();
+    run(&mut lab, &CREATE.replace("-d", "-d -p 8080:80"), 15);
+    press(&mut lab, "esc 3");
+    lab
+}
+
+#[test]
+fn the_path_ends_at_the_task_that_answered() {
+    let mut lab = published();
+    shows(&mut lab, NORMAL, &["No requests yet", "ingress", "VIP 10."]);
+    for node in ["m2", "m2", "w1", "w3"] {
+        // The first request of a longer load has no trace.
+        lab.enter(&format!("load http://{node}:8080/ rate=1/s &"));
+        lab.pass(swarmlab::engine::Duration::from_millis(500));
+        let world = lab.timeline().present().world();
+        let (endpoint, _) = world.env.asking.loads.values().last().unwrap().by().next().unwrap();
+        let (task, host) = answered_by(world, endpoint);
+        shows(&mut lab, NORMAL, &[&format!("► {task} on {host}"), &format!("►│ {node} ")]);
+        run(&mut lab, "load stop", 1);
+    }
+}
+
+#[test]
+fn a_dead_backend_stands_out_and_a_removed_one_keeps_its_name() {
+    let mut lab = published();
+    run(&mut lab, "load http://m1:8080/ rate=6/s &", 5);
+    assert!(!shows(&mut lab, (120, 35), &["answered"]).contains("p99 latency"));
+    run(&mut lab, "kill w1", 2);
+    let screen = shows(&mut lab, NORMAL, &["Dropped: w1 is powered off"]);
+    let dead: Vec<&str> = screen.lines().filter(|line| line.contains("still listed")).collect();
+    assert!(matches!(dead[..], [line] if line.contains(" on w1")), "{screen}");
+    run(&mut lab, "docker service scale -d web=1", 60);
+    let screen = shows(&mut lab, (120, 35), &["web.2 on", "web.6 on", "removed"]);
+    assert!(!screen.contains("removed container") && !screen.contains("still listed"), "{screen}");
+}
+
+#[test]
+fn a_blocked_overlay_port_is_named_and_its_backend_is_not_called_dead() {
+    let mut lab = published();
+    run(&mut lab, "block w1 4789; load http://m1:8080/ rate=6/s &", 5);
+    assert!(!shows(&mut lab, (120, 35), &["the firewall on w1 blocks port 4789"]).contains("dead"));
+}
