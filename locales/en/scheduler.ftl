@@ -94,5 +94,5 @@ seeds_overridden = A script changes the scheduling of { $policy } during the run
 ## The notes below the nodes
 
 scheduler_scored_next = { $service }: one more replica
-scheduler_task_failed = { $task } failed on { $node }: { $reason }
+scheduler_task_failed = { $task } failed (last on { $node }): { $reason }
 scheduler_not_eligible = { $nodes } not eligible: { $reason }

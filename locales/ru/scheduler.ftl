@@ -94,5 +94,5 @@ seeds_overridden = Скрипт меняет настройки стратеги
 ## The notes below the nodes
 
 scheduler_scored_next = { $service }: ещё одна реплика
-scheduler_task_failed = Сбой { $task } на { $node }: { $reason }
+scheduler_task_failed = Сбой { $task } (последний на { $node }): { $reason }
 scheduler_not_eligible = Исключено: { $nodes } ({ $reason })

@@ -34,7 +34,7 @@ pub(crate) struct Request {
     pub at: Time,
     pub from: RequestSource,
     pub to: Target,
-    /// The container that answered, or that the load balancer chose.
+    /// The container that accepted it, or that the load balancer chose.
     pub backend: Option<Endpoint>,
     pub progress: Progress,
     pub outcome: Text,
@@ -101,7 +101,7 @@ impl Request {
             at: if progress == Progress::Waiting { trace.begun } else { trace.begun + trace.took },
             from: trace.from,
             to: trace.to.clone(),
-            backend: responder.or(trace.entry.map(|entry| entry.backend)),
+            backend: world.env.requests().first_server(trace.entry, &trace.parts).or(responder),
             progress,
             outcome: trace.outcome.as_ref().map_or_else(|| t!(ui_request_pending), outcome_text),
             reason: last_hop.map(|hop| Text::join([hop.location.clone(), hop.description.clone()], ": ")),
@@ -132,6 +132,17 @@ impl Request {
         let traced = table.request_trace(None, world.now()).map(|trace| Self::of_trace(world, trace));
         // The last of equals wins, and a trace says more than a route.
         [routed, traced, Self::waiting(world)].into_iter().flatten().max_by_key(|request| request.at)
+    }
+
+    /// The last request that its server has sent on: for this one if it has a trace, and otherwise for any.
+    pub fn last_call(&self, world: &World) -> Option<Self> {
+        let table = world.env.requests();
+        if let Some(trace) = &self.trace {
+            let (_, number) = trace.parts.last()?;
+            return Some(Self::of_trace(world, table.request_trace(Some(*number), world.now())?));
+        }
+        let server = RequestSource::Container(self.backend?);
+        table.traffic.activity.latest.iter().rfind(|it| it.is_subrequest && it.route.from == server).map(Self::of_route)
     }
 
     /// A request that is failing now, or has just failed.

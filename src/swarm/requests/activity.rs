@@ -28,7 +28,7 @@ pub(crate) struct Route {
     /// The address that the client connected to.
     pub(crate) address: Ipv4Addr,
     pub(crate) port: u16,
-    /// The container that answered, or that the load balancer chose.
+    /// The container that accepted it, or that the load balancer chose. A proxy's own request has another route.
     pub(crate) backend: Option<Endpoint>,
     pub(crate) ending: Ending,
 }

@@ -9,7 +9,7 @@ use crate::net::HostId;
 use crate::swarm::client::ClientId;
 use crate::swarm::cpu::ServiceTimes;
 use crate::swarm::network::connection::{ARP_TIMEOUT, Connection, HttpPage, Outcome};
-use crate::swarm::network::path::{RequestSource, Step};
+use crate::swarm::network::path::{IpvsEntry, RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::Ipv4Addr;
@@ -108,6 +108,19 @@ pub(crate) enum Stage {
 }
 
 impl RequestTable {
+    /// The container that a request was sent to, from its load balancer's choice or its subrequests. The response does
+    /// not tell, because a proxy passes on that of its backend.
+    pub(crate) fn first_server(&self, entry: Option<IpvsEntry>, parts: &[(Arc<str>, u64)]) -> Option<Endpoint> {
+        if let Some(entry) = entry {
+            return Some(entry.backend);
+        }
+        let (_, number) = parts.last()?;
+        match self.recent_traces().rfind(|trace| trace.number == *number)?.from {
+            RequestSource::Container(server) => Some(server),
+            _ => None,
+        }
+    }
+
     /// Counts a subrequest of request `number`, and returns the total for the outermost request that is still waiting
     /// for it.
     pub(crate) fn count_call(&mut self, mut number: u64) -> u32 {

@@ -518,7 +518,9 @@ impl World {
         };
         if !open.connection.unlisted {
             let is_subrequest = matches!(open.origin, RequestOrigin::Program(..));
-            self.record_route(Route::finished(&open.connection, &outcome), is_subrequest);
+            let mut route = Route::finished(&open.connection, &outcome);
+            route.backend = self.env.asking.first_server(open.connection.entry, &open.subrequests).or(route.backend);
+            self.record_route(route, is_subrequest);
         }
         if keeps_trace {
             self.unrecorded_steps(number, &open, &outcome)

@@ -9,7 +9,7 @@ use super::{Focus, Lab, TerminalAction};
 use crate::i18n::t;
 use crate::session::{TerminalId, Timeline, command_words};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
-use crate::tui::keymap::Action;
+use crate::tui::keymap::{Action, SEEDS_KEY, TRAFFIC_KEY};
 use crate::tui::pane::popup::Popup;
 use crate::tui::pane::views::Selection;
 use std::time::Duration;
@@ -127,6 +127,9 @@ impl Lab {
     /// word. The caller must go on with [`Self::advance`] or [`Self::release_keys`].
     pub(crate) fn type_key(&mut self, key: &KeyEvent) -> TerminalAction {
         let is_in_view = self.focus == Focus::View && self.popup.is_none() && self.editor.is_none();
+        if is_in_view && self.type_capitalised(key) {
+            return TerminalAction::Nothing;
+        }
         if is_in_view && let Some(letter) = letter_of(key) {
             let action = self.keymap.action(key);
             let held = format!("{}{letter}", self.word.held);
@@ -149,6 +152,33 @@ impl Lab {
             TerminalAction::Quit => TerminalAction::Quit,
             _ => self.key(key),
         }
+    }
+
+    /// Handles the start of a word with a capital, as in `TAG=2 docker stack deploy`. Returns whether it took the key.
+    fn type_capitalised(&mut self, key: &KeyEvent) -> bool {
+        let KeyCode::Char(letter) = key.code else { return false };
+        if !letter.is_ascii_alphabetic() || ![KeyModifiers::NONE, KeyModifiers::SHIFT].contains(&key.modifiers) {
+            return false;
+        }
+        let action = self.keymap.action(key);
+        let name = letter.to_string();
+        let changes_lab = action.map_or(name == TRAFFIC_KEY, rewrites);
+        if letter.is_uppercase() && changes_lab && self.word.held.is_empty() {
+            self.say(self.labels.render(&t!(footer_held, letters = name)));
+            self.word.held = name;
+            self.word.idle = Duration::ZERO;
+            return true;
+        }
+        let is_key = action.is_some() || name == TRAFFIC_KEY || name == SEEDS_KEY;
+        let text = format!("{}{letter}", self.word.held);
+        // A single letter may answer a question.
+        let may_be_answer = text == name && (self.lesson.is_some() || self.shows_slide());
+        if is_key || may_be_answer || !text.starts_with(char::is_uppercase) {
+            return false;
+        }
+        self.footer.message = None;
+        self.paste(&text);
+        true
     }
 
     /// Lets the held letters act.

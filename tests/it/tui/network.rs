@@ -48,3 +48,29 @@ fn a_blocked_overlay_port_is_named_and_its_backend_is_not_called_dead() {
     run(&mut lab, "block w1 4789; load http://m1:8080/ rate=6/s &", 5);
     assert!(!shows(&mut lab, (120, 35), &["the firewall on w1 blocks port 4789"]).contains("dead"));
 }
+
+#[test]
+fn a_request_through_a_proxy_shows_both_hops() {
+    for mode in ["ingress", "host"] {
+        let mut lab = swarm();
+        run(
+            &mut lab,
+            "docker network create -d overlay net; docker service create -d --name api --network net nginx",
+            15,
+        );
+        run(&mut lab, "echo 'server { location / { proxy_pass http://api; } }' | docker config create site -", 1);
+        let flags =
+            "--network net --constraint node.hostname==m2 --config src=site,target=/etc/nginx/conf.d/default.conf";
+        run(
+            &mut lab,
+            &format!("docker service create -d --name px {flags} -p mode={mode},published=80,target=80 nginx"),
+            15,
+        );
+        run(&mut lab, "open http://m2/", 1);
+        press(&mut lab, "esc 3");
+        assert!(!shows(&mut lab, (120, 35), &["► px.1 on m2 ✓1", "px.1 called", ": api.1 on"]).contains("gone"));
+        run(&mut lab, "docker service scale -d api=0", 20);
+        run(&mut lab, "open http://m2/", 10);
+        shows(&mut lab, (120, 35), &["This request: px.1 called"]);
+    }
+}

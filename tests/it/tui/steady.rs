@@ -78,6 +78,6 @@ fn the_scheduler_view_says_why_a_task_failed_and_why_a_node_is_not_eligible() {
     run(&mut lab, "crash web.1 exit 3", 8);
     super::press(&mut lab, "esc 5");
     for size in [NORMAL, (120, 35)] {
-        shows(&mut lab, size, &["web.1 failed on w", "exit 3", "node.role"]);
+        shows(&mut lab, size, &["web.1 failed (last on w", "exit 3", "node.role"]);
     }
 }

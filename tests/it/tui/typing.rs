@@ -156,3 +156,15 @@ fn the_menu_of_the_selection_types_commands_that_work_from_a_worker() {
     shows(&mut lab, NORMAL, &["6/6"]);
     assert!(lab.timeline().recording().to_text().contains("docker service rollback -d web"));
 }
+
+#[test]
+fn a_word_with_a_capital_arrives_whole() {
+    let mut ui = Ui::open(json!("traffic"), "en", NORMAL);
+    let before = ui.recording().to_text();
+    for word in ["TAG=2", "Test", "Foo", "IMAGE=nginx"] {
+        ui.press("ctrl-u esc");
+        ui.input(json!({ "text": word }));
+        assert!(ui.screen().contains(&format!("$ {word}")), "{}", ui.screen());
+    }
+    assert_eq!(ui.recording().to_text(), before);
+}

@@ -99,15 +99,42 @@ impl<'a> Picture<'a> {
         if self.request.progress == Progress::Served { StyleRole::Focus } else { StyleRole::Bad }
     }
 
-    /// The lines that say where and why a request failed.
-    fn explanation(&self, width: u16) -> Vec<String> {
-        let failed = self.failure.as_ref().unwrap_or(self.request);
-        if failed.progress == Progress::Served {
-            return Vec::new();
+    /// The lines that say where a request went on to, and where and why one failed.
+    fn explanation(&self, width: u16) -> Vec<(String, StyleRole)> {
+        let mut sentences = Vec::new();
+        if self.request.progress == Progress::Served {
+            sentences.extend(self.call_of(self.request).map(|text| (text, StyleRole::Focus)));
         }
-        let reason = failed.reason.as_ref().unwrap_or(&failed.outcome);
-        let text = if self.failure.is_some() { t!(mesh_other_failure, reason) } else { t!(mesh_failure, reason) };
-        wrap_line(&self.cx.words.render(&text), width.max(1).into())
+        let failed = self.failure.as_ref().unwrap_or(self.request);
+        if failed.progress != Progress::Served {
+            let reason =
+                self.call_of(failed).unwrap_or_else(|| failed.reason.as_ref().unwrap_or(&failed.outcome).clone());
+            let text = if self.failure.is_some() { t!(mesh_other_failure, reason) } else { t!(mesh_failure, reason) };
+            sentences.push((text, StyleRole::Bad));
+        }
+        let mut lines = Vec::new();
+        for (text, style) in sentences {
+            let wrapped = wrap_line(&self.cx.words.render(&text), width.max(1).into());
+            lines.extend(wrapped.into_iter().map(|line| (line, style)));
+        }
+        lines
+    }
+
+    /// Describes the call that a request's server has made, if both succeeded or neither did.
+    fn call_of(&self, request: &Request) -> Option<Text> {
+        let world = self.cx.world;
+        let call = request.last_call(world)?;
+        let is_served = call.progress == Progress::Served;
+        if is_served != (request.progress == Progress::Served) {
+            return None;
+        }
+        let result = match call.backend {
+            Some(at) if is_served => {
+                t!(mesh_answered_by, name = backend_name(world, at), host = world.env.name(at.host))
+            }
+            _ => call.reason.unwrap_or(call.outcome),
+        };
+        Some(t!(mesh_call, server = backend_name(world, request.backend?), to = call.to.to_string(), result))
     }
 
     pub fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
@@ -130,8 +157,8 @@ impl<'a> Picture<'a> {
         let mut explanation = self.explanation(inside.width);
         explanation.truncate(inside.height.saturating_sub(3).into());
         let body = Rect { height: inside.height - explanation.len() as u16, ..inside };
-        for (number, line) in (body.height..).zip(&explanation) {
-            canvas.row(inside, number, &[(line, StyleRole::Bad)]);
+        for (number, (line, style)) in (body.height..).zip(&explanation) {
+            canvas.row(inside, number, &[(line, *style)]);
         }
         let has_boxes = self.has_boxes(body.width) && body.height > BOX_ROWS;
         let x = if has_boxes { self.draw_boxes(canvas, body) } else { self.draw_names(canvas, body) };
