@@ -96,6 +96,5 @@ mesh_failure = This request: { $reason }
 mesh_other_failure = Other request: { $reason }
 mesh_overlays = Overlay networks
 mesh_detached = On no overlay network
-mesh_gone = now gone
 mesh_call = { $server } called { $to }: { $result }
 mesh_answered_by = { $name } on { $host } answered

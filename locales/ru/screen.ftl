@@ -91,6 +91,5 @@ mesh_failure = Этот запрос: { $reason }
 mesh_other_failure = Другой запрос: { $reason }
 mesh_overlays = Overlay-сети
 mesh_detached = Вне overlay-сетей
-mesh_gone = уже нет
 mesh_call = запрос { $server } к { $to }: { $result }
 mesh_answered_by = ответ от { $name } на { $host }

@@ -127,6 +127,10 @@ impl Lab {
     /// word. The caller must go on with [`Self::advance`] or [`Self::release_keys`].
     pub(crate) fn type_key(&mut self, key: &KeyEvent) -> TerminalAction {
         let is_in_view = self.focus == Focus::View && self.popup.is_none() && self.editor.is_none();
+        if key.code == KeyCode::Char('=') && !self.word.held.is_empty() {
+            self.move_to_prompt(&format!("{}=", self.word.held));
+            return TerminalAction::Nothing;
+        }
         if is_in_view && self.type_capitalised(key) {
             return TerminalAction::Nothing;
         }
@@ -142,6 +146,12 @@ impl Lab {
             }
             let is_deliberate = self.word.held == letter.to_string() || action == Some(Action::Prompt);
             if !is_deliberate && (is_holding || action.is_some_and(|it| it == Action::Quit || rewrites(it))) {
+                // A short command, such as `jq`, may consist only of keys.
+                let whole = self.word.text(self.word.burst, &held);
+                if whole.len() > 1 && is_command(&whole) {
+                    self.move_to_prompt(&whole);
+                    return TerminalAction::Nothing;
+                }
                 self.say(self.labels.render(&t!(footer_held, letters = held)));
                 self.word.held = held;
                 self.word.idle = Duration::ZERO;
@@ -176,9 +186,15 @@ impl Lab {
         if is_key || may_be_answer || !text.starts_with(char::is_uppercase) {
             return false;
         }
-        self.footer.message = None;
-        self.paste(&text);
+        self.move_to_prompt(&text);
         true
+    }
+
+    /// Types a text at the prompt in place of the held letters.
+    fn move_to_prompt(&mut self, text: &str) {
+        self.footer.message = None;
+        self.zoomed = false;
+        self.paste(text);
     }
 
     /// Lets the held letters act.

@@ -86,6 +86,9 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
         assert!(rendered.contains(text), "{rendered}");
     }
     lab.enter("help");
+    // The help covers the pane until Enter closes it.
+    assert!(screen(&mut lab).contains("  solution "));
+    lab.enter("");
     assert!(screen(&mut lab).contains("hint gives a hint"));
     lab.enter("docker service ps web");
     lab.pass(Duration::from_secs(3));

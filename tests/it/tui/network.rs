@@ -68,7 +68,7 @@ fn a_request_through_a_proxy_shows_both_hops() {
         );
         run(&mut lab, "open http://m2/", 1);
         press(&mut lab, "esc 3");
-        assert!(!shows(&mut lab, (120, 35), &["► px.1 on m2 ✓1", "px.1 called", ": api.1 on"]).contains("gone"));
+        shows(&mut lab, (120, 35), &["► px.1 on m2 ✓1", "px.1 called", ": api.1 on"]);
         run(&mut lab, "docker service scale -d api=0", 20);
         run(&mut lab, "open http://m2/", 10);
         shows(&mut lab, (120, 35), &["This request: px.1 called"]);

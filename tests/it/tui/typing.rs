@@ -158,10 +158,10 @@ fn the_menu_of_the_selection_types_commands_that_work_from_a_worker() {
 }
 
 #[test]
-fn a_word_with_a_capital_arrives_whole() {
+fn a_word_that_is_capitalised_or_made_of_keys_arrives_whole() {
     let mut ui = Ui::open(json!("traffic"), "en", NORMAL);
     let before = ui.recording().to_text();
-    for word in ["TAG=2", "Test", "Foo", "IMAGE=nginx"] {
+    for word in ["TAG=2", "Test", "Foo", "IMAGE=nginx", "jq .", "u=1"] {
         ui.press("ctrl-u esc");
         ui.input(json!({ "text": word }));
         assert!(ui.screen().contains(&format!("$ {word}")), "{}", ui.screen());

@@ -62,7 +62,9 @@ fn stops(cx: &ViewContext<'_>, request: &Request, mesh: &Mesh) -> Vec<Stop> {
     if let Some(vip) = &mesh.vip {
         stops.push(Stop::new(cx, &t!(mesh_vip), [vip.address.to_string(), vip.service.to_string()]));
     } else if request.trace.as_ref().is_some_and(|trace| trace.entry.is_some()) {
-        stops.push(Stop::new(cx, &t!(mesh_vip), ["VIP ".to_owned(), cx.words.render(&t!(mesh_gone))]));
+        // That node no longer has the load balancer, although others may.
+        let address = if mesh.entry.is_some() { "VIP".to_owned() } else { request.to.to_string() };
+        stops.push(Stop::new(cx, &t!(mesh_vip), [address, String::new()]));
     }
     if stops.len() == 1 {
         stops.push(Stop::new(cx, &t!(mesh_address), [request.to.to_string(), String::new()]));
