@@ -100,7 +100,9 @@ impl Case {
             let (count, after) = self.served_after(&actions, "why");
             served.push(count);
             let is_repaired = count == REQUESTS && answer.contains("Tried on a copy");
-            if is_repaired && one_line(&after).contains(&cause_of(&answer)) {
+            // Another service's finding may end with the same sentence.
+            let cause = cause_of(&answer);
+            if is_repaired && one_line(&after).matches(&cause).count() >= one_line(&answer).matches(&cause).count() {
                 println!("seed {}: the finding outlives its repair\n{}{answer}{after}", self.seed, self.changes);
                 *outlived += 1;
             }

@@ -7,7 +7,7 @@ use super::{change, dependency, names, proxy, service};
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
-use crate::swarm::daemon::image::{familiar, without_digest};
+use crate::swarm::daemon::image::{familiar, repository, without_digest};
 use crate::swarm::object::{Mode, PortConfig, Protocol, Service, Task};
 use crate::swarm::world::Host;
 use std::collections::BTreeSet;
@@ -291,9 +291,17 @@ fn is_store(cx: &Context<'_>, service: &Service) -> bool {
 /// practice, and a request to the port is how a user checks it.
 pub(super) fn was_made_private(cx: &Context<'_>, port: u16) -> bool {
     let Some(state) = cx.state else { return false };
-    let mut owners = cx.services().filter(|own| change::earlier(cx, own).any(|old| publishes(old, port)));
+    let mut owners = cx.services().filter(|own| has_published_for_its_image(cx, own, port));
     publisher(cx, port).is_none()
         && owners.any(|own| is_store(cx, own) || names::has_configured_client(state, own) || proxy::is_backend(own))
+}
+
+/// Whether a service has published a port, and only for the server that it runs now. A web server whose image was
+/// replaced with a database's by mistake still has its clients.
+fn has_published_for_its_image(cx: &Context<'_>, service: &Service, port: u16) -> bool {
+    let mut versions = change::earlier(cx, service).filter(|old| publishes(old, port)).peekable();
+    versions.peek().is_some()
+        && versions.all(|old| repository(&old.spec.task.image) == repository(&service.spec.task.image))
 }
 
 /// A host-mode port answers only where a task runs.
