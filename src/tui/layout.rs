@@ -164,6 +164,16 @@ pub(super) fn least_console_rows(screen: Rect, focus: Focus) -> u16 {
     }
 }
 
+/// The rows of an idle console below a view. On a medium screen, the prompt gives a row to the lane of live traffic,
+/// because the hosts keep their height.
+pub(super) fn idle_console_rows(screen: Rect, focus: Focus, timeline: Rows) -> u16 {
+    let rows = least_console_rows(screen, focus);
+    match (focus, screen.height) {
+        (Focus::Prompt, SHORT_HEIGHT..TALL_HEIGHT) => rows - timeline.least.min(1),
+        _ => rows,
+    }
+}
+
 /// The rows that no pane has yet.
 struct Budget(u16);
 
@@ -207,7 +217,8 @@ fn heights(screen: Rect, total: u16, needs: &Needs) -> [u16; 3] {
         return [upper, console + budget.0, 0];
     }
     budget.grow(&mut console, needs.console.preferred);
-    budget.grow(&mut upper, needs.view.least);
+    let above_prompt = total.saturating_sub(least_console_rows(screen, needs.focus));
+    budget.grow(&mut upper, needs.view.least.min(above_prompt));
     budget.grow_fully(&mut timeline, needs.timeline.least);
     budget.grow(&mut upper, needs.view.preferred);
     budget.grow_fully(&mut timeline, needs.timeline.preferred);

@@ -74,6 +74,11 @@ impl Lab {
             None if slide.is_some() => Content::Slide,
             None => Content::View,
         };
+        let timeline = self.timeline_rows(screen);
+        let idle_rows = match content {
+            Content::View => layout::idle_console_rows(screen, self.focus, timeline),
+            _ => layout::least_console_rows(screen, self.focus),
+        };
         let console = match slide {
             Some(slide) => {
                 let slides = self.narration.slides(&self.timeline);
@@ -82,7 +87,7 @@ impl Lab {
                     ..slide.rows(screen.width)
                 }
             }
-            None => self.console.rows(self.console_context(), layout::least_console_rows(screen, self.focus)),
+            None => self.console.rows(self.console_context(), idle_rows),
         };
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
         let is_crowded = self.views.shows_rerun() && self.focus == Focus::View && screen.height < layout::TALL_HEIGHT;
@@ -91,7 +96,7 @@ impl Lab {
             content,
             console,
             view: self.view_rows(screen),
-            timeline: self.timeline_rows(screen),
+            timeline,
             focus: self.focus,
             zoomed: self.zoomed || is_crowded || self.shows_help(),
         };

@@ -97,7 +97,7 @@ impl Ui {
 
 #[test]
 fn requests_fail_during_a_broken_update_and_recover_with_the_rollback() {
-    let mut ui = Ui::open(json!("sandbox"), "en", (80, 25));
+    let mut ui = Ui::open(json!("sandbox"), "en", (80, 24));
     ui.press("esc T i");
     assert!(ui.recording().inputs.iter().all(|entry| !matches!(entry.input, swarmlab::session::Input::Typed { .. })));
     ui.enter("docker service create -d --name web --replicas 3 -p 8080:80 nginx");
