@@ -8,6 +8,7 @@ proxy_no_servers = it has no server with a TCP port
 proxy_traefik_version = only Traefik 2 and 3 are modelled
 proxy_include_assumed = nginx includes { $path }, which the lab does not have; it is assumed to exist and to be empty
 proxy_default_site_assumed = a RUN instruction is assumed to have removed { $path }
+proxy_certificate_assumed = { $path } is not in the container, and is assumed to exist on the real hosts; nginx does not start without it
 proxy_stream_assumed = nginx's stream servers accept connections, but forwarding them is not modelled
 proxy_setting_ignored = { $proxy }: `{ $setting }` is not modelled; requests pass as if it were absent
 proxy_unknown_directive = nginx: the lab does not know the directive `{ $name }` in { $position } and ignores it; if it is misspelt or its module is missing, real nginx exits with `unknown directive`

@@ -8,6 +8,7 @@ proxy_no_servers = в ней нет сервера с TCP-портом
 proxy_traefik_version = моделируются только Traefik 2 и 3
 proxy_include_assumed = nginx подключает { $path }, которого нет в лаборатории; считается, что файл существует и пуст
 proxy_default_site_assumed = считается, что инструкция RUN удалила { $path }
+proxy_certificate_assumed = в контейнере нет { $path }; считается, что на настоящих хостах этот файл есть, иначе nginx не запустится
 proxy_stream_assumed = серверы stream в nginx принимают соединения, но их перенаправление не моделируется
 proxy_setting_ignored = { $proxy }: `{ $setting }` не моделируется; запросы проходят так, как будто этой настройки нет
 proxy_unknown_directive = nginx: лаборатория не знает директиву `{ $name }` в { $position } и пропускает её; если в ней опечатка или нет её модуля, настоящий nginx завершится с ошибкой `unknown directive`

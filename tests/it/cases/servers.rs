@@ -230,3 +230,19 @@ fn why_names_the_volume_that_a_database_has_given_up() {
                   docker service update -q --mount-add src=other,dst=/data/db db";
     assert_has(&lab_after(script, 1, 0).run("why db").unwrap(), "`original`");
 }
+
+#[test]
+fn a_certificate_that_nginx_lacks_is_an_assumption() {
+    for (name, is_missing) in
+        [("/run/secrets/pem", false), ("tls/pem", false), ("/run/secrets/other", true), ("tls/other", true)]
+    {
+        let script = format!(
+            "echo 'server {{ listen 443 ssl; ssl_certificate {name}; }}' | docker config create site -
+             echo dummy | docker secret create pem -; echo dummy | docker config create pem -
+             docker service create -q --secret pem --config src=pem,target=/etc/nginx/tls/pem \
+               --config src=site,target=/etc/nginx/conf.d/default.conf nginx"
+        );
+        let notes = lab_after(&script, 1, 1).assumptions();
+        assert_eq!(notes.iter().any(|note| note.contains(name)), is_missing, "{name}: {notes:?}");
+    }
+}

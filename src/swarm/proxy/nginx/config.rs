@@ -6,6 +6,8 @@ use super::directives::{check_arguments, check_placement, report_unknown_names};
 use super::syntax::{DEFAULT_SITE, Directive};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
+use crate::shell::absolute;
+use crate::swarm::filesystem::tree::parent_dir;
 use crate::swarm::rules::Rules;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
@@ -98,6 +100,23 @@ fn is_pass(directive: &Directive) -> bool {
     PASS_DIRECTIVES.contains(&directive.name.as_str())
 }
 
+/// Real nginx does not start without its certificates. A project seldom has those of its production hosts, so a missing
+/// one is only an assumption here.
+fn report_missing_certificates(root: &Directive, main_file: &str, files: &dyn Files, report: &mut Report) {
+    for directive in root.descendants() {
+        let name = directive.arg(0);
+        let is_certificate = matches!(directive.name.as_str(), "ssl_certificate" | "ssl_certificate_key");
+        // A name with a variable is resolved for each request, and `data:` or `engine:` names no file.
+        if !is_certificate || name.contains(['$', ':']) {
+            continue;
+        }
+        let path = absolute(parent_dir(main_file), name);
+        if !files.under(parent_dir(&path)).contains(&path) {
+            report.assumptions.push(t!(proxy_certificate_assumed, path));
+        }
+    }
+}
+
 impl Config {
     pub(super) fn new(
         path: &str,
@@ -147,6 +166,7 @@ impl Config {
         config.http.block.retain(|directive| directive.name != "server");
         config.check_default_servers()?;
         report_unknown_names(&root, report);
+        report_missing_certificates(&root, path, files, report);
         if files.may_differ(DEFAULT_SITE) && files.read(DEFAULT_SITE).is_none() {
             config.drop_default_site(report);
         }
