@@ -133,6 +133,24 @@ fn time_travel_into_a_skipped_interval_shows_the_heartbeats_of_that_instant() {
 }
 
 #[test]
+fn every_step_moves_while_the_managers_fall_asleep() {
+    fn moment(timeline: &Timeline) -> (u64, Time) {
+        (timeline.session().position(), timeline.now())
+    }
+    let mut timeline = idle_timeline("heartbeats skip", Duration::from_secs(5));
+    while timeline.now() > Time::ZERO {
+        let before = moment(&timeline);
+        timeline.step_back().unwrap();
+        assert!(moment(&timeline) < before, "{before:?}");
+    }
+    while timeline.is_past() {
+        let before = moment(&timeline);
+        timeline.step_on().unwrap();
+        assert!(moment(&timeline) > before || !timeline.is_past(), "{before:?}");
+    }
+}
+
+#[test]
 fn stepping_in_the_present_stops_at_skipped_heartbeats() {
     let mut timeline = idle_timeline("heartbeats skip", Duration::from_hours(100) + Duration::from_minutes(5));
     let (start, mut messages) = (timeline.now(), 0);

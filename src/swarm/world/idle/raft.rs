@@ -106,7 +106,8 @@ impl World {
         }
     }
 
-    /// The time of the next tick or heartbeat of a sleeping Raft group, for stepping through them.
+    /// The time of the next tick or heartbeat of a sleeping Raft group, for stepping through them. It is later than
+    /// now: a member's first tick of a sleep is an ordinary event, and stays pending when the clock reaches it.
     pub(crate) fn next_skipped_time(&self) -> Option<Time> {
         self.env.idle.groups.first()?;
         let sleeps = |host: HostId| self.env.idle.groups.iter().any(|group| group.includes(host)).then_some(());
@@ -115,7 +116,7 @@ impl World {
             Event::Packet(packet) if packet.body.is_heartbeat() => sleeps(packet.from),
             _ => None,
         });
-        pending.first().map(|(at, ())| *at)
+        pending.into_iter().map(|(at, ())| at).find(|at| *at > self.now())
     }
 
     /// The last few such times up to `until`, in order. No event may be due before `until`.
