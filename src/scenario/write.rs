@@ -1,21 +1,28 @@
 //! Exports an interactive session as a scenario, with each command as a timed step.
 //!
-//! The scenario is run before it is returned, and must reproduce the session's fingerprint. Sessions that a scenario
+//! The scenario is run before it is returned, and must do what the session did. Sessions that a scenario
 //! cannot express need a recording instead.
+
+mod verify;
 
 use super::run::Options;
 use super::{Plan, built_in_images};
-use crate::engine::Time;
-use crate::session::{Input, JournalItem, Recording, Timeline};
+use crate::engine::{Duration, Time};
+use crate::session::{Input, Marker, Recording};
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::object::{Generic, Labels, Role};
 use crate::swarm::scheduler::Policy;
 use crate::swarm::world::{HostSpec, WorldConfig};
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use toml::{Table, Value};
+use verify::{Difference, Line, Original};
 
 /// The line that identifies a scenario exported from a session.
 pub const ABOUT: &str = "about = \"Saved from an interactive session\"";
+
+const NEEDS_SHELL: &str =
+    "it gives a different result as a step, which starts without the variables, folder and jobs of earlier lines";
 
 /// Converts the recording of a session to a scenario.
 ///
@@ -40,60 +47,101 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
     if !starts_like(&plan, &recording.start) {
         return Err("the lab has network or daemon settings of its own, which cannot be exported".into());
     }
-    // Only a replay reveals the host on which each command was typed.
-    let (timeline, _) = Timeline::replay(recording).map_err(|error| error.to_string())?;
-    let complete = steps(recording, &timeline, &head, false)?;
-    match reproduces_fingerprint(recording, &complete, name) {
-        Ok(true) => Ok(complete),
-        Ok(false) => Err("replaying these commands as scenario steps gives a different result".into()),
-        Err(_) => {
-            // Even an invalid command is an event, so omitting it changes the fingerprint but not the final state.
-            let cleaned = steps(recording, &timeline, &head, true)?;
-            Plan::parse(name, &cleaned).map_err(|errors| errors.render())?;
-            Ok(format!(
-                "# Invalid commands were omitted, so the fingerprint differs from the original session's.\n{cleaned}"
-            ))
+    check_inputs(recording)?;
+    let original = Original::replay(recording)?;
+    let complete = with_steps(&head, &original.lines);
+    if Plan::parse(name, &complete).is_ok_and(|plan| original.is_reproduced_by(&plan)) {
+        return Ok(complete);
+    }
+    let mut kept = Vec::new();
+    let mut omitted = Vec::new();
+    for line in &original.lines {
+        match Plan::parse(name, &with_steps(&head, std::slice::from_ref(line))) {
+            Ok(_) => kept.push(line.clone()),
+            Err(errors) if original.had_effect(line) => {
+                let problem = errors.problems.first().map_or("", |problem| problem.message.as_str());
+                return Err(refusal(recording, line.input, problem));
+            }
+            Err(_) => {
+                kept.extend(original.pause_for(line));
+                omitted.push(line.clone());
+            }
         }
     }
+    let comment = if omitted.is_empty() {
+        "# The same commands run at the same times, but the fingerprint differs from the original session's."
+    } else {
+        "# Invalid commands were omitted, so the fingerprint differs from the original session's."
+    };
+    let head = format!("{comment}\n{head}");
+    let mut problem = String::new();
+    for steps in [join_tied_lines(kept.clone()), kept] {
+        let text = with_steps(&head, &steps);
+        problem = match Plan::parse(name, &text).map(|plan| original.check(&plan, &steps, &omitted)) {
+            Ok(Ok(())) => return Ok(text),
+            Ok(Err(Difference::Shell(input))) => refusal(recording, input, NEEDS_SHELL),
+            Ok(Err(Difference::Result(input))) => refusal(recording, input, "it gives a different result as a step"),
+            Err(errors) => errors.render(),
+        };
+    }
+    Err(problem)
 }
 
-/// Whether running the scenario reproduces the recording's fingerprint.
-fn reproduces_fingerprint(recording: &Recording, text: &str, name: &str) -> Result<bool, String> {
-    let plan = Plan::parse(name, text).map_err(|errors| errors.render())?;
-    let fingerprint = plan.run(&Options::default()).session.fingerprint();
-    Ok(recording.fingerprint.is_none_or(|recorded| recorded == fingerprint))
+/// Refuses the inputs for which a scenario has no step.
+fn check_inputs(recording: &Recording) -> Result<(), String> {
+    const IMPORTS: &str =
+        "the session used imported files or interactive answers; `swarmlab docs ci` shows a scenario that reads files";
+    let mut last_lines = BTreeMap::new();
+    for (index, entry) in recording.inputs.iter().enumerate() {
+        let (terminal, reason) = match &entry.input {
+            Input::Typed { terminal, .. } => {
+                last_lines.insert(terminal, index);
+                continue;
+            }
+            Input::Open { .. } | Input::Resize { .. } => continue,
+            Input::Put { path, .. } => {
+                return Err(format!("{path:?}, from `--share`, a drop or `[files]`, cannot be exported: {IMPORTS}"));
+            }
+            Input::HandIn { terminal, .. } => (terminal, IMPORTS),
+            Input::Interrupt { terminal } => (terminal, "Ctrl-C was pressed, which a scenario cannot express"),
+        };
+        return Err(refusal(recording, last_lines.get(terminal).copied().unwrap_or(index), reason));
+    }
+    Ok(())
 }
 
-/// Appends the steps to the scenario's header. With `omit_invalid`, omits commands that are invalid in a scenario, such as
-/// typos and empty lines.
-fn steps(recording: &Recording, timeline: &Timeline, head: &str, omit_invalid: bool) -> Result<String, String> {
-    let mut hosts = timeline.journal().filter_map(|(_, item)| match item {
-        JournalItem::Typed(prompt, _) => Some(&prompt.host),
-        JournalItem::Printed(_) => None,
-    });
+/// Names the input that cannot be exported, if it is a typed line.
+fn refusal(recording: &Recording, input: usize, reason: &str) -> String {
+    let Some(Input::Typed { text, .. }) = recording.inputs.get(input).map(|entry| &entry.input) else {
+        return reason.to_owned();
+    };
+    let number = recording.inputs[..=input].iter().filter(|entry| matches!(entry.input, Input::Typed { .. })).count();
+    let line = Marker::strip_all(text).trim().lines().next().unwrap_or_default().replace(char::is_control, " ");
+    format!("line {number}, `{line}`, cannot be exported: {reason}")
+}
+
+/// Appends each line that [precedes events](Line::precedes_events) to the step at whose end it was typed, since only
+/// there does it start in the same order.
+fn join_tied_lines(lines: Vec<Line>) -> Vec<Line> {
+    let mut steps: Vec<Line> = Vec::new();
+    for line in lines {
+        match steps.last_mut() {
+            Some(step) if line.precedes_events && step.terminal == line.terminal => {
+                step.text = format!("{}\n{}", step.text.trim_end_matches('\n'), line.text);
+            }
+            _ => steps.push(line),
+        }
+    }
+    steps
+}
+
+fn with_steps(head: &str, steps: &[Line]) -> String {
     let mut out = head.to_owned();
-    for entry in recording.inputs.iter() {
-        match &entry.input {
-            Input::Typed { text, .. } => {
-                let host = hosts.next().ok_or("a command refers to an unknown terminal")?;
-                let at = format_offset(entry.at.at);
-                let run = Value::from(text.as_str());
-                let step = format!("\n[[step]]\nat = \"{at}\"\non = {host:?}\nrun = {run}\n");
-                let is_invalid = || Plan::parse("step", &(head.to_owned() + &step)).is_err();
-                if !(omit_invalid && is_invalid()) {
-                    out += &step;
-                }
-            }
-            Input::Open { .. } | Input::Resize { .. } => {}
-            Input::Interrupt { .. } => {
-                return Err("Ctrl-C was pressed, which a scenario cannot express".into());
-            }
-            Input::Put { .. } | Input::HandIn { .. } => {
-                return Err("the session used imported files or interactive answers; `swarmlab docs ci` shows a scenario that reads files".into());
-            }
-        }
+    for Line { at, host, text, .. } in steps {
+        let run = Value::from(text.as_str());
+        let _ = write!(out, "\n[[step]]\nat = \"{}\"\non = {host:?}\nrun = {run}\n", format_offset(*at));
     }
-    Ok(out)
+    out
 }
 
 /// Formats a time as a duration in seconds, with nanosecond precision.
@@ -111,7 +159,8 @@ fn head(recording: &Recording, name: &str) -> Result<String, String> {
     let start = &recording.start;
     let seed =
         i64::try_from(start.seed.0).map_err(|_| format!("the seed {} is too large for a scenario", start.seed))?;
-    let duration = format_offset(recording.end.at);
+    // A scenario cannot have a duration of zero.
+    let duration = format_offset(recording.end.at.max(Time::ZERO + Duration::from_nanos(1)));
     let mut out = format!("format = 1\nname = {name:?}\n{ABOUT}\nseed = {seed}\nduration = \"{duration}\"\n");
     if start.settings.shuffle_ties {
         out += "ties = \"shuffled\"\n";

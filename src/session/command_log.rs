@@ -32,7 +32,7 @@ pub struct CompletedCommand {
     /// Whether a daemon made a change for the command, even if the command failed.
     pub changed: bool,
     /// The index of the input line that contains the command.
-    pub(super) input: usize,
+    pub(crate) input: usize,
     /// The terminal's working directory.
     pub(super) dir: String,
     pub(super) started: Time,

@@ -94,6 +94,11 @@ impl Session {
         execs.chain(unanswered.values().copied()).chain(*last).max()
     }
 
+    /// Like [`Self::last_write`], without the commands whose outcome is still open.
+    pub(crate) fn last_completed_write(&self) -> Option<usize> {
+        self.writes.last
+    }
+
     /// Notes that the line which a terminal is running has written something.
     pub(super) fn note_write(&mut self, id: TerminalId) {
         if let Some(input) = self.terminals[id.0].inputs.front() {

@@ -5,6 +5,7 @@ mod assumptions;
 mod attachments;
 mod builds;
 mod example_project;
+mod exports;
 mod files;
 mod folders;
 mod host_ports;
