@@ -2,8 +2,8 @@
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "saves are ordered by the real clock")]
 
 use super::Disk;
-use crate::session::MAX_RECORDING_BYTES;
 use crate::session::path::{Access, is_stream, write_atomically};
+use crate::session::{MAX_RECORDING_BYTES, RecordingError};
 use std::any::Any;
 use std::fs::{File, TryLockError};
 use std::io::{self, Read as _};
@@ -30,6 +30,10 @@ impl Disk for RealDisk {
     }
 
     fn write(&self, path: &Path, content: &[u8], private: bool) -> io::Result<()> {
+        if content.len() > MAX_RECORDING_BYTES {
+            let problem = RecordingError::TooLarge(content.len());
+            return Err(io::Error::new(io::ErrorKind::FileTooLarge, problem));
+        }
         write_atomically(path, content, if private { Access::Private } else { Access::Default })
     }
 
