@@ -215,10 +215,10 @@ impl Drill {
         files
     }
 
-    /// The original names of the confidential-looking configs among [`Self::files`], by their paths there.
-    pub(crate) fn confidential_files(&self) -> BTreeMap<String, String> {
-        let mut files = self.stack.confidential.clone();
-        files.extend(self.previous.iter().flat_map(|old| old.confidential.clone()));
+    /// The original paths of the configs among [`Self::files`] that have their real content, by their paths there.
+    pub(crate) fn copied_configs(&self) -> BTreeMap<String, String> {
+        let mut files = self.stack.copied_configs.clone();
+        files.extend(self.previous.iter().flat_map(|old| old.copied_configs.clone()));
         files
     }
 }

@@ -20,8 +20,8 @@ pub(crate) mod folder;
 mod hint;
 pub mod history;
 mod host;
+mod imports;
 mod interpreter;
-mod left_out;
 pub(crate) mod lesson_limits;
 mod lookup;
 mod output;
@@ -138,7 +138,11 @@ pub struct Session {
     jobs: Vec<background::Job>,
     writes: writes::Writes,
     shared: share::SharedFolders,
-    left_out: left_out::LeftOut,
+    imports: imports::Imports,
+    /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
+    has_foreign_inputs: bool,
+    /// Whether this is a copy of the past, which is discarded after one line.
+    is_aside: bool,
 }
 
 /// Why a run of a session stopped.
@@ -204,7 +208,9 @@ impl Session {
             jobs: Vec::new(),
             writes: writes::Writes::default(),
             shared: share::SharedFolders::default(),
-            left_out: left_out::LeftOut::default(),
+            imports: imports::Imports::default(),
+            has_foreign_inputs: false,
+            is_aside: false,
         }
     }
 
@@ -218,14 +224,14 @@ impl Session {
         Recording {
             model: MODEL.into(),
             start: self.start.clone(),
-            inputs: self.inputs.clone(),
+            inputs: self.imports.redact(&self.inputs),
             marks: self.marks.clone(),
             end: self.moment(),
             fingerprint: Some(self.world.env.kernel.fingerprint()),
         }
     }
 
-    /// The inputs so far.
+    /// The inputs so far. Unlike those of [`Self::recording`], they hold the unread files of imported folders.
     pub fn inputs(&self) -> &[Entry] {
         &self.inputs
     }
@@ -273,6 +279,7 @@ impl Session {
     }
 
     fn record_input(&mut self, input: Input) {
+        self.imports.begin_step();
         let at = self.moment();
         Arc::make_mut(&mut self.inputs).push(Entry { at, input });
     }
@@ -284,8 +291,7 @@ impl Session {
 
     /// Puts a file on the disk of every host.
     pub fn put_file(&mut self, path: &str, content: &[u8]) {
-        let content: Arc<[u8]> = content.into();
-        self.record_input(Input::Put { path: path.into(), content: content.clone() });
+        self.record_input(Input::Put { path: path.into(), content: content.into() });
         self.keep_file(&self.host_ids(), &self.resolve_path(self.home(), path), content);
     }
 
@@ -422,6 +428,7 @@ impl Session {
     /// Discards unread terminal output, assumption notices and pending saves.
     pub(crate) fn discard_output(&mut self) {
         self.terminals.iter_mut().for_each(|terminal| terminal.output.clear());
+        self.imports.unreported.clear();
         self.announced.fill(self.world.env.assumptions.len());
         self.saves.clear();
     }
@@ -453,6 +460,7 @@ impl Session {
     /// Handles the next event and advances the terminals. Returns false if no events are left.
     #[inline]
     pub fn step(&mut self) -> bool {
+        self.imports.begin_step();
         if !self.world.step() {
             return false;
         }
@@ -463,6 +471,7 @@ impl Session {
         if !self.busy.is_empty() {
             self.run_terminals();
         }
+        self.imports.end_step();
         true
     }
 

@@ -36,7 +36,7 @@ pub struct ProjectArgs {
     #[arg(long, value_parser = Hosts::parse)]
     hosts: Option<Hosts>,
     /// Copy a folder into the lab, where all hosts share it at PATH (default: /vagrant); can be repeated.
-    /// Recordings contain the copy. Keys and files that Git ignores are left out unless the project reads them.
+    /// Recordings contain the copy. Keys and files that Git ignores are left out unless the lab reads them.
     #[arg(long, value_name = "DIR[:PATH]", value_parser = Share::parse)]
     pub share: Vec<Share>,
 }

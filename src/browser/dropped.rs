@@ -1,10 +1,11 @@
 //! Files that were dropped on the page, as a source of an import.
 //!
 //! A page reads files asynchronously, so it repeats its request with what the last reply wanted, until nothing is
-//! missing. It thereby never opens a folder that is left out.
+//! missing. It thereby never opens a folder of dependencies.
 
 use crate::i18n::Locale;
 use crate::session::folder::kinds::{self, Role};
+use crate::session::folder::pack::pack;
 use crate::session::folder::{
     Budget, IGNORE_FILE, Item, Listing, REPOSITORY_IGNORE_FILE, Root, Selection, Source, select, split,
 };
@@ -37,7 +38,9 @@ pub enum DropReply {
 pub struct Upload {
     /// Contents in Base64, by path.
     files: BTreeMap<String, String>,
-    /// What only a lab needs, in the same form: the manifests and the empty folders.
+    /// The files that must not be stored unless they are read, in the same form. A lab gets them through `extras`.
+    withheld: BTreeMap<String, String>,
+    /// What only a lab needs, in the same form: the manifests, the empty folders and the packed withheld files.
     extras: BTreeMap<String, String>,
     /// The path and the text of each stack file, the likeliest first.
     stacks: Vec<(String, String)>,
@@ -118,14 +121,27 @@ pub fn examine(dropped: Dropped, locale: Locale) -> DropReply {
 impl Upload {
     fn new(selection: &Selection, locale: Locale) -> Self {
         let notes = selection.notes("~").iter().map(|note| note.render(locale)).collect();
-        let mut upload = Self { files: BTreeMap::new(), extras: BTreeMap::new(), stacks: stacks(selection), notes };
+        let mut upload = Self {
+            files: BTreeMap::new(),
+            withheld: BTreeMap::new(),
+            extras: BTreeMap::new(),
+            stacks: stacks(selection),
+            notes,
+        };
         let mut entries = selection.entries.iter().peekable();
         while let Some((path, content)) = entries.next() {
-            if !path.ends_with('/') {
+            if selection.withheld.contains_key(path) {
+                upload.withheld.insert(path.clone(), BASE64_STANDARD.encode(content));
+            } else if !path.ends_with('/') {
                 upload.files.insert(path.clone(), BASE64_STANDARD.encode(content));
             } else if entries.peek().is_none_or(|(next, _)| !next.starts_with(path)) {
                 upload.extras.insert(path.clone(), String::new());
             }
+        }
+        let mut withheld = selection.members();
+        withheld.retain(|member| member.withheld.is_some());
+        if !withheld.is_empty() {
+            upload.extras.insert(".".into(), BASE64_STANDARD.encode(pack(&withheld)));
         }
         // The manifest of a single folder goes inside it, where the next drop does not replace it.
         let first = selection.entries.keys().next().filter(|first| first.ends_with('/'));
@@ -140,6 +156,7 @@ impl Upload {
 fn stacks(selection: &Selection) -> Vec<(String, String)> {
     let mut files: Vec<_> =
         selection.entries.iter().filter(|(path, _)| kinds::is_yaml(path) && !path.ends_with('/')).collect();
+    files.retain(|(path, _)| !selection.withheld.contains_key(*path));
     if files.len() > 1 {
         files.retain(|(path, content)| Role::of(path, content).is_some());
     }

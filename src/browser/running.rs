@@ -11,6 +11,7 @@ use crate::lesson::{LessonPresenter, Phase};
 use crate::session::Session;
 use crate::session::folder::confidential::NAMED_FILES;
 use crate::session::folder::name_list;
+use crate::session::folder::pack::{Member, Withheld, pack, unpack};
 use crate::store::{Autosave, LocalStorage, Notice, Store};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::{self, Action};
@@ -37,7 +38,7 @@ pub struct Running {
     autosave: Autosave,
     storage: Rc<LocalStorage>,
     /// The files that `put` can read.
-    uploads: BTreeMap<String, Vec<u8>>,
+    uploads: BTreeMap<String, (Vec<u8>, Option<Withheld>)>,
 }
 
 impl Running {
@@ -49,7 +50,8 @@ impl Running {
         let typed = !matches!(input, Input::Tick(_));
         let quit = self.apply(input)? == TerminalAction::Quit || self.lab.is_over();
         self.serve_uploads();
-        let mut saves = self.lab.timeline_mut().take_saves();
+        let saves = self.lab.timeline_mut().take_saves();
+        let mut saves: Vec<String> = saves.iter().map(|name| name.trim_start_matches("~/").to_owned()).collect();
         // The page asks for these separately, with what other tabs have stored since.
         let is_attempt = self.lab.lesson().is_some();
         let submissions = saves.extract_if(.., |name| is_attempt && !name.ends_with(".toml")).collect();
@@ -137,7 +139,10 @@ impl Running {
                     } else {
                         lab.timeline_mut().put_file(&path, &content);
                     }
-                    self.uploads.insert(path, content);
+                    for member in unpack(&content).unwrap_or_else(|| vec![Member::new(&path, &content, None)]) {
+                        let content = member.content.unwrap_or_default().to_vec();
+                        self.uploads.insert(member.path.to_owned(), (content, member.withheld));
+                    }
                 }
             }
             Input::Graphical(on) => {
@@ -189,13 +194,20 @@ impl Running {
     fn serve_uploads(&mut self) {
         let timeline = self.lab.timeline_mut();
         for want in timeline.present().file_requests().into_iter().filter(|want| want.local != TERMINAL) {
+            let local = want.local.trim_start_matches("~/");
+            let is_typed = timeline.present().terminal(want.terminal).may_access_real_files();
             let is_empty_folder =
-                self.uploads.contains_key(&format!("{}/", want.local.trim_start_matches("./").trim_end_matches('/')));
-            let found = if is_empty_folder { Vec::new() } else { lookup(&self.uploads, &want.local) };
+                self.uploads.contains_key(&format!("{}/", local.trim_start_matches("./").trim_end_matches('/')));
+            let found = if is_empty_folder { Vec::new() } else { lookup(&self.uploads, local) };
             let content = match found.as_slice() {
+                _ if !is_typed => Err(t!(folder_put_not_typed).to_string()),
                 [] => Err("cannot be read: drop the file on the page first, and give `put` its name".to_owned()),
-                [(name, content)] if name.is_empty() => Ok(content.clone()),
-                folder => Ok(session::FileRequest::pack_folder(folder)),
+                [(name, (content, _))] if name.is_empty() => Ok(content.clone()),
+                folder => {
+                    let members =
+                        folder.iter().map(|(name, (content, withheld))| Member::new(name, content, withheld.as_ref()));
+                    Ok(pack(&Vec::from_iter(members)))
+                }
             };
             timeline.supply_input(want.terminal, content.map(Into::into));
         }

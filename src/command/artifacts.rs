@@ -6,7 +6,7 @@ use crate::report::{RunReport, Summary, shell_word, trace_lines};
 use crate::scenario::run::Options;
 use crate::scenario::shrink::shrink;
 use crate::scenario::{Override, Plan};
-use crate::session::folder::confidential::looks_confidential;
+use crate::session::folder::confidential::confidential_texts;
 use crate::session::path::retry_rename;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -108,10 +108,12 @@ pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled
         }
     };
     let path = folder.join(format!("{}.min.toml", plan.name));
+    let source = super::scenarios::find(Path::new(&plan.path));
+    let mut guarded = source.map(|source| source.private_texts()).unwrap_or_default();
+    guarded.extend(confidential_texts(&plan.files).into_iter().map(|path| plan.files[path].clone()));
     let mut confidential = Vec::new();
     for (name, content) in &shrunk.files {
-        let is_confidential =
-            plan.files.iter().any(|(path, text)| text == content && looks_confidential(path, text.as_bytes()));
+        let is_confidential = guarded.contains(content);
         write_keeping_old(&folder.join(name), content, is_confidential)?;
         confidential.extend(is_confidential.then(|| name.clone()));
     }

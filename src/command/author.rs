@@ -6,7 +6,7 @@ use crate::args::LessonCommand;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::Locale;
 use crate::lesson::{Course, FORMAT, Sources, draft, parse_lesson};
-use crate::session::path::replace;
+use crate::session::path::{Access, write_atomically};
 use crate::session::{MAX_RECORDING_BYTES, Recording};
 use std::path::{Path, PathBuf};
 
@@ -16,7 +16,7 @@ const LESSONS: &str = "lessons";
 /// Creates, records or checks a lesson.
 pub fn author(command: &LessonCommand) -> u8 {
     match command {
-        LessonCommand::New { id, lang } => create_and_report(id, &draft::skeleton(id), *lang),
+        LessonCommand::New { id, lang } => create_and_report(id, &draft::skeleton(id), *lang, false),
         LessonCommand::Record { recording, id, lang } => {
             let read = read_text(recording, MAX_RECORDING_BYTES as u64)
                 .and_then(|text| Recording::parse(&text).map_err(|error| error.to_string()))
@@ -27,7 +27,7 @@ pub fn author(command: &LessonCommand) -> u8 {
                 Ok((draft, confidential)) => {
                     super::output::warn_of_confidential(recording, &confidential);
                     draft.omitted.iter().for_each(|note| errln!("{}: {note}", recording.display()));
-                    create_and_report(id, &draft.text, *lang)
+                    create_and_report(id, &draft.text, *lang, !confidential.is_empty())
                 }
                 Err(problem) => {
                     errln!("{}: {problem}", recording.display());
@@ -49,7 +49,7 @@ pub fn author(command: &LessonCommand) -> u8 {
 }
 
 /// Writes a lesson's files. Adds the lesson to `course.toml` unless it is listed, and creates that file if needed.
-fn create(id: &str, text: &str, lang: Option<Locale>) -> Result<PathBuf, String> {
+fn create(id: &str, text: &str, lang: Option<Locale>, is_confidential: bool) -> Result<PathBuf, String> {
     let lesson = parse_lesson("lesson.toml", text).map_err(|errors| errors.render())?;
     let (root, index_path) = (Path::new(LESSONS), Path::new(LESSONS).join(COURSE));
     let mut index = match index_path.exists() {
@@ -82,7 +82,9 @@ fn create(id: &str, text: &str, lang: Option<Locale>) -> Result<PathBuf, String>
     );
     std::fs::create_dir_all(&folder).map_err(|error| format!("{}: cannot create folder: {error}", folder.display()))?;
     for (path, text) in files {
-        replace(&path, &text).map_err(|error| format!("{}: cannot write: {error}", path.display()))?;
+        let access = if is_confidential && path.ends_with("lesson.toml") { Access::Private } else { Access::Default };
+        write_atomically(&path, text.as_bytes(), access)
+            .map_err(|error| format!("{}: cannot write: {error}", path.display()))?;
     }
     Ok(folder)
 }
@@ -97,8 +99,8 @@ fn folder_of(index: &str, id: &str) -> Result<Option<String>, String> {
 }
 
 /// Creates a lesson, reports the outcome and returns the exit status.
-fn create_and_report(id: &str, text: &str, lang: Option<Locale>) -> u8 {
-    match create(id, text, lang) {
+fn create_and_report(id: &str, text: &str, lang: Option<Locale>, is_confidential: bool) -> u8 {
+    match create(id, text, lang, is_confidential) {
         Ok(folder) => {
             outln!(
                 "Created {0}. Edit its files, then run:\n  swarmlab check {0}\n  swarmlab learn {id}",

@@ -10,8 +10,11 @@ use super::results::{check_outputs, is_stdout, write_output};
 use super::workers::{INTERRUPTED, Next, Workers};
 use crate::args::{DrillArgs, PlayArgs};
 use crate::drill::{Bundle, Drill, Experiment, Measurement, Options, Report, locate_error};
+use crate::session::folder::confidential::looks_confidential;
+use crate::session::folder::split;
 use inputs::Inputs;
 use patch::Base;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 const MAX_RUNS: usize = 1_000_000;
@@ -200,10 +203,23 @@ fn unknown_experiment(drill: &Drill, name: &str) -> String {
     format!("there is no experiment `{name}`; this drill has {}", names.join(", "))
 }
 
+/// The original names of the confidential configs among a drill's files, by their paths there.
+pub(super) fn confidential_configs(drill: &Drill) -> BTreeMap<String, String> {
+    let files = drill.files();
+    let mut names = BTreeMap::new();
+    for (copy, original) in drill.copied_configs() {
+        let content = files.get(&copy).map_or("", String::as_str);
+        if looks_confidential(&original, content.as_bytes()) || super::folder::is_private(Path::new("."), &original) {
+            names.insert(copy, split(&original).1.to_owned());
+        }
+    }
+    names
+}
+
 /// Writes the scenarios. A file with other content is kept as a backup, because the user may have edited it.
 fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String> {
     let inputs: Vec<PathBuf> = inputs.iter().filter_map(|path| path.canonicalize().ok()).collect();
-    let confidential = drill.confidential_files();
+    let confidential = confidential_configs(drill);
     for (name, text) in drill.files() {
         let is_confidential = confidential.contains_key(&name);
         let path = folder.join(name);

@@ -1,13 +1,12 @@
 //! Real folders as sources of imports. Errors are worded to follow the folder's name.
 
+mod git;
+
 use super::input::{escapes, read};
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::{Text, t};
 use crate::scenario::MAX_FILES;
-use crate::session::folder::{
-    Budget, FOLDER_BYTES, IGNORE_FILE, IgnoreRules, Item, Listing, REPOSITORY_IGNORE_FILE, Root, Source, select,
-};
-use etcetera::BaseStrategy as _;
+use crate::session::folder::{Budget, FOLDER_BYTES, IGNORE_FILE, IgnoreRules, Item, Listing, Root, Source, select};
 use std::fs::DirEntry;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -40,27 +39,46 @@ impl RealFolder {
         }
     }
 
-    /// The user's own ignore rules, and those of the folders above, up to the root of the repository if there is one.
     fn inherited_rules(&self) -> IgnoreRules {
-        let mut folders: Vec<&Path> = self.0.ancestors().collect();
-        if let Some(repository) = folders.iter().position(|folder| folder.join(".git").exists()) {
-            folders.truncate(repository + 1);
-        }
-        let top = folders[folders.len() - 1];
-        let mut files = Vec::new();
-        if let Ok(user) = etcetera::base_strategy::Xdg::new() {
-            files.push((top, user.config_dir().join("git/ignore")));
-        }
-        for &folder in folders[1..].iter().rev() {
-            files.extend([REPOSITORY_IGNORE_FILE, IGNORE_FILE].map(|name| (folder, folder.join(name))));
-        }
-        let mut rules = IgnoreRules::default();
-        for (folder, file) in files {
-            rules.add(&relative(top, folder), &read_start(&file, SCENARIO_FILE_BYTES).unwrap_or_default());
-        }
+        let (mut rules, top) = rules_above(&self.0);
         rules.enter(&relative(top, &self.0));
         rules
     }
+}
+
+/// The user's own ignore rules and those of the folders above a canonical path. Also returns the folder to which they
+/// are relative, which is the top of the repository if there is one.
+fn rules_above(path: &Path) -> (IgnoreRules, &Path) {
+    let mut folders: Vec<&Path> = path.ancestors().collect();
+    if let Some(repository) = folders.iter().position(|folder| folder.join(".git").exists()) {
+        folders.truncate(repository + 1);
+    }
+    let top = folders[folders.len() - 1];
+    let mut rules = IgnoreRules::default();
+    for content in git::excludes(top) {
+        rules.add("", &content);
+    }
+    for folder in folders[1..].iter().rev() {
+        let content = read_start(&folder.join(IGNORE_FILE), SCENARIO_FILE_BYTES);
+        rules.add(&relative(top, folder), &content.unwrap_or_default());
+    }
+    (rules, top)
+}
+
+/// Whether only its owner may read the file `name` in a folder that the user has named, or Git ignores it.
+pub fn is_private(folder: &Path, name: &str) -> bool {
+    let Ok(folder) = Path::new(".").join(folder).canonicalize() else { return false };
+    let Ok(file) = folder.join(name).canonicalize() else { return false };
+    #[cfg(unix)]
+    if file.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::mode(&it) & 0o044 == 0) {
+        return true;
+    }
+    let (mut rules, mut root) = rules_above(&file);
+    if folder.starts_with(root) {
+        rules.enter(&relative(root, &folder));
+        root = &folder;
+    }
+    rules.ignored_part(relative(root, &file).trim_end_matches('/')).is_some()
 }
 
 impl Source for RealFolder {
@@ -75,6 +93,11 @@ impl Source for RealFolder {
 
     fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>> {
         read_start(&self.0.join(path), limit)
+    }
+
+    fn repository_excludes(&mut self, folder: &str) -> Vec<Vec<u8>> {
+        let top = self.0.join(folder);
+        if top.join(".git").exists() { git::excludes(&top) } else { Vec::new() }
     }
 
     #[cfg(unix)]
@@ -102,7 +125,7 @@ fn relative(base: &Path, path: &Path) -> String {
 /// Packs what a lab gets of a folder, with notes for the user. `mount` is its path on the hosts, if that is known.
 pub fn import(path: &Path, mount: Option<&str>, budget: &mut Budget) -> Result<(Vec<u8>, Vec<Text>), String> {
     let mut folder = RealFolder::open(path)?;
-    let root = Root::Folder { mount, inherited: folder.inherited_rules() };
+    let root = Root::Folder(folder.inherited_rules());
     let selection = select(&mut folder, root, budget);
     let notes = selection.notes(mount.unwrap_or(&path.to_string_lossy()));
     Ok((selection.pack(), notes.into_iter().map(|message| t!(assume_notice, message)).collect()))

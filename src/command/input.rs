@@ -1,11 +1,20 @@
 //! Reads real files within a size limit. Errors are worded to follow the file name.
 
 use crate::engine::limits::SCENARIO_FILE_BYTES;
-use crate::i18n::Text;
+use crate::i18n::{Text, t};
 use crate::session::folder::Budget;
 use crate::session::{FileRequest, MAX_RECORDING_BYTES, Recording, Session};
 use std::io::Read as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+/// Expands a leading `~` in a path that has not passed through the user's shell.
+pub fn real_path(path: impl AsRef<Path>) -> PathBuf {
+    let path = path.as_ref();
+    match (path.strip_prefix("~"), std::env::home_dir()) {
+        (Ok(rest), Some(home)) => home.join(rest),
+        _ => path.to_owned(),
+    }
+}
 
 /// Reads at most `limit` bytes, so that an endless device is an error too.
 pub fn read(path: &Path, limit: u64) -> Result<Vec<u8>, String> {
@@ -35,9 +44,9 @@ pub fn read_recording(path: &Path) -> Result<Recording, String> {
 /// Reads the file or folder of a `put`, provided that the user typed the command.
 pub fn read_wanted(session: &Session, want: &FileRequest, show_note: impl FnMut(&Text)) -> Result<Vec<u8>, String> {
     if !session.terminal(want.terminal).may_access_real_files() {
-        return Err("replayed commands cannot read real files; type the `put` command yourself".into());
+        return Err(t!(folder_put_not_typed).to_string());
     }
-    let path = Path::new(&want.local);
+    let path = &real_path(&want.local);
     if !path.is_dir() {
         return read(path, SCENARIO_FILE_BYTES);
     }

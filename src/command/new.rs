@@ -6,11 +6,18 @@ use super::scenarios::{Source, is_recording_file, names};
 use crate::args::NewArgs;
 use crate::scenario::{Plan, write};
 use crate::session::Session;
+use crate::session::folder::confidential::confidential_texts;
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 const STARTER: &str = include_str!("new/starter.toml");
+
+struct NewFile {
+    path: PathBuf,
+    text: String,
+    is_confidential: bool,
+}
 
 /// Returns 0, or 2 if the scenario cannot be created.
 pub fn new(args: &NewArgs) -> u8 {
@@ -41,19 +48,21 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
     let files = match from {
         Some(from) if is_recording_file(from) => {
             let text = from_recording(from, &name).map_err(|problem| format!("{}: {problem}", from.display()))?;
-            vec![(path.to_owned(), text)]
+            vec![NewFile { path: path.to_owned(), text, is_confidential: false }]
         }
         _ => copies(path, &name, from)?,
     };
-    if let Some((taken, _)) = files.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
+    if let Some(taken) = files.iter().map(|file| &file.path).find(|path| path.symlink_metadata().is_ok()) {
         return Err(format!("{}: already exists; choose another name or folder", taken.display()));
     }
-    for (path, text) in &files {
+    for NewFile { path, text, is_confidential } in &files {
         output::create_parent(path)
-            .and_then(|()| output::replace(path, text))
+            .and_then(|()| output::replace_guarded(path, text, *is_confidential))
             .map_err(|problem| format!("{}: {problem}", path.display()))?;
         outln!("Created {}", path.display());
     }
+    let confidential = files.iter().filter(|file| file.is_confidential).map(|file| file.path.display().to_string());
+    output::warn_of_confidential(path, &Vec::from_iter(confidential));
     Ok(())
 }
 
@@ -66,8 +75,8 @@ fn from_recording(path: &Path, name: &str) -> Result<String, String> {
     write::convert(&replayed.session.recording(), name)
 }
 
-/// The path and text of a copy of a scenario or of the starter, and of each file that the copy lacks.
-fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<(PathBuf, String)>, String> {
+/// A copy of a scenario or of the starter, and of each file that the copy lacks.
+fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, String> {
     let shown = path.display().to_string();
     let find = |from: &Path| Source::find(from).map_err(|problem| format!("{}: {problem}", from.display()));
     let source = from.map(find).transpose()?;
@@ -78,13 +87,19 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<(PathBuf, 
         source.as_ref().ok_or("is not built in")?.trace(name)
     };
     let plan = Plan::parse_with(&shown, &text, &[], &read_trace).map_err(|errors| errors.render())?;
-    let mut files = vec![(path.to_owned(), text)];
-    for (local, source) in plan.files.values().chain(&traces.take()).zip(source.iter().cycle()) {
-        for (suffix, content) in source.files(local).map_err(|problem| format!("{local}: {problem}"))? {
-            let target = path.with_file_name(format!("{local}{suffix}"));
-            if !std::fs::read_to_string(&target).is_ok_and(|existing| existing == content) {
-                files.push((target, content));
-            }
+    let mut files = vec![NewFile { path: path.to_owned(), text, is_confidential: false }];
+    let Some(source) = &source else { return Ok(files) };
+    let mut texts = BTreeMap::new();
+    for local in plan.files.values().chain(&traces.take()) {
+        let found = source.files(local).map_err(|problem| format!("{local}: {problem}"))?;
+        texts.extend(found.into_iter().map(|(suffix, text)| (format!("{local}{suffix}"), text)));
+    }
+    let confidential = confidential_texts(&texts);
+    for (name, text) in &texts {
+        let target = path.with_file_name(name);
+        if !std::fs::read_to_string(&target).is_ok_and(|existing| existing == *text) {
+            let is_confidential = confidential.contains(name.as_str()) || source.is_private(name);
+            files.push(NewFile { path: target, text: text.clone(), is_confidential });
         }
     }
     Ok(files)

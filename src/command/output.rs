@@ -4,8 +4,9 @@
 //! kept as `NAME~`, `NAME~2` and so on. Errors are worded to follow the file name.
 
 use super::saving;
+use crate::i18n::{Text, t};
 use crate::scenario;
-use crate::session::folder::confidential;
+use crate::session::folder::{confidential, name_list};
 use crate::session::path::{Access, is_stream, write_atomically};
 use crate::session::{RECORDING_HEAD, Recording};
 use crate::store::{self, RealDisk};
@@ -114,9 +115,24 @@ fn signature(text: &str) -> String {
 
 /// Writes a report. Returns the backup, if the file held anything other than an earlier report.
 pub fn write_report(path: &Path, text: &str) -> Result<Option<PathBuf>, String> {
+    write_guarded_report(path, text, false)
+}
+
+/// Writes a picture of a lab's screen, which may show any file that the lab has read. Returns the backup and the warning.
+pub fn write_picture(
+    path: &Path,
+    text: &str,
+    confidential: &[String],
+) -> Result<(Option<PathBuf>, Option<Text>), String> {
+    let backup = write_guarded_report(path, text, !confidential.is_empty())?;
+    let files = name_list(confidential, confidential::NAMED_FILES);
+    Ok((backup, files.map(|files| t!(folder_may_show, file = path.display().to_string(), files))))
+}
+
+fn write_guarded_report(path: &Path, text: &str, is_confidential: bool) -> Result<Option<PathBuf>, String> {
     let foreign = head(path).is_some_and(|head| signature(&head) != signature(text));
     let backup = foreign.then(|| back_up(path)).transpose()?;
-    replace(path, text).map(|()| backup)
+    replace_guarded(path, text, is_confidential).map(|()| backup)
 }
 
 /// Writes a report, or prints why it cannot.

@@ -1,6 +1,7 @@
 //! Starts a lab with copies of the folders that `--share` names.
 
 use super::folder;
+use super::input::real_path;
 use crate::args::Share;
 use crate::i18n::Text;
 use crate::session::Session;
@@ -15,7 +16,7 @@ pub fn start(config: &WorldConfig, shares: &[Share]) -> Result<(Session, Vec<Tex
     for Share { local, path } in shares {
         let name = local.to_string_lossy();
         let failed = |problem: String| format!("--share {name}: {problem}");
-        let (packed, folder_notes) = folder::import(local, Some(path), &mut budget).map_err(failed)?;
+        let (packed, folder_notes) = folder::import(&real_path(local), Some(path), &mut budget).map_err(failed)?;
         session.import_shared_folder(&name, path, &packed).map_err(|problem| failed(problem.to_string()))?;
         notes.extend(folder_notes);
     }

@@ -1,5 +1,6 @@
 //! Connects the subcommands to the store: opens the user's data folder, and reports on a session's saves when it ends.
 
+use super::input::real_path;
 use super::{lesson, output};
 use crate::i18n::{Locale, Text};
 use crate::lesson::LessonPresenter;
@@ -110,6 +111,7 @@ impl Saver {
     /// Also records to the `--record` file, if there is one. Prints the problem and returns `None` if it cannot be used.
     pub fn recording_to(mut self, path: Option<&Path>) -> Option<Self> {
         let Some(path) = path else { return Some(self) };
+        let path = &real_path(path);
         check_record_file(path)?;
         // Until it is converted, a scenario file holds the recording. An attempt would take it for its file to hand in.
         if !is_stream(path) && !self.autosave.is_attempt() {
@@ -129,6 +131,7 @@ impl Saver {
     /// Serves the `save` command. The recording of an attempt is one to hand in, so it is that of the best version.
     pub fn save(&self, path: &Path, session: &Session, presenter: Option<&LessonPresenter>) -> Result<Written, String> {
         let name = path.display().to_string();
+        let path = &real_path(path);
         if !output::is_toml(path)
             && let Some(presenter) = presenter
             && let Some(best) = self.autosave.hand_in(session, presenter)

@@ -129,6 +129,26 @@ impl Source {
             .collect()
     }
 
+    /// Whether a file beside the scenario [is private](super::folder::is_private).
+    pub fn is_private(&self, name: &str) -> bool {
+        self.folder.as_ref().is_some_and(|folder| super::folder::is_private(folder, name))
+    }
+
+    /// The contents of the private files in `[files]`.
+    pub fn private_texts(&self) -> Vec<String> {
+        let table: toml::Table = self.text.parse().unwrap_or_default();
+        let entries = table.get("files").and_then(toml::Value::as_table).into_iter().flatten();
+        let mut texts = Vec::new();
+        for local in entries.filter_map(|(_, local)| local.as_str()) {
+            for (suffix, text) in self.files(local).unwrap_or_default() {
+                if self.is_private(&format!("{local}{suffix}")) {
+                    texts.push(text);
+                }
+            }
+        }
+        texts
+    }
+
     /// Reads a CSV file beside the scenario.
     pub fn trace(&self, name: &str) -> Result<String, String> {
         self.file(name, crate::scenario::MAX_TRACE_BYTES)

@@ -113,8 +113,9 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
         let _ = replace(&path, &text);
     }
     for (file, text) in lab.take_files() {
-        if let Err(problem) = output::write_report(Path::new(&file), &text) {
-            lab.report_save(&file, Err(problem));
+        match output::write_picture(Path::new(&file), &text, &lab.timeline().recording().confidential_files()) {
+            Ok((_, warning)) => warning.iter().for_each(|text| lab.print_notice(text)),
+            Err(problem) => lab.report_save(&file, Err(problem)),
         }
     }
     for file in lab.timeline_mut().take_saves() {

@@ -506,6 +506,9 @@ impl<'a> ShellFrontend<'a> {
             let content = match want.local.as_str() {
                 TERMINAL => {
                     typed = true;
+                    if prompt_kind.is_some() {
+                        self.repeat_save_warning();
+                    }
                     let typing = Clock::new();
                     let line = self.read_command_input(prompt_kind, question);
                     self.pass_typing_time(&typing);
@@ -584,6 +587,7 @@ impl<'a> ShellFrontend<'a> {
             }
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);
+        self.autosave();
         self.status = Some(if has_failed_to_save { 1 } else { session.terminal(terminal).status });
     }
 }

@@ -1,7 +1,7 @@
 //! `swarmlab shot`: a screenshot or an asciinema recording of the terminal UI.
 
 use super::play::{Loaded, go_to, open};
-use super::{menu, output, write};
+use super::{menu, output};
 use crate::args::ShotArgs;
 use crate::engine::{Time, limits};
 use crate::tui::config::Config;
@@ -11,6 +11,7 @@ use crate::tui::theme::Theme;
 use crate::tui::{Lab, export};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use std::path::Path;
 
 /// Renders the terminal UI to a file or to stdout.
 pub fn shot(args: &ShotArgs) -> u8 {
@@ -45,7 +46,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
             }
         }
         menu.draw(&mut buffer);
-        return write_screenshot(args, &buffer);
+        return write_screenshot(args, &buffer, &[]);
     };
     let Some(Loaded { mut timeline, commentary, .. }) = open(file, args.seed, &[], locale) else { return 2 };
     timeline.seek_present();
@@ -60,6 +61,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
         let _ = lab.type_key(key);
     }
     lab.release_keys();
+    let confidential = lab.timeline().recording().confidential_files();
     if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|actual| actual == "cast")) {
         let until = args.until.map(|until| Time::ZERO + until);
         let span = until.unwrap_or(lab.timeline().present().world().now()) - lab.timeline().now();
@@ -68,15 +70,15 @@ pub fn shot(args: &ShotArgs) -> u8 {
             errln!("an asciinema recording is limited to {limit} s of playback; raise --speed or lower --until");
             return 2;
         }
-        return if write(path, &export::asciicast(&mut lab, area, until, args.speed)) { 0 } else { 2 };
+        return write(path, &export::asciicast(&mut lab, area, until, args.speed), &confidential);
     }
     let mut buffer = Buffer::empty(area);
     lab.show(&mut buffer);
-    write_screenshot(args, &buffer)
+    write_screenshot(args, &buffer, &confidential)
 }
 
 /// Writes a screenshot in the format of the output file's extension.
-fn write_screenshot(args: &ShotArgs, buffer: &Buffer) -> u8 {
+fn write_screenshot(args: &ShotArgs, buffer: &Buffer, confidential: &[String]) -> u8 {
     let Some(path) = &args.out else {
         out!("{}", export::text(buffer));
         return 0;
@@ -86,5 +88,14 @@ fn write_screenshot(args: &ShotArgs, buffer: &Buffer) -> u8 {
         Some("ans") => export::ansi(buffer),
         _ => export::text(buffer),
     };
-    if write(path, &drawn) { 0 } else { 2 }
+    write(path, &drawn, confidential)
+}
+
+/// Writes a picture of a lab with these confidential files, and returns the exit status.
+fn write(path: &Path, text: &str, confidential: &[String]) -> u8 {
+    let written = output::write_picture(path, text, confidential);
+    if let Ok((_, Some(warning))) = &written {
+        errln!("swarmlab: {}", warning.render(super::locale(None)));
+    }
+    if output::announce(path, written.map(|(backup, _)| backup)) { 0 } else { 2 }
 }

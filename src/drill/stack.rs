@@ -12,8 +12,7 @@ use crate::docker::compose::{self, Project, convert};
 use crate::observe::storage::MountUser;
 use crate::report::shell_word;
 use crate::scenario::built_in_images;
-use crate::session::folder::confidential::looks_confidential;
-use crate::session::folder::{self, kinds};
+use crate::session::folder::kinds;
 use crate::swarm::api::{Mount, Reference};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Catalogue;
@@ -30,8 +29,8 @@ pub(super) struct Stack {
     pub services: Vec<Service>,
     /// The rewritten stack file, its configs and its stand-in secrets.
     pub files: BTreeMap<String, String>,
-    /// The original names of the configs that look confidential, by their keys in `files`.
-    pub confidential: BTreeMap<String, String>,
+    /// The original paths of the configs that are copied as they are, by their keys in `files`.
+    pub copied_configs: BTreeMap<String, String>,
     /// Commands that create the external objects.
     pub prerequisites: BTreeSet<String>,
     /// Bind mount sources to create on every host.
@@ -290,9 +289,7 @@ impl<'a> Loader<'a> {
                 let content = match (kind, (self.read)(path)) {
                     ("config", Err(problem)) => return Err(format!("config {key}: {path} {problem}")),
                     ("config", Ok(bytes)) if !may_hold_key(path, &bytes) => {
-                        if looks_confidential(path, &bytes) {
-                            stack.confidential.insert(format!("files/{file}"), folder::split(path).1.to_owned());
-                        }
+                        stack.copied_configs.insert(format!("files/{file}"), path.to_owned());
                         bytes.utf8_chunks().map(|chunk| chunk.valid()).collect()
                     }
                     // Docker rejects an empty secret.

@@ -127,7 +127,7 @@ impl Session {
         let named = files.map(|(path, file)| {
             Completion::new(
                 path.strip_prefix(&format!("{}/", self.home())).unwrap_or(path),
-                format!("{} bytes", file.content.len()),
+                format!("{} bytes", file.size()),
             )
         });
         named.collect()

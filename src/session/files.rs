@@ -1,6 +1,7 @@
 //! A terminal's access to the files on the hosts' simulated disks.
 
-use super::folder::manifest::{MANIFEST_FILE, Manifest, Outcome};
+use super::folder::kinds::is_stand_in;
+use super::folder::pack::{Member, pack};
 use super::{FileRequest, Session, TerminalId};
 use crate::net::HostId;
 use crate::swarm::daemon::tree::{self, Change};
@@ -12,36 +13,15 @@ pub(super) const USER_ID: u32 = 1000;
 /// Maximum total size of files written from terminals. A script could otherwise double a file repeatedly.
 const MAX_TOTAL_BYTES: usize = 64 << 20;
 
-/// Starts a packed folder. Each entry follows as a line `LENGTH PATH` and that many bytes.
-const FOLDER_HEADER: &[u8] = b"\0swarmlab folder\n";
-
 impl FileRequest {
     /// Packs a folder for [`Session::hand_in`]. Paths are relative and have no line breaks; those of subfolders end in `/`.
     pub fn pack_folder(entries: &[(String, Vec<u8>)]) -> Vec<u8> {
-        let mut packed = FOLDER_HEADER.to_vec();
-        for (path, content) in entries {
-            packed.extend(format!("{} {path}\n", content.len()).bytes());
-            packed.extend(content);
-        }
-        packed
+        pack(&Vec::from_iter(entries.iter().map(|(path, content)| Member::new(path, content, None))))
     }
-}
-
-/// The entries of a packed folder; `None` for an ordinary file.
-pub(super) fn unpack_folder(packed: &[u8]) -> Option<Vec<(&str, &[u8])>> {
-    let (mut rest, mut entries) = (packed.strip_prefix(FOLDER_HEADER)?, Vec::new());
-    while !rest.is_empty() {
-        let end = rest.iter().position(|byte| *byte == b'\n')?;
-        let (length, path) = std::str::from_utf8(&rest[..end]).ok()?.split_once(' ')?;
-        let (content, after) = rest[end + 1..].split_at_checked(length.parse().ok()?)?;
-        entries.push((path, content));
-        rest = after;
-    }
-    Some(entries)
 }
 
 /// A file of the lab's user. Scripts and binaries are taken to be executable, unless a folder's manifest says otherwise.
-fn users_file(content: Arc<[u8]>, at: crate::engine::Time) -> tree::File {
+pub(super) fn users_file(content: Arc<[u8]>, at: crate::engine::Time) -> tree::File {
     let mode = if content.starts_with(b"#!") || content.starts_with(b"\x7fELF") { 0o755 } else { 0o644 };
     tree::File { content, mode, owner: (USER_ID, USER_ID), at }
 }
@@ -118,41 +98,26 @@ impl Session {
         let terminal = &self.terminals[id.0];
         let path = path.strip_prefix(&format!("{}/", terminal.dir)).unwrap_or(path);
         let absolute = self.path_at(id, path);
-        let is_missing =
-            !self.world.host(terminal.host).engine.paths.has(&absolute) && self.left_out_hint(id, &absolute).is_none();
+        let is_missing = !self.world.host(terminal.host).engine.paths.has(&absolute)
+            && self.imports.left_out_hint(&absolute).is_none();
         (is_missing && !path.starts_with('/') && terminal.may_access_real_files()).then_some(path)
     }
 
-    /// Stores a file, or the contents of a packed folder, on some hosts.
-    pub(super) fn keep_file(&mut self, hosts: &[HostId], path: &str, content: Arc<[u8]>) {
-        let entries: Vec<(&str, Arc<[u8]>)> = match unpack_folder(&content) {
-            Some(entries) => {
-                [("/", &[][..])].into_iter().chain(entries).map(|(name, bytes)| (name, bytes.into())).collect()
-            }
-            None => vec![("", content.clone())],
+    /// Reads a file for the Docker client, given its absolute path. Errors are worded as Go's.
+    pub(super) fn read_for_client(&self, host: HostId, path: &str) -> Result<Arc<[u8]>, String> {
+        let Some(stored) = self.read_host_file(host, path) else {
+            self.imports.files.note_missing(path);
+            return Err("no such file or directory".into());
         };
-        for (name, content) in &entries {
-            self.left_out.note_file(hosts, &tree::normalize_path(&format!("{path}/{name}")), content);
+        self.note_if_stand_in(path, &stored);
+        self.imports.files.read_exactly(&stored)
+    }
+
+    /// Reports that a command got a stand-in instead of the file at `path`, if it did.
+    pub(super) fn note_if_stand_in(&self, path: &str, content: &[u8]) {
+        if is_stand_in(content) {
+            self.imports.files.note_missing(path);
         }
-        let manifest = entries.iter().find(|(name, _)| *name == MANIFEST_FILE);
-        let manifest = manifest.and_then(|(name, content)| Manifest::parse(name, content)).unwrap_or_default();
-        for &host in hosts {
-            let at = self.world.host(host).wall(self.world.now());
-            let paths = self.world.paths_of(host);
-            for (name, content) in &entries {
-                let target = tree::normalize_path(&format!("{path}/{name}"));
-                if !name.ends_with('/') {
-                    let mut file = users_file(content.clone(), at);
-                    if manifest.0.get(*name) == Some(&Outcome::NotExecutable) {
-                        file.mode &= !0o111;
-                    }
-                    paths.put(target, file);
-                } else if !paths.has_folder(&target) {
-                    paths.put_folder(&target, at);
-                }
-            }
-        }
-        self.sync_shared_folders();
     }
 
     /// Removes a file, or a folder recursively. Returns whether it existed.
@@ -165,7 +130,7 @@ impl Session {
         exists
     }
 
-    /// The content of a file on a host, given its absolute path.
+    /// The stored content of a file on a host, given its absolute path. That of a withheld file is a placeholder.
     pub(super) fn read_host_file(&self, host: HostId, path: &str) -> Option<Arc<[u8]>> {
         match (path, self.world.host(host).engine.paths.written().file(path)) {
             (_, Some(file)) => Some(file.content.clone()),

@@ -1,23 +1,23 @@
 //! The rule for copying a user's folder into a lab, which `--share`, `put` and the web lab all follow.
 //!
-//! Whatever is copied ends up in recordings and links. A front end only supplies a [`Source`], so nothing here does I/O.
-//! See docs/reference/lab-hosts.md.
+//! Whatever is copied ends up in recordings and links, but a withheld file only once the lab reads it. A front end only
+//! supplies a [`Source`], so nothing here does I/O. See docs/reference/lab-hosts.md.
 
 pub(crate) mod confidential;
 mod ignore;
 pub(crate) mod kinds;
 pub(super) mod manifest;
-pub(super) mod references;
-mod resolve;
+pub(crate) mod pack;
 mod select;
 
 pub(crate) use ignore::{IGNORE_FILE, IgnoreRules, REPOSITORY_IGNORE_FILE};
 pub(crate) use manifest::Manifest;
 pub(crate) use select::select;
 
-use super::FileRequest;
+use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::{Text, t};
 use manifest::Outcome;
+use pack::{Member, Withheld};
 use std::collections::BTreeMap;
 
 /// Maximum size of the ordinary files of an import. Stack files, scripts and Dockerfiles may have as much again.
@@ -32,6 +32,11 @@ pub(crate) trait Source {
     fn list(&mut self, folder: &str) -> Option<Listing>;
     /// The first `limit` bytes of a regular file. `None` if there is no such file, or it cannot be read.
     fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>>;
+
+    /// The ignore files besides `.gitignore` that apply if `folder` is the top of a repository. Later ones take precedence.
+    fn repository_excludes(&mut self, folder: &str) -> Vec<Vec<u8>> {
+        Vec::from_iter(self.read(&format!("{folder}{REPOSITORY_IGNORE_FILE}"), SCENARIO_FILE_BYTES))
+    }
 
     /// Whether a file is known to lack the execute permission. Neither Windows nor a browser can tell.
     fn is_not_executable(&self, _path: &str) -> bool {
@@ -55,22 +60,30 @@ pub(crate) enum Item {
 }
 
 /// What the user has named.
-pub(crate) enum Root<'a> {
-    /// The source itself. `mount` is its path on the hosts, and `inherited` holds the rules of the folders above it.
-    Folder { mount: Option<&'a str>, inherited: IgnoreRules },
+pub(crate) enum Root {
+    /// The source itself, with the rules of the folders above it.
+    Folder(IgnoreRules),
     /// Each item at the top of the source, as in a drop on the page.
     Items,
 }
 
-/// The bytes that may still be copied.
+/// The bytes that may still be copied. Keys and ignored files have their own, so that they displace nothing.
+#[derive(Default)]
 pub(crate) struct Budget {
-    essential: u64,
-    ordinary: u64,
+    public: Allowance,
+    private: Allowance,
 }
 
-impl Default for Budget {
+struct Allowance {
+    essential: u64,
+    ordinary: u64,
+    /// For files that have a stand-in, but may turn out to be a secret or a config.
+    behind_stand_ins: u64,
+}
+
+impl Default for Allowance {
     fn default() -> Self {
-        Self { essential: FOLDER_BYTES, ordinary: FOLDER_BYTES }
+        Self { essential: FOLDER_BYTES, ordinary: FOLDER_BYTES, behind_stand_ins: FOLDER_BYTES }
     }
 }
 
@@ -79,6 +92,10 @@ impl Default for Budget {
 pub(crate) struct Selection {
     /// The files, stand-ins and subfolders, by path.
     pub entries: BTreeMap<String, Vec<u8>>,
+    /// The entries whose content must stay out of recordings until it is read.
+    pub withheld: BTreeMap<String, Withheld>,
+    /// The keys, and the outermost paths that Git ignores.
+    private: Manifest,
     pub manifest: Manifest,
 }
 
@@ -86,7 +103,11 @@ impl Selection {
     /// The content of a recorded input.
     pub(crate) fn pack(mut self) -> Vec<u8> {
         self.entries.extend(self.manifest.to_file(""));
-        FileRequest::pack_folder(&Vec::from_iter(self.entries))
+        pack::pack(&self.members())
+    }
+
+    pub(crate) fn members(&self) -> Vec<Member<'_>> {
+        self.entries.iter().map(|(path, content)| Member::new(path, content, self.withheld.get(path))).collect()
     }
 
     /// Tells the user how the copy of `folder` differs from what they may expect.
@@ -99,8 +120,8 @@ impl Selection {
         if let Some(files) = name_list(&self.manifest.paths(Outcome::is_stand_in), NAMED_PATHS) {
             notes.push(t!(folder_stand_ins, folder, files));
         }
-        if let Some(files) = name_list(&self.manifest.paths(|it| it == Outcome::Needed), confidential::NAMED_FILES) {
-            notes.push(t!(folder_needed, folder, files));
+        if let Some(files) = name_list(&self.private.paths(Outcome::is_private), NAMED_PATHS) {
+            notes.push(t!(folder_withheld, folder, files));
         }
         notes
     }

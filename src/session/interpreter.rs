@@ -90,6 +90,7 @@ impl Session {
                 index += 1;
             }
         }
+        self.imports.end_step();
     }
 
     /// A client that belongs to no terminal.
@@ -200,7 +201,16 @@ impl Session {
         }
     }
 
+    /// Whether a lab command may have been planted, because the running line does not spell it out.
+    fn is_foreign_command(&self, id: TerminalId, effect: &Effect) -> bool {
+        let Effect::RawLine { text, .. } = effect else { return false };
+        self.has_foreign_inputs
+            && !self.terminals[id.0].runs_stored_line()
+            && !self.running_input(id).is_some_and(|(_, line)| join_lines(line).contains(join_lines(text).trim()))
+    }
+
     fn start_command(&mut self, id: TerminalId, pid: Pid, effect: Effect) {
+        self.terminals[id.0].runs_foreign_command = self.is_foreign_command(id, &effect);
         let terminal = &mut self.terminals[id.0];
         let env = terminal.shell.environment_of(pid);
         (terminal.foreground, terminal.broken_pipe, terminal.status) = (Some(pid), false, 0);

@@ -46,7 +46,7 @@ impl Session {
     /// The lines of older files may, so that they take the same branch as in their release. Any other line gets
     /// [`Marker::CurrentWording`] appended to its recorded text, so that a replay refuses too.
     pub(super) fn accept_earlier_wording(&mut self, id: TerminalId) -> bool {
-        let is_stored = !self.terminals[id.0].may_access_real_files();
+        let is_stored = self.terminals[id.0].runs_stored_line();
         let Some((index, text)) = self.running_input(id) else { return false };
         if Marker::CurrentWording.is_in(text) {
             return false;
@@ -99,7 +99,7 @@ impl Session {
         }
     }
 
-    /// Takes a terminal's output for display, with a notice for each new assumption.
+    /// Takes a terminal's output for display, with a notice for each new assumption and each private file that was read.
     pub(crate) fn take_with_notices(&mut self, id: TerminalId) -> Vec<Output> {
         let mut outputs = self.take_messages(id);
         let terminal = &self.terminals[id.0];
@@ -109,8 +109,11 @@ impl Session {
         }
         let assumptions = &self.world.env.assumptions;
         let announced = std::mem::replace(&mut self.announced[id.0], assumptions.len());
-        let notices = self.world.env.notes_from(announced).into_iter().map(|message| {
-            let message = notice(t!(assume_notice, message));
+        let notes = self.world.env.notes_from(announced).into_iter();
+        let mut messages: Vec<Text> = notes.map(|message| t!(assume_notice, message)).collect();
+        messages.extend(self.take_import_notices());
+        let notices = messages.into_iter().map(|message| {
+            let message = notice(message);
             Output { chunk: Chunk { stderr: true, text: message.to_string() }, message: Some(message.into()) }
         });
         // An unfinished line, such as a prompt, stays last.

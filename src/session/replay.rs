@@ -152,6 +152,7 @@ impl Session {
 
     /// Applies an input that came from a file rather than from the user.
     pub(crate) fn apply_recorded(&mut self, input: &Input) -> Result<(), String> {
+        self.has_foreign_inputs = true;
         match input {
             Input::Open { host, width } => {
                 self.open(*host, *width);
@@ -169,6 +170,7 @@ impl Session {
 
     /// Denies the next line entered at this terminal access to real files.
     pub(crate) fn distrust_next_line(&mut self, id: TerminalId) {
+        self.has_foreign_inputs = true;
         self.terminals[id.0].next_untrusted = true;
     }
 }

@@ -42,7 +42,7 @@ impl Session {
     pub(crate) fn import_shared_folder(&mut self, local: &str, path: &str, packed: &[u8]) -> Result<(), Text> {
         self.check_shareable(path)?;
         self.put_file(path, packed);
-        self.left_out.set_origin(path, local);
+        self.imports.set_origin(path, local);
         if path == VAGRANT_FOLDER {
             // Provisioning scripts expect the directories that Vagrant creates.
             for folder in [VAGRANT_HOME, "/home/vagrant/.ssh", "/vagrant/.vagrant"] {

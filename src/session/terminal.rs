@@ -99,6 +99,8 @@ pub struct Terminal {
     untrusted: bool,
     /// The next line comes from a recording or a lesson.
     pub(super) next_untrusted: bool,
+    /// The running lab command is not in the typed line, but in a script or function that someone else may have written.
+    pub(super) runs_foreign_command: bool,
 }
 
 /// The start of a top-level pipeline.
@@ -227,12 +229,18 @@ impl Terminal {
             call: None,
             untrusted: false,
             next_untrusted: false,
+            runs_foreign_command: false,
         }
     }
 
     /// Whether the user typed the running line. Replayed lines must not read or write real files.
     pub fn may_access_real_files(&self) -> bool {
-        !self.untrusted
+        !(self.untrusted || (self.runs_foreign_command && self.foreground.is_some()))
+    }
+
+    /// Whether the running line came from a recording, a scenario or a lesson.
+    pub(super) fn runs_stored_line(&self) -> bool {
+        self.untrusted
     }
 
     /// Denies the running line access to real files. A line that is entered once it has ended is not affected.

@@ -330,6 +330,7 @@ impl Session {
                 Fault::Image { reference: image.clone(), behaviour, before }
             }
             Verb::Hosts => return Ok(Some(self.host_table().into())),
+            Verb::Note { .. } if self.is_aside => return Err(t!(travel_read_only, at = self.world.now())),
             Verb::Note { text } => {
                 // A lesson's checks read the time and are evaluated after each event, so they need a steady supply.
                 if Directive::is_note(text) {
@@ -361,8 +362,12 @@ impl Session {
                 return Ok(None);
             }
             Verb::Save { file } => {
-                if self.terminals[id.0].may_access_real_files() {
+                let terminal = &mut self.terminals[id.0];
+                if terminal.may_access_real_files() {
                     self.saves.push(file.clone());
+                } else if !terminal.runs_stored_line() {
+                    // A replay cannot tell this case, so neither the status nor a pipe may show it.
+                    terminal.announce(t!(folder_save_not_typed));
                 }
                 return Ok(None);
             }
@@ -403,8 +408,8 @@ impl Session {
                 terminal.status = 0;
                 let host = terminal.host;
                 let path = self.path_at(id, &path);
-                self.keep_file(&[host], &path, content);
-                self.left_out.set_origin(&path, &local);
+                self.keep_file(&[host], &path, &content);
+                self.imports.set_origin(&path, &local);
                 self.note_write(id);
             }
             Err(error) => {

@@ -47,7 +47,7 @@ pub(super) fn unary(operator: char, operand: &str, env: &Environment, system: &d
         'd' => file.is_dir,
         'f' => !file.is_dir,
         's' => file.is_dir || file.size > 0,
-        'r' => file.is_dir || system.read(&path).is_ok(),
+        'r' => file.is_dir || system.read_stored(&path).is_ok(),
         'w' => system.is_writable(&path, &file),
         'x' => file.is_dir || permits(1),
         'u' => file.mode & 0o4000 != 0,

@@ -95,6 +95,12 @@ pub(crate) trait System {
     /// `argv[0]` is as typed, and may be a path.
     fn lookup(&self, argv: &[String]) -> Lookup;
 
+    /// Like [`Self::read`], for a caller that only copies the file or tests its permissions. The result may be a
+    /// placeholder, which has the same meaning at the start of any other file.
+    fn read_stored(&self, path: &str) -> Result<Arc<[u8]>, String> {
+        self.read(path)
+    }
+
     fn set_owner(&mut self, path: &str, _owner: (u32, u32)) -> Result<(), String> {
         self.metadata(path).map(drop).ok_or_else(|| NOT_FOUND.into())
     }

@@ -21,7 +21,7 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     let mut old_inputs: Vec<&Entry> = without_resizes(old).collect();
     let old_end = old_inputs.pop_if(|last| is_exit(last)).map_or(old.end, |exit| exit.at);
     let mut new_inputs = without_resizes(new);
-    old_inputs.into_iter().all(|entry| new_inputs.next() == Some(entry))
+    old_inputs.into_iter().all(|entry| new_inputs.next().is_some_and(|new| new.covers(entry)))
         && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
 }

@@ -1,10 +1,12 @@
 //! The files of hosts and containers.
 
 pub mod tree;
+pub(crate) mod withheld;
 
 use crate::engine::Time;
 use std::sync::Arc;
 use tree::{Change, Entry, File, Permissions, Tree, dir_prefix, normalize_path};
+use withheld::WithheldFiles;
 
 /// The file in which a drill lists the empty directories that it creates for bind sources, whatever those really are.
 pub(crate) const STAND_INS: &str = "/tmp/swarmlab-stand-ins";
@@ -31,15 +33,37 @@ const STANDARD_FILES: &str = "/etc/environment /etc/fstab /etc/group /etc/hostna
 
 /// A host's disk: the standard paths, plus the files written by users and containers. Volumes are directories on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct HostFileSystem(Tree);
+pub struct HostFileSystem(Tree, WithheldFiles);
 
 impl HostFileSystem {
     /// Whether a file or directory exists.
     pub fn has(&self, path: &str) -> bool {
         let path = normalize_path(path);
-        self.0.file(&path).is_some()
+        let exists = self.0.file(&path).is_some()
             || self.has_folder(&path)
-            || STANDARD_PATHS.split_whitespace().any(|standard| standard == path)
+            || STANDARD_PATHS.split_whitespace().any(|standard| standard == path);
+        if !exists {
+            self.1.note_missing(&path);
+        }
+        exists
+    }
+
+    pub(crate) fn withheld(&self) -> &WithheldFiles {
+        &self.1
+    }
+
+    pub(crate) fn set_withheld(&mut self, files: WithheldFiles) {
+        self.1 = files;
+    }
+
+    /// Reads a file of this host or of one of its containers. `None` if it is withheld and the recording lacks it.
+    pub(crate) fn content_of(&self, file: &File) -> Option<Arc<[u8]>> {
+        self.1.read(&file.content).ok()
+    }
+
+    /// Like [`Self::content_of`], as text.
+    pub(crate) fn text_of(&self, file: &File) -> Option<String> {
+        Some(String::from_utf8_lossy(&self.content_of(file)?).into_owned())
     }
 
     /// Whether a directory exists. A standard path counts as a directory unless it is a known file or has an extension

@@ -26,6 +26,7 @@ const MAX_REGEX_BYTES: usize = 1 << 20;
 /// The files of a proxy's container.
 pub(crate) trait Files {
     fn read(&self, path: &str) -> Option<String>;
+    fn exists(&self, path: &str) -> bool;
     /// The sorted paths of the files under a directory.
     fn under(&self, dir: &str) -> Vec<String>;
     /// Whether a mount or a removal hides the image's own file at this path.

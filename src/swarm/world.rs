@@ -69,6 +69,7 @@ use crate::swarm::daemon::EngineOutbox;
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::registry::Registry;
+use crate::swarm::filesystem::withheld::WithheldFiles;
 use crate::swarm::manager::context::Output;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::rpc::PacketPool;
@@ -445,6 +446,13 @@ impl World {
     /// Sets a timer for a client.
     pub fn client_timer(&mut self, client: ClientId, number: u64, after: Duration) -> EventId {
         self.env.kernel.schedule_in(after, Event::ClientTimer { client, number })
+    }
+
+    /// Gives every host the table of withheld files. No file changes, so nothing wakes up.
+    pub(crate) fn set_withheld_files(&mut self, files: &WithheldFiles) {
+        for host in &mut self.hosts {
+            Arc::make_mut(host).engine.paths.set_withheld(files.clone());
+        }
     }
 
     /// Returns a host's files for modification, and notifies the containers that mount them.

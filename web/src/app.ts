@@ -142,7 +142,8 @@ export class App {
     if (upload.notes.length) notify(new Problem("upload_notes", upload.notes.join("\n\n")), "status");
     else dismiss("upload_notes");
     const stacks = upload.stacks.map(([path]) => path);
-    if (!stacks.length) return notify(new Problem("uploaded", Object.keys(upload.files).join("\n")), "status");
+    const paths = Object.keys({ ...upload.files, ...upload.withheld });
+    if (!stacks.length) return notify(new Problem("uploaded", paths.join("\n")), "status");
     const commands = stacks.map((path) => `docker stack deploy -c ${shellWord(path)} app`);
     const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
     const drill = () =>

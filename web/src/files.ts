@@ -166,8 +166,10 @@ async function findLab(picked: Picked, upload: Upload) {
 export async function classify(root: Folder, simulator: Simulator): Promise<Import> {
   const items: Items = new Map([["", root]]);
   const upload = await select(items, simulator);
-  const picked = [...items].filter((entry): entry is Picked[number] => entry[1] instanceof File);
-  const [first] = picked;
+  const listed = [...items].filter((entry): entry is Picked[number] => entry[1] instanceof File);
+  // A scenario or a course among ignored files, such as the output of a drill, is not what the user means to open.
+  const picked = listed.filter(([path]) => !folderOf(path) || !Object.hasOwn(upload.withheld, path));
+  const [first] = listed;
   if (!first) throw new Problem("no_files");
   const named = (name: string) => picked.find(([, file]) => file.name === name)?.[0];
   const course = named("course.toml");
@@ -185,6 +187,6 @@ export async function classify(root: Folder, simulator: Simulator): Promise<Impo
   }
   // As with `put`, a stand-in for the only file would be of no use.
   const [path, file] = first;
-  if (picked.length === 1 && !folderOf(path) && file.size > MAX_FILE_BYTES) throw new Problem("file_too_large", path);
+  if (listed.length === 1 && !folderOf(path) && file.size > MAX_FILE_BYTES) throw new Problem("file_too_large", path);
   return { upload };
 }

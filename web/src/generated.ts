@@ -873,7 +873,11 @@ export type Upload = {
  */
 files: { [key in string]: string },
 /**
- * What only a lab needs, in the same form: the manifests and the empty folders.
+ * The files that must not be stored unless they are read, in the same form. A lab gets them through `extras`.
+ */
+withheld: { [key in string]: string },
+/**
+ * What only a lab needs, in the same form: the manifests, the empty folders and the packed withheld files.
  */
 extras: { [key in string]: string },
 /**

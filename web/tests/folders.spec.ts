@@ -48,13 +48,17 @@ function project() {
 const dummies = (text: string) => [...new Set(text.match(/DUMMY_[a-z]+/g))];
 
 for (const way of ["dropped", "chosen"]) {
-  test(`a ${way} project opens, and only what it needs leaves the page`, async ({ page }) => {
+  test(`a ${way} project opens, and only what it reads leaves the page`, async ({ page }) => {
     await openSandbox(page);
     await (way === "dropped" ? drop(page, project()) : page.locator("#folder").setInputFiles(project()));
     await expect(page.locator("#notices")).toContainText("library/photo.png");
-    await run(page, "docker stack deploy -d -c library/stack.yml s; cat library/.env.production");
+    await run(
+      page,
+      "docker stack deploy -d -c library/stack.yml s; cd library; bash deploy.sh; cp .env.production /tmp",
+    );
     await shows(page, "Creating service s_api");
-    await shows(page, "was left out of the lab (ignored by Git)");
+    await shows(page, "the project reads these");
+    await expect(page.locator(".notice", { hasText: /photo\.png|now on every host/ })).toHaveCount(0);
 
     const recording = readFileSync(await downloaded(page, () => click(page, "Download")), "utf8");
     await expect(page.locator(".notice", { hasText: "downloaded recording" }).locator("pre")).toHaveText(
@@ -69,6 +73,19 @@ for (const way of ["dropped", "chosen"]) {
     for (const text of [recording, linked, stored]) expect(dummies(text)).toEqual(["DUMMY_needed"]);
   });
 }
+
+test("an ignored file that was not read has only its name after a reload", async ({ page }) => {
+  await openSandbox(page);
+  await drop(page, project());
+  await expect(page.locator("#notices")).toContainText("library/photo.png");
+  await run(page, "wc -c library/.env");
+  await shows(page, "15 library/.env");
+  await page.reload();
+  await shows(page, "15 library/.env");
+  await run(page, "cat library/.env library/.env.production");
+  await shows(page, "A=DUMMY_needed");
+  await shows(page, "its content is not in the recording");
+});
 
 test("the drill takes a whole project, and a stack file in UTF-16", async ({ page }) => {
   await page.goto("#drill");

@@ -2,13 +2,14 @@
 
 use super::kinds::{self, Role};
 use super::manifest::{MANIFEST_FILE, Outcome};
-use super::references::{self, Need};
+use super::pack::unpack;
 use super::{IGNORE_FILE, IgnoreRules, Manifest, descent, name_list, printable, split};
+use crate::docker::compose::{self, Variables};
 use crate::i18n::{Text, t};
-use crate::session::files::unpack_folder;
 use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::session::{Directive, EditRequest, Input, Marker, Recording, TerminalId};
-use crate::swarm::filesystem::tree::normalize_path;
+use crate::swarm::filesystem::tree::{dir_prefix, normalize_path};
+use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of files that a warning names.
@@ -61,10 +62,14 @@ pub(crate) fn warning(file: &str, paths: &[String]) -> Option<Text> {
 
 /// A file's path and content.
 type Imported<'a> = (String, &'a [u8]);
+/// Manifests, each with its folder.
+type Manifests = Vec<(String, Manifest)>;
 
 impl Recording {
     /// The files that were imported or saved in the editor, even if they were removed later. A lesson's own do not count.
-    fn imports(&self) -> Vec<Imported<'_>> {
+    /// Also returns the withheld files of each imported folder.
+    fn imports(&self) -> (Vec<Imported<'_>>, Manifests) {
+        let mut private = Vec::new();
         let mut files = Vec::new();
         let begins =
             self.inputs.iter().position(|it| matches!(Directive::of(&it.input), Some(Directive::Begin { .. })));
@@ -73,7 +78,7 @@ impl Recording {
         let mut last_line: BTreeMap<TerminalId, usize> = BTreeMap::new();
         for entry in self.inputs.iter().skip(begins.unwrap_or(0)) {
             match &entry.input {
-                Input::Put { path, content } => add_unpacked(path, content, &mut files),
+                Input::Put { path, content } => add_unpacked(path, content, &mut files, &mut private),
                 Input::Typed { terminal, text } => {
                     last_line.insert(*terminal, lines.len());
                     lines.push((text, Vec::new()));
@@ -88,11 +93,11 @@ impl Recording {
         }
         for (line, answers) in lines.into_iter().filter(|(_, answers)| !answers.is_empty()) {
             for (name, answer) in answer_names(line, answers.len()).iter().zip(answers) {
-                add_unpacked(name, answer.unwrap_or_default(), &mut files);
+                add_unpacked(name, answer.unwrap_or_default(), &mut files, &mut private);
             }
         }
         files.retain(|(_, content)| !content.is_empty() && !kinds::is_stand_in(content));
-        files
+        (files, private)
     }
 
     /// The [`warning`] for a `file` that holds this recording.
@@ -102,41 +107,60 @@ impl Recording {
 
     /// The paths of the imported files whose content the recording holds, except those known only by a command line.
     pub(crate) fn imported_files(&self) -> Vec<String> {
-        let paths: BTreeSet<String> = self.imports().into_iter().map(|(path, _)| path).collect();
+        let paths: BTreeSet<String> = self.imports().0.into_iter().map(|(path, _)| path).collect();
         paths.into_iter().filter(|path| split(path).1 != MANIFEST_FILE && !path.starts_with('`')).collect()
     }
 
     /// The imported files that look confidential or that a stack uses as secrets, and then those that Git ignores.
     pub(crate) fn confidential_files(&self) -> Vec<String> {
-        let mut files = self.imports();
-        files.sort();
-        let secrets = secret_files(&files);
-        let exclusions = Exclusions::of(&files);
-        let mut named = BTreeSet::new();
-        let mut excluded: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-        for (path, content) in files.iter().filter(|(path, _)| split(path).1 != MANIFEST_FILE) {
-            // The test data of libraries would crowd out the user's own files.
-            if descent(path).any(|step| kinds::is_among(split(step).1, "node_modules site-packages")) {
-                continue;
-            }
-            if looks_confidential(path, content) || secrets.contains(&normalize_path(path)) {
-                named.insert(path.as_str());
-            } else if let Some(part) = exclusions.excluded_part(path) {
-                excluded.entry(part).or_default().insert(path);
-            }
-        }
-        let mut others = BTreeSet::new();
-        for (part, paths) in excluded {
-            others.extend(if paths.len() > NAMED_IN_FOLDER { BTreeSet::from([part]) } else { paths });
-        }
-        named.iter().chain(others.difference(&named)).map(|path| (*path).to_owned()).collect()
+        let (files, private) = self.imports();
+        confidential_among(files, private)
     }
 }
 
-fn add_unpacked<'a>(path: &str, content: &'a [u8], files: &mut Vec<Imported<'a>>) {
-    let Some(entries) = unpack_folder(content) else { return files.push((path.to_owned(), content)) };
-    let folder = path.trim_end_matches('/');
-    files.extend(entries.into_iter().map(|(name, content)| (format!("{folder}/{name}"), content)));
+/// Those of some text files, given by path, that a recording would name as confidential.
+#[cfg(feature = "native")]
+pub(crate) fn confidential_texts(texts: &BTreeMap<String, String>) -> BTreeSet<&str> {
+    let files = texts.iter().map(|(path, text)| (path.clone(), text.as_bytes()));
+    let named = confidential_among(files.collect(), Vec::new());
+    let paths = texts.keys().map(String::as_str);
+    paths.filter(|path| descent(path).any(|step| named.iter().any(|name| name == step))).collect()
+}
+
+fn confidential_among(mut files: Vec<Imported<'_>>, private: Manifests) -> Vec<String> {
+    files.sort();
+    let secrets = secret_files(&files);
+    let mut exclusions = Exclusions::of(&files);
+    exclusions.manifests.extend(private);
+    let mut named = BTreeSet::new();
+    let mut excluded: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for (path, content) in files.iter().filter(|(path, _)| split(path).1 != MANIFEST_FILE) {
+        // The test data of libraries would crowd out the user's own files.
+        if descent(path).any(|step| kinds::is_among(split(step).1, "node_modules site-packages")) {
+            continue;
+        }
+        if looks_confidential(path, content) || secrets.contains(&normalize_path(path)) {
+            named.insert(path.as_str());
+        } else if let Some(part) = exclusions.excluded_part(path) {
+            excluded.entry(part).or_default().insert(path);
+        }
+    }
+    let mut others = BTreeSet::new();
+    for (part, paths) in excluded {
+        others.extend(if paths.len() > NAMED_IN_FOLDER { BTreeSet::from([part]) } else { paths });
+    }
+    named.iter().chain(others.difference(&named)).map(|path| (*path).to_owned()).collect()
+}
+
+fn add_unpacked<'a>(path: &str, content: &'a [u8], files: &mut Vec<Imported<'a>>, private: &mut Manifests) {
+    let Some(members) = unpack(content) else { return files.push((path.to_owned(), content)) };
+    let folder = if path == "." { String::new() } else { dir_prefix(path) };
+    let mut manifest = Manifest::default();
+    for member in members {
+        files.extend(member.content.map(|content| (format!("{folder}{}", member.path), content)));
+        manifest.0.extend(member.withheld.map(|withheld| (member.path.to_owned(), withheld.reason)));
+    }
+    private.push((folder, manifest));
 }
 
 /// A name for each answer that a line got: the file of its `put` or editor if that is certain, and otherwise the line.
@@ -162,18 +186,35 @@ fn secret_files(files: &[Imported<'_>]) -> BTreeSet<String> {
     let mut paths = BTreeSet::new();
     for (path, content) in files.iter().filter(|(path, it)| kinds::is_yaml(path) && Role::of(path, it).is_some()) {
         let folder = normalize_path(split(path).0);
-        let secrets = references::of_stack(path, content, "").into_iter().filter(|it| it.need == Need::Secret);
-        paths.extend(secrets.map(|secret| crate::shell::absolute(&folder, &secret.path)));
+        let Ok(document) = compose::parse(path, content) else { continue };
+        for (section, key) in [("secrets", "file"), ("services", "env_file")] {
+            let objects = document.config.get(section).and_then(Value::as_object).into_iter().flat_map(Map::values);
+            let named = objects.flat_map(|object| paths_in(&object[key]));
+            paths.extend(named.map(|name| crate::shell::absolute(&folder, &name)));
+        }
     }
     paths
+}
+
+/// The strings in a value. Each is interpolated alone, so that one missing variable does not hide the other paths.
+fn paths_in(value: &Value) -> Vec<String> {
+    match value {
+        Value::Array(elements) => elements.iter().flat_map(paths_in).collect(),
+        Value::Object(mapping) => mapping.values().flat_map(paths_in).collect(),
+        _ => {
+            let alone = Map::from_iter([("value".to_owned(), value.clone())]);
+            let variables = Variables::from([("PWD".into(), ".".into())]);
+            let interpolated = compose::interpolate(&alone, &variables).unwrap_or_default();
+            interpolated.values().filter_map(Value::as_str).map(str::to_owned).collect()
+        }
+    }
 }
 
 /// What the ignore files and the manifests among the imported files exclude.
 #[derive(Default)]
 struct Exclusions {
     rules: IgnoreRules,
-    /// Each with its folder.
-    manifests: Vec<(String, Manifest)>,
+    manifests: Manifests,
 }
 
 impl Exclusions {
@@ -199,7 +240,7 @@ impl Exclusions {
                 [""].into_iter().chain(descent(split(path).0)).find_map(|start| manifest.outcome(&path[start.len()..]))
             }
         });
-        let is_listed = outcomes.any(|it| matches!(it, Outcome::Needed | Outcome::Withheld | Outcome::Ignored));
+        let is_listed = outcomes.any(|it| it.is_private() || matches!(it, Outcome::Needed | Outcome::Withheld));
         self.rules.ignored_part(path).or(is_listed.then_some(path))
     }
 }

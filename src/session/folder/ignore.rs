@@ -53,7 +53,7 @@ impl IgnoreRules {
     }
 
     /// The outermost ignored folder that holds a path, or the path itself if only it is ignored.
-    pub(super) fn ignored_part<'a>(&self, path: &'a str) -> Option<&'a str> {
+    pub(crate) fn ignored_part<'a>(&self, path: &'a str) -> Option<&'a str> {
         descent(path).find(|step| self.ignores(step))
     }
 }
@@ -64,10 +64,4 @@ fn matches(pattern: &Pattern, path: &str) -> bool {
     let name = path.rfind('/').map(|slash| slash + 1);
     !path.is_empty()
         && pattern.matches_repo_relative_path(path.into(), name, is_folder, CASE, Mode::NO_MATCH_SLASH_LITERAL)
-}
-
-/// Whether a name matches a pattern of the shell, whose wildcards do not match a leading dot.
-pub(super) fn matches_wildcard(pattern: &str, name: &str) -> bool {
-    (pattern.starts_with('.') || !name.starts_with('.'))
-        && gix_ignore::glob::wildmatch(pattern.into(), name.into(), Mode::empty())
 }

@@ -6,14 +6,16 @@ use crate::session::RECORDING_HEAD;
 use std::borrow::Cow;
 
 /// The folders of package managers and of other tools that the lab does not run.
-const DEPENDENCY_FOLDERS: &str = ".gradle .hg .idea .m2 .svn .terraform .tox .vagrant .venv .vs .vscode .yarn __MACOSX \
+const DEPENDENCY_FOLDERS: &str = ".gradle .hg .idea .m2 .svn .terraform .tox .venv .vs .vscode .yarn __MACOSX \
     __pycache__ bower_components node_modules site-packages venv";
+/// Where Cargo keeps intermediate files, beside the programs that it has built.
+const CARGO_FOLDERS: &str = ".fingerprint build deps incremental";
 /// Names that mark a Python or Conda environment or a cache, whatever its folder is called.
 const DEPENDENCY_MARKERS: [&str; 3] = ["CACHEDIR.TAG", "conda-meta", "pyvenv.cfg"];
 /// Names that mark a `vendor` folder as that of Composer, Bundler or Go.
 const VENDOR_MARKERS: [&str; 3] = ["autoload.php", "bundle", "modules.txt"];
 
-const KEY_FOLDERS: &str = ".aws .azure .gnupg .kube .ssh";
+const KEY_FOLDERS: &str = ".aws .azure .gnupg .kube .ssh .vagrant";
 const KEY_NAMES: &str = "id_dsa id_ecdsa id_ecdsa_sk id_ed25519 id_ed25519_sk id_rsa private_key";
 const KEY_EXTENSIONS: &str = "jks key keystore p12 pfx ppk";
 /// Text in the private keys of PEM and OpenSSH, SSH2, OpenPGP, PuTTY, age, kubectl and WireGuard.
@@ -32,7 +34,7 @@ const BINARY_PROBE_BYTES: usize = 8_000;
 const STAND_IN: &str = "swarmlab stand-in for a file of ";
 const PROGRAM_MAGIC: &str = "\x7fELF\0";
 
-/// A file that the lab executes, and that may refer to others.
+/// A file that the lab executes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
     Stack,
@@ -110,10 +112,16 @@ pub(super) fn is_recording(head: &[u8]) -> bool {
 }
 
 pub(super) fn is_dependency_folder(path: &str) -> bool {
-    is_among(split(path).1, DEPENDENCY_FOLDERS)
+    let (parent, name) = split(path);
+    let is_in_cargo_profile = parent.contains("target/") && is_among(split(parent).1, "debug release");
+    is_among(name, DEPENDENCY_FOLDERS) || (is_in_cargo_profile && is_among(name, CARGO_FOLDERS))
 }
 
 pub(super) fn holds_dependencies(folder: &str, listing: &Listing) -> bool {
+    // Cargo marks this folder as a cache, but Dockerfiles copy programs from it.
+    if split(folder).1 == "target" {
+        return false;
+    }
     let is_vendored = split(folder).1 == "vendor" && VENDOR_MARKERS.iter().any(|name| listing.contains_key(*name));
     is_vendored || DEPENDENCY_MARKERS.iter().any(|name| listing.contains_key(*name))
 }
@@ -132,15 +140,13 @@ pub(crate) fn holds_private_key(path: &str, content: &[u8]) -> bool {
     has_key_name(path) || KEY_MARKERS.iter().any(|marker| text.contains(marker))
 }
 
-/// Whether a file that [holds a private key](holds_private_key) has no settings besides.
-pub(super) fn is_bare_key(path: &str, content: &[u8]) -> bool {
-    has_key_name(path) || has_extension(path, "pem") || decode(content).trim_start().starts_with("----")
+pub(super) fn is_program(head: &[u8]) -> bool {
+    head.starts_with(b"\x7fELF") || head.starts_with(b"#!")
 }
 
 /// The content that replaces a file. That of a program still marks it as one whose behaviour is unknown.
-pub(super) fn stand_in(head: &[u8], size: u64) -> Vec<u8> {
-    let is_program = head.starts_with(b"\x7fELF") || head.starts_with(b"#!");
-    let magic = if is_program { PROGRAM_MAGIC } else { "" };
+pub(crate) fn stand_in(head: &[u8], size: u64) -> Vec<u8> {
+    let magic = if is_program(head) { PROGRAM_MAGIC } else { "" };
     format!("{magic}{STAND_IN}{size} bytes\n").into_bytes()
 }
 

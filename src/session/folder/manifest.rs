@@ -15,11 +15,11 @@ const MAX_LINES: usize = 500;
 /// What became of a path, and why. The most noteworthy come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Outcome {
-    /// It was copied only because the project reads it.
+    /// Written by release 0.5.0: it was copied only because the project refers to it.
     Needed,
     /// It was copied, and starts with `#!` but lacks the execute permission.
     NotExecutable,
-    /// It may be confidential, and the project needs only its presence.
+    /// Written by release 0.5.0: it may be confidential, and became a stand-in.
     Withheld,
     Key,
     Ignored,
@@ -47,6 +47,18 @@ const WORDS: [(Outcome, &str); 11] = [
 ];
 
 impl Outcome {
+    pub(super) fn from_word(word: &str) -> Option<Self> {
+        WORDS.iter().find(|(_, known)| *known == word).map(|(outcome, _)| *outcome)
+    }
+
+    pub(super) fn word(self) -> &'static str {
+        WORDS.iter().find(|(outcome, _)| *outcome == self).map_or("", |(_, word)| word)
+    }
+
+    pub(crate) fn is_private(self) -> bool {
+        matches!(self, Self::Key | Self::Ignored)
+    }
+
     pub(crate) fn is_stand_in(self) -> bool {
         matches!(self, Self::Withheld | Self::Large | Self::Binary)
     }
@@ -82,8 +94,7 @@ impl Manifest {
         }
         let outcomes = str::from_utf8(content).ok()?.lines().take(MAX_LINES).filter_map(|line| {
             let (word, path) = line.split_once('\t')?;
-            let (outcome, _) = WORDS.iter().find(|(_, known)| *known == word)?;
-            Some((path.to_owned(), *outcome))
+            Some((path.to_owned(), Outcome::from_word(word)?))
         });
         Some(Self(outcomes.collect()))
     }
@@ -92,19 +103,17 @@ impl Manifest {
     pub(crate) fn to_file(&self, folder: &str) -> Option<(String, Vec<u8>)> {
         let lines = self.paths(|_| true).into_iter().filter_map(|path| {
             let relative = path.strip_prefix(folder).filter(|rest| !rest.is_empty() && !rest.contains('\n'))?;
-            let (_, word) = WORDS.iter().find(|(outcome, _)| *outcome == self.0[&path])?;
+            let word = self.0[&path].word();
             Some(format!("{word}\t{relative}\n"))
         });
         let text: String = lines.take(MAX_LINES).collect();
         (!text.is_empty()).then(|| (format!("{folder}{MANIFEST_FILE}"), text.into_bytes()))
     }
 
-    /// The paths with a wanted outcome: first the needed ones, and then those nearest to the root.
+    /// The paths with a wanted outcome, those nearest to the root first.
     pub(crate) fn paths(&self, is_wanted: fn(Outcome) -> bool) -> Vec<String> {
         let mut found: Vec<_> = self.0.iter().filter(|(_, outcome)| is_wanted(**outcome)).collect();
-        found.sort_by_key(|(path, outcome)| {
-            (**outcome != Outcome::Needed, split(path).0.matches('/').count(), **outcome)
-        });
+        found.sort_by_key(|(path, outcome)| (split(path).0.matches('/').count(), **outcome));
         found.into_iter().map(|(path, _)| path.clone()).collect()
     }
 

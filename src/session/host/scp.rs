@@ -169,7 +169,7 @@ fn copy_between(context: &mut Context, source: &Location, target: &Location) -> 
             pending.extend(from.list(&source.path).iter().map(|name| (source.join(name), target.join(name))));
             None
         } else {
-            Some(from.read(&source.path).map_err(|reason| source.error(reason))?)
+            Some(from.read_stored(&source.path).map_err(|reason| source.error(reason))?)
         };
         drop(from);
         let written = write(&mut context.files_of(target.host), &target.path, content.as_deref(), entry.mode);

@@ -83,10 +83,7 @@ impl EditRequest {
             return FileCheck::Skipped;
         }
         let directory = parent_dir(&self.path);
-        let read = |path: &str| {
-            let file = session.read_host_file(self.host, &session.resolve_path(directory, path));
-            file.ok_or_else(|| "no such file or directory".to_owned())
-        };
+        let read = |path: &str| session.read_for_client(self.host, &session.resolve_path(directory, path));
         match compose::check(self.name(), content, directory, &self.variables, &read) {
             Ok(()) => FileCheck::Passed,
             Err(problem) => FileCheck::Failed {

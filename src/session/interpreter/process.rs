@@ -172,13 +172,12 @@ impl Session {
                 // Wait for the user to type the input.
                 Action::ReadFile { path } if path == TERMINAL => {}
                 Action::ReadFile { path } => {
-                    let file = self.read_host_file(self.terminals[id.0].host, &self.path_at(id, &path));
+                    let file = self.read_for_client(self.terminals[id.0].host, &self.path_at(id, &path));
                     if let Some(Process::Docker { machine, stdin, .. }) = self.terminals[id.0].process.as_mut() {
                         let content = match path.as_str() {
                             "-" | "/dev/stdin" => Ok(stdin.clone()),
-                            _ => file.ok_or("no such file or directory"),
+                            _ => file,
                         };
-                        let content = content.map_err(str::to_owned);
                         queue.extend(machine.handle(ClientInput::File { path, content }, now));
                     }
                 }

@@ -131,7 +131,7 @@ impl System for HostSystem<'_> {
         let paths = &self.session.world.host(self.host).engine.paths;
         let (is_dir, size, mode, modified) =
             match (paths.written().get(path), self.session.read_host_file(self.host, path)) {
-                (Some(Entry::File(file)), _) => (false, file.content.len(), file.mode, file.at.nanos()),
+                (Some(Entry::File(file)), _) => (false, file.size(), file.mode, file.at.nanos()),
                 (Some(Entry::Folder(at)), _) => (true, 0, 0o755, at.nanos()),
                 (_, Some(content)) => (false, content.len(), 0o644, 0),
                 _ if self.swarm_files_at(path).any(str::is_empty) => (false, 1, 0o644, 0),
@@ -146,6 +146,12 @@ impl System for HostSystem<'_> {
     }
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
+        let content = self.session.imports.files.read(&self.read_stored(path)?)?;
+        self.session.note_if_stand_in(path, &content);
+        Ok(content)
+    }
+
+    fn read_stored(&self, path: &str) -> Result<Arc<[u8]>, String> {
         if self.is_swarm_state(path) {
             return Err(self.swarm_state_error());
         }
@@ -172,7 +178,7 @@ impl System for HostSystem<'_> {
         }
         if system_file(path).is_some() {
             self.session.world.env.assume(t!(tools_system_file_ignored, path));
-            let old = if append { self.read(path)? } else { Arc::default() };
+            let old = if append { self.read_stored(path)? } else { Arc::default() };
             return self.session.store_file(self.terminal, self.host, path, false, &[&old[..], content].concat());
         }
         if path.starts_with("/etc/profile.d/") {

@@ -1,4 +1,5 @@
-//! The TOML file format of recordings. Formats 1 and 2 differ only in the keys of `[[image]]`.
+//! The TOML file format of recordings. Formats 1 and 2 differ only in the keys of `[[image]]`. Format 3 adds
+//! [packed folders](crate::session::folder::pack) with withheld files.
 //!
 //! Default values are omitted, so a small lab takes a few kilobytes. Times and durations use Go's duration syntax. File
 //! contents are stored as text, or as hexadecimal if they are not UTF-8.
@@ -10,6 +11,7 @@ use super::{Entry, Input, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
 use crate::session::TerminalId;
+use crate::session::folder::pack::unpack;
 use crate::swarm::world::{HostSpec, WorldConfig};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use shape::{FileContent, FileInput, FileMark, FileRecording, Hosts};
@@ -18,8 +20,10 @@ use std::sync::Arc;
 /// The largest recording that is read, in bytes.
 pub const MAX_BYTES: usize = 64 << 20;
 
-/// The format version that is written. All earlier ones can be read.
-const FORMAT: i64 = 2;
+/// The latest format version. All earlier ones can be read.
+const FORMAT: i64 = 3;
+/// The version of a recording without withheld files, which earlier releases can open.
+const PLAIN_FORMAT: i64 = 2;
 
 /// The prefix of every recording file.
 pub const HEAD: &str = "# A recording of swarmlab";
@@ -78,8 +82,9 @@ pub(super) fn write(recording: &Recording) -> String {
         out
     };
     let Seed(seed) = config.seed;
+    let withholds = recording.inputs.iter().any(|entry| entry.withholding_folder().is_some());
     let file = FileRecording {
-        format: FORMAT,
+        format: if withholds { FORMAT } else { PLAIN_FORMAT },
         model: recording.model.clone(),
         seed: seed.into(),
         fingerprint: recording.fingerprint.map(|fingerprint| fingerprint.to_string()),
@@ -116,7 +121,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     match table.get("format").and_then(toml::Value::as_integer) {
         Some(1..=FORMAT) => {}
         Some(other) => return Err(RecordingError::Format(other)),
-        None => return Err(invalid("format", format!("expected `format = {FORMAT}`"))),
+        None => return Err(invalid("format", format!("expected `format = {PLAIN_FORMAT}`"))),
     }
     let file: FileRecording = toml::from_str(text).map_err(|error| RecordingError::Shape(error.to_string()))?;
     let start = parse_config(&file)?;
@@ -202,7 +207,11 @@ impl Reader<'_> {
                 ));
             }
         };
-        Ok(Entry { at, input })
+        let entry = Entry { at, input };
+        if entry.withholding_folder().is_some_and(|packed| unpack(packed).is_none()) {
+            return Err(invalid(location, "the files in `content` do not have their stated lengths"));
+        }
+        Ok(entry)
     }
 }
 

@@ -22,6 +22,7 @@ impl Session {
 
     fn rerun_with(&self, injections: &[&Injection]) -> Option<World> {
         let mut original = Self::new(&self.start);
+        original.imports = self.imports.for_rerun();
         // Without a trace, a `why` among the inputs sees no faults and starts no reruns of its own.
         original.keep_trace(false);
         let mut variant = original.clone();

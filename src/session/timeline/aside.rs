@@ -27,6 +27,7 @@ impl Timeline {
     pub(super) fn start_aside(&self, id: TerminalId) -> (Box<Session>, TerminalId) {
         let mut shell = self.past_shell(id).cloned().unwrap_or_else(|| self.recorded_shell(id));
         let mut session = Box::new(self.session().clone());
+        session.is_aside = true;
         session.set_locale(self.locale);
         // The past can be viewed only after a restriction has ended.
         session.drop_restriction();

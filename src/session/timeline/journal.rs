@@ -82,8 +82,7 @@ impl Timeline {
             .filter_map(|line| self.head.missing_path(id, line))
             .find(|path| (self.is_real_file)(path))
             .map(|path| t!(put_hint, path = if path.contains(' ') { format!("'{path}'") } else { path.to_owned() }));
-        let left_out = self.head.left_out_hints(id, outputs.iter().flat_map(|output| output.chunk.text.lines()));
-        for message in hint.into_iter().chain(left_out).map(notice) {
+        if let Some(message) = hint.map(notice) {
             outputs.push(Output {
                 chunk: Chunk { stderr: true, text: message.to_string() },
                 message: Some(message.into()),

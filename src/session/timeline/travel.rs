@@ -404,6 +404,8 @@ impl Timeline {
             Some(past) => std::mem::replace(&mut self.head, past),
             None => self.head.clone(),
         };
+        // Replaying its own inputs has not made them someone else's.
+        self.head.has_foreign_inputs = head.has_foreign_inputs;
         let position = self.head.position();
         let is_before_fork = |mark: &Mark| mark.position <= position;
         if !self.head.marks.iter().all(is_before_fork) {

@@ -3,7 +3,7 @@
 use super::owners::name_or_id;
 use super::{BYTES, Context, Outcome, check_parent, fail, is_device, not_modelled, read_file};
 use crate::i18n::t;
-use crate::shell::text::file_name;
+use crate::shell::text::{decode, file_name};
 use crate::shell::{Account, Flavor, Metadata, NOT_FOUND, absolute};
 
 /// The work charged for each copied entry. It is high because a loop can double a directory tree in every iteration.
@@ -176,8 +176,10 @@ fn copy_tree(context: &mut Context<'_>, from: &str, to: &str, preserve: bool) ->
         let takes_mode = !is_device(&target) && (preserve || context.metadata(&target).is_none());
         if context.is_dir(&source) {
             create_dir(context, &target, true)?;
-        } else {
+        } else if is_device(&source) || is_device(&target) {
             context.write(&target, &read_file(context.system, "/", &source)?, false)?;
+        } else {
+            context.write(&target, &decode(&context.system.read_stored(&source)?), false)?;
         }
         let Some((file, copy)) = file.zip(context.metadata(&target)).filter(|_| takes_mode) else { continue };
         if file.mode != copy.mode && (preserve || !file.is_dir) {

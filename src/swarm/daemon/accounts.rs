@@ -171,8 +171,8 @@ impl Container {
     pub(crate) fn accounts(&self, layer: &Tree, disk: &HostFileSystem) -> Accounts {
         let mut accounts = self.contents.accounts();
         for (path, text) in [("/etc/passwd", &mut accounts.passwd), ("/etc/group", &mut accounts.group)] {
-            match self.file(layer, disk, path).filter(|file| !file.content.is_empty()) {
-                Some(file) => *text = String::from_utf8_lossy(&file.content).into_owned(),
+            match self.file(layer, disk, path).and_then(|file| disk.text_of(&file)).filter(|own| !own.is_empty()) {
+                Some(own) => *text = own,
                 // The contents of the host's own files are not modelled.
                 None => accounts.complete &= self.mount_at(path).is_none(),
             }

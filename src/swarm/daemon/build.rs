@@ -19,6 +19,7 @@ use crate::engine::{Duration, Time, limits::MAX_DURATION};
 use crate::i18n::{Text, t};
 use crate::swarm::api::distribution::Build;
 use crate::swarm::api::{HealthConfig, Reference};
+use crate::swarm::filesystem::withheld::WithheldFiles;
 use crate::swarm::rules::Rules;
 use dockerfile::{Instruction, expand, first_word, lookup, parse, words};
 use std::collections::BTreeSet;
@@ -39,12 +40,14 @@ struct Stage {
     exposed: Vec<u16>,
     /// `ENTRYPOINT` discards an inherited `CMD`, but not this stage's own.
     has_cmd: bool,
+    withheld: WithheldFiles,
 }
 
 /// One run of `docker build`.
 pub(crate) struct Builder<'a> {
     pub request: &'a Build,
     pub context: Tree,
+    pub withheld: WithheldFiles,
     pub now: Time,
     pub rules: Rules,
     /// Finds a base image on the host or in its registry.
@@ -122,6 +125,7 @@ impl Builder<'_> {
             _ => return Err("FROM requires either one or three arguments".into()),
         };
         let mut stage = Stage { name, has_cmd: false, ..self.source(&words[0], earlier)? };
+        stage.withheld = self.withheld.clone();
         stage.contents.id = hash(&format!("FROM {}", stage.contents.id));
         if self.rules.builds_track_files && stage.contents.certainty.is_none() {
             stage.contents.certainty = Some(Default::default());
@@ -199,6 +203,9 @@ impl Builder<'_> {
                 }
                 None => context::select(from, source, &target, into_folder)?,
             };
+            if entries.is_empty() && source_stage.is_none() {
+                self.withheld.note_missing(&normalize_path(&format!("{}/{source}", self.request.context)));
+            }
             let optional =
                 source_stage.is_some() || source.contains(['*', '?', '[', ':']) || normalize_path(source) == "/";
             let is_absent = self.rules.copy_checks_stages
@@ -247,6 +254,7 @@ impl Stage {
             shell: vec!["/bin/sh".into(), "-c".into()],
             exposed: Vec::new(),
             has_cmd: false,
+            withheld: WithheldFiles::default(),
         }
     }
 
@@ -255,8 +263,12 @@ impl Stage {
         self.contents.id = hash(&format!("{} {:?} {change}", self.contents.id, self.arguments));
     }
 
-    fn put(&mut self, path: String, entry: Entry) {
-        if let Entry::File(file) = &entry {
+    fn put(&mut self, path: String, mut entry: Entry) {
+        if let Entry::File(file) = &mut entry {
+            // The builder itself reads these, for `USER` and `--chown`.
+            if matches!(path.as_str(), "/etc/passwd" | "/etc/group") {
+                file.content = self.withheld.read(&file.content).unwrap_or_default();
+            }
             self.record(&format!("{path} {} {}", file.mode, file.content.escape_ascii()));
             self.confirm(&path);
         }

@@ -252,20 +252,29 @@ impl World {
             "" => Default::default(),
             folder if files.has_folder(folder) => {
                 let dockerfile = self.env.rules.builds_track_files.then_some(request.dockerfile_path.as_str());
-                context::load(files.written(), folder, dockerfile)?
+                context::load(files, folder, dockerfile)?
             }
             folder => return Err(format!("unable to prepare context: path {folder:?} not found")),
         };
         let (host, env) = self.host_mut(id);
         let now = host.wall(env.kernel.now());
         let rules = env.rules;
+        let withheld = host.engine.paths.withheld().clone();
         let mut fetch = |name: &str| {
             let (image, pull_time) = host.with_daemon(env, |daemon| daemon.base_image(name))?;
             progress.duration = progress.duration.max(pull_time);
             Ok(image)
         };
-        let mut builder =
-            Builder { request, context, now, rules, fetch: &mut fetch, steps: Vec::new(), assumptions: Vec::new() };
+        let mut builder = Builder {
+            request,
+            context,
+            withheld,
+            now,
+            rules,
+            fetch: &mut fetch,
+            steps: Vec::new(),
+            assumptions: Vec::new(),
+        };
         let result = builder.run();
         let Builder { steps, assumptions, .. } = builder;
         assumptions.into_iter().for_each(|text| env.assume(text));

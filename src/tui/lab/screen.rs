@@ -47,7 +47,7 @@ impl Lab {
         Header {
             labels: self.labels,
             view: self.views.current,
-            seed: shows_seed.then(|| self.timeline.recording().start.seed.to_string()),
+            seed: shows_seed.then(|| self.timeline.present().world().env.seed.to_string()),
             filter: self.view_context().filter.map(|filter| filter.text.as_str()),
             banner: (!self.is_restricted()).then(banner),
         }

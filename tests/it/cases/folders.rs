@@ -1,5 +1,8 @@
 //! What a lab gets of a user's folder, and what its recordings reveal. Every secret here is a marked dummy.
 
+mod reads;
+mod real_files;
+
 use super::assert_has;
 use crate::support::sandbox::Sandbox;
 use crate::support::{ProcessOutput, compiled, root};
@@ -50,12 +53,13 @@ fn assert_dummies(sandbox: &Sandbox, path: &str, expected: &str) {
     assert_eq!(dummies(&sandbox.0.join(path)), expected.split_whitespace().map(str::to_owned).collect(), "{path}");
 }
 
-/// Exactly one line names the confidential files in `file`, which only its owner may read.
+/// The last warning about `file` names its confidential files, none is repeated, and only its owner may read it.
 #[track_caller]
 fn assert_guarded(sandbox: &Sandbox, stderr: &str, file: &str, names: &str) {
     let lines: Vec<&str> = stderr.lines().filter(|line| line.contains(WARNING) && line.contains(file)).collect();
-    assert_eq!(lines.len(), 1, "{stderr}");
-    names.split_whitespace().for_each(|name| assert_has(lines[0], name));
+    assert!(lines.windows(2).all(|pair| pair[0] != pair[1]), "{stderr}");
+    let last = lines.last().expect(stderr);
+    names.split_whitespace().for_each(|name| assert_has(last, name));
     assert_private(sandbox, file);
 }
 
@@ -100,7 +104,7 @@ fn planted(name: &str) -> Sandbox {
 #[ignore = "slow"]
 fn nothing_that_is_written_holds_an_unneeded_dummy() {
     let sandbox = planted("planted");
-    let script = "cd /vagrant\ndocker stack deploy -d -c stack.yml s\nwait 20s\n\
+    let script = "cd /vagrant\n. ./.env\ndocker stack deploy -d -c stack.yml s\nwait 20s\n\
         docker exec $(docker ps -q) sh -c 'cat /run/secrets/db /site; echo $B'\nsave saved.rec\nsave saved.toml\n";
     let names = "/.env local/web local/db.txt local/site.ini";
     for (line, first, file) in [
@@ -123,11 +127,11 @@ fn nothing_that_is_written_holds_an_unneeded_dummy() {
 #[test]
 fn an_exported_attempt_names_what_was_put_into_it() {
     let sandbox = planted("attempt");
-    let result = sandbox.run("learn 1 --plain --student s1 --record s1.rec", "put app as app\n");
+    let result = sandbox.run("learn 1 --plain --student s1 --record s1.rec", "put app as app; . app/.env\n");
     assert_guarded(&sandbox, &(result.stdout + &result.stderr), "s1.rec", "app/.env");
     let result = sandbox.run("learn 1 --student s1 --export out.rec", "");
     assert_guarded(&sandbox, &result.stderr, "out.rec", "app/.env");
-    assert_dummies(&sandbox, "out.rec", "config dotenv env_file secret");
+    assert_dummies(&sandbox, "out.rec", "dotenv");
 }
 
 #[test]
@@ -180,7 +184,7 @@ fn a_named_file_or_folder_is_copied_although_it_is_ignored() {
 }
 
 #[test]
-fn scripts_builds_and_mounts_get_the_ignored_files_that_they_read() {
+fn a_script_records_the_ignored_files_that_it_reads_but_not_those_that_it_copies() {
     let script = "set -e\nDIR=$(dirname \"$0\")\n. \"$DIR/../own/lib.sh\"\nfor n in a b; do cat own/$n.txt; done\n\
         vagrant ssh m1 -c 'sudo cat \"/vagrant/own/two words\"'\ncp own/deploy /tmp\n[ -f own/flag ]\n\
         echo new > own/token\ncat own/token\ndocker build -q -t site .\necho done\n";
@@ -211,25 +215,25 @@ fn scripts_builds_and_mounts_get_the_ignored_files_that_they_read() {
     );
     let result = share(&sandbox, "bash scripts/up.sh");
     assert!(result.stdout.ends_with("done\n"), "{}{}", result.stdout, result.stderr);
-    assert_dummies(&sandbox, "lab.rec", "a b built indirect mounted remote");
+    assert_dummies(&sandbox, "lab.rec", "a b indirect remote");
 }
 
 #[test]
 fn reading_a_file_that_was_left_out_says_how_to_include_it() {
     let sandbox = planted("hint");
-    let command = "put app/.env.production as /vagrant/.env.production";
+    let command = "put app/node_modules/a/index.js as /vagrant/node_modules/a/index.js";
     let reads = [
-        "cat .env.production",
-        "(cd docs; cat ../.env.production)",
-        "test -f .env.production",
-        "docker secret create p .env.production",
-        "docker run --rm -v /vagrant:/src alpine cat /src/.env.production",
-        "printf 'FROM alpine\\nCOPY .env.production /\\n' > D; docker build -q -f D .",
+        "cat node_modules/a/index.js",
+        "(cd docs; cat ../node_modules/a/index.js)",
+        "test -f node_modules/a/index.js",
+        "docker secret create p node_modules/a/index.js",
+        "docker run --rm -v /vagrant:/src alpine cat /src/node_modules/a/index.js",
+        "printf 'FROM alpine\\nCOPY node_modules/a/index.js /\\n' > D; docker build -q -f D .",
     ];
-    let result = share(&sandbox, &format!("{}\ncat absent\n{command}\ncat .env.production", reads.join("\n")));
+    let result = share(&sandbox, &format!("{}\ncat absent\n{command}\ncat node_modules/a/index.js", reads.join("\n")));
     assert_eq!(result.stderr.matches(&format!("`{command}`")).count(), reads.len(), "{}", result.stderr);
     assert_eq!(result.stderr.matches("`put ").count(), reads.len(), "{}", result.stderr);
-    assert_has(&result.stdout, "DUMMY_production");
+    assert_has(&result.stdout, "DUMMY_module");
     let replayed = sandbox.run("play lab.rec --plain", "cat /vagrant/local/other.txt\n");
     assert_has(&replayed.stderr, "/vagrant/local/other.txt was left out of the lab (ignored by Git)");
 }
@@ -248,14 +252,12 @@ fn a_recording_in_the_folder_does_not_swallow_itself() {
 #[test]
 fn a_stack_file_in_utf16_is_text() {
     let sandbox = project("utf16", &[(".gitignore", "vars"), ("vars", "A=1\n")]);
-    for (file, text) in [("wide.yml", format!("{WEB}    env_file: vars\n")), ("wide.txt", key("a"))] {
+    for (file, text) in [("wide.yml", format!("{WEB}    env_file: vars\n")), ("wide.txt", key("DUMMY_wide"))] {
         let bytes: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
         std::fs::write(sandbox.0.join("app").join(file), bytes).unwrap();
     }
-    assert_has(
-        &share(&sandbox, "test -e wide.txt || docker stack deploy -d -c wide.yml a").stdout,
-        "Creating service a_web",
-    );
+    assert_has(&share(&sandbox, "docker stack deploy -d -c wide.yml a").stdout, "Creating service a_web");
+    assert_has(&sandbox.run("play lab.rec --plain", "cat /vagrant/wide.txt\n").stderr, "not in the recording");
 }
 
 #[test]

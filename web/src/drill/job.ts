@@ -55,14 +55,14 @@ export class DrillJob {
   }
 
   /** Puts the likeliest stack among dropped files into the editor, and keeps the other files. */
-  load({ files, stacks }: Upload) {
+  load({ files, withheld, stacks }: Upload) {
     const [stack, ...otherStacks] = stacks.map(([path, text]) => ({ path, text }));
     if (otherStacks.length)
       notify(new Problem("several_stacks", otherStacks.map(({ path }) => path).join("\n")), "status");
     if (stack?.text.includes("\ufffd")) throw new Problem("not_utf8", stack.path);
     // A YAML file without services that arrives later is a configuration file of the stack.
     const isNew = stack && (!this.text.value || /^services:/m.test(stack.text));
-    const others = Object.entries(files).filter(([path]) => !isNew || path !== stack.path);
+    const others = Object.entries({ ...files, ...withheld }).filter(([path]) => !isNew || path !== stack.path);
     this.files.value = { ...(isNew ? {} : this.files.value), ...Object.fromEntries(others) };
     if (isNew) this.setStack(stack.path, stack.text);
   }

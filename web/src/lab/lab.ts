@@ -28,6 +28,8 @@ const FRAME_MS = 50;
 /** A longer gap, as in a background tab, is not made up for. */
 const MAX_TICK_MS = 200;
 const CHECKPOINT_MS = 1000;
+/** They cover the cluster, so the next command dismisses them. */
+const UPLOAD_NOTICES = ["upload_notes", "uploaded", "uploaded_stack"];
 
 /** Kept in `history.state`, so that each tab reloads its own lab while the address stays a link that others can open. */
 export interface TabState extends Position {
@@ -115,6 +117,7 @@ export class Lab {
     this.origin.title = update.title ?? this.origin.title;
     this.hasUnsavedText = update.unsavedText;
     if (update.history.length) addToHistory(update.history);
+    if (update.history.length || update.saved.isWork) UPLOAD_NOTICES.forEach(dismiss);
     for (const [name, text] of update.downloads) downloadChecked(this.simulator, name, text);
     const stored = this.store(update.saved);
     if (!this.active) return stored;

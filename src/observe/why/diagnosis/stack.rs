@@ -68,7 +68,7 @@ impl<'a> Deploy<'a> {
     }
 
     fn read(&self, path: &str) -> Option<String> {
-        Some(String::from_utf8_lossy(&self.file(path)?.content).into_owned())
+        self.cx.world.host(self.command.host).engine.paths.text_of(self.file(path)?)
     }
 
     fn paths(&self) -> Vec<&'a str> {

@@ -1,6 +1,7 @@
 //! Selects files from a build context: `.dockerignore` and the sources of `COPY`.
 
 use crate::swarm::daemon::tree::{Entry, Permissions, Tree, dir_prefix, normalize_path, parent_dir};
+use crate::swarm::filesystem::HostFileSystem;
 use regex::Regex;
 
 /// A path in the image, its entry, and the permissions of a directory at its source.
@@ -18,11 +19,11 @@ pub(crate) fn pattern(glob: &str) -> Result<Regex, String> {
 
 /// The files of a host's folder that `.dockerignore` does not exclude, with the folder as their root. An ignore
 /// file that is named after the `dockerfile` takes precedence.
-pub(crate) fn load(disk: &Tree, folder: &str, dockerfile: Option<&str>) -> Result<Tree, String> {
+pub(crate) fn load(files: &HostFileSystem, folder: &str, dockerfile: Option<&str>) -> Result<Tree, String> {
+    let disk = files.written();
     let prefix = dir_prefix(folder);
     let own = dockerfile.and_then(|path| disk.file(&format!("{path}.dockerignore")));
-    let ignore =
-        own.or(disk.file(&format!("{prefix}.dockerignore"))).map(|file| String::from_utf8_lossy(&file.content));
+    let ignore = own.or(disk.file(&format!("{prefix}.dockerignore"))).and_then(|file| files.text_of(file));
     let mut rules = Vec::new();
     for line in ignore.unwrap_or_default().trim_start_matches('\u{feff}').lines().map(str::trim) {
         if !line.is_empty() && !line.starts_with('#') && line != "." {

@@ -76,14 +76,18 @@ impl System for StageSystem {
             self.met_unknown_path.set(true);
         }
         match contents.files.file(path) {
-            Some(File { content, mode, owner, .. }) => {
-                Some(Metadata { size: content.len(), mode: *mode, owner: *owner, ..Metadata::default() })
+            Some(file) => {
+                Some(Metadata { size: file.size(), mode: file.mode, owner: file.owner, ..Metadata::default() })
             }
             None => contents.listed_files().any(|listed| listed == path).then(Metadata::default),
         }
     }
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
+        self.stage.withheld.read(&self.read_stored(path)?)
+    }
+
+    fn read_stored(&self, path: &str) -> Result<Arc<[u8]>, String> {
         self.require(self.stage.contents.knows_path(path))?;
         Ok(self.stage.contents.files.file(path).ok_or(NOT_FOUND)?.content.clone())
     }

@@ -68,6 +68,19 @@ pub enum StaticResponse {
 
 /// Looks up `path` on a container's web server. `disk` holds the host's files.
 pub fn static_response(container: &Container, disk: &HostFileSystem, path: &str) -> StaticResponse {
+    match find_page(container, disk, path) {
+        // The status must not depend on whether a recording has the page's content.
+        StaticResponse::Page(stored) => StaticResponse::Page(
+            disk.withheld()
+                .read(&stored)
+                .unwrap_or_else(|reason| format!("swarmlab: {path}: {reason}\n").into_bytes().into()),
+        ),
+        other => other,
+    }
+}
+
+/// Like [`static_response`], but leaves a withheld page unread.
+fn find_page(container: &Container, disk: &HostFileSystem, path: &str) -> StaticResponse {
     if let Some(registry) = Storage::of(container, disk) {
         return registry.serve(path);
     }
@@ -98,7 +111,7 @@ pub fn static_response(container: &Container, disk: &HostFileSystem, path: &str)
 
 /// Whether a request for `path` fails because there is no page to serve.
 pub fn lacks_page(container: &Container, disk: &HostFileSystem, path: &str) -> bool {
-    matches!(static_response(container, disk, path), StaticResponse::Nothing | StaticResponse::Unknown)
+    matches!(find_page(container, disk, path), StaticResponse::Nothing | StaticResponse::Unknown)
 }
 
 /// Returns the local URL path that a health check requests, if an HTTP error would fail the check.

@@ -170,7 +170,11 @@ impl Container {
             marker = self.contents.volumes.iter().find_map(|top| self.file(&self.layer, disk, &facts.marker_path(top)));
         }
         if let Some(marker) = marker {
-            let found = String::from_utf8_lossy(&marker.content);
+            // The marker of a server that checks no version is a file of its data.
+            if marker.is_withheld() && facts.version_error.is_empty() {
+                return Ok(());
+            }
+            let found = disk.text_of(&marker).unwrap_or_default();
             let found = found.trim();
             let is_version = found.split('.').all(|number| number.parse::<u8>().is_ok());
             let Some(own) = self.major_version().filter(|own| is_version && own != found) else { return Ok(()) };

@@ -45,7 +45,11 @@ pub(crate) struct ProxyFiles<'a> {
 impl Files for ProxyFiles<'_> {
     fn read(&self, path: &str) -> Option<String> {
         let file = self.container.file(self.layer, self.disk, path)?;
-        Some(String::from_utf8_lossy(&file.content).into_owned())
+        self.disk.text_of(&file)
+    }
+
+    fn exists(&self, path: &str) -> bool {
+        self.container.file(self.layer, self.disk, path).is_some()
     }
 
     fn under(&self, dir: &str) -> Vec<String> {
@@ -149,7 +153,7 @@ impl<'a> ProxyFiles<'a> {
             &container.contents.name
         });
         let mentions = |keyword: &str| {
-            let in_file = |path: &String| self.read(path).is_some_and(|text| text.contains(keyword));
+            let in_file = |path: &String| container.settings_in(self.layer, self.disk, path, argv).contains(keyword);
             argv.iter().any(|word| word == keyword) || container.supplied_paths(self.disk).iter().any(in_file)
         };
         OTHER_PROXIES.split_whitespace().any(|proxy| proxy == name)

@@ -94,7 +94,7 @@ impl Engine {
     pub fn forget_volume(&mut self, name: &str) -> Option<usize> {
         let folder = volume_path(name);
         let files = self.paths.written().within(&folder).filter_map(|(path, _)| self.paths.written().file(path));
-        let size = files.map(|file| file.content.len()).sum();
+        let size = files.map(|file| file.size()).sum();
         self.paths.remove(parent_dir(&folder));
         self.data_folders.forget(&folder);
         self.volumes.remove(name).then_some(size)

@@ -133,8 +133,9 @@ impl Machine<'_> {
 
 impl System for Machine<'_> {
     fn metadata(&self, path: &str) -> Option<Metadata> {
-        if let Some(File { content, mode, owner, at }) = self.file(path) {
-            return Some(Metadata { is_dir: false, size: content.len(), mode, owner, modified: at.nanos() });
+        if let Some(file) = self.file(path) {
+            let File { mode, owner, at, .. } = file;
+            return Some(Metadata { is_dir: false, size: file.size(), mode, owner, modified: at.nanos() });
         }
         let modified = self.files.cx.container.created_stamp.nanos();
         self.files.is_folder(path).then(|| {
@@ -144,6 +145,10 @@ impl System for Machine<'_> {
     }
 
     fn read(&self, path: &str) -> Result<Arc<[u8]>, String> {
+        self.files.cx.engine.paths.withheld().read(&self.read_stored(path)?)
+    }
+
+    fn read_stored(&self, path: &str) -> Result<Arc<[u8]>, String> {
         self.check_search(path)?;
         match self.file(path) {
             Some(file) if self.file_permissions(path, &file).is_none_or(|known| self.user.can(READ, known, false)) => {

@@ -73,7 +73,9 @@ impl Container {
             }),
         };
         match found {
-            Some(file) if is_shell_script(&file.content) => ProgramLookup::Script,
+            Some(file) if disk.content_of(&file).is_none_or(|content| is_shell_script(&content)) => {
+                ProgramLookup::Script
+            }
             Some(_) => ProgramLookup::Present,
             None => in_image,
         }

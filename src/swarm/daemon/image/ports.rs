@@ -3,11 +3,14 @@
 use super::Contents;
 use super::built_in::{self, text};
 use super::contents::basename;
-use super::facts::has_word;
+use super::facts::{has_word, is_listed};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::mounts::HostFileSystem;
-use crate::swarm::daemon::tree::normalize_path;
+use crate::swarm::daemon::tree::{Tree, normalize_path};
 use crate::swarm::requests::programs::Probe;
+
+/// The extensions of servers' configuration files, and the names of those that have none.
+const SETTINGS_FILES: &str = "Caddyfile cfg cnf conf config hcl ini json properties template toml xml yaml yml";
 
 /// The values of a flag, or of a variable if `option` starts with `$`. A leading `*` matches any prefix.
 pub(crate) fn values<'a>(option: &str, words: &'a [String], env: &'a [String]) -> Vec<&'a str> {
@@ -171,6 +174,21 @@ impl Container {
         self.loopback_ports.contains(&port) && !self.runtime.has_socket((port, false))
     }
 
+    /// The text of a file that is searched for the settings of the server that `words` start. The search is wider than
+    /// what a server reads, so it skips a withheld file, such as a key, unless its name and place mark it as settings.
+    pub(crate) fn settings_in(&self, layer: &Tree, disk: &HostFileSystem, path: &str, words: &[String]) -> String {
+        let Some(file) = self.file(layer, disk, path) else { return String::new() };
+        if file.is_withheld() {
+            let is_in_place = self.contents.config.iter().any(|config| path.starts_with(config.as_str()))
+                || words.iter().any(|word| word.ends_with(path));
+            let extension = path.rsplit(['.', '/']).next().unwrap_or_default();
+            if !is_in_place || !is_listed(extension, SETTINGS_FILES) {
+                return String::new();
+            }
+        }
+        disk.text_of(&file).unwrap_or_default()
+    }
+
     /// Decides where the server listens, given the command that starts it.
     pub(crate) fn configure_ports(&mut self, words: &[String], disk: &HostFileSystem) {
         let image = &self.contents;
@@ -205,8 +223,7 @@ impl Container {
             if !is_main && !image.config.iter().any(related) {
                 continue;
             }
-            let content = self.file(&self.layer, disk, &path).map(|file| file.content).unwrap_or_default();
-            let content = String::from_utf8_lossy(&content);
+            let content = self.settings_in(&self.layer, disk, &path, words);
             let ports: Vec<u16> =
                 image.port_values(&content).into_iter().filter_map(|value| ports_in(value).first().copied()).collect();
             config += &format!("{content}\n");

@@ -19,7 +19,7 @@ const BLOCK_SIZE: usize = 4096;
 /// The size of a container's writable layer: one block for its root and for each mount point, plus its files.
 pub(in crate::swarm::daemon) fn writable_size(container: &Container) -> i64 {
     let files = container.layer.within("/").filter_map(|(path, _)| container.layer.file(path));
-    let blocks: usize = files.map(|file| file.content.len().div_ceil(BLOCK_SIZE)).sum();
+    let blocks: usize = files.map(|file| file.size().div_ceil(BLOCK_SIZE)).sum();
     ((1 + container.mounts.len() + blocks) * BLOCK_SIZE) as i64
 }
 
@@ -52,7 +52,7 @@ impl Daemon<'_> {
         let containers = || self.engine.containers.values();
         let volume_usage = |name: &String| {
             let (disk, folder) = (self.engine.paths.written(), volume_path(name));
-            let size: usize = disk.within(&folder).filter_map(|(path, _)| Some(disk.file(path)?.content.len())).sum();
+            let size: usize = disk.within(&folder).filter_map(|(path, _)| Some(disk.file(path)?.size())).sum();
             let mounts = |container: &&Container| {
                 container.mounts.iter().any(|mount| mount.kind == "volume" && mount.source == *name)
             };

@@ -81,7 +81,11 @@ pub(in crate::swarm::daemon) fn verify(
         }
     };
     let fail = |reason: &str| Err(ExecError::Exits(format!("exec {path}: {reason}"), 255));
-    let first_line = String::from_utf8_lossy(file.content.split(|byte| *byte == b'\n').next().unwrap_or_default());
+    let content = match disk.withheld().read(&file.content) {
+        Ok(content) => content,
+        Err(reason) => return fail(&reason),
+    };
+    let first_line = String::from_utf8_lossy(content.split(|byte| *byte == b'\n').next().unwrap_or_default());
     match first_line.strip_prefix("#!").and_then(|line| line.split([' ', '\t']).find(|word| !word.is_empty())) {
         Some(interpreter)
             if interpreter.ends_with('\r')
@@ -90,7 +94,7 @@ pub(in crate::swarm::daemon) fn verify(
             fail("no such file or directory")
         }
         // The init process falls back to a shell, as `execvp` does.
-        None if !file.content.is_empty() && !file.content.contains(&0) && container.spec().init != Some(true) => {
+        None if !content.is_empty() && !content.contains(&0) && container.spec().init != Some(true) => {
             fail("exec format error")
         }
         _ => Ok(()),

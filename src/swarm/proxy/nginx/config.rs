@@ -167,7 +167,7 @@ impl Config {
         config.check_default_servers()?;
         report_unknown_names(&root, report);
         report_missing_certificates(&root, path, files, report);
-        if files.may_differ(DEFAULT_SITE) && files.read(DEFAULT_SITE).is_none() {
+        if files.may_differ(DEFAULT_SITE) && !files.exists(DEFAULT_SITE) {
             config.drop_default_site(report);
         }
         let all_listens = || config.servers.iter().flat_map(|server| &server.listens).chain(&stream_listens);

@@ -230,7 +230,7 @@ impl<'a> Processor<'a, '_> {
 
     fn exists(&self, uri: &str) -> bool {
         let root = self.setting("root").map_or("/etc/nginx/html", |root| root.arg(0));
-        self.cx.files.read(&normalize_path(&format!("{root}/{uri}"))).is_some()
+        self.cx.files.exists(&normalize_path(&format!("{root}/{uri}")))
     }
 
     /// Falls back to the last argument if no file exists. A final `=404` is skipped, since the lab lacks most files.

@@ -1,0 +1,129 @@
+//! Finds the ignore files that Git reads besides `.gitignore`. It does not run Git, which may not be installed.
+//!
+//! Source: gitignore(5), git-config(1) and gitrepository-layout(5).
+
+use super::read_start;
+use crate::command::input::real_path;
+use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::session::folder::kinds::decode;
+use etcetera::BaseStrategy as _;
+use gix_ignore::glob::wildmatch;
+use gix_ignore::glob::wildmatch::Mode;
+use std::env::var_os;
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
+
+/// Maximum number of configuration files that are read, since they may include each other.
+const MAX_FILES: usize = 100;
+
+/// The contents of the ignore files of the working tree at `top`. Later ones take precedence.
+pub(super) fn excludes(top: &Path) -> Vec<Vec<u8>> {
+    let git_dir = git_dir(top);
+    let common_dir = git_dir.join(text_of(&git_dir.join("commondir")).trim());
+    let user_dir = etcetera::base_strategy::Xdg::new().ok().map(|user| user.config_dir().join("git"));
+    let mut files = Vec::new();
+    if var_os("GIT_CONFIG_NOSYSTEM").is_none() {
+        files.push(var_os("GIT_CONFIG_SYSTEM").map_or_else(|| "/etc/gitconfig".into(), PathBuf::from));
+    }
+    match var_os("GIT_CONFIG_GLOBAL") {
+        Some(file) => files.push(file.into()),
+        None => files.extend(user_dir.iter().map(|dir| dir.join("config")).chain([real_path("~/.gitconfig")])),
+    }
+    files.extend([common_dir.join("config"), git_dir.join("config.worktree")]);
+    let excludes = Vec::from_iter(user_dir.map(|dir| dir.join("ignore")));
+    let mut config = Config { git_dir, excludes, files_read: 0 };
+    for file in files {
+        config.read(&file, true);
+    }
+    config.excludes.push(common_dir.join("info/exclude"));
+    config.excludes.iter().filter_map(|file| read_start(&top.join(file), SCENARIO_FILE_BYTES)).collect()
+}
+
+/// In a linked worktree or a submodule, `.git` is a file that names the folder.
+fn git_dir(top: &Path) -> PathBuf {
+    let link = text_of(&top.join(".git"));
+    let dir = top.join(link.strip_prefix("gitdir:").map_or(".git", str::trim));
+    dir.canonicalize().unwrap_or(dir)
+}
+
+fn text_of(file: &Path) -> String {
+    decode(&read_start(file, SCENARIO_FILE_BYTES).unwrap_or_default()).into_owned()
+}
+
+struct Config {
+    git_dir: PathBuf,
+    /// The value of `core.excludesFile`, and those that replace it under a condition that is not evaluated.
+    excludes: Vec<PathBuf>,
+    files_read: usize,
+}
+
+impl Config {
+    /// A file that `is_certain` to apply replaces earlier values. Any other adds to them, which errs towards privacy.
+    fn read(&mut self, file: &Path, is_certain: bool) {
+        self.files_read += 1;
+        if self.files_read > MAX_FILES {
+            return;
+        }
+        let folder = file.parent().unwrap_or(file);
+        let text = text_of(file).replace("\r\n", "\n").replace("\\\n", "");
+        let mut header = "";
+        for mut line in text.lines().map(str::trim) {
+            if let Some(rest) = line.strip_prefix('[') {
+                (header, line) = rest.split_once("\"]").or(rest.split_once(']')).unwrap_or_default();
+            }
+            let Some((key, value)) = line.split_once('=') else { continue };
+            let (section, subsection) = header.split_once('"').unwrap_or((header, ""));
+            let path = real_path(unquote(value));
+            match format!("{}.{}", section.trim(), key.trim()).to_lowercase().as_str() {
+                "core.excludesfile" if subsection.is_empty() => {
+                    if is_certain {
+                        self.excludes.clear();
+                    }
+                    self.excludes.push(path);
+                }
+                "include.path" => self.read(&folder.join(path), is_certain),
+                "includeif.path" => match self.holds(subsection, folder) {
+                    Some(true) => self.read(&folder.join(path), is_certain),
+                    Some(false) => {}
+                    None => self.read(&folder.join(path), false),
+                },
+                _ => {}
+            }
+        }
+    }
+
+    /// Evaluates the condition of an `includeIf` in a file of `folder`. `None` unless it is about the repository's path.
+    fn holds(&self, condition: &str, folder: &Path) -> Option<bool> {
+        let (keyword, written) = condition.split_once(':')?;
+        let mode = match keyword {
+            "gitdir" => Mode::NO_MATCH_SLASH_LITERAL,
+            "gitdir/i" => Mode::NO_MATCH_SLASH_LITERAL | Mode::IGNORE_CASE,
+            _ => return None,
+        };
+        let mut pattern = written.strip_prefix("./").map_or_else(|| real_path(written), |rest| folder.join(rest));
+        if pattern.is_relative() {
+            pattern = Path::new("**").join(pattern);
+        }
+        pattern = pattern.canonicalize().unwrap_or(pattern);
+        if written.ends_with('/') {
+            pattern.push("**");
+        }
+        let [pattern, git_dir] = [&pattern, &self.git_dir].map(|it| it.to_string_lossy().replace(MAIN_SEPARATOR, "/"));
+        Some(wildmatch(pattern.as_str().into(), git_dir.as_str().into(), mode))
+    }
+}
+
+/// A value without its quotes, backslashes and comment.
+fn unquote(written: &str) -> String {
+    let mut value = String::new();
+    let mut is_quoted = false;
+    let mut letters = written.chars();
+    while let Some(letter) = letters.next() {
+        match letter {
+            '"' => is_quoted = !is_quoted,
+            '\\' => value.extend(letters.next()),
+            '#' | ';' if !is_quoted => break,
+            _ => value.push(letter),
+        }
+    }
+    value.trim().to_owned()
+}

@@ -1,0 +1,149 @@
+//! A folder as the content of one input.
+//!
+//! After a header, each entry is a line `LENGTH PATH` and that many bytes. A folder with withheld files has another
+//! header and needs recording format 3. The line of such a file is `LENGTH:SIZE:REASON:FORM PATH`, where `LENGTH` is `-`
+//! if the content is absent.
+
+use super::manifest::Outcome;
+use crate::session::{Entry, Input};
+use std::sync::Arc;
+
+const HEADER: &[u8] = b"\0swarmlab folder\n";
+const WITHHOLDING_HEADER: &[u8] = b"\0swarmlab folder with withheld files\n";
+
+/// What the lab knows about a withheld file's content without reading it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Form {
+    Text,
+    /// It starts with `#!`, but lacks the execute permission.
+    Script,
+    /// It starts with `#!`.
+    Executable,
+    /// Only the Docker client gets the content.
+    StandIn,
+}
+
+impl Form {
+    const ALL: [Self; 4] = [Self::Text, Self::Script, Self::Executable, Self::StandIn];
+
+    /// Recordings store these words, so they must not change.
+    fn word(self) -> &'static str {
+        match self {
+            Self::Text => "text",
+            Self::Script => "script",
+            Self::Executable => "executable",
+            Self::StandIn => "stand-in",
+        }
+    }
+}
+
+/// All that a recording reveals of an unread file, besides its path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Withheld {
+    pub size: u64,
+    pub reason: Outcome,
+    pub form: Form,
+}
+
+impl Withheld {
+    fn parse(text: &str) -> Option<Self> {
+        let (size, rest) = text.split_once(':')?;
+        let (reason, form) = rest.split_once(':')?;
+        Some(Self {
+            size: size.parse::<u32>().ok()?.into(),
+            reason: Outcome::from_word(reason)?,
+            form: Form::ALL.into_iter().find(|known| known.word() == form)?,
+        })
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Member<'a> {
+    /// It is relative and has no line break. That of a folder ends in `/`.
+    pub path: &'a str,
+    /// Only a withheld file can lack it.
+    pub content: Option<&'a [u8]>,
+    pub withheld: Option<Withheld>,
+}
+
+impl<'a> Member<'a> {
+    pub(crate) fn new(path: &'a str, content: &'a [u8], withheld: Option<&Withheld>) -> Self {
+        Self { path, content: Some(content), withheld: withheld.copied() }
+    }
+}
+
+pub(crate) fn pack(members: &[Member<'_>]) -> Vec<u8> {
+    let header = if members.iter().any(|member| member.withheld.is_some()) { WITHHOLDING_HEADER } else { HEADER };
+    let mut packed = header.to_vec();
+    for member in members {
+        let mut fields = member.content.map_or_else(|| "-".to_owned(), |content| content.len().to_string());
+        if let Some(Withheld { size, reason, form }) = member.withheld {
+            fields += &format!(":{size}:{}:{}", reason.word(), form.word());
+        }
+        packed.extend_from_slice(format!("{fields} {}\n", member.path).as_bytes());
+        packed.extend_from_slice(member.content.unwrap_or_default());
+    }
+    packed
+}
+
+/// The members of a packed folder; `None` for an ordinary file.
+pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<Member<'_>>> {
+    let withholding = packed.strip_prefix(WITHHOLDING_HEADER);
+    let mut rest = withholding.or(packed.strip_prefix(HEADER))?;
+    let mut members = Vec::new();
+    while !rest.is_empty() {
+        let end = rest.iter().position(|byte| *byte == b'\n')?;
+        let (mut length, path) = str::from_utf8(&rest[..end]).ok()?.split_once(' ')?;
+        rest = &rest[end + 1..];
+        let mut member = Member { path, content: None, withheld: None };
+        if withholding.is_some()
+            && let Some((first, others)) = length.split_once(':')
+        {
+            length = first;
+            member.withheld = Some(Withheld::parse(others)?);
+        }
+        if length != "-" || member.withheld.is_none() {
+            let (content, after) = rest.split_at_checked(length.parse().ok()?)?;
+            member.content = Some(content);
+            rest = after;
+        }
+        members.push(member);
+    }
+    Some(members)
+}
+
+impl Entry {
+    /// The packed folder that this input imports, if that has withheld files.
+    pub(crate) fn withholding_folder(&self) -> Option<&[u8]> {
+        let (Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. }) = &self.input else {
+            return None;
+        };
+        content.starts_with(WITHHOLDING_HEADER).then_some(&**content)
+    }
+
+    /// This input with the content of only those withheld files whose path `is_kept`.
+    pub(crate) fn redacted(&self, is_kept: impl Fn(&str) -> bool) -> Self {
+        let Some(mut members) = self.withholding_folder().and_then(unpack) else { return self.clone() };
+        for member in members.iter_mut().filter(|member| member.withheld.is_some() && !is_kept(member.path)) {
+            member.content = None;
+        }
+        self.with_content(pack(&members).into())
+    }
+
+    fn with_content(&self, new: Arc<[u8]>) -> Self {
+        let mut entry = self.clone();
+        if let Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } = &mut entry.input {
+            *content = new;
+        }
+        entry
+    }
+
+    /// Whether this is the input `earlier`, perhaps with the content of files that have been read since.
+    pub(crate) fn covers(&self, earlier: &Self) -> bool {
+        let Some(old) = earlier.withholding_folder().and_then(unpack) else { return self == earlier };
+        let Some(new) = self.withholding_folder().and_then(unpack) else { return false };
+        self.with_content(Arc::default()) == earlier.with_content(Arc::default())
+            && new.len() == old.len()
+            && new.into_iter().zip(old).all(|(new, old)| old == new || old == Member { content: None, ..new })
+    }
+}

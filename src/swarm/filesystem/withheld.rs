@@ -1,0 +1,198 @@
+//! Imported files whose content enters a recording only if something reads it.
+//!
+//! Disks, images and volumes hold a placeholder, which is listed, mounted, copied and appended to like any content.
+//! Only [`WithheldFiles`] leads from it to the real content, and it logs each use. A run therefore cannot depend on a
+//! file that is not in the log. See docs/internals/saving.md.
+
+use super::tree::File;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// The `strerror` text for a file that the opened recording has only by name.
+const UNAVAILABLE: &str = "its content is not in the recording";
+const MARKER: &str = "\0swarmlab withheld file ";
+/// A script can look for any number of paths, so missing ones are logged only while the log is shorter than this.
+const MAX_LOGGED: usize = 10_000;
+
+/// The line that takes the place of a file's content, with whatever has been appended since.
+struct Placeholder<'a> {
+    id: usize,
+    size: usize,
+    /// The line ends in CRLF at first. A build step that converts line endings thereby need not read the file.
+    keeps_carriage_returns: bool,
+    appended: &'a [u8],
+}
+
+impl<'a> Placeholder<'a> {
+    fn parse(stored: &'a [u8]) -> Option<Self> {
+        let rest = stored.strip_prefix(b"#!").unwrap_or(stored).strip_prefix(MARKER.as_bytes())?;
+        let end = rest.iter().position(|byte| *byte == b'\n')?;
+        let line = str::from_utf8(&rest[..end]).ok()?;
+        let (id, size) = line.trim_end().split_once(' ')?;
+        Some(Self {
+            id: id.parse().ok()?,
+            size: size.parse::<u32>().ok()? as usize,
+            keeps_carriage_returns: line.ends_with('\r'),
+            appended: &rest[end + 1..],
+        })
+    }
+
+    fn expand(&self, content: &Arc<[u8]>) -> Arc<[u8]> {
+        if self.keeps_carriage_returns && self.appended.is_empty() {
+            return content.clone();
+        }
+        let kept = content.iter().filter(|byte| self.keeps_carriage_returns || **byte != b'\r');
+        kept.chain(self.appended).copied().collect()
+    }
+}
+
+impl File {
+    /// The size that a listing shows.
+    pub(crate) fn size(&self) -> usize {
+        Placeholder::parse(&self.content).map_or(self.content.len(), |it| it.size.saturating_add(it.appended.len()))
+    }
+
+    pub(crate) fn is_withheld(&self) -> bool {
+        Placeholder::parse(&self.content).is_some()
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct WithheldFile {
+    /// `None` if it comes from a recording in which it was not read.
+    pub content: Option<Arc<[u8]>>,
+    /// What every reader but the Docker client gets of a binary or large file.
+    pub stand_in: Option<Arc<[u8]>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Access {
+    /// The content of a withheld file was used. Files are numbered in the order in which they were added.
+    Read(usize),
+    /// The content of a withheld file was needed, but the recording lacks it.
+    Unavailable(usize),
+    /// Something looked for a host's path that an import has left out.
+    Missing(String),
+}
+
+#[derive(Default)]
+struct AccessLog {
+    count: u64,
+    /// The value of `count` after the latest access of each kind.
+    latest: BTreeMap<Access, u64>,
+}
+
+#[derive(Clone, Default)]
+struct Table {
+    files: Vec<WithheldFile>,
+    /// Absolute paths. That of a folder ends in a slash.
+    left_out: Vec<String>,
+    /// All clones share it, because a command's result may depend on what a discarded copy of the world has read.
+    /// The model only writes to it, so the sharing cannot change a run.
+    log: Arc<Mutex<AccessLog>>,
+}
+
+/// The withheld files of a lab. Every host has the same table, since placeholders travel between hosts.
+#[derive(Clone, Default)]
+pub(crate) struct WithheldFiles(Option<Arc<Table>>);
+
+/// Shows no content.
+impl fmt::Debug for WithheldFiles {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("WithheldFiles")
+    }
+}
+
+/// Disks are compared by their placeholders, so that a comparison reads nothing.
+impl PartialEq for WithheldFiles {
+    fn eq(&self, _other: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for WithheldFiles {}
+
+impl WithheldFiles {
+    fn table_mut(&mut self) -> &mut Table {
+        Arc::make_mut(self.0.get_or_insert_default())
+    }
+
+    /// Adds a file, and returns its placeholder. That of a script starts with `#!` too.
+    pub(crate) fn add(&mut self, file: WithheldFile, size: u64, is_script: bool) -> Arc<[u8]> {
+        let files = &mut self.table_mut().files;
+        let id = files.len();
+        files.push(file);
+        let start = if is_script { "#!" } else { "" };
+        format!("{start}{MARKER}{id} {size}\r\n").into_bytes().into()
+    }
+
+    pub(crate) fn add_left_out(&mut self, path: String) {
+        self.table_mut().left_out.push(path);
+    }
+
+    /// An empty table with the same log, for a session that repeats the same imports.
+    pub(crate) fn for_rerun(&self) -> Self {
+        Self(self.0.as_ref().map(|table| Arc::new(Table { log: table.log.clone(), ..Table::default() })))
+    }
+
+    fn find<'a>(&self, stored: &'a [u8]) -> Option<(Placeholder<'a>, &WithheldFile)> {
+        let table = self.0.as_ref()?;
+        let placeholder = Placeholder::parse(stored)?;
+        let file = table.files.get(placeholder.id)?;
+        Some((placeholder, file))
+    }
+
+    /// What a program gets from a file with the `stored` content. The error is a `strerror` text.
+    pub(crate) fn read(&self, stored: &Arc<[u8]>) -> Result<Arc<[u8]>, String> {
+        match self.find(stored) {
+            Some((placeholder, WithheldFile { stand_in: Some(stand_in), .. })) => Ok(placeholder.expand(stand_in)),
+            _ => self.read_exactly(stored),
+        }
+    }
+
+    /// Like [`Self::read`], for a secret, a config or another file that a stand-in cannot replace.
+    pub(crate) fn read_exactly(&self, stored: &Arc<[u8]>) -> Result<Arc<[u8]>, String> {
+        let Some((placeholder, file)) = self.find(stored) else { return Ok(stored.clone()) };
+        let Some(content) = &file.content else {
+            self.record(Access::Unavailable(placeholder.id));
+            return Err(UNAVAILABLE.into());
+        };
+        self.record(Access::Read(placeholder.id));
+        Ok(placeholder.expand(content))
+    }
+
+    /// Reports a path of a host that was looked for in vain.
+    pub(crate) fn note_missing(&self, path: &str) {
+        let Some(table) = &self.0 else { return };
+        if table.left_out.iter().any(|it| it == path || (it.ends_with('/') && path.starts_with(it))) {
+            self.record(Access::Missing(path.to_owned()));
+        }
+    }
+
+    #[inline]
+    fn log(&self) -> Option<MutexGuard<'_, AccessLog>> {
+        Some(self.0.as_ref()?.log.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    fn record(&self, access: Access) {
+        let Some(mut log) = self.log() else { return };
+        if log.latest.len() < MAX_LOGGED || !matches!(access, Access::Missing(_)) {
+            log.count += 1;
+            let count = log.count;
+            log.latest.insert(access, count);
+        }
+    }
+
+    /// The number of accesses so far, by all clones.
+    #[inline]
+    pub(crate) fn access_count(&self) -> u64 {
+        self.log().map_or(0, |log| log.count)
+    }
+
+    /// The distinct accesses after the first `count`.
+    pub(crate) fn accesses_since(&self, count: u64) -> Vec<Access> {
+        let Some(log) = self.log() else { return Vec::new() };
+        log.latest.iter().filter(|(_, at)| **at > count).map(|(access, _)| access.clone()).collect()
+    }
+}

@@ -1,0 +1,119 @@
+//! Which real files swarmlab reads and writes, and who may read its copies.
+
+use super::{LAB, WEB, assert_dummies, assert_has, assert_private, key, project, share};
+use crate::support::sandbox::Sandbox;
+
+#[test]
+fn an_opened_recording_reaches_real_files_only_through_typed_commands() {
+    let sandbox = project("foreign", &[("mine", "DUMMY_mine"), ("typed", "DUMMY_typed")]);
+    let plant = "printf 'put app/mine as copy\\nsave planted.rec\\n' > up.sh\n";
+    sandbox.ok(&format!("shell {LAB} --record theirs.rec"), plant);
+    let lines = "bash up.sh\n. up.sh\neval \"$(cat up.sh)\"\ntouch a\nundo\nssh m1 bash up.sh\n\
+        F=typed; put app/$F as b\nsave continued.rec\n";
+    let result = sandbox.run("play theirs.rec --plain", lines);
+    for command in ["put", "save"] {
+        let refusals = result.stderr.matches(&format!("type the `{command}` command yourself")).count();
+        assert_eq!(refusals, 4, "{}", result.stderr);
+    }
+    assert!(!sandbox.0.join("planted.rec").exists());
+    assert_dummies(&sandbox, "continued.rec", "typed");
+    sandbox.ok("play continued.rec --plain", "true\n");
+
+    sandbox.ok(&format!("shell {LAB}"), &format!("{plant}touch a\nundo\nbash up.sh\n"));
+    assert_dummies(&sandbox, "planted.rec", "mine");
+}
+
+#[test]
+#[cfg(unix)]
+fn the_excludes_file_is_found_as_git_finds_it() {
+    let set_a = "[core]\nexcludesFile = ~/ignore-a\n";
+    let cases: [(&[(&str, &str)], &str); 7] = [
+        (&[(".gitconfig", set_a), ("config/git/ignore", "b")], "b"),
+        (&[("config/git/config", "[Core] EXCLUDESFILE=\"~/ignore-a\" ; mine\r\n")], "b"),
+        (&[(".gitconfig", set_a), (".git/config", "[core]\n\texcludesfile = ignore-b\n")], "a"),
+        (&[(".gitconfig", "[include]\npath = more\npath = .gitconfig\n"), ("more", set_a)], "b"),
+        (&[(".gitconfig", "[includeIf \"gitdir:~/\"]\npath = more\n"), ("more", set_a)], "b"),
+        (&[(".gitconfig", "[includeIf \"gitdir:~/other/\"]\npath = more\n"), ("more", set_a)], "a b"),
+        (
+            &[
+                ("app/.git", "gitdir: ../.git/worktrees/app\n"),
+                (".git/worktrees/app/commondir", "../..\n"),
+                (".git/info/exclude", "/a"),
+            ],
+            "b",
+        ),
+    ];
+    for (number, (files, expected)) in cases.into_iter().enumerate() {
+        let sandbox = project(&format!("excludes-{number}"), &[("a", "DUMMY_a"), ("b", "DUMMY_b")]);
+        for (path, text) in [("ignore-a", "a"), ("ignore-b", "b")].iter().chain(files) {
+            sandbox.write(path, text);
+        }
+        share(&sandbox, "");
+        assert_dummies(&sandbox, "lab.rec", expected);
+    }
+}
+
+#[test]
+fn a_copied_scenario_keeps_confidential_files_private() {
+    let scenario = "format = 1\nname = 't'\nduration = '1m'\ncluster = { managers = 1 }\nfiles = { app = '.' }\n";
+    let files = [("t.toml", scenario), ("id_rsa", &key("a")), ("notes.md", "a"), ("../.gitignore", "notes.md")];
+    let sandbox = project("copied", &files);
+    let result = sandbox.run("new copy/mine --from app/t.toml", "");
+    for file in ["id_rsa", "notes.md"] {
+        assert_has(&result.stderr, file);
+        assert_private(&sandbox, &format!("copy/{file}"));
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn a_tilde_in_a_real_path_is_the_home_folder() {
+    let sandbox = project("tilde", &[]);
+    let output = sandbox.ok(&format!("shell {LAB}"), "put ~/app/stack.yml as s\ncat s\nsave ~/app/lab.rec\n");
+    assert_has(&output, "services:");
+    assert_has(&sandbox.read("app/lab.rec"), "services:");
+}
+
+#[test]
+fn a_note_in_the_past_is_refused() {
+    let script = "wait 1m\nseek 30s\nnote early; echo status $?\nfork\nnote kept\n";
+    let sandbox = Sandbox::empty("folders-note");
+    assert_has(&sandbox.ok(&format!("shell {LAB} --record lab.rec"), script), "status 1");
+    assert_has(&sandbox.read("lab.rec"), "note kept");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_recording_over_the_size_limit_replaces_nothing() {
+    let sandbox = project("oversized", &[]);
+    // A recording takes six bytes for each of these characters.
+    sandbox.write("wide", &"\x01".repeat(1 << 20));
+    let script = format!("save lab.rec\n{}save lab.rec\n", "put wide as wide\n".repeat(11));
+    let result = sandbox.run(&format!("shell {LAB}"), &script);
+    assert_eq!(result.status, Some(1));
+    assert_has(&result.stderr, "the limit is");
+    sandbox.ok("play lab.rec --plain", "true\n");
+}
+
+#[test]
+#[ignore = "slow"]
+fn screenshots_drills_and_shrunk_scenarios_guard_an_ignored_file() {
+    let stack = format!("{WEB}    configs: [c]\nconfigs:\n  c: {{ file: notes.md }}\n");
+    let scenario = "format = 1\nname = 's'\nduration = '10s'\ncluster = { managers = 1, workers = 1 }\n\
+        files = { n = 'notes.md' }\nstep = [{ at = '1s', run = 'grep -q notes n && kill w1' }]\n\
+        expect = [{ always = 'truth.hosts.all(h, h.up)' }]\n";
+    let files = [(".gitignore", "*.md"), ("notes.md", "DUMMY_notes\n"), ("stack.yml", &stack), ("s.toml", scenario)];
+    let sandbox = project("guarded", &files);
+    share(&sandbox, "cat notes.md");
+    for (line, file) in [
+        ("shot lab.rec -o screen.txt", "screen.txt"),
+        ("drill app/stack.yml --only drain --seeds 1 --out out", "out/files/stack-config-1"),
+    ] {
+        assert_has(&sandbox.run(line, "").stderr, "notes.md");
+        assert_dummies(&sandbox, file, "notes");
+        assert_private(&sandbox, file);
+    }
+    let result = sandbox.run("sweep app/s.toml --seeds 1..1 --shrink --out min", "");
+    let (_, named) = result.stderr.split_once("confidential: ").expect(&result.stderr);
+    assert_private(&sandbox, &format!("min/{}", named.lines().next().unwrap()));
+}
