@@ -13,6 +13,7 @@
 //! Source: cli.md, which is based on recordings of version 29.7.2.
 
 mod command;
+mod command_line;
 mod complete;
 pub(crate) mod compose;
 mod daemon_address;
@@ -38,6 +39,7 @@ mod tests;
 mod value;
 
 pub use crate::compat::client::Effect;
+pub(crate) use command_line::{CommandLine, GivenFlag};
 pub use complete::{Completion, CompletionSet, Objects, complete};
 pub(crate) use daemon_address::{DOCKER_HOST, DaemonAddress, DialError, is_daemon_socket};
 pub use help::documentation;

@@ -8,6 +8,7 @@
 mod abandoned;
 pub(crate) mod answer;
 mod attempt;
+mod copies;
 mod course;
 pub mod draft;
 mod evaluation;
@@ -18,6 +19,7 @@ pub mod incident;
 mod input;
 mod keep;
 mod line;
+mod marks;
 mod notice;
 mod options;
 mod own_swarm;

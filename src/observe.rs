@@ -10,6 +10,7 @@ pub mod entries;
 pub(crate) mod events;
 pub(crate) mod feed;
 mod fields;
+pub(crate) mod inspect;
 pub(crate) mod live;
 pub mod look;
 mod nearest;
@@ -324,6 +325,16 @@ pub trait View {
     /// Fails outside a lesson step.
     fn typed(&self, _words: &str, _printed: Option<&str>, _success: Option<bool>) -> Result<bool, String> {
         Err("no step of a lesson has begun".into())
+    }
+    /// The position, from 1, of the last successful command of the current lesson step that matches; 0 if none does.
+    #[doc(hidden)]
+    fn latest(&self, _words: &str) -> Result<usize, String> {
+        Err("no step of a lesson has begun".into())
+    }
+    /// Runs commands on a copy of the cluster, and passes that copy to `read`.
+    #[doc(hidden)]
+    fn after(&self, _commands: &str, _read: &mut dyn FnMut(&dyn View)) -> Result<(), String> {
+        Err("`after` is evaluated only in a step's check, once the rest of that check holds".into())
     }
     /// Whether the comma-separated `items`, apart from those in `except`, are preserved in the current lesson step.
     ///

@@ -29,6 +29,7 @@ mod leaderless;
 mod lint;
 pub(crate) mod order;
 mod parse;
+mod query;
 mod resources;
 pub(crate) mod score;
 mod select;
@@ -244,6 +245,17 @@ impl Condition {
     /// Returns the source of the clauses that have no built-in description ([`UnmetCondition::Other`]), in order.
     pub fn unspoken(&self, hide_commands: bool) -> Vec<String> {
         lack::undescribed_parts(&self.tree, &self.source, hide_commands)
+    }
+
+    /// The required clauses that call `after`, each with its index among [`Self::unspoken`].
+    pub(crate) fn trials(&self, hide_commands: bool) -> Vec<(usize, Self)> {
+        let parts = lack::trial_parts(&self.tree, hide_commands);
+        parts.into_iter().map(|(place, part)| (place, Self::new(&self.source, part.clone()))).collect()
+    }
+
+    /// The condition without its [trials](Self::trials).
+    pub(crate) fn without_trials(&self) -> Self {
+        Self::new(&self.source, lack::without_trials(&self.tree))
     }
 
     /// Whether all required clauses hold, ignoring those that require a command for which `ignore` returns true.

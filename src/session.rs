@@ -9,6 +9,7 @@ mod background;
 mod calls;
 pub(crate) mod changes;
 mod command_log;
+mod command_pattern;
 mod command_trace;
 mod complete;
 mod decision;
@@ -52,6 +53,7 @@ pub(crate) use crate::compat::wording::Wording;
 pub(crate) use crate::shell::Transcript;
 pub(crate) use background::TrafficSwitch;
 pub use command_log::CompletedCommand;
+pub(crate) use command_pattern::CommandPattern;
 pub(crate) use command_trace::StepCommands;
 pub use complete::Completions;
 pub(crate) use diagnosis::AssessmentCache;
@@ -340,9 +342,13 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(Directive::Restrict | Directive::Rules(_) | Directive::CurrentWording | Directive::Extensions(_)) => {
-                self.start_lines(id, &Marker::PlainNote.append_to(text), None)
-            }
+            Some(
+                Directive::Restrict
+                | Directive::Rules(_)
+                | Directive::CurrentWording
+                | Directive::ParsedMatching
+                | Directive::Extensions(_),
+            ) => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
             _ => self.start_lines(id, text, None),
         }
     }

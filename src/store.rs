@@ -20,6 +20,7 @@ mod hand_in;
 mod history;
 mod listing;
 mod local_storage;
+mod marks;
 mod open;
 mod record_file;
 mod report;

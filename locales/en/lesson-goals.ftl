@@ -45,3 +45,23 @@ lesson_wrong_founder = The swarm was started on { $host }, but this step needs i
 lesson_too_early = This command came too early: the cluster is not ready for it yet. Run `wait { $seconds }s`, then repeat it.
 lesson_stalled = This command keeps waiting, because tasks of `{ $name }` cannot run. Press Ctrl-C to return to the prompt. The error is:
 lesson_confidence_first = Give your confidence level before you run a command.
+
+## What a step must preserve
+
+lesson_rules = You must not: { $rules }.
+lesson_rule_stop = stop { $names }
+lesson_rule_remove = remove { $names }
+lesson_rule_change = change the { $setting } of { $names }
+lesson_rule_either = { $first } or { $second }
+lesson_rule_nodes = nodes
+lesson_rule_services = existing services
+lesson_rule_role = role
+lesson_rule_availability = availability
+lesson_rule_replicas = replica count
+lesson_rule_image = image
+
+## Trials on copies of the cluster
+
+lesson_todo_trials = Your work will be tested on copies of the cluster in a few seconds. Press Enter to advance time.
+lesson_trials_failed = Tested on copies of the cluster:
+lesson_trial_unfinished = A test could not be finished, because it took too long

@@ -132,3 +132,7 @@ lesson_student_about = Work that you hand in needs your student id, which cannot
 lesson_student_prompt = Type your id, or only press Enter to practise:
 lesson_student_is = Your id is { $student }. To change it, start with `--student ID`.
 lesson_not_in_swarm = `{ $name }` is a lab feature that Swarm does not have, so this lesson does not allow it; use Docker's commands
+lesson_practice = This attempt is practice: it has no student id, and you cannot add one later.
+lesson_retake = You saw the answer to this challenge in another attempt, so it does not count as solved unaided.
+lesson_grade_retake = Retake: the answer to a challenge had been shown in another attempt, and its mark was kept.
+lesson_challenge_presented = Challenge: Page Down leads to the solution.

@@ -61,5 +61,5 @@ next_declare_port = If the real image listens on port { $port }, declare that wi
 next_may_be_private = This may be intended. Clients on the service's networks can reach it by name, without a published port.
 next_check_image = Check that this is the intended image. The port of a data store is usually kept private.
 answer_also_applies = A note of the same kind applies to { $services }.
-lesson_why_withheld = In a challenge, `why` leaves the repair for you to find.
+lesson_why_withheld = In a challenge and just before one, `why` leaves the repair for you to find.
 cause_guess_not_published = No service publishes port { $port }. swarmlab does not know the image of { $service }, and guesses that it listens there.

@@ -36,3 +36,23 @@ lesson_wrong_founder = Кластер создан на { $host }, а в это�
 lesson_too_early = Команда выполнена слишком рано: кластер к ней ещё не готов. Выполните `wait { $seconds }s` и повторите её.
 lesson_stalled = Команда не завершается, потому что задачи `{ $name }` не могут работать. Нажмите Ctrl-C, чтобы вернуться к командной строке. Ошибка:
 lesson_confidence_first = Чтобы продолжить, укажите, насколько вы уверены в прогнозе.
+
+## What a step must preserve
+
+lesson_rules = Нельзя: { $rules }.
+lesson_rule_stop = выключать { $names }
+lesson_rule_remove = удалять { $names }
+lesson_rule_change = менять { $setting } ({ $names })
+lesson_rule_either = { $first } или { $second }
+lesson_rule_nodes = узлы
+lesson_rule_services = имеющиеся сервисы
+lesson_rule_role = роль
+lesson_rule_availability = доступность
+lesson_rule_replicas = число реплик
+lesson_rule_image = образ
+
+## Trials on copies of the cluster
+
+lesson_todo_trials = Через несколько секунд ваша работа будет проверена на копиях кластера. Enter продвигает время.
+lesson_trials_failed = Проверка на копиях кластера:
+lesson_trial_unfinished = Одну из проверок не удалось завершить: она шла слишком долго

@@ -131,7 +131,7 @@ pub enum Input {
     Graphical(bool),
     /// Saves the lab even if it is unchanged.
     Keep,
-    /// Another tab has changed the storage, so the last writes were not applied. `retry` repeats the save.
+    /// Another tab has changed the storage. `retry` repeats the last save, whose writes were not applied.
     Conflict {
         items: BTreeMap<String, String>,
         retry: bool,

@@ -50,6 +50,9 @@ impl Running {
         let typed = !matches!(input, Input::Tick(_));
         let quit = self.apply(input)? == TerminalAction::Quit || self.lab.is_over();
         self.serve_uploads();
+        if let Some((timeline, presenter)) = self.lab.attempt_mut() {
+            self.autosave.poll_marks(timeline, presenter);
+        }
         let saves = self.lab.timeline_mut().take_saves();
         let mut saves: Vec<String> = saves.iter().map(|name| name.trim_start_matches("~/").to_owned()).collect();
         // The page asks for these separately, with what other tabs have stored since.
@@ -152,6 +155,9 @@ impl Running {
             Input::Keep => self.autosave.request_save(),
             Input::Conflict { items, retry } => {
                 self.storage.refresh(items);
+                if let Some((timeline, presenter)) = lab.attempt_mut() {
+                    self.autosave.inherit_marks(timeline, presenter);
+                }
                 if retry {
                     self.autosave.request_save();
                 }

@@ -1,9 +1,11 @@
 //! What the page shows of the store: the list of saved labs, and the file to hand in.
 
 use super::protocol::Problem;
-use crate::i18n::Locale;
+use crate::i18n::{Locale, Text, t};
+use crate::lesson::Claim;
 use crate::lesson::progress::State;
-use crate::store::{Entry, Group, HandIn, Listing, Row, Store, file_name};
+use crate::session::Recording;
+use crate::store::{Entry, Group, HandIn, Listing, Row, Store, file_name, with_id_warning};
 use serde::Serialize;
 
 /// The saved labs, by id.
@@ -31,7 +33,7 @@ struct SavedRow {
 pub struct Submission {
     name: String,
     recording: String,
-    /// A sentence with its name and its grade.
+    /// Its name and its results, after a warning if it has no student id.
     result: String,
     /// It holds a better version than the open lab.
     is_other_version: bool,
@@ -41,8 +43,12 @@ pub struct Submission {
 
 impl Submission {
     pub(super) fn new(file: HandIn, lesson: &str, store: &Store, locale: Locale) -> Self {
+        let challenges = file.score.and_then(|score| score.challenges).filter(|challenges| challenges.total > 0);
+        let unaided = challenges.map(|it| t!(lesson_unaided, unaided = it.unaided, total = it.total));
+        let result = Text::join([file.saved_as(&file.name)].into_iter().chain(unaided), " ");
+        let student = Recording::parse(&file.text).ok().and_then(|it| Claim::of(&it)?.1.student(&it));
         Self {
-            result: file.saved_as(&file.name).render(locale),
+            result: with_id_warning(student.as_deref(), result).render(locale),
             name: file.name,
             recording: file.text,
             is_other_version: !file.is_present,

@@ -80,6 +80,9 @@ pub fn run(
         perform_file_io(lab, saver);
         lab.take_typed().iter().for_each(|line| history.add(line));
         let autosave = &mut saver.autosave;
+        if let Some((timeline, presenter)) = lab.attempt_mut() {
+            autosave.poll_marks(timeline, presenter);
+        }
         autosave.update(lab.timeline().present(), lab.lesson());
         lab.set_save_warning(autosave.failure());
         lab.set_submission(lab.lesson().filter(|_| notes.is_none()).and_then(|lesson| autosave.submission(lesson)));

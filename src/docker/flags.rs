@@ -324,6 +324,11 @@ impl ParsedFlags {
         self.given.iter().map(|(name, _)| *name)
     }
 
+    /// The flags that were given with their values, in order.
+    pub(super) fn pairs(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        self.given.iter().map(|(name, value)| (*name, value.as_str()))
+    }
+
     /// Whether a flag was given (pflag's `Changed`).
     pub fn changed(&self, name: &str) -> bool {
         self.given.iter().any(|(given, _)| *given == name)

@@ -14,6 +14,7 @@ pub use recorded::Draft;
 use std::fmt::Write;
 
 const SKELETON: &str = r#"wording = "current"
+matching = "parsed"
 guidance = "fading"
 extensions = []
 minutes = 10

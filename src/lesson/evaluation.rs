@@ -5,13 +5,14 @@
 //! not complete a step.
 
 use super::Step;
+use super::copies::{Copies, Failure, Trials, changes_cluster};
 use super::keep::{Inventory, Keep, Loss};
 use super::own_swarm::{OwnSwarms, OwnView};
 use crate::engine::Time;
 use crate::i18n::{self, Locale};
 use crate::observe::{Container, Host, Network, Node, Raft, Root, Service, Task, Text, View};
 use crate::predicate::{Subject, UnmetCondition, Verdict, Watcher};
-use crate::session::{Session, TerminalId, is_read_only_line};
+use crate::session::{CommandPattern, Session, TerminalId, is_read_only_line};
 use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
 use std::borrow::Cow;
@@ -33,6 +34,9 @@ pub struct StepView<'a> {
     counts_running: bool,
     /// Whether `why` counts as having printed any text.
     assumes_why_matches: bool,
+    own: &'a OwnSwarms,
+    /// Set while the trials of a check are evaluated.
+    copies: Option<&'a Copies>,
 }
 
 /// Whether a command is read-only. `load` is excluded, because it takes too long to make the student repeat it.
@@ -52,7 +56,13 @@ impl<'a> StepView<'a> {
             baseline: None,
             counts_running: false,
             assumes_why_matches: false,
+            own,
+            copies: None,
         }
+    }
+
+    pub(super) fn with_copies(self, copies: &'a Copies) -> Self {
+        Self { copies: Some(copies), ..self }
     }
 }
 
@@ -100,17 +110,26 @@ impl View for StepView<'_> {
         Some(&self.before)
     }
     fn typed(&self, words: &str, printed: Option<&str>, success: Option<bool>) -> Result<bool, String> {
+        let pattern = CommandPattern::parse(self.session, words)?;
         let records = self.session.done_since(self.commands_before);
         let (first, counted) = (self.session.done() - records.len(), self.counted.filter(|_| is_read_only(words)));
         let running = self.counts_running.then(|| self.session.running_commands()).into_iter().flatten();
         Ok(records.iter().map(|record| &**record).chain(running).enumerate().any(|(number, record)| {
+            let printed = if self.assumes_why_matches && record.is("why") { None } else { printed };
             counted.is_none_or(|counted| counted.contains(&(first + number)))
-                && record.is(words)
-                && success.is_none_or(|success| record.succeeded() == success)
-                && printed.is_none_or(|text| {
-                    record.printed(text, self.session.wording()) || (self.assumes_why_matches && record.is("why"))
-                })
+                && pattern.matches(record, printed, success)
         }))
+    }
+    fn latest(&self, words: &str) -> Result<usize, String> {
+        let pattern = CommandPattern::parse(self.session, words)?;
+        let mut records = self.session.done_since(self.commands_before).iter();
+        Ok(records.rposition(|record| pattern.matches(record, None, Some(true))).map_or(0, |index| index + 1))
+    }
+    fn after(&self, commands: &str, read: &mut dyn FnMut(&dyn View)) -> Result<(), String> {
+        let Some(copies) = self.copies else { return self.now.after(commands, read) };
+        let copy = copies.after(commands)?;
+        read(&StepView::new(&copy, &copies.origin, self.own));
+        Ok(())
     }
     fn kept(&self, items: &str, except: &str) -> Result<bool, String> {
         let (keep, now) = (Keep::parse(items, except)?, self.now.inventory());
@@ -160,7 +179,9 @@ pub struct StepEvaluator {
     was_held: bool,
     /// The check has failed only on the text of `why`.
     pub(super) missed_why: bool,
+    /// The check without its trials.
     check: Watcher,
+    trials: Trials,
     /// Number of finished commands processed.
     commands_seen: usize,
     /// The indices of the commands that finished while the rest of the check held.
@@ -194,7 +215,8 @@ impl StepEvaluator {
             has_failed_at_start: false,
             was_held: false,
             missed_why: false,
-            check: watcher(&step.check),
+            check: Watcher::new(step.check.without_trials()),
+            trials: Trials::of(&step),
             commands_seen: session.done(),
             counted: BTreeSet::new(),
             holds_since: None,
@@ -331,8 +353,10 @@ impl StepEvaluator {
         }
         let held = |since: Option<Time>, stable| since.is_some_and(|since| now >= since && now - since >= stable);
         let was_stable = held(self.holds_since, self.step.stable) && self.holds_since.is_some_and(|since| since < now);
+        let was_stable = was_stable && self.trials.pass(&self.step, &start, &own);
+        let finished = session.done_since(self.commands_seen);
         if session.done() > self.commands_seen {
-            if self.step.check.holds_without(&view, &is_read_only) {
+            if self.check.condition().holds_without(&view, &is_read_only) {
                 self.counted.extend(self.commands_seen..session.done());
             }
             self.missed_why |= self.fails_only_on_why(&view);
@@ -342,11 +366,22 @@ impl StepEvaluator {
         }
         let check_view = StepView { counted: Some(&self.counted), ..view };
         let holds = *self.check.judge(&check_view).0 == Verdict::True;
+        match self.trials {
+            Trials::Passed => {}
+            _ if !holds => self.trials = Trials::NotDue,
+            Trials::Due(_) | Trials::Failed(_) if !finished.iter().any(|command| changes_cluster(command)) => {}
+            _ => {
+                self.trials = Trials::Due(Arc::new(session.clone()));
+                self.holds_since = None;
+            }
+        }
         self.holds_since = if holds { self.holds_since.or(Some(now)) } else { None };
         self.find_violation(session, &view);
-        if (was_stable || held(self.holds_since, self.step.stable)) && self.violation.is_none() {
+        let is_stable = held(self.holds_since, self.step.stable) && self.trials.pass(&self.step, &start, &own);
+        if (was_stable || is_stable) && self.violation.is_none() {
             if self.is_attached(session) {
                 (self.was_held, self.holds_since) = (true, None);
+                self.trials = Trials::of(&self.step);
             } else {
                 self.complete(session);
             }
@@ -393,7 +428,24 @@ impl StepEvaluator {
 
     /// If the check holds, the end of its stability period.
     pub fn lasts_until(&self) -> Option<Time> {
-        self.holds_since.filter(|_| !self.is_over()).map(|since| since + self.step.stable)
+        if self.is_over() || self.failed_trials_at().is_some() {
+            return None;
+        }
+        self.holds_since.map(|since| since + self.step.stable)
+    }
+
+    /// If trials have failed on the cluster as it is, the time of the state that they copied.
+    pub(super) fn failed_trials_at(&self) -> Option<Time> {
+        if self.trials.failures().is_empty() { None } else { self.holds_since }
+    }
+
+    /// The failure of the trial that has this entry of `missing`.
+    pub(super) fn failed_trial(&self, place: usize) -> Option<&Failure> {
+        self.trials.failures().iter().find(|failure| failure.place == place)
+    }
+
+    pub(super) fn awaits_trials(&self) -> bool {
+        matches!(self.trials, Trials::Due(_))
     }
 
     fn resolve(&mut self, index: usize, view: &StepView) {
@@ -417,22 +469,41 @@ impl StepEvaluator {
 
     /// Whether the check fails only for want of read-only commands.
     pub(super) fn lacks_only_queries(&self, session: &Session) -> bool {
-        self.holds_since.is_none() && self.step.check.holds_without(&self.view(session), &is_read_only)
+        self.holds_since.is_none() && self.check.condition().holds_without(&self.view(session), &is_read_only)
     }
 
     /// Explains why the check does not hold, with the observed values.
     pub fn missing(&self, session: &Session) -> String {
-        self.step.check.explain(&self.view(session))
+        match self.trials.failures().first() {
+            Some(failure) => failure.explanation.clone(),
+            None => self.step.check.explain(&self.view(session)),
+        }
     }
 
     /// The unmet parts of the check, for display to the student.
     pub fn lacks(&self, session: &Session) -> Vec<UnmetCondition> {
-        self.step.check.lacks(&self.view(session), self.step.challenge)
+        self.unmet(&self.view(session))
+    }
+
+    /// The parts of the check that were unmet when the step began.
+    pub(super) fn lacked_at_start(&self) -> Vec<UnmetCondition> {
+        self.unmet(&self.plain_view(self.start()))
+    }
+
+    /// A trial is listed only once it has failed.
+    fn unmet(&self, view: &StepView) -> Vec<UnmetCondition> {
+        let mut unmet = self.step.check.lacks(view, self.step.challenge);
+        for (trial, _) in self.step.check.trials(self.step.challenge) {
+            if self.failed_trial(trial).is_none() {
+                unmet.retain(|part| !matches!(part, UnmetCondition::Other { place, .. } if *place == trial));
+            }
+        }
+        unmet
     }
 
     /// The objects that the unmet parts of the check are about.
     pub(super) fn subjects(&self, session: &Session) -> Vec<Subject> {
-        self.step.check.subjects(&self.view(session))
+        self.check.condition().subjects(&self.view(session))
     }
 
     /// Whether a matching command was run during the step, even if too early to count.

@@ -95,6 +95,8 @@ pub struct Flow {
     pub foul: Option<String>,
     /// The indices of the challenges whose answer a hint or `why` has shown, or may have.
     pub(super) answers_shown: BTreeSet<usize>,
+    /// A challenge has the mark that it got in another attempt.
+    pub(super) is_retake: bool,
     /// The results of each step.
     pub records: Vec<StepRecord>,
 }
@@ -125,6 +127,7 @@ impl Flow {
             foul: None,
             missed_step: false,
             answers_shown: BTreeSet::new(),
+            is_retake: false,
             records,
         }
     }
@@ -139,6 +142,23 @@ impl Flow {
         matches!(self.phase, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken)
             && self.step().is_some_and(|step| step.challenge)
             && !self.was_answer_shown(self.step_index)
+    }
+
+    /// Whether `why` must leave out its repair. The problem that a challenge poses often arises in the step before it.
+    pub(super) fn withholds_repair(&self) -> bool {
+        let Some(step) = self.step() else { return false };
+        let needs_answer = step.check.source().contains("printed(\"why");
+        let teaches_why = step.solution.iter().any(|line| line.source().starts_with("why"));
+        match self.phase {
+            Phase::Intro => self.is_open_challenge(0),
+            Phase::Done => self.is_open_challenge(self.step_index + 1),
+            _ if needs_answer => false,
+            _ => self.is_in_challenge() || (self.is_open_challenge(self.step_index + 1) && !teaches_why),
+        }
+    }
+
+    fn is_open_challenge(&self, index: usize) -> bool {
+        self.lesson.steps.get(index).is_some_and(|step| step.challenge) && !self.was_answer_shown(index)
     }
 
     pub(super) fn was_answer_shown(&self, step: usize) -> bool {
@@ -355,6 +375,7 @@ impl Flow {
                 self.records.get_mut(self.step_index).into_iter().for_each(|record| record.hints += 1);
                 self.note_unrecorded_answer(session);
             }
+            (Directive::Retake, _) => self.is_retake = true,
             (Directive::AnswerShown(step), _) => {
                 self.answers_shown.extend(self.lesson.step(&step).map(|(index, _)| index))
             }

@@ -127,11 +127,10 @@ impl Guide {
         entered
     }
 
-    /// Tells the session whether the student is in a challenge, if that has changed.
+    /// Tells the session whether the student is in a challenge or just before one, if that has changed.
     fn declare_challenge(&mut self, timeline: &mut Timeline) {
-        // An incident has its own restriction, and a check may need the whole answer of `why`.
-        let reads_why = self.flow.step().is_some_and(|step| step.check.source().contains("printed(\"why"));
-        let is_challenge = self.flow.is_in_challenge() && !reads_why && !timeline.is_restricted();
+        // An incident has its own restriction.
+        let is_challenge = self.flow.withholds_repair() && !timeline.is_restricted();
         if is_challenge != timeline.present().is_in_challenge() && !self.flow.has_pending_fault() {
             let note = if is_challenge { Directive::ChallengeBegins } else { Directive::ChallengeEnds };
             self.record_note(timeline, &note);
@@ -249,7 +248,7 @@ impl Guide {
     }
 
     /// Records a lesson action as a note for the flow.
-    fn record_note(&mut self, timeline: &mut Timeline, note: &Directive) {
+    pub(super) fn record_note(&mut self, timeline: &mut Timeline, note: &Directive) {
         // Lesson actions are ignored while the student is viewing the past.
         if !timeline.is_past() {
             let _ = self.enter(timeline, self.teacher, &note.to_string());
@@ -305,7 +304,9 @@ impl Guide {
 
     /// Stores the student's id in the recording.
     pub fn identify(&mut self, timeline: &mut Timeline, student: &str) {
-        self.record_restart_point(timeline, &Directive::Student(student.into()));
+        self.record_note(timeline, &Directive::Student(student.into()));
+        self.restart_position = timeline.present().position();
+        self.save_snapshot(self.restart_position);
     }
 
     /// Records that a hint was opened.

@@ -84,8 +84,8 @@ impl<'a> Item<'a> {
         self.name.filter(|_| OF_NODE.contains(&self.kinds[0]))
     }
 
-    fn covers(&self, loss: &Loss) -> bool {
-        self.kinds.contains(&loss.kind) && self.name.is_none_or(|name| name == loss.name)
+    fn covers(&self, kind: Kind, name: &str) -> bool {
+        self.kinds.contains(&kind) && self.name.is_none_or(|own| own == name)
     }
 }
 
@@ -120,7 +120,7 @@ impl<'a> Keep<'a> {
     /// The loss that any change before the step causes, if the step keeps the outcome of the previous one.
     pub(super) fn lost_outcome(&self) -> Option<Loss> {
         let loss = Loss { kind: Kind::Outcome, name: String::new(), was: String::new(), is: None };
-        self.items.iter().any(|item| item.covers(&loss)).then_some(loss)
+        self.items.iter().any(|item| item.covers(Kind::Outcome, "")).then_some(loss)
     }
 
     /// The same items, as they apply before the step begins.
@@ -128,10 +128,54 @@ impl<'a> Keep<'a> {
         Self { except: Vec::new(), ..self }
     }
 
+    /// States what would fail an attempt that starts with this inventory. `None` if nothing would.
+    pub(super) fn describe(&self, inventory: &Inventory) -> Option<Text> {
+        let mut parts = Vec::new();
+        parts.extend(self.kept_names(inventory, Kind::Power).map(|names| t!(lesson_rule_stop, names)));
+        let objects = [Kind::Member, Kind::Service, Kind::Network, Kind::Container];
+        let mut objects: Vec<Text> = objects.into_iter().filter_map(|kind| self.kept_names(inventory, kind)).collect();
+        objects.dedup();
+        if !objects.is_empty() {
+            parts.push(t!(lesson_rule_remove, names = Text::join(objects, ", ")));
+        }
+        let mut changes: Vec<(Text, Text)> = Vec::new();
+        for (kind, mut setting) in [
+            (Kind::Role, t!(lesson_rule_role)),
+            (Kind::Availability, t!(lesson_rule_availability)),
+            (Kind::Replicas, t!(lesson_rule_replicas)),
+            (Kind::Image, t!(lesson_rule_image)),
+        ] {
+            let Some(names) = self.kept_names(inventory, kind) else { continue };
+            if let Some((first, _)) = changes.pop_if(|(_, others)| *others == names) {
+                setting = t!(lesson_rule_either, first, second = setting);
+            }
+            changes.push((setting, names));
+        }
+        parts.extend(changes.into_iter().map(|(setting, names)| t!(lesson_rule_change, setting, names)));
+        (!parts.is_empty()).then(|| t!(lesson_rules, rules = Text::join(parts, "; ")))
+    }
+
+    /// The objects that must keep their fact of this kind.
+    fn kept_names(&self, inventory: &Inventory, kind: Kind) -> Option<Text> {
+        let all: Vec<&str> = inventory.all(kind).map(|(name, _)| name).collect();
+        let kept: Vec<&str> = all.iter().copied().filter(|name| self.keeps(kind, name)).collect();
+        match kept.len() {
+            0 => None,
+            2.. if kept == all && OF_NODE.contains(&kind) => Some(t!(lesson_rule_nodes)),
+            3.. if kept == all && matches!(kind, Kind::Service | Kind::Replicas | Kind::Image) => {
+                Some(t!(lesson_rule_services))
+            }
+            _ => Some(Text::Verbatim(kept.join(", "))),
+        }
+    }
+
+    fn keeps(&self, kind: Kind, name: &str) -> bool {
+        self.items.iter().any(|item| item.covers(kind, name)) && !self.except.iter().any(|item| item.covers(kind, name))
+    }
+
     /// The items of `before` that `now` has lost.
     pub(super) fn losses(&self, before: &Inventory, now: &Inventory) -> Vec<Loss> {
-        let is_in = |items: &[Item], loss: &Loss| items.iter().any(|item| item.covers(loss));
-        before.losses(now).into_iter().filter(|loss| is_in(&self.items, loss) && !is_in(&self.except, loss)).collect()
+        before.losses(now).into_iter().filter(|loss| self.keeps(loss.kind, &loss.name)).collect()
     }
 }
 

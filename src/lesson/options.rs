@@ -25,6 +25,8 @@ pub(super) struct StepOptions {
     pub evidence: Vec<Line>,
     /// The services whose tasks are meant to fail.
     pub failures: Vec<String>,
+    /// Other attempts that must complete the step.
+    pub valid: Vec<Line>,
 }
 
 /// By step id.

@@ -4,13 +4,14 @@
 
 use super::input::{command_alias, other_layout};
 use super::suggestions::Suggestions;
-use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText, StepText, seat};
-use crate::engine::Duration;
+use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText, StepEvaluator, StepText, seat};
+use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::session::{Entry, Timeline, is_known_line, is_read_only_line};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
+mod classroom;
 mod course_files;
 mod difference;
 mod goals;
@@ -92,6 +93,9 @@ pub struct LessonPresenter {
     stall_checked: Option<usize>,
     /// The last input, if the pane shows a response to a command. The next command or an undo may make that untrue.
     responded_at: Option<Entry>,
+    /// Identifies the failed trials that were last reported.
+    trials_reported: Option<Time>,
+    classroom: classroom::Classroom,
 }
 
 impl LessonPresenter {
@@ -121,6 +125,8 @@ impl LessonPresenter {
             extras: Arc::default(),
             stall_checked: None,
             responded_at: None,
+            trials_reported: None,
+            classroom: classroom::Classroom::default(),
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
     }
@@ -292,11 +298,12 @@ impl LessonPresenter {
         match flow.phase() {
             _ if self.has_panel() => String::new(),
             Phase::Intro => self.greeting(),
-            Phase::Asks(index) => title + &self.question(index),
+            Phase::Asks(index) => title + &self.challenge_line() + &self.question(index),
             Phase::Ready => {
                 let fault = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.fault));
                 let event = format!("{}: {fault}", t!(panel_event).render(self.locale));
-                format!("{title}{}\n\n{}\n", self.wrapped(&event), self.message(t!(lesson_release)))
+                let challenge = self.challenge_line();
+                format!("{title}{challenge}{}\n\n{}\n", self.wrapped(&event), self.message(t!(lesson_release)))
             }
             Phase::Works => title + &self.task(timeline),
             Phase::Broken => self.violation_text(timeline),
@@ -349,6 +356,7 @@ impl LessonPresenter {
             }
             "hint" | "h" => self.hint(timeline),
             "goal" | "g" => self.goal(timeline),
+            "task" | "t" if self.guidance().is_some() => self.render_step(timeline) + &self.rules_paragraph(),
             "task" | "t" => self.render_step(timeline),
             "solution" => self.solution(timeline),
             "again" => match self.guide.reset(timeline) {
@@ -421,6 +429,10 @@ impl LessonPresenter {
         }
         let seen = self.commands_seen;
         let response = self.miss(timeline);
+        let failed_at = self.guide.flow.evaluator().and_then(StepEvaluator::failed_trials_at);
+        let has_new_trials =
+            std::mem::replace(&mut self.trials_reported, failed_at) != failed_at && failed_at.is_some();
+        let response = response.or_else(|| has_new_trials.then(|| self.todo_list(timeline)));
         let last = timeline.present().inputs().last();
         let is_rewritten = self.responded_at.as_ref() != last && timeline.present().is_idle(self.guide.learner);
         let is_stale = self.responded_at.is_some() && (seen != self.commands_seen || is_rewritten);
@@ -431,37 +443,10 @@ impl LessonPresenter {
         Some(response)
     }
 
-    /// Answers the current prediction with a classroom's vote and returns the next text.
-    pub fn answer(&mut self, timeline: &mut Timeline, option: usize) -> String {
-        self.answer = None;
-        self.guide.answer(timeline, option, 2);
-        self.render_phase(timeline, false)
-    }
-
-    /// The presenter's notes for the current step: discussion prompt, predictions with their answers, and solution.
-    pub fn note(&self) -> String {
-        if let Some(dialogue) = &self.incident {
-            return self.answer_key_of(dialogue);
-        }
-        let step = self.guide.flow.step().zip(self.step()).filter(|_| self.guide.flow.phase() != Phase::Intro);
-        let Some((step, step_text)) = step else { return self.lesson_text.goal.clone() };
-        let fill = |line: &Line| match self.guide.flow.evaluator() {
-            Some(evaluator) => line.filled(&evaluator.plain_view(evaluator.start())),
-            None => line.filled_with("?"),
-        };
-        let note = if step_text.note.is_empty() { fill(&step_text.text) } else { step_text.note.clone() };
-        let questions = match self.guide.flow.phase() {
-            Phase::Asks(index) => index..index + 1,
-            _ => 0..step.predictions.len(),
-        };
-        let answers: String = questions.filter_map(|index| self.answer_key(index)).collect();
-        let solution: String = step.solution.iter().map(|line| format!("  {}\n", fill(line))).collect();
-        format!("{}{}\n\n{answers}{}\n{solution}", self.title(), self.wrapped(&note), self.message(t!(lesson_solution)))
-    }
-
-    /// The next suggested command that has not been typed yet.
+    /// The next suggested command that has not been typed yet, or else that of a solution on the screen.
     pub fn offer(&self, timeline: &Timeline) -> Option<String> {
-        Suggestions::of(&self.guide, timeline).offer()
+        let suggestion = Suggestions::of(&self.guide, timeline).offer();
+        suggestion.or_else(|| self.rest_of_solution(timeline).into_iter().next().filter(|line| !line.contains('\n')))
     }
 
     /// Handles Enter, which advances the lesson.
@@ -520,7 +505,11 @@ impl LessonPresenter {
             return String::new();
         }
         let Some(step_text) = self.step() else { return String::new() };
-        format!("{}\n{}", self.wrapped(&self.interpolate(timeline, &step_text.text)), self.suggestions(timeline))
+        let text = self.wrapped(&self.interpolate(timeline, &step_text.text));
+        // Other steps say what to do, so they state their rules only on request.
+        let is_challenge = self.guide.flow.step().is_some_and(|step| step.challenge);
+        let rules = if is_challenge { self.rules_paragraph() } else { String::new() };
+        format!("{text}\n{}{rules}", self.suggestions(timeline))
     }
 }
 

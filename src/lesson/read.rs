@@ -142,7 +142,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The setup commands. The choices of wording and extensions are among them, so that recordings keep these.
+    /// The setup commands. The choices of wording, matching and extensions are among them, so that recordings keep these.
     fn prelude(&self, top: &Table) -> Vec<Line> {
         let mut lines = Vec::new();
         if check::wording(self.file, top) == Wording::Current {
@@ -153,7 +153,19 @@ impl Reader<'_, '_> {
         if top.has("extensions") {
             lines.extend(Line::parse(&Directive::Extensions(extensions).to_string()));
         }
+        if self.matches_parsed_commands(top) {
+            lines.extend(Line::parse(&Directive::ParsedMatching.to_string()));
+        }
         lines
+    }
+
+    fn matches_parsed_commands(&self, top: &Table) -> bool {
+        let Some(value) = top.text("matching") else { return false };
+        if !["parsed", "words"].contains(&value.text.as_str()) {
+            let problem = Problem::new(value.span, format!("invalid value {:?} for `matching`", value.text));
+            self.file.problem(problem.help("use \"parsed\" or \"words\""));
+        }
+        value.text == "parsed"
     }
 
     fn extensions(&self, top: &Table) -> Vec<String> {
@@ -263,7 +275,7 @@ impl Reader<'_, '_> {
             view: view.or(inherited.view),
             guidance: inherited.guidance,
             failures: failures.chain(inherited.failures.clone()).collect(),
-            evidence: Vec::new(),
+            ..StepOptions::default()
         }
     }
 
@@ -302,6 +314,7 @@ impl Reader<'_, '_> {
                 self.file.problem(problem.label("already used"));
             }
             let mut options = StepOptions { evidence: self.evidence(&table), ..self.step_options(&table, &inherited) };
+            options.valid = self.lines(&table, "valid");
             if table.bool("new") == Some(true) && options.guidance == Guidance::Faded {
                 options.guidance = Guidance::New;
             }

@@ -104,6 +104,7 @@ fn is_annotation(directive: &Directive) -> bool {
         directive,
         Directive::Hint(_)
             | Directive::Solution
+            | Directive::Retake
             | Directive::AnswerShown(_)
             | Directive::ChallengeBegins
             | Directive::ChallengeEnds

@@ -161,7 +161,7 @@ impl Reader<'_, '_> {
             done: self.line(&section, "done", true),
             fault: self.line(&section, "fault", step.fault.is_some()),
             hints: section.list_of_texts("hints").iter().filter_map(|text| self.template(text, MAX_TEXT)).collect(),
-            missing: section.list_of_texts("missing").iter().filter_map(|text| self.template(text, 120)).collect(),
+            missing: section.list_of_texts("missing").iter().filter_map(|text| self.template(text, MAX_TEXT)).collect(),
             broken: section.list_of_texts("broken").iter().filter_map(|text| self.template(text, MAX_TEXT)).collect(),
             note: section.text("note").map(|note| note.text).unwrap_or_default(),
         };

@@ -4,7 +4,11 @@
 
 mod detour;
 mod failures;
+#[cfg(feature = "native")]
+mod respelling;
 mod stray;
+#[cfg(feature = "native")]
+pub(crate) mod variants;
 
 #[doc(hidden)]
 pub use self::validate as prove;

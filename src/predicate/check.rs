@@ -5,6 +5,7 @@
 use cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 use regex::RegexBuilder;
 
+use super::query::Query;
 use super::syntax::{FUNCTIONS, Function, FunctionDoc, Kind, Macro, Node, Operator, Range, STEP_FUNCTIONS};
 use super::syntax::{SCORE_FUNCTIONS, Scope, first_world_access, macro_named, operator};
 use super::types::{Type, with_article};
@@ -510,6 +511,10 @@ impl Checker<'_> {
                 }
                 _ => Err(error_at(span, "`before` takes exactly one argument".into(), form())),
             };
+        }
+        if !method && let Some(query) = Query::named(name) {
+            let result_type = query.check(&args, &types).map_err(|message| error_at(span, message, form()))?;
+            return Ok((Node { kind: Kind::Call(Function::Query(query), args), span }, result_type));
         }
         let text = |ty: &Type| matches!(ty, Type::Text | Type::Any);
         let all_text = |types: &[Type]| types.iter().all(text);

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::comparison::{self, Comparison};
 use super::groups::{Index, operand};
+use super::query::Query;
 use super::select::{element_of, field_of};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
 use super::value::{Key, Value, absolute, arithmetic, double, elements, extreme, length, lookup, objects};
@@ -74,7 +75,7 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    fn view(&self) -> Result<&'a dyn View> {
+    pub(super) fn view(&self) -> Result<&'a dyn View> {
         self.view.ok_or_else(|| "the state of the cluster is not available here".into())
     }
 
@@ -313,6 +314,7 @@ impl<'a> Evaluator<'a> {
                 self.step_start = Some(past);
                 value
             }
+            Kind::Call(Function::Query(Query::After), args) => self.after(&args[0], &args[1]),
             Kind::Call(function, args) => {
                 let args: Result<Vec<Value>> = args.iter().map(|arg| self.value(arg)).collect();
                 self.call(node, *function, &args?)
@@ -518,6 +520,7 @@ impl<'a> Evaluator<'a> {
             Function::Requests => traffic::object(self.requests(args.first())?),
             Function::Ran => Value::Bool(self.view()?.typed(text(0)?, None, Some(true))?),
             Function::Refused => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), Some(false))?),
+            Function::Query(query) => query.evaluate(self.view()?, args)?,
             Function::Kept => Value::Bool(self.view()?.kept(text(0)?, text(1)?)?),
             Function::Printed => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), None)?),
         })

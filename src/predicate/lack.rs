@@ -3,6 +3,8 @@
 //! A condition is split into its top-level `&&` operands.
 
 use super::evaluate::Evaluator;
+use super::groups::contains;
+use super::query::{LIST_TASKS, Query};
 use super::syntax::{Function, Kind, Node, Operator, visit_children};
 use super::value::Value;
 use super::{Verdict, evaluate};
@@ -87,6 +89,28 @@ pub(super) fn undescribed_parts(tree: &Node, source: &str, challenge: bool) -> V
     undescribed.map(|part| super::explain::text(part, source)).collect()
 }
 
+fn is_trial(part: &Node) -> bool {
+    contains(part, &|kind| matches!(kind, Kind::Call(Function::Query(Query::After), _)))
+}
+
+/// The parts that call `after`, each with its index among the [`undescribed_parts`].
+pub(super) fn trial_parts(tree: &Node, challenge: bool) -> Vec<(usize, &Node)> {
+    let mut all = Vec::new();
+    conjuncts(tree, &mut all);
+    all.retain(|part| describable_form(part, challenge).is_none());
+    all.into_iter().enumerate().filter(|(_, part)| is_trial(part)).collect()
+}
+
+/// The tree with `true` in place of each part that calls `after`.
+pub(super) fn without_trials(tree: &Node) -> Node {
+    let kind = match &tree.kind {
+        Kind::And(a, b) => Kind::And(Box::new(without_trials(a)), Box::new(without_trials(b))),
+        _ if is_trial(tree) => Kind::Literal(Value::Bool(true)),
+        other => other.clone(),
+    };
+    Node { kind, span: tree.span }
+}
+
 /// Whether all parts hold, ignoring those that require a command for which `is_ignored` is true.
 pub(super) fn holds_without(tree: &Node, view: &dyn View, is_ignored: &dyn Fn(&str) -> bool) -> bool {
     let mut all = Vec::new();
@@ -110,11 +134,17 @@ fn commands<'a>(node: &'a Node, out: &mut Vec<&'a str>) {
     if let Kind::Call(Function::Ran | Function::Refused | Function::Printed, args) = &node.kind {
         out.extend(args.first().and_then(first));
     }
+    if let Kind::Call(Function::Query(Query::Listed), _) = &node.kind {
+        out.push(LIST_TASKS);
+    }
     visit_children(node, &mut |child| commands(child, out));
 }
 
 /// The part's recognised form, if it can be described automatically. In a challenge, commands are not revealed.
 fn describable_form(part: &Node, challenge: bool) -> Option<Form<'_>> {
+    if is_trial(part) {
+        return None;
+    }
     form(part).filter(|form| !(challenge && matches!(form, Form::Command { .. })))
 }
 
@@ -184,6 +214,14 @@ fn call_form(function: Function, args: &[Node]) -> Option<Form<'_>> {
         Function::Ran => Some(true),
         Function::Refused => Some(false),
         Function::Printed => None,
+        Function::Query(Query::Listed) => {
+            let Kind::Literal(Value::Text(service)) = &args.first()?.kind else { return None };
+            return Some(Form::Command {
+                command: format!("{LIST_TASKS} {service}"),
+                output: None,
+                succeeds: Some(true),
+            });
+        }
         Function::Contains | Function::StartsWith | Function::EndsWith => {
             let [actual, expected] = args else { return None };
             return Some(Form::Value {

@@ -1,6 +1,7 @@
 //! Finds the objects that a false condition refers to, so that a report can run `why` on them.
 
 use super::evaluate::Evaluator;
+use super::query::Query;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
 use crate::observe::{FieldValue, ObjectRef, Root, View};
@@ -72,6 +73,8 @@ impl Search<'_> {
             Kind::Root(Root::Raft) => return self.add(Subject::Leader),
             Kind::Call(Function::Requests, _) => return self.add(Subject::Requests),
             Kind::Call(Function::Answer, _) => return self.add(Subject::Swarm),
+            Kind::Call(Function::Query(Query::Inspect), args) => args.get(1),
+            Kind::Call(Function::Query(Query::Databases), args) => args.first(),
             Kind::Index(list, name) if matches!(list.kind, Kind::Root(_)) => Some(&**name),
             Kind::Call(Function::Spread | Function::Live | Function::Resolve | Function::Usage, args) => args.first(),
             Kind::Binary(Operator::Equal, a, b) if is_name(a) => Some(&**b),

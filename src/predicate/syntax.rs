@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use cel::common::ast::operators;
 use regex::Regex;
 
+use super::query::Query;
 use super::value::Value;
 use crate::observe::{Root, Text};
 
@@ -122,6 +123,7 @@ pub(super) enum Function {
     Refused,
     Printed,
     Kept,
+    Query(Query),
 }
 
 impl Function {
@@ -206,17 +208,25 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
         "reserved(RESOURCE) or reserved(RESOURCE, NODE)",
         "how much of that capacity is reserved by tasks that have a node and have not stopped",
     ),
+    doc(
+        "inspect",
+        "inspect(KIND, NAME) or inspect(\"swarm\")",
+        "a service, network, secret or config as `docker KIND inspect` prints it, or the swarm's `Spec`, `JoinTokens` and \
+         `TLSInfo`; a key that Docker omits is unknown, so test it with `has`",
+    ),
+    doc("json", "json(x)", "a part of what `inspect` returns, as compact JSON text"),
+    doc(
+        "databases",
+        "databases(SERVICE)",
+        "the identity of the database that each running container of the service has open; it changes if the data is lost",
+    ),
     doc("load", "load(STEP)", "`requests` for one named step; only in a scenario's expectations and measures"),
 ];
 
 /// Additional functions that are available only in lesson steps.
 pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
     doc("before", "before(VALUE)", "the value at the start of the step"),
-    doc(
-        "ran",
-        "ran(COMMAND)",
-        "whether a command containing these words, in this order, has succeeded during the step",
-    ),
+    doc("ran", "ran(COMMAND)", "whether a matching command has succeeded during the step"),
     doc(
         "refused",
         "refused(COMMAND, TEXT)",
@@ -226,6 +236,27 @@ pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
         "printed",
         "printed(COMMAND, TEXT)",
         "whether a matching command has printed TEXT during the step, whatever its exit status",
+    ),
+    doc(
+        "latest",
+        "latest(COMMAND)",
+        "the position of the last successful match among the step's commands; 0 if there is none",
+    ),
+    doc(
+        "listed",
+        "listed(SERVICE)",
+        "whether `docker service ps`, `node ps` or `stack ps` has listed the service's tasks",
+    ),
+    doc(
+        "rotated",
+        "rotated(WHAT)",
+        "whether the `worker` or `manager` join token, or the root `ca`, has changed during the step",
+    ),
+    doc("secret", "secret(NAME)", "the value of a secret"),
+    doc(
+        "after",
+        "after(COMMANDS, VALUE)",
+        "the value on a copy of the cluster that has run the commands; only in `check`",
     ),
     doc(
         "kept",
@@ -274,6 +305,9 @@ pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
     }
     if let Kind::Call(Function::Kept, _) = node.kind {
         out.extend([Root::Services, Root::Hosts, Root::Containers, Root::Typed]);
+    }
+    if let Kind::Call(Function::Query(query), _) = node.kind {
+        out.extend(query.roots());
     }
     visit_children(node, &mut |child| collect_roots(child, out));
 }
@@ -355,7 +389,8 @@ pub(super) fn first_world_access(node: &Node) -> Option<Range> {
     use Function::{Answer, Capacity, Requests, Reserved, Resolve, Spread, Usage};
     let reads = matches!(
         node.kind,
-        Kind::Root(_) | Kind::Call(Spread | Answer | Resolve | Requests | Usage | Capacity | Reserved, _)
+        Kind::Root(_)
+            | Kind::Call(Spread | Answer | Resolve | Requests | Usage | Capacity | Reserved | Function::Query(_), _)
     );
     let mut found = reads.then_some(node.span);
     visit_children(node, &mut |child| found = found.or_else(|| first_world_access(child)));

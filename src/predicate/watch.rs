@@ -31,7 +31,10 @@ impl Watcher {
         let stamps = condition.roots.iter().map(|&root| (root, 0)).collect();
         let index = Index::new(&condition.tree, &condition.aggregates);
         let reads_containers = contains(&condition.tree, &|kind| {
-            matches!(kind, Kind::Root(Root::Containers) | Kind::Call(Function::Usage | Function::Kept, _))
+            matches!(
+                kind,
+                Kind::Root(Root::Containers) | Kind::Call(Function::Usage | Function::Kept | Function::Query(_), _)
+            )
         });
         Self { condition, stamps, requests: None, index, reads_containers, live_revision: None, last: None }
     }

@@ -2,6 +2,7 @@
 //!
 //! It belongs to the session rather than the world, and is rolled back when an input is undone.
 
+use super::command_pattern::Context;
 use super::{Entry, Input, Session, TerminalId, Wording};
 use crate::docker;
 use crate::engine::Time;
@@ -38,6 +39,8 @@ pub struct CompletedCommand {
     pub(super) started: Time,
     /// The messages that `text` was rendered from.
     messages: Vec<Arc<Text>>,
+    /// Set in a lesson that matches parsed commands.
+    pub(super) context: Option<Box<Context>>,
 }
 
 impl CompletedCommand {
@@ -124,7 +127,7 @@ impl LoadForm {
 }
 
 /// Normalises words for matching: splits `--flag=value`, and strips `http://` and trailing slashes.
-fn normalise_words<'a>(words: impl Iterator<Item = &'a str>) -> Vec<String> {
+pub(super) fn normalise_words<'a>(words: impl Iterator<Item = &'a str>) -> Vec<String> {
     let parts = words.flat_map(|word| match word.split_once('=') {
         Some((flag, value)) if flag.starts_with("--") => vec![flag, value],
         Some(("rate" | "for", _)) if word.ends_with('&') => vec![&word[..word.len() - 1], "&"],
@@ -201,11 +204,12 @@ impl Session {
     }
 
     fn new_entry(&self, id: TerminalId, host: HostId, words: Vec<String>) -> CompletedCommand {
+        let context = self.lesson_limits.matches_parsed.then(|| Box::new(Context::new(&self.world, host, &words)));
         let host = self.world.env.name(host).clone();
         let is_from_terminal = |entry: &Entry| matches!(&entry.input, Input::Typed { terminal, .. } if *terminal == id);
         let input = self.inputs.iter().rposition(is_from_terminal).unwrap_or(0);
         let (dir, started) = (self.terminals[id.0].dir.clone(), self.world.now());
-        CompletedCommand { terminal: id, host, words, input, dir, started, ..CompletedCommand::default() }
+        CompletedCommand { terminal: id, host, words, input, dir, started, context, ..CompletedCommand::default() }
     }
 
     /// Whether an input line had no effect: all its commands have finished and failed, and no daemon made a change for

@@ -28,6 +28,8 @@ pub(crate) enum Directive {
     Rules(String),
     /// The lesson has `wording = "current"`.
     CurrentWording,
+    /// The lesson has `matching = "parsed"`.
+    ParsedMatching,
     /// Of the features that Swarm lacks, the lesson allows only these.
     Extensions(Vec<String>),
     /// From here on, `why` gives only evidence.
@@ -69,7 +71,7 @@ pub(crate) enum Directive {
     Restored,
     /// An incident was submitted while its service did not work.
     Refused,
-    /// The student has seen the debrief of this incident in another attempt.
+    /// The student has seen the debrief of this incident, or the answer to a challenge, in another attempt.
     Retake,
     /// The ids of the causes that the student has named.
     Diagnosis(Vec<String>),
@@ -129,6 +131,7 @@ impl Directive {
             ["legacy-recovery"] => Self::Rules(LEGACY_RECOVERY_MODEL.into()),
             ["rules", model] => Self::Rules(model.into()),
             ["current-wording"] => Self::CurrentWording,
+            ["parsed-matching"] => Self::ParsedMatching,
             ["extensions"] => Self::Extensions(Vec::new()),
             ["extensions", names] => Self::Extensions(names.split(',').map(str::to_owned).collect()),
             ["challenge-begins"] => Self::ChallengeBegins,
@@ -166,6 +169,7 @@ impl fmt::Display for Directive {
             Self::Rules(model) if model == LEGACY_RECOVERY_MODEL => f.write_str(" legacy-recovery"),
             Self::Rules(model) => write!(f, " rules {model}"),
             Self::CurrentWording => f.write_str(" current-wording"),
+            Self::ParsedMatching => f.write_str(" parsed-matching"),
             Self::Extensions(names) => f.write_str(format!(" extensions {}", names.join(",")).trim_end()),
             Self::ChallengeBegins => f.write_str(" challenge-begins"),
             Self::ChallengeEnds => f.write_str(" challenge-ends"),
@@ -260,6 +264,7 @@ mod tests {
             "submit",
             "legacy-recovery",
             "current-wording",
+            "parsed-matching",
             "rules 1.5",
             "extensions",
             "extensions policy,queue",

@@ -14,6 +14,8 @@ pub(super) struct LessonLimits {
     challenger: Option<TerminalId>,
     /// The [`EXTENSIONS`] that the lesson teaches. `None` allows all of them.
     extensions: Option<Vec<String>>,
+    /// Whether checks compare parsed commands. Otherwise they compare words, as the lessons of earlier releases expect.
+    pub(super) matches_parsed: bool,
 }
 
 impl LessonLimits {
@@ -22,6 +24,7 @@ impl LessonLimits {
             Directive::ChallengeBegins if self.challenger.is_none() => self.challenger = Some(terminal),
             Directive::ChallengeEnds if self.challenger == Some(terminal) => self.challenger = None,
             Directive::Extensions(taught) if self.extensions.is_none() => self.extensions = Some(taught),
+            Directive::ParsedMatching => self.matches_parsed = true,
             _ => {}
         }
     }

@@ -80,6 +80,7 @@ impl Session {
         let client = self.new_client(id);
         let http_request = Arc::new(HttpRequest { path: path.to_owned(), agent: USER_AGENT, ..HttpRequest::default() });
         let http_request = (http_request, Arc::new(details));
+        self.log_request(id, to);
         self.open_page(client, to, &http_request);
         self.terminals[id.0].process = Some(Process::Browser { client, to, http_request, times, failed: false });
         Ok(())
@@ -203,6 +204,9 @@ impl Session {
 
     /// Delivers a response or a timer to a terminal's process.
     pub(super) fn handle_client_event(&mut self, id: TerminalId, event: ClientEvent) {
+        if let ClientEvent::Heard { outcome, took, .. } = &event {
+            self.log_response(id, outcome, *took);
+        }
         let Some(process) = self.terminals[id.0].process.as_mut() else { return };
         match (process, event) {
             (
@@ -275,6 +279,9 @@ impl Session {
                 self.world.client_timer(client, 0, at - now);
             }
             Some(request) => {
+                if let PendingOperation::Page { to, .. } = &request.operation {
+                    self.log_request(id, *to);
+                }
                 self.world.send_request(RequestSource::Host(host), request, RequestOrigin::Client(client));
             }
             // Trailing pauses, such as those of ping, take time too.
@@ -298,7 +305,7 @@ impl Session {
     }
 
     /// The line that `open` prints for one request.
-    fn response_line(&self, outcome: &Outcome, took: Duration) -> Text {
+    pub(super) fn response_line(&self, outcome: &Outcome, took: Duration) -> Text {
         let took = reach::readable(took);
         let error = match outcome {
             Outcome::Answered(response) => {

@@ -18,6 +18,17 @@ impl Session {
         copy
     }
 
+    /// A [scratch copy](Self::scratch_copy) in which the commands that are running go no further.
+    pub(crate) fn unattended_copy(&self, with_traffic: bool) -> Self {
+        let mut copy = self.scratch_copy();
+        // The rest of a script must not run, least of all another `why`.
+        copy.busy.clear();
+        copy.clients.clear();
+        copy.saves.clear();
+        copy.world.env.asking.loads.values_mut().for_each(|load| load.is_suspended = !with_traffic);
+        copy
+    }
+
     /// Runs while a condition holds, but no later than `until`. Fails after this many events.
     fn run_within(&mut self, until: Time, events: u64, goes_on: impl Fn(&Self) -> bool) -> Result<(), Abort> {
         let limit = self.position() + events;
@@ -29,13 +40,7 @@ impl Session {
 
 impl Sandbox for Session {
     fn copy(&self, with_traffic: bool) -> Box<dyn Sandbox> {
-        let mut copy = self.scratch_copy();
-        // The rest of a script must not run, least of all another `why`.
-        copy.busy.clear();
-        copy.clients.clear();
-        copy.saves.clear();
-        copy.world.env.asking.loads.values_mut().for_each(|load| load.is_suspended = !with_traffic);
-        Box::new(copy)
+        Box::new(self.unattended_copy(with_traffic))
     }
 
     fn world(&self) -> &World {

@@ -110,6 +110,8 @@ pub(crate) struct Autosave {
     /// The number of events at the last save.
     events: u64,
     repeat_at: u64,
+    /// The number of inputs and the real second at which the marks of other versions were last read.
+    pub(super) marks_read: Option<(usize, u64)>,
     pub(super) store_error: Option<Text>,
     pub(super) file_error: Option<Text>,
     pub(super) progress_error: Option<Text>,
@@ -162,10 +164,16 @@ impl Autosave {
     }
 
     /// Prepares a replayed session for input. A command that was running when it was saved would hold the prompt, so it is
-    /// interrupted. An incident is marked if its debrief has been shown.
+    /// interrupted. An attempt gets the marks of its other versions, and a new one says if it has no id.
     pub(crate) fn reopen(&mut self, timeline: &mut Timeline, mut presenter: Option<&mut LessonPresenter>) {
         if let Some((presenter, slot)) = presenter.as_deref_mut().zip(self.slot.as_ref()) {
             presenter.mark_retake(timeline, || slot.backend.entries(None).into_iter().map(|it| it.text).collect());
+        }
+        if let Some(presenter) = presenter.as_deref_mut() {
+            self.inherit_marks(timeline, presenter);
+            if self.is_attempt() && self.is_empty() && presenter.student().is_none() {
+                self.notices.push(Notice::Message(t!(lesson_practice)));
+            }
         }
         self.work = Some(self.work(timeline.present(), presenter.as_deref()));
         let interactive = timeline.present().terminals().iter().rfind(|terminal| terminal.width.is_some());

@@ -81,7 +81,7 @@ impl Store {
     }
 
     /// Adds what only the files to hand in have: work from another computer, or work whose entry is gone.
-    fn add_files(&self, versions: &mut Vec<Entry>, except: Option<&Path>) {
+    pub(super) fn add_files(&self, versions: &mut Vec<Entry>, except: Option<&Path>) {
         let mut seen = BTreeSet::from([except]);
         let with_new_file = versions.iter().filter(|entry| seen.insert(entry.summary.file.as_deref()));
         let mut in_files: Vec<Entry> = with_new_file.filter_map(|entry| Some(self.file_of(entry)?.entry)).collect();

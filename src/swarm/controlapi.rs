@@ -4,7 +4,7 @@
 //! Source: control-plane.md §1.3-§1.5, §8; SwarmKit's `manager/controlapi`, the engine's `daemon/cluster`.
 
 mod cluster;
-mod files;
+pub(crate) mod files;
 pub mod ipam;
 mod join;
 mod list;
@@ -12,7 +12,7 @@ pub mod networks;
 pub(crate) mod nodes;
 mod normalize;
 mod polled;
-mod present;
+pub(crate) mod present;
 mod references;
 pub(crate) mod services;
 mod spec;
@@ -74,14 +74,14 @@ pub(crate) struct ReadContext<'a> {
 pub(crate) fn read(request: &ControlRequest, view: &ReadContext<'_>) -> Option<Answer> {
     let request = match request {
         ControlRequest::Api(request) => request,
-        ControlRequest::Info => return Some(Ok(Response::Swarm(Arc::new(present::swarm(view)?)))),
+        ControlRequest::Info => return Some(Ok(Response::Swarm(Arc::new(present::swarm(view.state, view.settings)?)))),
         ControlRequest::ManagerStats => {
             return Some(Ok(Response::Nodes(Arc::new(list::nodes(&Default::default(), view)))));
         }
     };
     let state = view.state;
     Some(match request {
-        Request::SwarmInspect => match present::swarm(view) {
+        Request::SwarmInspect => match present::swarm(state, view.settings) {
             Some(swarm) => Ok(Response::Swarm(Arc::new(swarm))),
             None => Err(ApiError::new(500, "the cluster object is not there yet").into()),
         },

@@ -753,7 +753,7 @@ title: string, };
  */
 export type Submission = { name: string, recording: string,
 /**
- * A sentence with its name and its grade.
+ * Its name and its results, after a warning if it has no student id.
  */
 result: string,
 /**

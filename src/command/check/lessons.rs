@@ -2,6 +2,7 @@
 
 use crate::command::workers::{INTERRUPTED, Next, Workers};
 use crate::i18n::Locale;
+use crate::lesson::trial::variants::{VariantReport, try_variants};
 use crate::lesson::trial::{DetourReport, Finding, Scope, try_detours, validate_and_watch};
 use crate::lesson::{
     Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Problem, Sources, TranslatedCourse, answer,
@@ -10,8 +11,8 @@ use crate::lesson::{
 use crate::tui::evidence;
 use std::sync::Arc;
 
-/// The detours and the unintended task failures of a lesson, or why its solutions do not work.
-type Played = Result<(DetourReport, Vec<Problem>), Vec<Problem>>;
+/// The detours, the variants and the unintended task failures of a lesson, or why its solutions do not work.
+type Played = Result<(DetourReport, VariantReport, Vec<Problem>), Vec<Problem>>;
 
 /// A course whose files have been read.
 pub struct Loaded<'a> {
@@ -62,7 +63,7 @@ impl Loaded<'_> {
             return Err(problems);
         }
         self.check_evidence(entry, lesson)?;
-        Ok((try_detours(lesson, &self.texts(entry)), failures))
+        Ok((try_detours(lesson, &self.texts(entry)), try_variants(lesson, self.source(entry)), failures))
     }
 
     fn texts<'a>(&'a self, entry: &'a Entry) -> Vec<&'a LessonText> {
@@ -90,7 +91,7 @@ impl Loaded<'_> {
     /// Prints the result of a lesson, and returns whether it passed.
     fn report(&self, entry: &Entry, result: Played) -> bool {
         let (path, source) = (format!("{}/{}/lesson.toml", self.path, entry.folder), self.source(entry));
-        let (detours, failures) = match result {
+        let (detours, variants, failures) = match result {
             Ok(played) => played,
             Err(problems) => {
                 err!("{}", FileErrors::of(&path, source, problems).render());
@@ -109,7 +110,10 @@ impl Loaded<'_> {
         hints.iter().for_each(|problem| print_problem(is_fading, &path, source, problem, None));
         print_findings(&is_error, &path, source, &detours.findings);
         failures.iter().for_each(|problem| print_problem(is_strict, &path, source, problem, None));
+        variants.warnings.iter().for_each(|problem| print_problem(false, &path, source, problem, None));
+        variants.errors.iter().for_each(|problem| print_problem(true, &path, source, problem, None));
         if detours.findings.iter().any(is_error)
+            || !variants.errors.is_empty()
             || (is_strict && !failures.is_empty())
             || (is_fading && !hints.is_empty())
         {

@@ -4,16 +4,17 @@ mod from_stack;
 mod verify;
 
 use super::attempts::{self, Selection, options};
+use super::student;
 use crate::args::{IncidentArgs, PresentArgs};
 use crate::command::lesson::{course_folder, incident_sources};
 use crate::command::output::is_toml;
 use crate::command::{locale, saving, screen};
-use crate::i18n::Locale;
+use crate::i18n::{Locale, t};
 use crate::lesson::Notice;
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{Catalogue, Exercise, Request};
 use crate::session::Recording;
-use crate::store::{Entry, Wanted};
+use crate::store::{Entry, Group, Wanted};
 use std::path::Path;
 
 /// Random seeds are below this, so that they are easy to pass on.
@@ -119,17 +120,39 @@ fn check_record_file(path: Option<&Path>) -> Result<(), String> {
     }
 }
 
+/// The remembered id, for a new incident that the options give no seed. An id always selects the same incident, so a
+/// student who has submitted theirs gets a random one for practice, unless they record it.
+fn remembered_student(request: &Request, args: &IncidentArgs) -> Option<String> {
+    let student = student::known_id()?;
+    let saved = saving::store(args.course.as_deref()).entries(Some(&Group::Attempts(request.id())));
+    let has_submitted = saved.iter().any(|entry| entry.summary.student == student && entry.summary.is_finished());
+    (args.record.is_some() || !has_submitted).then_some(student)
+}
+
 fn run(request: &Request, args: &IncidentArgs, entry: Option<&Entry>) -> Result<u8, String> {
     let (id, locale, file) = (request.id(), locale(args.lang), args.record.as_deref());
     let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &id)));
     check_record_file(file)?;
     let owner = args.student.as_deref();
-    let wanted = Wanted { lesson: &id, seed, owner, anew: args.anew, entry, file, ..Wanted::default() };
+    let mut wanted = Wanted { lesson: &id, seed, owner, anew: args.anew, entry, file, ..Wanted::default() };
     let mut opened = attempts::open(&saving::store(args.course.as_deref()), &wanted);
+    if let Some(student) = owner {
+        student::remember(student);
+    }
+    let remembered =
+        if seed.is_none() && opened.recording.is_none() { remembered_student(request, args) } else { None };
+    if let Some(student) = &remembered {
+        wanted.seed = Some(personal_seed(student, &id));
+        wanted.owner = Some(student.as_str());
+        opened = attempts::open(&saving::store(args.course.as_deref()), &wanted);
+    }
     let course = args.course.clone().or_else(|| opened.autosave.details.course.clone());
     if course != args.course {
         // The file to hand in must be graded with the course that the attempt remembers.
         opened = attempts::open(&saving::store(course.as_deref()), &wanted);
+    }
+    if let Some(student) = &remembered {
+        opened.autosave.notices.push(crate::store::Notice::Message(t!(lesson_student_is, student)));
     }
     let catalogue = catalogue(course.as_deref())?;
     let folder = Some(course_folder(course.as_deref())).filter(|folder| folder.join("incidents").is_dir());
@@ -140,8 +163,8 @@ fn run(request: &Request, args: &IncidentArgs, entry: Option<&Entry>) -> Result<
         Some(recording) => Exercise::reopen(&catalogue, recording, locale)
             .map_err(|error| format!("cannot resume the incident: {error}\nhelp: use --anew to start again"))?,
         None => {
-            let (seed, student) = (seed.unwrap_or_else(random_seed), args.student.as_deref());
-            Exercise::start(&catalogue, request, seed, student, use_tui.then_some(80), locale)?
+            let seed = wanted.seed.unwrap_or_else(random_seed);
+            Exercise::start(&catalogue, request, seed, wanted.owner, use_tui.then_some(80), locale)?
         }
     };
     let Some(mut saver) = attempts::saver(opened, file) else { return Ok(2) };

@@ -23,6 +23,14 @@ pub(super) fn id(locale: Locale) -> Option<String> {
     Some(answer.trim().to_owned()).filter(|id| !id.is_empty())
 }
 
+/// Like [`id`], but never asks.
+pub(super) fn known_id() -> Option<String> {
+    if !is_interactive() {
+        return None;
+    }
+    Some(remembered()?.trim().to_owned()).filter(|id| !id.is_empty())
+}
+
 pub(super) fn remember(id: &str) {
     if is_interactive()
         && let Some(folder) = lessons_folder()

@@ -47,8 +47,11 @@ impl ShellFrontend<'_> {
     /// Offers a line to the lesson. Returns true if the lesson handled it and printed a response.
     pub(super) fn handle_lesson_input(&mut self, text: &str) -> bool {
         let Some(lesson) = &mut self.lesson else { return false };
+        self.saver.autosave.inherit_marks(&mut self.timeline, lesson);
         match lesson.handle_line(&mut self.timeline, text) {
             InputResult::Told(message) => {
+                // The line may have opened a challenge.
+                self.saver.autosave.inherit_marks(&mut self.timeline, lesson);
                 // The last screen names the file to hand in, which is known only after the save.
                 if self.autosave() {
                     self.show_current_step();

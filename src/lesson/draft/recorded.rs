@@ -65,7 +65,7 @@ impl Draft {
         let setup = setup(recording, &script);
         let head = |commands: &[String]| {
             format!(
-                "format = 1\nid = {}\nrevision = 1\nminutes = 10\ncommands = {}\n{setup}",
+                "format = 1\nid = {}\nrevision = 1\nminutes = 10\ncommands = {}\nmatching = \"parsed\"\n{setup}",
                 quoted(id),
                 list(commands)
             )

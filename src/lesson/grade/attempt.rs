@@ -152,7 +152,8 @@ impl<'a> Grader<'a> {
             )));
         }
         let lesson = revision(entry, self.sources, claim.revision).unwrap_or_else(|| current.clone());
-        let restored = Restored::replay(recording, &lesson)?;
+        let mut restored = Restored::replay(recording, &lesson)?;
+        restored.remarks.extend(restored.flow.is_retake.then(|| t!(lesson_grade_retake)));
         let grade = score(self.course.points, &lesson, &restored.flow);
         Ok((restored, grade))
     }

@@ -151,7 +151,7 @@ impl<'a> Report<'a> {
                     if let Some(Challenges { unaided, total: total @ 1.. }) = cell.attempt.challenges {
                         parts.push(t!(grade_unaided_short, unaided, total));
                     }
-                    parts.extend((!cell.attempt.same_history.is_empty()).then(|| t!(grade_same_history_short)));
+                    parts.extend(cell.attempt.shares_own_commands().then(|| t!(grade_same_history_short)));
                     json!({"href": files[cell.index], "text": self.text(&Text::join(parts, ", "))})
                 }
                 None if submissions.contains(&Submission::Unreadable) => json!(self.text(&t!(grade_unreadable))),

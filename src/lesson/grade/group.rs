@@ -138,6 +138,11 @@ fn mark_identical_histories(attempts: &mut [Attempt], locale: Locale) {
 }
 
 impl Attempt {
+    /// Whether another student has the same history, and it has more than the lesson shows to everyone.
+    pub(super) fn shares_own_commands(&self) -> bool {
+        !self.same_history.is_empty() && self.lines().any(|line| !line.is_given)
+    }
+
     /// Names the students with the same history, and says how much of it the lesson does not show.
     pub(super) fn history_remark(&self) -> Text {
         let named = Text::join(self.same_history.iter().take(NAMED_STUDENTS), ", ");

@@ -106,6 +106,9 @@ impl Guide {
         for note in abandoned::notes(&abandoned.lesson, inputs, kept, self.teacher) {
             self.record_note(timeline, &note);
         }
+        if abandoned.is_retake && !self.flow.is_retake {
+            self.record_note(timeline, &Directive::Retake);
+        }
         for (index, (step, seen)) in abandoned.lesson.steps.iter().zip(&abandoned.records).enumerate() {
             let kept = &self.flow.records[index];
             if seen.hints > kept.hints || (seen.assisted && !kept.assisted) {

@@ -98,9 +98,9 @@ impl LessonPresenter {
         self.incident.is_some()
     }
 
-    /// Marks an unsubmitted incident if one of the `stored` recordings has shown its debrief.
-    pub(crate) fn mark_retake(&mut self, timeline: &mut Timeline, stored: impl FnOnce() -> Vec<String>) {
-        let Some(mut dialogue) = self.incident.take() else { return };
+    /// Marks an unsubmitted incident if one of the `stored` recordings has shown its debrief. Returns whether it did.
+    pub(crate) fn mark_retake(&mut self, timeline: &mut Timeline, stored: impl FnOnce() -> Vec<String>) -> bool {
+        let Some(mut dialogue) = self.incident.take() else { return false };
         let incident = dialogue.tracker.incident.clone();
         let is_same = |recording: &Recording| {
             recording.start.seed.0 == incident.seed
@@ -111,10 +111,13 @@ impl LessonPresenter {
             text.contains(&incident.lesson.id)
                 && Recording::parse(text).is_ok_and(|it| is_same(&it) && !it.is_restricted())
         };
-        if dialogue.tracker.score.is_none() && !dialogue.tracker.is_retake && stored().iter().any(has_debrief) {
+        let is_retake =
+            dialogue.tracker.score.is_none() && !dialogue.tracker.is_retake && stored().iter().any(has_debrief);
+        if is_retake {
             self.record(&mut dialogue, timeline, &Directive::Retake);
         }
         self.incident = Some(dialogue);
+        is_retake
     }
 
     pub(super) fn incident_heading(&self, dialogue: &Dialogue) -> String {

@@ -2,8 +2,9 @@
 
 use super::LessonPresenter;
 use super::goals::{current_value, sentence, value_goal};
+use crate::docker::command_named;
 use crate::i18n::{ToText, t};
-use crate::lesson::Phase;
+use crate::lesson::{Line, Phase, StepEvaluator};
 use crate::predicate::UnmetCondition;
 use crate::session::Timeline;
 
@@ -25,6 +26,9 @@ impl LessonPresenter {
             return format!("{}\n", self.wrapped(&self.lesson_text.goal));
         }
         match self.todo_list(timeline) {
+            _ if self.guide.flow.evaluator().is_some_and(StepEvaluator::awaits_trials) => {
+                format!("{}\n", self.message(t!(lesson_todo_trials)))
+            }
             list if list.is_empty() => format!("{}\n", self.message(t!(lesson_todo_stable))),
             list => format!("{list}\n{}\n", self.message(t!(lesson_todo_footer))),
         }
@@ -45,7 +49,9 @@ impl LessonPresenter {
         let waiting = self.waiting_for(timeline).join(" ");
         let waiting = if waiting.is_empty() { waiting } else { format!("\n{}\n", self.wrapped(&waiting)) };
         let swarm = self.second_swarm(timeline).map(|text| format!("{}\n\n", self.wrapped(&text))).unwrap_or_default();
-        format!("{swarm}{}\n{items}{waiting}", t!(lesson_todo).render(self.locale))
+        let has_failed_trials = self.guide.flow.evaluator().and_then(StepEvaluator::failed_trials_at).is_some();
+        let heading = if has_failed_trials { t!(lesson_trials_failed) } else { t!(lesson_todo) };
+        format!("{swarm}{}\n{items}{waiting}", self.message(heading))
     }
 
     /// Describes each unmet condition.
@@ -60,12 +66,12 @@ impl LessonPresenter {
 
     /// Describes what was unmet when the step began and what is unmet now, each with whether it is met now.
     pub(super) fn checklist(&self, timeline: &Timeline) -> Vec<(String, bool)> {
-        let Some((step, evaluator)) = self.guide.flow.step().zip(self.guide.flow.evaluator()) else {
+        let Some(evaluator) = self.guide.flow.evaluator() else {
             return Vec::new();
         };
         let mut unmet = evaluator.lacks(timeline.present());
         let mut list = Vec::new();
-        for first in step.check.lacks(&evaluator.plain_view(evaluator.start()), step.challenge) {
+        for first in evaluator.lacked_at_start() {
             match unmet.iter().position(|condition| is_same(condition, &first)) {
                 Some(at) => list.push((self.describe_unmet(timeline, &unmet.remove(at)), false)),
                 None => list.push((self.describe_met(timeline, &first), true)),
@@ -116,26 +122,51 @@ impl LessonPresenter {
             }
             UnmetCondition::Time { passed, wanted } => t!(lesson_todo_wait, passed, wanted),
             UnmetCondition::Other { place, shown } => match self.step().and_then(|step| step.missing.get(*place)) {
-                Some(description) => self.interpolate(timeline, description).to_text(),
+                Some(description) => self.describe_part(timeline, *place, description).to_text(),
                 None => shown.to_text(),
             },
         };
         sentence(&text.render(self.locale))
     }
 
-    /// The suggested line that runs `command`, which a check gives only in part. If none is shown, `command` itself.
-    fn full_command(&self, timeline: &Timeline, command: &str) -> String {
-        if self.is_faded() {
-            return command.to_owned();
+    /// Fills in an entry of `missing`. That of a trial tells what happened on its copy.
+    fn describe_part(&self, timeline: &Timeline, place: usize, text: &Line) -> String {
+        let flow = &self.guide.flow;
+        match flow.evaluator().and_then(|evaluator| evaluator.failed_trial(place)) {
+            Some(failure) => {
+                failure.describe(text, flow.own_swarms()).unwrap_or_else(|| self.text(t!(lesson_trial_unfinished)))
+            }
+            None => self.interpolate(timeline, text),
         }
-        let lines = self.guide.flow.step().into_iter().flat_map(|step| &step.suggested);
-        let mut lines = lines.map(|line| self.interpolate(timeline, line)).filter(|line| !line.contains('\n'));
-        let runs = |line: &String| {
-            let (mut words, mut wanted) = (line.split_whitespace(), command.split_whitespace());
-            words.next() == wanted.next() && wanted.all(|wanted| words.any(|word| word == wanted))
-        };
-        lines.rfind(runs).unwrap_or_else(|| command.to_owned())
     }
+
+    /// What to show for a check's pattern, which need not be a valid command: the step's own line if that is on the screen
+    /// or says no more than the pattern, and otherwise only the command's name.
+    fn full_command(&self, timeline: &Timeline, pattern: &str) -> String {
+        let Some(step) = self.guide.flow.step() else { return String::new() };
+        let words: Vec<String> = pattern.split_whitespace().map(str::to_owned).collect();
+        let mut shown = step.suggested.iter().map(|line| self.interpolate(timeline, line));
+        if !self.is_faded()
+            && let Some(line) = shown.rfind(|line| has_words(line, &words))
+        {
+            return line;
+        }
+        if step.solution.iter().any(|line| self.interpolate(timeline, line) == pattern) {
+            return pattern.to_owned();
+        }
+        let length = match words.split_first() {
+            Some((program, rest)) if program == "docker" => 1 + command_named(rest).map_or(0, |(_, length)| length),
+            _ => words.len().min(1),
+        };
+        format!("{} ...", words[..length].join(" "))
+    }
+}
+
+/// Whether a single line starts with the first of `wanted`, and has the others in order.
+fn has_words(line: &str, wanted: &[String]) -> bool {
+    let mut words = line.split_whitespace();
+    let mut wanted = wanted.iter().map(String::as_str);
+    !line.contains('\n') && words.next() == wanted.next() && wanted.all(|wanted| words.any(|word| word == wanted))
 }
 
 /// Whether two results are about the same part of a check.

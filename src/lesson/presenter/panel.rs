@@ -148,6 +148,9 @@ impl LessonPresenter {
                 ("over", vec![complete, recap], next.into_iter().collect())
             }
         };
+        if let (Phase::Asks(_) | Phase::Ready, Some(notice)) = (flow.phase(), self.challenge_notice()) {
+            blocks.insert(0, Block::Remark(spans(&self.text(notice))));
+        }
         if let Some(Solution { introduction, commands, .. }) = solution {
             let mut content = self.prose(introduction);
             let commands: Vec<Command> =
@@ -219,6 +222,7 @@ impl LessonPresenter {
         let mut blocks = self.prose(&self.interpolate(timeline, &text.text));
         if step.challenge {
             blocks.extend(self.remark_on_help().into_iter().flat_map(|remark| self.prose(&self.text(remark))));
+            blocks.extend(self.rules().map(|rules| Block::Remark(spans(&self.text(rules)))));
         } else if !self.is_faded() && !step.suggested.is_empty() {
             let Suggestions { lines, next } = Suggestions::of(&self.guide, timeline);
             let commands = lines.into_iter().enumerate().map(|(at, line)| Command { next: next == Some(at), line });
@@ -226,11 +230,17 @@ impl LessonPresenter {
         }
         let goals = self.checklist(timeline).into_iter().map(|(text, met)| Goal { text: spans(&text), met });
         let goals: Vec<Goal> = goals.collect();
+        if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.failed_trials_at().is_some()) {
+            blocks.extend(self.prose(&self.text(t!(lesson_trials_failed))));
+        }
         blocks.extend((!goals.is_empty()).then_some(Block::Goals(goals)));
         let mut remarks: Vec<String> =
             self.second_swarm(timeline).into_iter().chain(self.waiting_for(timeline)).collect();
         if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
             remarks.push(self.text(t!(lesson_todo_detach)));
+        }
+        if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.awaits_trials()) {
+            remarks.push(self.text(t!(lesson_todo_trials)));
         }
         blocks.extend((!remarks.is_empty()).then(|| Block::Remark(spans(&remarks.join(" ")))));
         for (number, hint) in (1_usize..).zip(&text.hints).take(self.opened_hint_count()) {
@@ -256,6 +266,9 @@ impl LessonPresenter {
         };
         let mut blocks = self.prose(&prediction.ask);
         match actual {
+            _ if self.classroom.unvoted.contains(&prediction.ask) => {
+                blocks.extend(actual.and_then(|actual| note(Tone::Info, t!(lesson_result), actual, None)));
+            }
             Some(actual) if actual == chosen => {
                 blocks.extend(note(Tone::Success, t!(lesson_prediction_correct), chosen, None));
             }

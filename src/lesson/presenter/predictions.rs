@@ -8,7 +8,7 @@ use crate::lesson::{OptionText, Phase, Prediction, PredictionText};
 use crate::session::Timeline;
 
 impl LessonPresenter {
-    fn prediction(&self, index: usize) -> Option<(&Prediction, &PredictionText)> {
+    pub(super) fn prediction(&self, index: usize) -> Option<(&Prediction, &PredictionText)> {
         let prediction = self.guide.flow.step()?.predictions.get(index)?;
         Some((prediction, self.lesson_text.predictions.get(&prediction.id)?))
     }
@@ -115,7 +115,10 @@ impl LessonPresenter {
             Some(OptionText { text, why }) => format!("{}{}\n", self.labelled(label, text), self.wrapped(why)),
             None => String::new(),
         };
+        let is_unvoted = self.classroom.unvoted.contains(&prediction_text.ask);
         let feedback = match actual {
+            Some(actual) if is_unvoted => explained(t!(lesson_result), actual),
+            None if is_unvoted => return String::new(),
             Some(actual) if actual == chosen => explained(t!(lesson_prediction_correct), chosen),
             Some(actual) => {
                 explained(t!(lesson_prediction_incorrect), chosen) + "\n" + &explained(t!(lesson_result), actual)

@@ -2,6 +2,7 @@
 
 use super::{LessonPresenter, outcomes};
 use crate::i18n::{Text, t};
+use crate::lesson::keep::Keep;
 use crate::lesson::options::Guidance;
 use crate::lesson::rehearsal::Player;
 use crate::lesson::{Phase, answer};
@@ -10,10 +11,32 @@ use crate::session::Timeline;
 impl LessonPresenter {
     /// What a step that shows no commands says about getting them.
     pub(super) fn remark_on_help(&self) -> Option<Text> {
-        if !self.guide.flow.step()?.challenge {
-            return self.is_faded().then(|| t!(lesson_recall));
+        let Some(notice) = self.challenge_notice() else { return self.is_faded().then(|| t!(lesson_recall)) };
+        Some(Text::join([notice].into_iter().chain(self.hint_warning()), " "))
+    }
+
+    /// Says that the current step is a challenge, if it is one.
+    pub(super) fn challenge_notice(&self) -> Option<Text> {
+        let notice = if self.is_demonstration() { t!(lesson_challenge_presented) } else { t!(lesson_challenge) };
+        self.guide.flow.step()?.challenge.then_some(notice)
+    }
+
+    /// The first line of a challenge's prediction or event.
+    pub(super) fn challenge_line(&self) -> String {
+        self.challenge_notice().map(|notice| format!("{}\n", self.message(notice))).unwrap_or_default()
+    }
+
+    /// What the step in progress must preserve.
+    pub(super) fn rules(&self) -> Option<Text> {
+        let flow = &self.guide.flow;
+        if flow.phase() != Phase::Works {
+            return None;
         }
-        Some(Text::join([t!(lesson_challenge)].into_iter().chain(self.hint_warning()), " "))
+        Keep::of_rule(flow.step()?.rules.last()?)?.describe(flow.evaluator()?.baseline())
+    }
+
+    pub(super) fn rules_paragraph(&self) -> String {
+        self.rules().map(|rules| format!("{}\n", self.message(rules))).unwrap_or_default()
     }
 
     /// A warning if the next hint is the first to show the answer to a challenge.
@@ -60,7 +83,10 @@ impl LessonPresenter {
             Phase::Done => (t!(lesson_solution), self.commands(timeline, &step.solution)),
             Phase::Works | Phase::Broken => match Player::branch(&self.guide, timeline).find_route() {
                 Some(route) if route.lines.is_empty() => (t!(lesson_solution_wait), String::new()),
-                Some(route) => (t!(lesson_solution), self.commands(timeline, &route.lines)),
+                Some(route) => {
+                    self.remember_solution(timeline, &route.lines);
+                    (t!(lesson_solution), self.commands(timeline, &route.lines))
+                }
                 None => {
                     let mut player = Player { timeline: timeline.clone(), guide: self.guide.clone() };
                     match player.restart_and_find_route() {
@@ -79,7 +105,8 @@ impl LessonPresenter {
             return format!("{}\n{commands}", self.message(head));
         }
         self.guide.solution(timeline);
-        format!("{}\n{commands}", self.message(Text::join([t!(lesson_now_assisted), head], " ")))
+        let head = if self.is_demonstration() { head } else { Text::join([t!(lesson_now_assisted), head], " ") };
+        format!("{}\n{commands}", self.message(head))
     }
 
     /// Says that the attempt failed, and names what was lost or the rule that was violated.

@@ -29,7 +29,12 @@ impl LessonPresenter {
         }
         let mut player = Player::branch(&self.guide, timeline);
         player.guide.work(&mut player.timeline, timeline.now() + step.within);
-        (player.phase() == Phase::Done).then(|| player.timeline.now())
+        if player.phase() == Phase::Done {
+            return Some(player.timeline.now());
+        }
+        // The student is also waiting for the result of trials that fail.
+        let tried_at = player.guide.flow.evaluator()?.failed_trials_at()? + step.stable;
+        (tried_at > timeline.now()).then_some(tried_at)
     }
 
     /// The changes under way in the objects that the unmet conditions are about, one sentence each.

@@ -339,6 +339,6 @@ const KEEP: &str = "list what the step needs in `keep`, such as keep = [\"swarm\
 const DESCRIBE: &str = "rule this run out with `check` or `never`, or make `done` depend on it with @{..}";
 
 /// The violated rule, or the clauses of the check with their values.
-fn unmet(evaluator: &StepEvaluator, session: &Session) -> String {
+pub(super) fn unmet(evaluator: &StepEvaluator, session: &Session) -> String {
     evaluator.broken.as_ref().map_or_else(|| evaluator.missing(session), |(_, _, observed)| observed.clone())
 }

@@ -8,6 +8,7 @@ use crate::swarm::ca::{RootCa, RootId};
 use crate::swarm::object::{
     Cluster, Generic, Member, Meta, Node, PortConfig, Service, ServiceSpec, Task, UpdateConfig, UpdateState,
 };
+use crate::swarm::settings::Settings;
 use crate::swarm::store::State;
 
 /// The object version, which an update request must specify.
@@ -256,15 +257,15 @@ pub fn task(task: &Task, state: &State) -> api::Task {
 }
 
 /// Converts the cluster object and its join tokens. `None` until the first leader has created it.
-pub fn swarm(view: &ReadContext<'_>) -> Option<api::Swarm> {
-    let cluster = view.state.cluster.as_deref()?;
+pub fn swarm(state: &State, settings: &Settings) -> Option<api::Swarm> {
+    let cluster = state.cluster.as_deref()?;
     Some(api::Swarm {
         cluster: api::ClusterInfo {
             id: cluster.id.text(),
             version: version(&cluster.meta),
             created_at: timestamp(cluster.meta.created_at),
             updated_at: timestamp(cluster.meta.updated_at),
-            spec: cluster::spec(cluster, view.settings),
+            spec: cluster::spec(cluster, settings),
             tls_info: tls_info(Some(cluster), None),
             root_rotation_in_progress: cluster.root_rotation.is_some(),
             default_addr_pool: cluster::pool(cluster),

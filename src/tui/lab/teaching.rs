@@ -4,13 +4,18 @@
 mod poll;
 
 use super::Lab;
+use crate::engine::Duration;
 use crate::i18n::Text;
 use crate::lesson::{LessonPresenter, LessonText, PANEL_WIDTH, Phase};
+use crate::session::Timeline;
 use crate::tui::layout;
 use crate::tui::pane::lesson::LessonPane;
 use std::sync::Arc;
 
 pub(in crate::tui) use poll::Poll;
+
+/// Enough to pull an image and run a program that exits.
+const SHORT_COMMAND: Duration = Duration::from_secs(30);
 
 impl Lab {
     /// Starts a lesson. Time is paused except while a command runs or after an empty line.
@@ -35,6 +40,11 @@ impl Lab {
     /// The current lesson, if any.
     pub fn lesson(&self) -> Option<&LessonPresenter> {
         self.lesson.as_ref().map(|lesson| &lesson.presenter)
+    }
+
+    /// The lesson with its timeline, for notes that the store adds.
+    pub(crate) fn attempt_mut(&mut self) -> Option<(&mut Timeline, &mut LessonPresenter)> {
+        Some((&mut self.timeline, &mut self.lesson.as_mut()?.presenter))
     }
 
     /// The whole text of the lesson pane, for screen readers.
@@ -72,8 +82,8 @@ impl Lab {
         self.lesson.take().map(|lesson| lesson.presenter)
     }
 
-    /// Does what comes next in a presented lesson: turns the page, ends a command that follows output, runs the next
-    /// suggested command, or continues as Enter does.
+    /// Does what comes next in a presented lesson: turns the page, ends a command that follows output, passes a
+    /// question, shows a challenge's solution, runs the next command, or continues as Enter does.
     pub(in crate::tui) fn continue_lesson(&mut self) -> bool {
         if self.turn_page() {
             return true;
@@ -82,17 +92,33 @@ impl Lab {
         if self.timeline.is_past() || lesson.presenter.is_incident() {
             return self.handle_lesson_input("");
         }
-        match lesson.presenter.offer(&self.timeline) {
-            _ if self.is_command_running() => {
-                if self.timeline.present().terminal(self.terminal).follows() {
-                    self.interrupt();
-                }
-                self.clock.run_for_command = true;
+        if self.wants_line() {
+            let line = lesson.presenter.offer(&self.timeline);
+            self.enter(line.as_deref().unwrap_or("exit"));
+        } else if self.is_command_running() {
+            if self.timeline.present().terminal(self.terminal).follows() && !self.ends_by_itself() {
+                self.interrupt();
             }
-            Some(line) => _ = self.enter(&line),
-            None => return self.handle_lesson_input(""),
+            self.clock.run_for_command = true;
+        } else if matches!(lesson.presenter.guide.flow.phase(), Phase::Asks(_)) {
+            self.lesson.iter_mut().for_each(|lesson| lesson.pass_question(&mut self.timeline));
+            self.refresh();
+        } else {
+            let line = lesson.presenter.forward_line(&self.timeline);
+            if line.is_empty() {
+                return self.handle_lesson_input("");
+            }
+            self.enter(&line);
         }
         true
+    }
+
+    /// Whether the running command is about to end, as `docker run --rm` with a short program is. An early key press must
+    /// not interrupt it.
+    fn ends_by_itself(&self) -> bool {
+        let mut copy = self.timeline.present().clone();
+        copy.run_terminal(self.terminal, self.timeline.now() + SHORT_COMMAND);
+        copy.is_idle(self.terminal)
     }
 
     /// Shows the next page of the lesson's text. Returns false on the last page.

@@ -61,6 +61,7 @@ fn histogram(counts: &[usize]) -> String {
 impl LessonPane {
     /// Starts or stops counting votes.
     pub fn set_presenting(&mut self, on: bool) {
+        self.presenter.set_presenting(on);
         self.votes = on.then(|| self.votes.take().unwrap_or_default());
     }
 
@@ -90,6 +91,7 @@ impl LessonPane {
             KeyCode::Enter | KeyCode::PageDown if counts.iter().any(|count| *count > 0) => {
                 return Response::Request(Request::ClosePoll);
             }
+            KeyCode::PageDown => return Response::Request(Request::Forward),
             _ => return Response::Ignored,
         }
         let counts = t!(lesson_votes, tally = histogram(&tally(votes, counts.len())));
@@ -117,6 +119,15 @@ impl LessonPane {
             self.polls.retain(|poll| (poll.step, poll.prediction) != (step, prediction));
             self.polls.push(ClosedPoll { step, prediction, counts });
         }
+    }
+
+    /// Closes the poll or, without votes, goes on without a prediction.
+    pub fn pass_question(&mut self, timeline: &mut Timeline) {
+        if self.vote_counts().is_some_and(|counts| winner(&counts).is_some()) {
+            return self.close_poll(timeline);
+        }
+        let text = self.presenter.skip_question(timeline);
+        self.pages.set_text(text);
     }
 
     /// The indexes of the current step's predictions whose answer is that of their vote, with the votes for each option.

@@ -62,10 +62,12 @@ fn the_best_result_under_each_score_survives_in_either_order() {
     let assisted = ["solution", "true", "true"];
     for (first, second, files, expected) in [
         (unaided, hinted, "s1.rec", ["100.00", "100.00"]),
-        (hinted, unaided, "s1.rec", ["100.00", "100.00"]),
-        (hinted, ["true", "true", "exit"], "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
-        (assisted, hinted, "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
-        (hinted, assisted, "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
+        (["true", "true", "exit"], hinted, "s1.rec s1-unaided.rec", ["100.00", "66.67"]),
+        // An answer that the first attempt has shown stays marked in the second.
+        (hinted, unaided, "s1.rec", ["100.00", "33.33"]),
+        (hinted, ["true", "true", "exit"], "s1.rec", ["100.00", "33.33"]),
+        (assisted, hinted, "s1.rec", ["90.00", "66.67"]),
+        (hinted, assisted, "s1.rec", ["100.00", "33.33"]),
     ] {
         let sandbox = with_roster("retake-orders");
         sandbox.copy_in(&root().join("tests/compat/2db997a/custom/lessons"), "lessons");
