@@ -38,6 +38,10 @@ export class App {
   /** A crash returns to the start page, so listing again could loop. */
   private hasListingFailed = false;
 
+  constructor() {
+    addEventListener("focus", () => this.lab?.readOtherTabs());
+  }
+
   get lab() {
     const page = this.page.value;
     return page instanceof Lab ? page : undefined;

@@ -30,7 +30,7 @@ export interface SavedLab extends Position {
   lesson?: string;
   student: string;
   progress: Progress | null;
-  score?: { passed: boolean; points: number; most: number };
+  score?: { passed: boolean; points: number; most: number; challenges?: { unaided: number; total: number } };
   lastCommand?: string;
 }
 

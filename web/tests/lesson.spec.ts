@@ -89,6 +89,21 @@ test("a finished lesson survives a branch, a forgotten tab and a restart", async
   await expect(panel(page)).toHaveAttribute("data-phase", "over");
 });
 
+test("a solution that is shown in one tab marks the challenge in the other", async ({ page, context }) => {
+  await page.goto("#lesson=1");
+  await enrol(page, "s1");
+  await study(page, { steps: 6 });
+  await page.locator(".lesson-actions .primary").click();
+  await paused(page);
+  const other = await context.newPage();
+  await other.goto("#lesson=1");
+  await study(other);
+  await page.evaluate(() => dispatchEvent(new Event("focus")));
+  await run(page, "docker service create --name shop --replicas 2 --publish 8020:80 nginx:1.25");
+  await study(page);
+  await expect(panel(page)).toContainText("solved unaided: 0 of 1");
+});
+
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true, isMobile: true });
 

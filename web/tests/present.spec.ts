@@ -116,3 +116,15 @@ for (const language of ["en", "ru"]) {
     });
   }
 }
+
+test("Page Down alone finishes a lesson, through its questions and its challenge", async ({ page }) => {
+  test.slow();
+  await page.goto("#lesson=5&seed=1");
+  await click(page, "Present");
+  await page.locator(".diagram-canvas").focus();
+  await expect(async () => {
+    await paused(page);
+    await page.keyboard.press("PageDown");
+    expect(await page.locator(".lesson").getAttribute("data-phase")).toBe("over");
+  }).toPass({ intervals: [0] });
+});

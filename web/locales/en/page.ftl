@@ -22,6 +22,7 @@ saved_passed = Passed
 saved_finished = Finished
 saved_open = In progress
 saved_points = { $points } of { $most } points
+saved_unaided = { $unaided } of { $total } unaided
 saved_versions = Other versions: { $count }
 saved_damaged = Damaged: { $title }
 saved_unreadable = This saved lab cannot be read.

@@ -22,6 +22,7 @@ saved_passed = Зачтено
 saved_finished = Завершено
 saved_open = Начато
 saved_points = баллы: { $points } из { $most }
+saved_unaided = самостоятельно: { $unaided } из { $total }
 saved_versions = Другие версии: { $count }
 saved_damaged = Повреждено: { $title }
 saved_unreadable = Эту работу не удаётся прочитать.

@@ -101,5 +101,6 @@ function result({ lesson, progress, score }: SavedLab): string[] {
   const isFinished = progress === "done" || progress === "assisted";
   const state = t(score?.passed ? "saved_passed" : isFinished ? "saved_finished" : "saved_open");
   if (!score || (!score.points && !isFinished)) return [state];
-  return [state, t("saved_points", { points: score.points, most: score.most })];
+  const unaided = score.challenges?.total ? [t("saved_unaided", score.challenges)] : [];
+  return [state, t("saved_points", { points: score.points, most: score.most }), ...unaided];
 }

@@ -97,6 +97,11 @@ export class Lab {
   /** For event handlers: sends input, and reports a failure to the user. */
   readonly send = (input: Input) => void this.apply(input).catch(report);
 
+  /** An answer that another tab has shown also counts as help in this one. */
+  readOtherTabs() {
+    if (this.lesson && !this.pending) this.send({ conflict: { items: storeItems(), retry: false } });
+  }
+
   async setMode(mode: Mode) {
     await this.apply({ graphical: mode === "diagram" });
     this.mode.value = mode;

@@ -16,7 +16,6 @@ function remoteInput(lab: Lab, isForward: boolean): Input {
   const picture = lab.picture.value;
   if (picture?.slide) return isForward ? "forward" : "back";
   if (!isForward) return { picture: "previousEvent" };
-  if (picture?.poll) return { picture: "closePoll" };
   return lab.lessonView.value?.past === false ? "forward" : { picture: "nextEvent" };
 }
 
@@ -40,9 +39,10 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
       if (event.key === "Escape") close();
     };
     // Presentation remotes send Page Up and Page Down. The diagram and the timeline use these keys themselves,
-    // but a click on them must not stop a slide show.
+    // but a click on them must not stop a slide show or a lesson.
     const onRemote = (event: KeyboardEvent) => {
-      const own = lab.picture.value?.slide ? ".editor, dialog" : ".diagram, .timeline-track, .editor";
+      const isShow = lab.picture.value?.slide || lab.lessonView.value;
+      const own = isShow ? ".editor, dialog" : ".diagram, .timeline-track, .editor";
       const isOwn = event.target instanceof Element && event.target.closest(own);
       if (isOwn || !["PageUp", "PageDown"].includes(event.key)) return;
       event.preventDefault();
