@@ -4,15 +4,18 @@ mod authoring;
 mod challenges;
 mod detours;
 mod dialogue;
+mod fair_marks;
 mod gradebook;
 mod grading;
 mod guidance;
 mod lms;
+mod presenting;
 mod recorded;
 mod roster;
 mod setbacks;
 mod straying;
 mod unaided;
+mod verdicts;
 
 use crate::support::scratch_folder;
 use crate::support::{program, root, snapshot_settings};

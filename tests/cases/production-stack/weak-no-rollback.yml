@@ -1,0 +1,40 @@
+# the service was left on shop/app:2.0
+services:
+  proxy:
+    image: nginx:1.27
+    ports: ["8080:80"]
+    configs:
+      - source: proxy
+        target: /etc/nginx/conf.d/default.conf
+    deploy:
+      replicas: 3
+  app:
+    image: shop/app:1.0
+    environment:
+      DB_PASSWORD_FILE: /run/secrets/password
+    secrets: [password]
+    healthcheck:
+      test: curl -f localhost
+      interval: 5s
+      start_period: 15s
+    deploy:
+      replicas: 3
+      update_config:
+        order: start-first
+  db:
+    image: postgres:16
+    environment:
+      POSTGRES_PASSWORD_FILE: /run/secrets/password
+    secrets: [password]
+    volumes: ["data:/var/lib/postgresql/data"]
+    deploy:
+      placement:
+        constraints: [node.hostname == w1]
+configs:
+  proxy:
+    file: proxy.conf
+secrets:
+  password:
+    external: true
+volumes:
+  data:
