@@ -12,6 +12,15 @@ use crate::swarm::requests::programs::Probe;
 /// The extensions of servers' configuration files, and the names of those that have none.
 const SETTINGS_FILES: &str = "Caddyfile cfg cnf conf config hcl ini json properties template toml xml yaml yml";
 
+/// Whether a file is a server's first argument, or the value of a flag such as `--config`.
+fn names_as_settings(words: &[String], path: &str) -> bool {
+    let parts: Vec<&str> = words.iter().flat_map(|word| word.split('=')).collect();
+    let Some(index @ 1..) = parts.iter().position(|part| *part == path) else { return false };
+    let previous = parts[index - 1];
+    let is_first_argument = index == 1 && !previous.starts_with('-');
+    is_first_argument || matches!(previous, "-c" | "-f") || previous.contains("conf") || previous.contains("defaults")
+}
+
 /// The values of a flag, or of a variable if `option` starts with `$`. A leading `*` matches any prefix.
 pub(crate) fn values<'a>(option: &str, words: &'a [String], env: &'a [String]) -> Vec<&'a str> {
     let (option, words) = option.strip_prefix('$').map_or((option, words), |name| (name, env));
@@ -175,10 +184,11 @@ impl Container {
     }
 
     /// The text of a file that is searched for the settings of the server that `words` start. The search is wider than
-    /// what a server reads, so it skips a withheld file, such as a key, unless its name and place mark it as settings.
+    /// what a server reads, so it skips a withheld file, such as a key, unless the command, or its name and place, mark
+    /// it as settings.
     pub(crate) fn settings_in(&self, layer: &Tree, disk: &HostFileSystem, path: &str, words: &[String]) -> String {
         let Some(file) = self.file(layer, disk, path) else { return String::new() };
-        if file.is_withheld() {
+        if file.is_withheld() && !names_as_settings(words, path) && !self.contents.config.iter().any(|it| it == path) {
             let is_in_place = self.contents.config.iter().any(|config| path.starts_with(config.as_str()))
                 || words.iter().any(|word| word.ends_with(path));
             let extension = path.rsplit(['.', '/']).next().unwrap_or_default();

@@ -111,7 +111,7 @@ fn report_missing_certificates(root: &Directive, main_file: &str, files: &dyn Fi
             continue;
         }
         let path = absolute(parent_dir(main_file), name);
-        if !files.under(parent_dir(&path)).contains(&path) {
+        if !files.exists(&path) {
             report.assumptions.push(t!(proxy_certificate_assumed, path));
         }
     }
