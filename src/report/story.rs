@@ -207,7 +207,8 @@ fn output(run: &Run, commands: &StepCommands, verbosity: Verbosity) -> BTreeMap<
     let mut output: BTreeMap<_, Vec<Line>> = BTreeMap::new();
     for (index, text) in indented {
         let entry = LogEntry { at: run.printed[index].at, text, cause: None };
-        output.entry(commands.after_output.get(&index).copied()).or_default().push((entry, Tone::Plain));
+        let next_command = commands.after_output.get(&index).or(commands.next_step.get(&index));
+        output.entry(next_command.copied()).or_default().push((entry, Tone::Plain));
     }
     output
 }

@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) struct StepCommands {
     /// By the index of a piece of output: the command of its step that started after it in the same instant.
     pub(crate) after_output: BTreeMap<usize, EventId>,
+    /// Likewise, the first command of the next step that started in that instant.
+    pub(crate) next_step: BTreeMap<usize, EventId>,
     /// The commands of each repetition of a step that printed the same as the one before.
     pub(crate) repeated: BTreeSet<EventId>,
 }

@@ -5,10 +5,11 @@
 //! new shell, must then have the fingerprint and the files of that retyped session.
 
 use crate::engine::Time;
+use crate::net::HostId;
 use crate::scenario::Plan;
 use crate::scenario::run::{Execution, Options};
 use crate::session::{CompletedCommand, Input, Recording, Session, TerminalId};
-use crate::swarm::world::Host;
+use crate::swarm::world::{Host, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -137,14 +138,20 @@ impl Original {
         let times: BTreeSet<Time> = steps.iter().map(|step| step.at).chain([self.session.world().now()]).collect();
         for time in times {
             retyped.run_until(time);
+            let mut written = Vec::new();
             for step in steps.iter().filter(|step| step.at == time) {
+                let before = retyped.session.world().clone();
                 retyped.enter(step).ok_or(Difference::Result(step.input))?;
+                written.push((step.input, differing_files(retyped.session.world(), &before)));
             }
             let session = execution.run_until(time, &mut |session| exported.follow(session));
             if !is_same(session, &retyped.session) {
                 let differing = retyped.commands.first_missing_in(&exported, &[]);
                 let input = differing.and_then(|input| retyped.inputs.get(&input).copied());
-                return Err(Difference::Shell(input.unwrap_or_else(|| self.last_write_by(time))));
+                let files = differing_files(retyped.session.world(), session.world());
+                let writer = written.iter().find(|(_, own)| !own.is_disjoint(&files)).map(|(input, _)| *input);
+                let first = input.into_iter().chain(writer).min();
+                return Err(Difference::Shell(first.unwrap_or_else(|| self.last_write_by(time))));
             }
         }
         if let Some(input) = self.commands.first_missing_in(&retyped.commands, omitted) {
@@ -168,6 +175,19 @@ impl Original {
 fn is_same(one: &Session, other: &Session) -> bool {
     let mut hosts = one.world().hosts().iter().zip(other.world().hosts());
     one.fingerprint() == other.fingerprint() && hosts.all(|(one, other)| one.engine.paths == other.engine.paths)
+}
+
+/// The paths on the hosts of `one` that are missing or different in `other`.
+fn differing_files(one: &World, other: &World) -> BTreeSet<(HostId, String)> {
+    let mut paths = BTreeSet::new();
+    for (host, counterpart) in one.hosts().iter().zip(other.hosts()) {
+        for (path, entry) in host.engine.paths.written().within("/") {
+            if counterpart.engine.paths.written().get(path) != Some(entry) {
+                paths.insert((host.id, path.to_owned()));
+            }
+        }
+    }
+    paths
 }
 
 fn have_same_state(one: &Host, other: &Host) -> bool {

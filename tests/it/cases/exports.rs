@@ -70,3 +70,20 @@ fn sessions_with_one_manager_traffic_and_typos_export() {
         sandbox.ok("new b --from a.rec", "");
     }
 }
+
+#[test]
+fn the_line_that_wrote_another_file_is_named_instead_of_its_reader() {
+    let script = "N=3\necho \"services: {w: {image: nginx, deploy: {replicas: $N}}}\" > s.yml\n\
+        docker stack deploy -d -c s.yml s\nwait 5s\nsave a.toml\n";
+    assert_has(&Sandbox::empty("exports-writer").run("shell", script).stderr, "line 2, `echo");
+}
+
+#[test]
+fn the_log_of_an_export_has_each_output_before_the_next_command() {
+    let sandbox = Sandbox::empty("exports-order");
+    sandbox.ok("shell", "docker volume create one\necho two\ndocker volume create three\nsave a.toml\n");
+    let log = sandbox.ok("run a.toml", "");
+    let last_words = log.lines().filter_map(|line| line.split_whitespace().last());
+    let names: Vec<&str> = last_words.filter(|word| ["one", "two", "three"].contains(word)).collect();
+    assert_eq!(names, ["one", "one", "two", "two", "three", "three"], "{log}");
+}

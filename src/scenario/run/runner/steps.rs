@@ -1,7 +1,7 @@
 //! The life of a step in a run: its start, its output, its end, and its retry after a random fault.
 
 use super::Runner;
-use crate::engine::Time;
+use crate::engine::{EventId, Time};
 use crate::scenario::StepRun;
 use crate::scenario::run::Printed;
 use crate::scenario::run::arrivals::DueCommand;
@@ -65,6 +65,9 @@ impl Runner<'_> {
         }
         self.senders.remove(&terminal);
         let (started, first) = (session.world().now(), self.printed.len());
+        if let Some(command) = session.terminal(terminal).pipelines.first() {
+            self.follow_output(started, command.event);
+        }
         self.active.push(ActiveStep {
             attempt,
             audit: StepAudit::new(step, terminal),
@@ -73,6 +76,16 @@ impl Runner<'_> {
             first_output: first,
             output: Transcript::default(),
         });
+    }
+
+    /// Notes that a step's first command comes after the output of this instant, which would otherwise look like its own.
+    fn follow_output(&mut self, now: Time, command: EventId) {
+        for (index, printed) in self.printed.iter().enumerate().rev() {
+            if printed.at != now || self.commands.next_step.contains_key(&index) {
+                return;
+            }
+            self.commands.next_step.insert(index, command);
+        }
     }
 
     /// Collects output, and handles the steps that have finished.
