@@ -104,7 +104,10 @@ impl Answer {
         }
         let all = charts.iter().flat_map(|chart| &chart.rows);
         if let incomplete @ 1.. = all.filter(|row| row.verdict == Some(Verdict::Incomplete)).count() {
-            remarks.push(format!("Differences that incomplete values leave undecided: {incomplete}."));
+            let results = if incomplete == 1 { "result" } else { "results" };
+            remarks.push(format!(
+                "{incomplete} {results} cannot be compared: some runs gave no value, or only a lower bound."
+            ));
         }
         Self { heading, rows, remarks }
     }
