@@ -1,5 +1,5 @@
-# Copy to .github/workflows/swarmlab.yml. Replace OWNER/swarmlab with swarmlab's repository, and v0.6.0 with a tag or a commit.
-# The action downloads the binary of that release. Without one, it builds swarmlab once and caches it.
+# Copy to .github/workflows/swarmlab.yml. Replace OWNER/swarmlab with swarmlab's repository, and REF with a tag or a commit.
+# If that is a release, the action downloads its binary. Otherwise, it builds swarmlab once and caches it.
 # The folder deploy/ holds the stack file and its scenarios, as in examples/deploy. Without scenarios, delete the second job.
 name: swarmlab
 on: [push, pull_request]
@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - id: drill
-        uses: OWNER/swarmlab@v0.6.0
+        uses: OWNER/swarmlab@REF
         with:
           files: deploy/stack.yml
           args: --fail-on data,outage
@@ -27,7 +27,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - id: sweep
-        uses: OWNER/swarmlab@v0.6.0
+        uses: OWNER/swarmlab@REF
         with:
           scenarios: deploy
           seeds: 1..2000

@@ -3,8 +3,8 @@
 swarmlab:
   image: rust:1-bookworm
   variables:
-    # A tag or a commit. With a branch, the cache would keep its first version.
-    SWARMLAB_VERSION: v0.6.0
+    # Replace REF with a tag or a commit. With a branch, the cache would keep its first version.
+    SWARMLAB_VERSION: REF
     STACK: deploy/stack.yml
     # A scenario stands beside the stack file that it deploys. Without scenarios, delete the last command.
     SCENARIOS: deploy
