@@ -44,7 +44,7 @@ jobs:
       - name: Package
         run: |
           mkdir "$PACKAGE" dist
-          cp -r "$PROGRAM" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT docs "$PACKAGE"
+          cp -r "$PROGRAM" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT docs images "$PACKAGE"
           "$PROGRAM" man > "$PACKAGE/swarmlab.1"
           if [ "$RUNNER_OS" = Windows ]; then
             7z a "dist/$PACKAGE.zip" "$PACKAGE"

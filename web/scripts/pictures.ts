@@ -62,7 +62,7 @@ try {
   if (subject === "browser") await showLab(page);
   else await showReport(page, command.length ? command : REPORTS[subject]);
   // The binary embeds docs/, so pictures are kept outside it.
-  const path = `docs/images/${subject}.png`;
+  const path = `images/${subject}.png`;
   const area = subject === "compare" ? { clip: TOP_OF_COMPARISON } : {};
   await page.screenshot({ path: inRepository(path), fullPage: true, animations: "disabled", ...area });
   console.log(`Wrote ${path}`);

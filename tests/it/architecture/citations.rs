@@ -87,7 +87,7 @@ fn pictures_are_in_the_folder_that_a_release_ships() {
             linked.insert(page.with_file_name(&found[1]).canonicalize().unwrap());
         }
     }
-    let stored = std::fs::read_dir(root().join("docs/images")).unwrap();
+    let stored = std::fs::read_dir(root().join("images")).unwrap();
     assert_eq!(linked, stored.map(|entry| entry.unwrap().path().canonicalize().unwrap()).collect());
 }
 

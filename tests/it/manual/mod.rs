@@ -37,7 +37,7 @@ fn the_pictures_are_made_by_the_documented_commands() {
     let pictures: Vec<String> = files.filter(|file| file.ends_with(".svg") || file.ends_with(".cast")).collect();
     assert!(!pictures.is_empty());
     for file in &pictures {
-        assert_current(&format!("docs/images/{file}"), &sandbox.read(file));
+        assert_current(&format!("images/{file}"), &sandbox.read(file));
     }
 }
 
