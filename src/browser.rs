@@ -76,9 +76,11 @@ impl Browser {
                 let storage = Rc::new(LocalStorage::new(items, random, self.now));
                 let store = self.store(storage.clone());
                 let opener = Opener { embedded: &self.embedded, courses: &self.courses, store, locale: self.locale };
-                // The diagram can compare policies, unless the link asks for a view of the terminal UI.
-                let is_comparison = matches!(target.source, Source::Policies) && target.view.is_none();
+                let is_policy_lab = matches!(target.source, Source::Policies);
+                let names_view = target.view.is_some();
                 let (lab, mut autosave, warnings) = opener.lab(target, history)?;
+                // The diagram can compare policies, unless the link asks for a view of the terminal UI.
+                let is_comparison = (is_policy_lab || lab.is_comparing()) && !names_view;
                 if autosave.entry_name().is_none() {
                     autosave.details.title = title;
                 }

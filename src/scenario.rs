@@ -41,6 +41,7 @@ mod problem;
 pub(crate) mod read;
 pub mod run;
 pub mod shrink;
+pub(crate) mod standalone;
 pub mod sweep;
 pub(crate) mod tables;
 pub(crate) mod text;

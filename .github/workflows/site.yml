@@ -20,6 +20,7 @@ jobs:
           CHROMIUM: google-chrome
         run: |
           rustup toolchain install stable --target wasm32-unknown-unknown --no-self-update
+          cargo install --locked mdbook@0.5.2
           cargo build --locked
           web/build
           SWARMLAB=$PWD/target/debug/swarmlab npm test --prefix web

@@ -1,13 +1,12 @@
 //! The hosts and files that a new lab starts with.
 
-use crate::engine::limits;
 use crate::scenario::MAX_MANAGERS;
 use crate::scenario::run::built_in_images;
+use crate::scenario::standalone::{Hosts, check_host_count};
 use crate::session::VAGRANT_FOLDER;
 use crate::swarm::filesystem::tree::normalize_path;
-use crate::swarm::world::{HOST_NAME_RULE, HostSpec, WorldConfig, is_host_address, is_host_name};
+use crate::swarm::world::WorldConfig;
 use clap::Args;
-use std::net::Ipv4Addr;
 use std::path::PathBuf;
 
 const DEFAULT_MANAGERS: usize = 3;
@@ -56,11 +55,7 @@ impl From<ProjectArgs> for ClusterArgs {
 impl ClusterArgs {
     pub fn world_config(&self) -> Result<WorldConfig, String> {
         let mut config = match &self.project.hosts {
-            Some(Hosts::Named(hosts)) => WorldConfig::of(self.seed, hosts.clone()),
-            Some(Hosts::Count(count)) => {
-                check_host_count(*count)?;
-                WorldConfig::machines(self.seed, *count)
-            }
+            Some(hosts) => hosts.world_config(self.seed)?,
             None => self.swarm()?,
         };
         config.catalogue = built_in_images();
@@ -75,58 +70,6 @@ impl ClusterArgs {
         }
         Ok(WorldConfig::swarm(self.seed, self.managers, self.workers))
     }
-}
-
-fn check_host_count(hosts: usize) -> Result<(), String> {
-    if hosts == 0 || hosts > limits::HOSTS {
-        return Err(format!("the number of hosts must be between 1 and {} (got {hosts})", limits::HOSTS));
-    }
-    Ok(())
-}
-
-/// The value of `--hosts`.
-#[derive(Clone, Debug)]
-enum Hosts {
-    Count(usize),
-    Named(Vec<HostSpec>),
-}
-
-impl Hosts {
-    fn parse(text: &str) -> Result<Self, String> {
-        if let Ok(count) = text.parse() {
-            return Ok(Self::Count(count));
-        }
-        check_host_count(text.split(',').count())?;
-        let mut hosts: Vec<HostSpec> = Vec::new();
-        for item in text.split(',') {
-            let host = parse_host(item.trim())?;
-            if hosts.iter().any(|other| other.name == host.name) {
-                return Err(format!("two hosts are called {}", host.name));
-            }
-            if let Some(other) = hosts.iter().find(|other| other.address.is_some() && other.address == host.address) {
-                return Err(format!("{} and {} have the same address", other.name, host.name));
-            }
-            hosts.push(host);
-        }
-        Ok(Self::Named(hosts))
-    }
-}
-
-/// Parses `NAME[=ADDRESS]`.
-fn parse_host(item: &str) -> Result<HostSpec, String> {
-    let mut parts = item.splitn(2, '=');
-    let name = parts.next().unwrap_or_default();
-    if !is_host_name(name) || name.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(format!("invalid host name {name:?}: {HOST_NAME_RULE}, as in manager01=192.168.56.10,worker01"));
-    }
-    let mut host = HostSpec::new(name, None);
-    if let Some(text) = parts.next() {
-        host.address = text.parse::<Ipv4Addr>().ok().filter(|address| is_host_address(*address));
-        if host.address.is_none() {
-            return Err(format!("invalid address {text:?} for {name}: use an IPv4 address such as 192.168.56.10"));
-        }
-    }
-    Ok(host)
 }
 
 /// A value of `--share`.

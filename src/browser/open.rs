@@ -11,6 +11,7 @@ use crate::lesson::incident::{self, Exercise};
 use crate::lesson::{Attempt, Claim, LessonPresenter};
 use crate::scenario::Plan;
 use crate::scenario::run::{Options, built_in_images};
+use crate::scenario::standalone::Hosts;
 use crate::session::{Recording, Session, Timeline};
 use crate::store::{Autosave, Entry, Opened, Store, Wanted};
 use crate::swarm::world::WorldConfig;
@@ -55,6 +56,10 @@ impl Opener<'_> {
             _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),
             Source::Sandbox | Source::Traffic => new(Sandbox::Swarm),
             Source::Machines => new(Sandbox::Machines),
+            Source::Hosts(list) => {
+                let timeline = standalone_hosts(&list).map_err(|error| Problem::new("bad_hosts", error))?;
+                ((timeline, None, Vec::new()), store.open_lab(None))
+            }
             Source::Policies => ((policy_cluster(), None, Vec::new()), store.open_lab(None)),
             Source::Recording(text) => self.recording(&text, None)?,
             Source::Saved(id) => {
@@ -141,6 +146,12 @@ impl Opener<'_> {
         };
         Ok((loaded, autosave))
     }
+}
+
+fn standalone_hosts(list: &str) -> Result<Timeline, String> {
+    let mut config = Hosts::parse(list)?.world_config(0)?;
+    config.catalogue = built_in_images();
+    Ok(Timeline::new(Session::new(&config)))
 }
 
 /// Three managers and four workers in three zones. Three workers have enough resources for the sample services.

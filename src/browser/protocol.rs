@@ -84,6 +84,8 @@ pub enum Source {
     /// The sandbox with a service under traffic.
     Traffic,
     Machines,
+    /// Hosts without a swarm, in the form of `--hosts`.
+    Hosts(String),
     Policies,
     /// A lesson, or an incident such as `incident-2`.
     Lesson {
@@ -127,6 +129,10 @@ pub enum Input {
     Back,
     /// Reruns side 0 or 1 of the comparison with these commands. An empty line is the session as it was typed.
     Compare(usize, String),
+    /// Starts to run the comparison over many seeds.
+    RunSeeds,
+    /// Stops those runs, or closes their result.
+    CloseSeeds,
     /// Switches between the page's own panes and the terminal UI.
     Graphical(bool),
     /// Saves the lab even if it is unchanged.

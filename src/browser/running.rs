@@ -170,6 +170,8 @@ impl Running {
             Input::Compare(side, line) => {
                 lab.compare_policies(side, &line).map_err(|error| Problem::new("bad_policy", error.render(&line)))?;
             }
+            Input::RunSeeds => lab.open_seeds().map_err(|reason| Problem::new("no_seeds", reason))?,
+            Input::CloseSeeds => lab.close_seeds(),
             Input::Pause => return Ok(lab.act(Action::Pause)),
             Input::Slower => return Ok(lab.act(Action::Slower)),
             Input::Faster => return Ok(lab.act(Action::Faster)),

@@ -1,7 +1,8 @@
 //! Two runs of the same inputs under different scheduling settings, kept at the viewed time.
 
+use super::experiment::{Experiment, SEEDS};
 use super::lab::Lab;
-use super::pane::popup::Picker;
+use super::pane::popup::{Picker, Popup, SeedsDialog, SeedsView};
 use super::scheduling::Scheduling;
 use super::view::scheduler;
 use crate::i18n::{Text, t};
@@ -139,12 +140,17 @@ impl Comparison {
 /// A comparison, for the web page.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 pub(super) struct ComparisonView {
+    /// The title and the setting of the Policy lab's question, until the user changes its run.
+    question: Option<(String, String)>,
     sides: [SideView; 2],
     /// The label of each metric, and its values in A and in B.
     metrics: Vec<(String, [String; 2])>,
     /// The lines that a side can take, with their descriptions.
     choices: Vec<(String, String)>,
+    seed_count: u64,
+    seeds: Option<SeedsView>,
 }
 
 #[derive(Serialize)]
@@ -164,22 +170,26 @@ struct SideView {
 /// The reserved shares of a node, in percent.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 pub(super) struct Reservation {
     node: Arc<str>,
     cpu: usize,
     memory: usize,
+    /// What its containers use, whatever they have reserved.
+    used_memory: Option<usize>,
     /// By kind of generic resource.
     generic: Vec<(Arc<str>, usize)>,
 }
 
 impl Reservation {
     /// Those of every node, as the leader reports them.
-    pub(super) fn all(world: &World) -> Vec<Self> {
+    pub(super) fn all(world: &World, shows_use: bool) -> Vec<Self> {
         let Some((_, leader)) = WorldView(world).leader() else { return Vec::new() };
         let reservations = leader.state.nodes.values().map(|node| {
             let ([cpu, memory], _) = scheduler::usage(&leader.state, node);
             let generic = scheduler::generic_usage(&leader.state, node);
-            Self { node: world.env.name(node.host).clone(), cpu, memory, generic }
+            let used_memory = shows_use.then(|| scheduler::memory_percent(world, world.host(node.host)));
+            Self { node: world.env.name(node.host).clone(), cpu, memory, used_memory, generic }
         });
         reservations.collect()
     }
@@ -246,10 +256,30 @@ impl Lab {
         self.views.compare_policies(&self.timeline, side, line)
     }
 
+    pub(crate) fn is_comparing(&self) -> bool {
+        self.views.scheduling.comparison.is_some()
+    }
+
+    /// Starts to run the comparison, if there is one, over many seeds. Fails with the reason why it cannot be repeated.
+    pub(crate) fn open_seeds(&mut self) -> Result<(), String> {
+        let scheduling = &self.views.scheduling;
+        let Some(comparison) = &scheduling.comparison else { return Ok(()) };
+        let plan = scheduling.unchanged_plan(&self.timeline);
+        let experiment =
+            Experiment::new(comparison, self.timeline.present(), plan).map_err(|reason| self.labels.render(&reason))?;
+        self.popup = Some(Popup::Seeds(SeedsDialog::new(experiment)));
+        Ok(())
+    }
+
+    pub(crate) fn close_seeds(&mut self) {
+        self.popup.take_if(|popup| matches!(popup, Popup::Seeds(_)));
+    }
+
     /// Brings the comparison to the viewed time, if there is one, and describes it.
     pub(super) fn comparison_view(&mut self) -> Option<ComparisonView> {
         self.views.scheduling.comparison.as_mut()?.go_to(self.timeline.session());
         let (comparison, labels) = (self.views.scheduling.comparison.as_ref()?, self.labels);
+        let uses_memory = (0..2).any(|side| scheduler::uses_memory(comparison.session(side).world()));
         let side = |side: usize| {
             let session = comparison.session(side);
             let (world, assessments) = (session.world(), comparison.assessments(side));
@@ -259,7 +289,7 @@ impl Lab {
                 label: labels.render(&session.policy_label()),
                 line: comparison.line(side).unwrap_or_default().to_owned(),
                 cluster: Diagram::of(world, options),
-                reservations: Reservation::all(world),
+                reservations: Reservation::all(world, uses_memory),
                 error: session.broken(),
             }
         };
@@ -267,6 +297,18 @@ impl Lab {
         let choices = policy_choices(self.timeline.session().world())
             .into_iter()
             .map(|(line, about)| (line, labels.render(&about)));
-        Some(ComparisonView { sides: [0, 1].map(side), metrics: metrics.collect(), choices: choices.collect() })
+        let question = self.views.scheduling.open_question(&self.timeline);
+        let seeds = match &self.popup {
+            Some(Popup::Seeds(dialog)) => Some(dialog.view(labels)),
+            _ => None,
+        };
+        Some(ComparisonView {
+            question: question.map(|it| (labels.render(&it.title), labels.render(&it.setting))),
+            sides: [0, 1].map(side),
+            metrics: metrics.collect(),
+            choices: choices.collect(),
+            seed_count: SEEDS.count(),
+            seeds,
+        })
     }
 }

@@ -196,7 +196,7 @@ impl Lab {
             logs: (view == Some(Tab::Raft)).then(|| RaftLogs::of(&cx)),
             overlays: overlay_detail(view, self.lesson())
                 .map(|detail| Inventory::of(cx.world, options).overlays(detail)),
-            reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world) } else { Vec::new() },
+            reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world, false) } else { Vec::new() },
             comparison,
             suggestions: self.suggestions().map(suggestion).collect(),
             switches,

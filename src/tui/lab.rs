@@ -75,7 +75,7 @@ pub struct Lab {
     footer: Footer,
     /// The open editor, which receives all keys.
     editor: Option<Box<Editor>>,
-    popup: Option<Popup>,
+    pub(super) popup: Option<Popup>,
     focus: Focus,
     word: word::Word,
     /// A held key has quit.

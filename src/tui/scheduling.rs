@@ -59,6 +59,12 @@ impl Scheduling {
         later.iter().all(only_observes).then_some(&**plan)
     }
 
+    /// The question that the lab was opened with, unless the user has changed its run.
+    pub(super) fn open_question(&self, timeline: &Timeline) -> Option<&Question> {
+        self.unchanged_plan(timeline)?;
+        self.question.as_ref()
+    }
+
     /// Discards what was computed, because the history of the session or the rerun has changed.
     pub(super) fn invalidate(&mut self) {
         (self.scores, self.scored_at) = Default::default();

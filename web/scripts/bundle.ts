@@ -1,10 +1,11 @@
-// Assembles dist/ from the page's sources and the WebAssembly module that is given as the argument.
+// Assembles dist/ from the page's sources, the manual and the WebAssembly module that is given as the argument.
 
 import { createHash } from "node:crypto";
-import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 import subsetFont from "subset-font";
+import { buildManual } from "./manual";
 
 /** Latin, Cyrillic, punctuation, arrows, mathematics, box drawing, shapes and the terminal UI's four other symbols. */
 const CHARACTERS = /[ -\u017f\u0400-\u0481\u0490-\u04ff\u2010-\u2027\u2116\u2190-\u2265\u2500-\u25ff★♥✓✗]/u;
@@ -28,6 +29,7 @@ const wasm = process.argv[2];
 if (!wasm) throw new Error("usage: npm run bundle -- MODULE.wasm");
 
 rmSync("dist", { recursive: true, force: true });
+const manualPages = buildManual();
 const catalogue = (code: string) => readdirSync(`locales/${code}`).map((name) => text(`locales/${code}/${name}`));
 const catalogues = readdirSync("locales").map((code) => [code, catalogue(code).join("\n")]);
 const options: BuildOptions = {
@@ -46,10 +48,14 @@ const { metafile } = await build({
   metafile: true,
   assetNames: "[name]",
   loader: { ".svg": "file" },
-  define: { CATALOGUES: JSON.stringify(Object.fromEntries(catalogues)) },
+  define: { CATALOGUES: JSON.stringify(Object.fromEntries(catalogues)), MANUAL_PAGES: JSON.stringify(manualPages) },
   plugins: [fonts],
 });
-await build({ ...options, entryPoints: ["src/workers/simulator.ts"] });
+await build({
+  ...options,
+  entryPoints: ["src/workers/simulator.ts"],
+  define: { MODULE_BYTES: String(statSync(wasm).size) },
+});
 copyFileSync(wasm, "dist/assets/swarmlab.wasm");
 
 // The folder is named after its content, so that no cache can mix the files of two versions.
@@ -72,9 +78,10 @@ const packages = [...new Set(bundled)].filter((name) => name !== "@fluent/bundle
 const licences = [
   `swarmlab\n\n${text("../LICENSE-MIT")}`,
   `swarmlab (alternatively), @fluent/bundle\n\n${text("../LICENSE-APACHE")}`,
+  "The scripts and styles in manual/ come from mdBook, under the MPL 2.0: https://github.com/rust-lang/mdBook",
   ...packages.map((name) => `${name}\n\n${text(`node_modules/${name}/LICENSE`)}`),
 ];
 writeFileSync("dist/LICENSES.txt", licences.join("\n\n--------\n\n"));
 
 const size = contents.reduce((sum, content) => sum + gzipSync(content).length, 0);
-console.log(`Built web/dist: ${(size / 1e6).toFixed(2)} MB with gzip`);
+console.log(`Built web/dist: ${(size / 1e6).toFixed(2)} MB with gzip, and the manual`);

@@ -35,6 +35,8 @@ export class App {
   readonly drill = new DrillJob();
   private queue = Promise.resolve();
   private configured = false;
+  /** The navigations that wait in the queue, as they do while the simulator loads. */
+  private queuedRoutes = 0;
   /** A crash returns to the start page, so listing again could loop. */
   private hasListingFailed = false;
 
@@ -62,7 +64,11 @@ export class App {
     this.closeLab();
     this.onStudent.value?.();
     this.shared.value = undefined;
+    if (!this.configured) this.show(location.hash ? "loading" : "home");
+    this.queuedRoutes++;
     this.run(async () => {
+      // Each reads the current address, so only the last is needed.
+      if (--this.queuedRoutes) return;
       try {
         await this.route();
       } catch (error) {
@@ -147,7 +153,8 @@ export class App {
     else dismiss("upload_notes");
     const stacks = upload.stacks.map(([path]) => path);
     const paths = Object.keys({ ...upload.files, ...upload.withheld });
-    if (!stacks.length) return notify(new Problem("uploaded", paths.join("\n")), "status");
+    const sharing = sharingActions(lab, paths);
+    if (!stacks.length) return notify(new Problem("uploaded", paths.join("\n")), "status", sharing);
     const commands = stacks.map((path) => `docker stack deploy -c ${shellWord(path)} app`);
     const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
     const drill = () =>
@@ -156,7 +163,9 @@ export class App {
         this.go({ drill: "" });
       });
     const actions = [...(stacks.length === 1 ? [deploy] : []), { message: "drill_stack", run: drill }];
-    notify(new Problem("uploaded_stack", commands.join("\n")), "status", actions);
+    // Without a swarm, the project's scripts have to run before its stack can be deployed.
+    const offered = lab.picture.value?.cluster.swarms.length ? [...actions, ...sharing] : [...sharing, ...actions];
+    notify(new Problem("uploaded_stack", commands.join("\n")), "status", offered);
   }
 
   /** Plays the run that showed a finding, from the start of its disruption. */
@@ -235,6 +244,8 @@ export class App {
       origin.scenario = value;
       if (presentationOf(value)) origin.title = t(`demo_${presentationOf(value)}`);
       origin.link = { scenario: value, seed: link.seed };
+    } else if (kind === "machines" && value) {
+      target = { source: { hosts: value } };
     } else {
       target = { source: kind === "recording" ? { recording: await decompress(value) } : kind };
     }
@@ -317,7 +328,7 @@ export class App {
     } finally {
       await this.listSavedWork();
       this.catalogue.value = catalogue;
-      this.show("home");
+      if (!this.queuedRoutes) this.show("home");
     }
   }
 
@@ -336,5 +347,19 @@ export class App {
 const attempt = (name: string, resume: boolean): Target => ({
   source: { lesson: { name, student: storage.student() || null, random: randomSeed(), resume } },
 });
+
+/** Offers to share a dropped folder that has a Vagrantfile, as `--share` does. */
+function sharingActions(lab: Lab, paths: string[]) {
+  const [folder] = paths.flatMap((path) => path.match(/^[^/]+(?=\/Vagrantfile$)/) ?? []);
+  if (!folder) return [];
+  return [{ message: "share_vagrant", run: () => shareAsVagrant(lab, folder).catch(report) }];
+}
+
+async function shareAsVagrant(lab: Lab, folder: string): Promise<void> {
+  // Provisioning scripts expect the folders that Vagrant creates. Later logins start in its user's home.
+  await lab.apply({ upload: { "/home/vagrant/.ssh/": "", "/vagrant/.vagrant/": "" } });
+  const copy = `put ${shellWord(`./${folder}`)} as /vagrant`;
+  await lab.apply({ run: `${copy} && share /vagrant && HOME=/home/vagrant && cd /vagrant` });
+}
 
 const shellWord = (text: string) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

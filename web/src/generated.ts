@@ -42,7 +42,11 @@ next: boolean, };
 /**
  * A comparison, for the web page.
  */
-export type ComparisonView = { sides: [SideView, SideView],
+export type ComparisonView = {
+/**
+ * The title and the setting of the Policy lab's question, until the user changes its run.
+ */
+question: [string, string] | null, sides: [SideView, SideView],
 /**
  * The label of each metric, and its values in A and in B.
  */
@@ -50,7 +54,7 @@ metrics: Array<[string, [string, string]]>,
 /**
  * The lines that a side can take, with their descriptions.
  */
-choices: Array<[string, string]>, };
+choices: Array<[string, string]>, seedCount: number, seeds: SeedsView | null, };
 
 /**
  * A cluster at one moment.
@@ -243,7 +247,7 @@ export type HostFault = "off" | "daemonDown" | "starting" | "paused" | "locked";
 
 export type IgnoredFinding = { id: string, message: string, reason: string, };
 
-export type Input = { "key": string } | { "text": string } | { "paste": string } | { "click": [number, number] } | { "resize": [number, number] } | { "tick": number } | { "upload": { [key in string]: string } } | "pause" | "slower" | "faster" | "forward" | "back" | { "compare": [number, string] } | { "graphical": boolean } | "keep" | { "conflict": { items: { [key in string]: string }, retry: boolean, } } | { "saveWarning": string | null } | { "picture": DiagramInput } | PaneInput;
+export type Input = { "key": string } | { "text": string } | { "paste": string } | { "click": [number, number] } | { "resize": [number, number] } | { "tick": number } | { "upload": { [key in string]: string } } | "pause" | "slower" | "faster" | "forward" | "back" | { "compare": [number, string] } | "runSeeds" | "closeSeeds" | { "graphical": boolean } | "keep" | { "conflict": { items: { [key in string]: string }, retry: boolean, } } | { "saveWarning": string | null } | { "picture": DiagramInput } | PaneInput;
 
 export type LaneSpan<T> = { from: number, to: number, label: T, };
 
@@ -557,6 +561,10 @@ task: string | null, };
  */
 export type Reservation = { node: string, cpu: number, memory: number,
 /**
+ * What its containers use, whatever they have reserved.
+ */
+usedMemory: number | null,
+/**
  * By kind of generic resource.
  */
 generic: Array<[string, number]>, };
@@ -611,6 +619,17 @@ export type SavedRow = { versions: Array<string>, best: string, progress: string
  * The saved labs, by id.
  */
 export type SavedWork = { rows: Array<SavedRow>, damaged: Array<string>, };
+
+export type SeedsProgress = { "running": number } | { "finished": { summary: string, legend: string, } } | { "failed": string };
+
+/**
+ * The dialog, for the web page.
+ */
+export type SeedsView = { sides: Array<string>, progress: SeedsProgress, command: string,
+/**
+ * The name and text of the scenario that the command reads, unless that is built in.
+ */
+file: [string, string] | null, };
 
 /**
  * Failed or pending tasks with their reason, or a volume that is left behind.
@@ -715,7 +734,7 @@ files: string | null,
  */
 hasInput: boolean, };
 
-export type Source = "sandbox" | "traffic" | "machines" | "policies" | { "lesson": { name: string, student: string | null,
+export type Source = "sandbox" | "traffic" | "machines" | { "hosts": string } | "policies" | { "lesson": { name: string, student: string | null,
 /**
  * The seed of an incident that has no student and no seed in its link.
  */

@@ -21,7 +21,7 @@ export interface DrillProgress {
 export type Answer = { Ok: unknown } | { Err: ProblemData };
 
 /** What the worker posts: any number of progress reports, and then the answer. */
-export type WorkerMessage = Answer | { progress: DrillProgress };
+export type WorkerMessage = Answer | { progress: DrillProgress } | { downloaded: number };
 
 /** An error or warning for the user: the id of a message in locales/, and text to show below it. */
 export class Problem implements ProblemData {

@@ -26,6 +26,8 @@ export class Simulator {
   /** True once a request has taken long enough for the page to offer `stop`. */
   readonly busy = signal(false);
   readonly progress = signal<DrillProgress | undefined>(undefined);
+  /** The percentage of the module that has arrived, until the worker first answers. */
+  readonly downloaded = signal<number | undefined>(undefined);
   private worker?: Worker;
   private pending: ((reply: Answer) => void)[] = [];
   private busyTimer?: number;
@@ -50,8 +52,14 @@ export class Simulator {
 
   private start() {
     const worker = new Worker(workerUrl("simulator"));
+    this.downloaded.value = 0;
     worker.onerror = (event) => this.terminate(new Problem("load_failed", event.message));
     worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
+      if ("downloaded" in data) {
+        this.downloaded.value = data.downloaded;
+        return;
+      }
+      this.downloaded.value = undefined;
       if ("progress" in data) {
         this.progress.value = data.progress;
       } else if ("Err" in data && data.Err.id === "crashed") {
@@ -66,7 +74,7 @@ export class Simulator {
 
   private terminate(reason: Problem) {
     this.worker?.terminate();
-    this.worker = this.progress.value = undefined;
+    this.worker = this.progress.value = this.downloaded.value = undefined;
     for (const resolve of this.pending.splice(0)) resolve({ Err: reason });
     this.resetBusy();
     // Restarting after a failed download would loop.

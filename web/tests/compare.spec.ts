@@ -1,7 +1,19 @@
 // Two policies side by side.
 
 import type { Page } from "@playwright/test";
-import { click, expect, expectNoViolations, keepScreenshot, openSandbox, paused, run, test } from "./support";
+import {
+  click,
+  downloaded,
+  expect,
+  expectNoViolations,
+  keepScreenshot,
+  LAPTOP,
+  native,
+  openSandbox,
+  paused,
+  run,
+  test,
+} from "./support";
 
 const side = (page: Page, name: string) => page.getByRole("region", { name: new RegExp(`^${name}: `) });
 
@@ -63,4 +75,47 @@ test("a score can be edited, an invalid one changes nothing, and Compare closes 
   await expect(side(page, "B")).toHaveAccessibleName(/mine/);
   await click(page, "Compare");
   await expect(page.locator(".comparison, .metrics")).toHaveCount(0);
+});
+
+/** Runs the seeds, and compares their summary with that of the command that the dialog shows. */
+async function expectNativeSummary(page: Page, file?: () => Promise<string>) {
+  await click(page, "Run 30 seeds");
+  const summary = await page.locator(".seeds-summary").innerText({ timeout: 120_000 });
+  const words = (await page.locator(".seeds-command").innerText()).match(/'[^']*'|\S+/g) ?? [];
+  const [, , scenario = "", ...flags] = words.map((word) => word.replaceAll("'", ""));
+  const report = native("compare", (await file?.()) ?? scenario, ...flags).replace(/\s+/g, " ");
+  const rows = summary.split("\n").filter((line) => line.includes("→"));
+  expect(rows.length).toBeGreaterThan(0);
+  for (const row of rows) expect(report).toContain(row.trim().replace(/\s+/g, " "));
+}
+
+test("a question stays in the diagram, with the memory in use and the result of 30 seeds", async ({ page }) => {
+  await page.setViewportSize(LAPTOP);
+  await openSandbox(page, "#policies");
+  for (const name of await page.locator(".questions a").allInnerTexts()) {
+    await page.getByRole("link", { name }).click();
+    await expect(page.locator(".about b")).toContainText("?");
+    await expect(page.locator(".comparison h2")).toHaveCount(2);
+  }
+  await page.goto("#scenario=unequal-hosts&at=22s");
+  await paused(page);
+  const small = side(page, "A").getByRole("button", { name: /^small,/ });
+  await expect(small).toHaveAccessibleName(/memory 0%, memory in use: 58%/);
+  await expect(small.locator(".reserved-used")).toContainText("58%");
+  await keepScreenshot(page, "question");
+  await expectNativeSummary(page);
+  await keepScreenshot(page, "seeds");
+  await expectNoViolations(page);
+  await click(page, "Close");
+  await page.reload();
+  await expect(page.locator(".about b")).toContainText("?");
+});
+
+test("a typed lab runs with 30 seeds, which can be cancelled", async ({ page }) => {
+  await openSandbox(page, "#policies");
+  await click(page, "Run 30 seeds");
+  await expect(page.getByRole("dialog")).toBeVisible();
+  await page.keyboard.press("Escape");
+  await paused(page);
+  await expectNativeSummary(page, () => downloaded(page, () => page.getByRole("button", { name: /\.toml$/ }).click()));
 });

@@ -44,7 +44,13 @@ for (const [width, height] of [
     ] as const) {
       const diagram = cluster(workers, tasks, sides, managerTasks);
       const reservations = diagram.hosts.slice(3, 9).map(({ name }, index): Reservation => {
-        return { node: name, cpu: 50, memory: 50, generic: index % 2 ? [["gpu", 50]] : [] };
+        return {
+          node: name,
+          cpu: 50,
+          memory: 50,
+          usedMemory: index % 3 ? null : 50,
+          generic: index % 2 ? [["gpu", 50]] : [],
+        };
       });
       const layout = layOut(diagram, width, height, reservations);
       const cards = [...layout.cards.values()];

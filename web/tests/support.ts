@@ -167,9 +167,9 @@ export async function scenarioRunner(page: Page) {
       async (worker, fingerprint) => {
         const start = performance.now();
         worker.postMessage({ fingerprint });
-        const { data } = await new Promise<MessageEvent>((resolve) =>
-          worker.addEventListener("message", resolve, { once: true }),
-        );
+        const { data } = await new Promise<MessageEvent>((resolve) => {
+          worker.onmessage = (event) => "downloaded" in event.data || resolve(event);
+        });
         return { fingerprint: data.Ok ?? data.Err.detail, milliseconds: performance.now() - start };
       },
       { name, seed },

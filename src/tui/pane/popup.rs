@@ -19,7 +19,7 @@ use ratatui::layout::Rect;
 pub(in crate::tui) use actions::ActionMenu;
 pub(in crate::tui) use help::Help;
 pub(in crate::tui) use policy::Picker;
-pub(in crate::tui) use seeds::SeedsDialog;
+pub(in crate::tui) use seeds::{SeedsDialog, SeedsView};
 pub(in crate::tui) use text::TextDialog;
 
 /// The rows by which PgUp and PgDn scroll.

@@ -4,7 +4,7 @@ mod gauges;
 mod nodes;
 mod tasks;
 
-pub(in crate::tui) use gauges::{generic_usage, usage};
+pub(in crate::tui) use gauges::{generic_usage, memory_percent, usage, uses_memory};
 pub(in crate::tui) use tasks::{is_named, live_tasks, short_name};
 
 use super::ViewContext;
@@ -59,8 +59,8 @@ pub(in crate::tui) fn draw_with(cx: &ViewContext<'_>, state: &Scheduling, canvas
         nodes::draw(cx, &[side], 0, canvas, Rect { height, ..area });
         return tasks::draw(cx, task, canvas, below(area, height));
     };
-    let area = match &state.question {
-        Some(question) if state.unchanged_plan(cx.timeline).is_some() => draw_question(cx, question, canvas, area),
+    let area = match state.open_question(cx.timeline) {
+        Some(question) => draw_question(cx, question, canvas, area),
         _ => area,
     };
     if area.width < WIDE {

@@ -47,6 +47,14 @@ incident_about = { $level ->
     }
 incident_practise = Random
 scenarios = Scenarios
+project = Rehearse your own project
+project_about = Name your machines, and then drop the project's folder on the lab. A folder with a Vagrantfile can be shared at /vagrant.
+project_hosts = Hosts, as NAME or NAME=ADDRESS, with commas between them
+project_start = Start these hosts
+manual = Manual
+manual_project = Worked example
+manual_install = Install swarmlab
+manual_teaching = Guide for instructors
 footer = Drop a stack file, scenario, recording or course folder on this page to open it. Your files stay on this device.
 offline = Available offline.
 licences = Licences
@@ -119,6 +127,7 @@ uploaded = These files are now on every host:
 upload_notes = To include a file that was left out, drop it by itself.
 download_confidential = The downloaded recording contains files that may be confidential:
 uploaded_stack = Your files are now on every host. To deploy the stack, run:
+share_vagrant = Share at /vagrant
 upload_in_past = Files cannot be added while you view the past. Run `fork` or return to the present, then try again.
 other_tab = This lab was changed in another tab. Your work here is saved as a separate copy.
 submission = The file to hand in
@@ -126,6 +135,7 @@ download_version = Also download the open version
 damaged_labs = These saved labs are damaged and were not used. If you have a downloaded copy, drop it on this page. You can delete them on the start page.
 storage_full = Browser storage is full, so your work is not being saved. Download it, or delete saved labs on the start page.
 storage_disabled = Browser storage is disabled, so your work is not being saved. Download it before you close this tab.
+bad_hosts = This list of hosts is not valid.
 bad_link = This link is damaged or incomplete. Check that it was copied in full.
 unknown_parameter = The link has an unknown parameter. A valid link ends like #lesson=9 or #scenario=lose-quorum&seed=3&at=45s.
 link_too_large = This lab is too large for a link. Share it as a downloaded recording instead.

@@ -22,6 +22,7 @@ export function Metrics({ lab }: { lab: Lab }) {
   const comparison = lab.picture.value?.comparison;
   if (!comparison) return null;
   const measured = comparison.metrics.filter(([, values]) => values.some((value) => /\d/.test(value)));
+  const showsUse = comparison.sides.some((side) => side.reservations.some(({ usedMemory }) => usedMemory !== null));
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
     <section class="metrics" aria-label={t("compare_metrics")} tabIndex={0}>
@@ -45,7 +46,7 @@ export function Metrics({ lab }: { lab: Lab }) {
           ))}
         </tbody>
       </table>
-      <p>{`${t("reserved_about")} ${t("compare_about")}`}</p>
+      <p>{`${t(showsUse ? "used_about" : "reserved_about")} ${t("compare_about")}`}</p>
     </section>
   );
 }

@@ -75,11 +75,13 @@ export function HostView({ card, cluster }: { card: Card; cluster: Diagram }) {
   const room = x + width - nameX - 4;
   const name = shortened(host.name, room, roomy ? 14 : 12);
   const unlisted = host.taskCount - card.chips.filter(({ task }) => task.status !== "failed").length;
+  const usedMemory = card.reserved?.usedMemory ?? null;
   const remarks = [
     ...host.notes.map((note) => note.text),
     ...(host.meter ? [`CPU ${host.meter.text}`] : []),
     ...(card.reserved ? [t("host_reserved", { cpu: card.reserved.cpu, memory: card.reserved.memory })] : []),
     ...(card.reserved?.generic.map(([kind, percent]) => `${kind} ${percent}%`) ?? []),
+    ...(usedMemory === null ? [] : [t("host_used_memory", { memory: usedMemory })]),
     ...host.volumes.map(({ text }) => t("host_volume", { text })),
     ...(host.failedCount ? [t("host_failed_tasks", { count: host.failedCount })] : []),
   ];

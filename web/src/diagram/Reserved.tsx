@@ -1,4 +1,4 @@
-// The shares of a host's CPU, memory and generic resources that its tasks have reserved.
+// The shares of a host's CPU, memory and generic resources that its tasks have reserved, and the memory that they use.
 
 import { t } from "../messages";
 import { SMALL_TEXT } from "./glyphs";
@@ -7,10 +7,11 @@ import type { Card } from "./layout";
 /** The widths of a bar's name and of its percentage. A narrow card has room for neither. */
 const [NAME, VALUE] = [31, 34];
 
-export function Reserved({ x, y, width, height, cpu, memory, generic }: NonNullable<Card["reserved"]>) {
+export function Reserved({ x, y, width, height, cpu, memory, usedMemory, generic }: NonNullable<Card["reserved"]>) {
   const rows = [
     { name: "cpu", label: t("reserved_cpu"), percent: cpu },
     { name: "memory", label: t("reserved_memory"), percent: memory },
+    ...(usedMemory === null ? [] : [{ name: "used", label: t("used_memory"), percent: usedMemory }]),
     ...generic.map(([kind, percent]) => ({ name: "generic", label: kind.slice(-3).toUpperCase(), percent })),
   ];
   const hasText = width >= NAME + VALUE && height >= rows.length * SMALL_TEXT;

@@ -215,7 +215,7 @@ function fill(
     width: card.width - 2 * inset,
     height: card.height - header - inset,
   };
-  const rows = 2 + (reservation?.generic.length ?? 0);
+  const rows = reservation ? 2 + Number(reservation.usedMemory !== null) + reservation.generic.length : 0;
   const isLabelled = body.height >= rows * RESERVED_ROW.labelled + NAMED_CHIP.height;
   const bars = rows * (isLabelled ? RESERVED_ROW.labelled : RESERVED_ROW.plain);
   if (reservation) body.height -= bars;

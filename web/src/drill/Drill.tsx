@@ -8,6 +8,7 @@ import { Button } from "../ui/Button";
 import { CodeEditor } from "../ui/CodeEditor";
 import type { Code } from "../ui/code";
 import { Icon } from "../ui/Icon";
+import { Linked } from "../ui/Linked";
 import type { DrillJob } from "./job";
 import { ReportView } from "./Report";
 
@@ -80,7 +81,11 @@ export function Drill({ app }: { app: App }) {
         {result instanceof Problem ? (
           <div class="notice" role="alert">
             <p>{t(result.id)}</p>
-            {result.detail && <pre>{result.detail}</pre>}
+            {result.detail && (
+              <pre>
+                <Linked text={result.detail} />
+              </pre>
+            )}
           </div>
         ) : (
           result && (

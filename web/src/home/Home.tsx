@@ -4,6 +4,7 @@ import { useEffect } from "preact/hooks";
 import type { App } from "../app";
 import type { Catalogue } from "../generated";
 import { formatLink, randomSeed } from "../link";
+import { manualPage } from "../manual";
 import { t } from "../messages";
 import { PRESENTATIONS } from "../present/presentations";
 import { progressIn, student } from "../storage";
@@ -11,6 +12,7 @@ import { Button } from "../ui/Button";
 import { Icon, type IconName } from "../ui/Icon";
 import { Caption } from "./Caption";
 import { Hero } from "./Hero";
+import { Project } from "./Project";
 import { SavedLabs } from "./SavedLabs";
 
 export function Home({ app }: { app: App }) {
@@ -46,6 +48,7 @@ export function Home({ app }: { app: App }) {
       {catalogue && <Course app={app} catalogue={catalogue} />}
       <Incidents />
       <Presentations />
+      <Project />
       <details>
         <summary>
           <h2>{t("scenarios")}</h2>
@@ -61,8 +64,12 @@ export function Home({ app }: { app: App }) {
         </ul>
       </details>
       <footer>
-        {t("footer")} {app.worksOffline.value && <span id="offline">{t("offline")}</span>}{" "}
-        <a href="LICENSES.txt">{t("licences")}</a>
+        {t("footer")} {app.worksOffline.value && <span id="offline">{t("offline")}</span>}
+        <div class="footer-links">
+          <a href={manualPage("install")}>{t("manual_install")}</a>
+          <a href={manualPage("teaching")}>{t("manual_teaching")}</a>
+          <a href="LICENSES.txt">{t("licences")}</a>
+        </div>
       </footer>
     </main>
   );

@@ -2,12 +2,14 @@
 
 import { useComputed } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { type Reference, references } from "../manual";
 import { t } from "../messages";
 import { Button } from "../ui/Button";
 import { Command } from "../ui/Command";
+import { Linked } from "../ui/Linked";
 import type { Lab } from "./lab";
 import { Prompt } from "./Prompt";
-import { Cells, tableColumns } from "./tables";
+import { Cells, type Column, tableColumns } from "./tables";
 
 /** The first commands of any investigation. They reveal nothing about an incident. */
 const FIRST_LOOK = ["docker service ls", "docker node ls"];
@@ -61,6 +63,7 @@ function Output({ lab }: { lab: Lab }) {
   const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
   const tables = useMemo(() => tableColumns(lines), [lines]);
+  const links = useMemo(() => references(lines.map(([text, , prompt]) => text.slice(prompt?.length))), [lines]);
   const busy = useComputed(() => lab.prompt.value?.busy).value;
 
   const scroll = () => {
@@ -104,10 +107,28 @@ function Output({ lab }: { lab: Lab }) {
           data-evidence={isEvidence || undefined}
         >
           {prompt && <span>{prompt}</span>}
-          {prompt ? <Command line={text.slice(prompt.length)} /> : <Cells row={text} columns={tables[index]} />}
+          <Line
+            text={text.slice(prompt?.length)}
+            isCommand={Boolean(prompt)}
+            links={links[index]}
+            columns={tables[index]}
+          />
           {clippedError && <p class="console-error">ERROR: {clippedError}</p>}
         </div>
       ))}
     </div>
   );
+}
+
+interface LineProps {
+  text: string;
+  isCommand: boolean;
+  links?: Reference[];
+  columns?: Column[];
+}
+
+function Line({ text, isCommand, links, columns }: LineProps) {
+  if (links?.length) return <Linked text={text} links={links} />;
+  if (isCommand) return <Command line={text} />;
+  return <Cells row={text} columns={columns} />;
 }

@@ -2,6 +2,7 @@
 
 import { useEffect } from "preact/hooks";
 import { Metrics } from "../compare/Metrics";
+import { SeedsDialog } from "../compare/Seeds";
 import { t } from "../messages";
 import { Present } from "../present/Present";
 import { Dialog, Submit } from "../ui/Dialogs";
@@ -45,6 +46,7 @@ function Workspace({ lab }: { lab: Lab }) {
         </div>
       )}
       <ForkDialog lab={lab} />
+      <SeedsDialog lab={lab} />
     </>
   );
 }

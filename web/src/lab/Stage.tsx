@@ -5,6 +5,7 @@ import { DiagramView } from "../diagram/DiagramView";
 import type { Picture } from "../generated";
 import { t } from "../messages";
 import { Timeline } from "../timeline/Timeline";
+import { Button } from "../ui/Button";
 import { Prose } from "../ui/Prose";
 import type { Lab } from "./lab";
 
@@ -33,13 +34,24 @@ export function Stage({ lab, isSlide = false, onOutput }: Props) {
       )}
       <Timeline lab={lab} picture={picture} isSlide={isSlide}>
         {comparison && <Fault lab={lab} picture={picture} comparison={comparison} />}
+        {comparison && !lab.lesson && (
+          <Button label={t("seeds_run", { count: comparison.seedCount })} onClick={() => lab.send("runSeeds")} />
+        )}
       </Timeline>
     </div>
   );
 }
 
-/** What a drill has found in this run, or what a scenario is about. */
-function About({ picture: { finding, about, timeline } }: { picture: Picture }) {
+/** The Policy lab's question, what a drill has found in this run, or what a scenario is about. */
+function About({ picture: { finding, about, timeline, comparison } }: { picture: Picture }) {
+  if (comparison?.question) {
+    const [title, setting] = comparison.question;
+    return (
+      <p class="about">
+        <b>{title}</b> {setting}
+      </p>
+    );
+  }
   if (!finding) return about && timeline.now < INTRODUCTION ? <p class="about">{about}</p> : null;
   return (
     <p class="about about-finding">

@@ -2,8 +2,9 @@
 
 import { FitAddon } from "@xterm/addon-fit";
 import { Unicode11Addon } from "@xterm/addon-unicode11";
-import { Terminal } from "@xterm/xterm";
+import { type ILink, Terminal } from "@xterm/xterm";
 import type { Frame, Input } from "../generated";
+import { references } from "../manual";
 import { decodeInput } from "./keys";
 
 const FONT = '"Lab Mono", monospace';
@@ -79,6 +80,7 @@ export class Screen {
       const input = decodeInput(data);
       if (input) send(input);
     });
+    this.terminal.registerLinkProvider({ provideLinks: (row, provide) => provide(this.manualLinks(row)) });
     this.terminal.attachCustomKeyEventHandler((event) => this.isForLab(event));
     this.container.addEventListener("click", (event) => this.click(event));
     this.container.addEventListener("wheel", (event) => this.scroll(event), { capture: true, passive: true });
@@ -100,6 +102,19 @@ export class Screen {
     this.terminal.options.screenReaderMode = screenReader;
     this.chosenFontSize = fontSize;
     this.fit();
+  }
+
+  /** The links to the manual in a row. Rows and columns count from 1. */
+  private manualLinks(y: number): ILink[] {
+    const rows = [y - 2, y - 1, y].map(
+      (index) => this.terminal.buffer.active.getLine(index)?.translateToString() ?? "",
+    );
+    const [, links = []] = references(rows);
+    return links.map(({ start, end, href }) => ({
+      text: href,
+      range: { start: { x: start + 1, y }, end: { x: end, y } },
+      activate: () => open(href, "_blank", "noopener"),
+    }));
   }
 
   /** Requests a whole frame at the current size. */

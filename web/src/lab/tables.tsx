@@ -3,7 +3,7 @@
 import { Fragment } from "preact";
 
 /** The offsets of a column's first character and of the one after its last. */
-type Column = [start: number, end: number];
+export type Column = [start: number, end: number];
 
 /** Columns are separated by at least two spaces in every row. */
 function columnsOf(rows: string[]): Column[] {

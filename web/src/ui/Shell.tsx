@@ -10,6 +10,7 @@ import { t } from "../messages";
 import { dismiss, notices } from "../notices";
 import { Button } from "./Button";
 import { ShareDialog, StudentDialog } from "./Dialogs";
+import { Linked } from "./Linked";
 import { Toolbar } from "./Toolbar";
 
 const MAX_DETAIL_LENGTH = 4000;
@@ -27,7 +28,11 @@ export function Shell({ app }: { app: App }) {
   return (
     <div class="shell" data-page={lab ? "lab" : String(page)}>
       {!lab?.presenting.value && <Toolbar app={app} />}
-      {page === "loading" && <p class="loading">{t("loading")}</p>}
+      {page === "loading" && (
+        <p class="loading">
+          <Loading percent={app.simulator.downloaded.value} />
+        </p>
+      )}
       {page === "home" && <Home app={app} />}
       {page === "drill" && <Drill app={app} />}
       {lab && <LabPage key={lab} lab={lab} />}
@@ -47,7 +52,11 @@ const Notices = ({ app }: { app: App }) => (
       <div key={id} class="notice" role={role}>
         <p>{t(id)}</p>
         <Button class="quiet compact" icon="close" label={t("close")} onClick={() => dismiss(id)} />
-        {detail && <pre>{detail.slice(0, MAX_DETAIL_LENGTH)}</pre>}
+        {detail && (
+          <pre>
+            <Linked text={detail.slice(0, MAX_DETAIL_LENGTH)} />
+          </pre>
+        )}
         {actions.length > 0 && (
           <div class="buttons">
             {actions.map(({ message, run, isOptional }, index) => (
@@ -65,14 +74,37 @@ const Notices = ({ app }: { app: App }) => (
         )}
       </div>
     ))}
-    {app.simulator.busy.value && (
+    {app.simulator.busy.value && <Busy app={app} />}
+  </aside>
+);
+
+function Busy({ app }: { app: App }) {
+  const percent = app.simulator.downloaded.value;
+  if (percent === undefined) {
+    return (
       <div class="notice" aria-live="polite">
         <p>{t("busy")}</p>
         <Button label={t("stop")} onClick={() => app.simulator.stop()} />
       </div>
-    )}
-  </aside>
-);
+    );
+  }
+  if (app.page.value === "loading") return null;
+  return (
+    <div class="notice">
+      <Loading percent={percent} />
+    </div>
+  );
+}
+
+function Loading({ percent }: { percent?: number }) {
+  if (percent === undefined) return t("loading");
+  return (
+    <label class="progress">
+      {`${t("loading")} ${percent}%`}
+      <progress value={percent} max={100} />
+    </label>
+  );
+}
 
 function DropZone({ app }: { app: App }) {
   const [visible, setVisible] = useState(false);

@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { App } from "../app";
 import { FIRST_COMPARISON } from "../compare/Comparison";
 import logo from "../icon.svg";
+import { manualPage } from "../manual";
 import { LANGUAGES, language, t } from "../messages";
 import { notify } from "../notices";
 import { mayBeEvicted } from "../persistence";
@@ -113,6 +114,10 @@ export function Toolbar({ app }: { app: App }) {
             <Button class="quiet" icon="share" label={t("share")} onClick={() => app.run(() => app.share())} />
           </>
         )}
+        <a class="button quiet compact" href={manualPage()} target="_blank" rel="noopener" title={t("manual")}>
+          <Icon name="manual" />
+          <span>{t("manual")}</span>
+        </a>
         <Button
           class="quiet compact"
           icon={otherTheme === "dark" ? "moon" : "sun"}

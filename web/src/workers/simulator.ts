@@ -4,6 +4,27 @@ import { type Answer, Problem, type WorkerMessage } from "../protocol";
 
 type Exports = { memory: WebAssembly.Memory; reserve(length: number): number; handle(): void };
 
+/** The module's size. The response's length is of no use, because a server may compress it. */
+declare const MODULE_BYTES: number;
+
+/** Downloads the module, and reports each further percent. */
+async function download(): Promise<ArrayBuffer> {
+  const response = await fetch("swarmlab.wasm");
+  if (!response.ok) throw new Error(`${response.url}: HTTP ${response.status}`);
+  let received = 0;
+  let reported = 0;
+  const counter = new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, controller) {
+      controller.enqueue(chunk);
+      received += chunk.length;
+      const downloaded = Math.floor((100 * received) / MODULE_BYTES);
+      if (downloaded > reported) postMessage({ downloaded } satisfies WorkerMessage);
+      reported = downloaded;
+    },
+  });
+  return new Response(response.body?.pipeThrough(counter)).arrayBuffer();
+}
+
 async function load(): Promise<(request: unknown) => Answer> {
   let output = "";
   // Addresses arrive as signed integers.
@@ -16,10 +37,8 @@ async function load(): Promise<(request: unknown) => Answer> {
       output = new TextDecoder().decode(memory(address, length));
     },
   };
-  const response = await fetch("swarmlab.wasm");
-  if (!response.ok) throw new Error(`${response.url}: HTTP ${response.status}`);
   // Unlike instantiateStreaming, this works whatever content type the server sends.
-  const exports = (await WebAssembly.instantiate(await response.arrayBuffer(), { host })).instance.exports as Exports;
+  const exports = (await WebAssembly.instantiate(await download(), { host })).instance.exports as Exports;
   return (request) => {
     output = "";
     try {

@@ -8,10 +8,12 @@ use crate::tui::canvas::Canvas;
 use crate::tui::experiment::{Experiment, SEEDS, SIDES};
 use crate::tui::input::KeyEvent;
 use crate::tui::keymap::{self, Action};
+use crate::tui::messages::Messages;
 use crate::tui::table::indented;
 use crate::tui::text::wrap_line;
 use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
+use serde::Serialize;
 use std::task::Poll;
 
 const MAX_WIDTH: u16 = 100;
@@ -35,6 +37,30 @@ pub(in crate::tui) struct SeedsDialog {
     first: usize,
 }
 
+/// The dialog, for the web page.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(in crate::tui) struct SeedsView {
+    sides: Vec<String>,
+    progress: SeedsProgress,
+    command: String,
+    /// The name and text of the scenario that the command reads, unless that is built in.
+    file: Option<(String, String)>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+enum SeedsProgress {
+    /// With the number of finished seeds.
+    Running(u64),
+    Finished {
+        summary: String,
+        legend: String,
+    },
+    Failed(String),
+}
+
 /// Replaces the symbols of a summary.
 fn in_ascii(text: &str) -> String {
     text.replace('→', "->").replace('±', "+-").replace('≥', ">=")
@@ -53,6 +79,18 @@ impl SeedsDialog {
 
     pub fn is_running(&self) -> bool {
         matches!(self.progress, Progress::Running(_))
+    }
+
+    pub fn view(&self, labels: &Messages) -> SeedsView {
+        let progress = match &self.progress {
+            Progress::Running(runs) => SeedsProgress::Running(runs.finished_seeds()),
+            Progress::Finished(summary) => {
+                SeedsProgress::Finished { summary: summary.clone(), legend: labels.render(&t!(seeds_legend)) }
+            }
+            Progress::Failed(error) => SeedsProgress::Failed(labels.render(error)),
+        };
+        let sides = self.sides.iter().map(|side| labels.render(side)).collect();
+        SeedsView { sides, progress, command: self.command.clone(), file: self.file.clone() }
     }
 
     /// Simulates until `has_time` returns false.

@@ -30,12 +30,12 @@ fn percent(part: i128, capacity: i64) -> usize {
     (part * 100 / i128::from(capacity.max(1))).clamp(0, 999) as usize
 }
 
-fn memory_percent(world: &World, host: &Host) -> usize {
+pub(in crate::tui) fn memory_percent(world: &World, host: &Host) -> usize {
     percent(host.memory_in_use(world.now()).into(), host.description.memory_bytes)
 }
 
 /// Whether the containers' use of memory is worth a bar. The minimums of the built-in images rarely are.
-fn uses_memory(world: &World) -> bool {
+pub(in crate::tui) fn uses_memory(world: &World) -> bool {
     let declares = |host: &Host| host.engine.containers.values().any(|container| container.declares_memory());
     world.hosts().iter().any(|host| declares(host) || memory_percent(world, host) > 0)
 }

@@ -1,0 +1,86 @@
+// Builds dist/manual with mdBook. Its pages keep their paths in the repository, so their links need no change.
+
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, extname, join, resolve } from "node:path";
+
+const CONTENTS = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs", "images"];
+const LINK = /\[([^\]]+)\]\(([^):# ]+)(#[^) ]+)?\)/g;
+/** A browser would download this file, so it gets a page. */
+const SCENARIO_KEYS = "docs/reference/scenario.toml";
+const SCENARIO_PAGE = "docs/reference/scenario.md";
+
+const read = (path: string): string => readFileSync(path, "utf8");
+
+/** The Markdown files in a folder of `root` and below. */
+function pagesIn(root: string, folder: string): string[] {
+  const names = readdirSync(join(root, folder), { recursive: true, encoding: "utf8" });
+  return names
+    .filter((name) => name.endsWith(".md"))
+    .map((name) => join(folder, name))
+    .sort();
+}
+
+/** A link to the source code becomes its path, because the site does not have the code. */
+function withSiteLinks(root: string, page: string): string {
+  return read(join(root, page)).replace(LINK, (link: string, label: string, target: string) => {
+    const path = join(dirname(page), target);
+    if (path === SCENARIO_KEYS) return link.replace(".toml)", ".md)");
+    if (path === "README.md") return link.replace(target, target.replace("README", "index"));
+    if (existsSync(join(root, path))) return extname(path) ? link : label;
+    // Code can look like a link.
+    if (!existsSync(join("..", path))) return link;
+    return label.includes(basename(path)) ? label : `${label} (\`${path}\`)`;
+  });
+}
+
+function entry(root: string, page: string): string {
+  const [, title] = read(join(root, page)).match(/^# (.+)/m) ?? [];
+  return `- [${title ?? page}](${page})`;
+}
+
+/** The guides come in the groups of the README's last table, which a test keeps equal to those of `swarmlab docs`. */
+function tableOfContents(root: string): string {
+  const lines = ["# Summary", "[Overview](README.md)"];
+  for (const [row, group] of read(join(root, "README.md")).matchAll(
+    /^\| ([\w ]+) \| \[[^\]]+\]\(docs\/[\w-]+\.md\).*/gm,
+  )) {
+    lines.push(`# ${group}`, ...[...row.matchAll(LINK)].map(([link]) => `- ${link}`));
+  }
+  lines.push("- [Formats and corner cases]()");
+  lines.push(...pagesIn(root, "docs/reference").map((page) => `  ${entry(root, page)}`));
+  lines.push("# Development", entry(root, "CHANGELOG.md"), entry(root, "CONTRIBUTING.md"));
+  lines.push(...pagesIn(root, "docs/internals").map((page) => `  ${entry(root, page)}`));
+  return lines.join("\n");
+}
+
+/** The names that `swarmlab docs` has for each page, with its path in the site. Of equal names, the last counts. */
+function pageNames(root: string): [name: string, path: string][] {
+  const deepestFirst = pagesIn(root, "docs").sort((a, b) => b.split("/").length - a.split("/").length);
+  return deepestFirst.flatMap((page): [string, string][] => {
+    const name = page.slice("docs/".length, -".md".length);
+    const path = `manual/docs/${name}.html`;
+    return [
+      [name, path],
+      [basename(name), path],
+    ];
+  });
+}
+
+/** Returns the names of the pages, with their paths in the site. */
+export function buildManual(): [name: string, path: string][] {
+  const book = mkdtempSync(join(tmpdir(), "swarmlab-manual-"));
+  const root = join(book, "src");
+  try {
+    cpSync("book.toml", join(book, "book.toml"));
+    for (const name of CONTENTS) cpSync(join("..", name), join(root, name), { recursive: true });
+    writeFileSync(join(root, SCENARIO_PAGE), `# Scenario keys\n\n~~~toml\n${read(join(root, SCENARIO_KEYS))}~~~\n`);
+    for (const page of pagesIn(root, "")) writeFileSync(join(root, page), withSiteLinks(root, page));
+    writeFileSync(join(root, "SUMMARY.md"), tableOfContents(root));
+    execFileSync("mdbook", ["build", book, "--dest-dir", resolve("dist/manual")], { stdio: "inherit" });
+    return pageNames(root);
+  } finally {
+    rmSync(book, { recursive: true });
+  }
+}
