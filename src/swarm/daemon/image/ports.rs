@@ -43,7 +43,8 @@ pub(crate) fn values<'a>(option: &str, words: &'a [String], env: &'a [String]) -
 
 /// The ports in a list of ports, addresses or URLs.
 pub(super) fn ports_in(text: &str) -> Vec<u16> {
-    let port = |item: &str| item.trim_matches(['"', '\'']).trim_end_matches("/tcp").rsplit(':').next()?.parse().ok();
+    let port =
+        |item: &str| item.trim_matches(['"', '\'']).trim_end_matches("/tcp").rsplit(':').next()?.parse::<u16>().ok();
     text.split([',', ' ', '\t', '=']).filter_map(port).filter(|port| *port != 0).collect()
 }
 
