@@ -20,7 +20,16 @@ pub const GROUPS: [Group; 5] = [
     Group {
         title: "Start",
         subcommands: &["learn", "shell", "play", "why"],
-        pages: &["getting-started", "install", "project", "terminal-ui", "browser", "troubleshooting", "recovery"],
+        pages: &[
+            "getting-started",
+            "install",
+            "learning",
+            "project",
+            "terminal-ui",
+            "browser",
+            "troubleshooting",
+            "recovery",
+        ],
     },
     Group {
         title: "Teach",
