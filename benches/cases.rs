@@ -1,4 +1,4 @@
-//! The cases of docs/performance.md, run through the binary as a user would: `cargo bench --bench cases`.
+//! The cases of docs/internals/performance.md, run through the binary as a user would: `cargo bench --bench cases`.
 //!
 //! Set `SWARMLAB_BENCH_BINARY` to measure another build.
 

@@ -45,7 +45,7 @@ pub const GROUPS: [Group; 5] = [
     Group {
         title: "Reference",
         subcommands: &["docs", "man", "completions"],
-        pages: &["shell", "images", "glossary", "fidelity", "performance", "compatibility"],
+        pages: &["shell", "images", "glossary", "fidelity", "compatibility"],
     },
 ];
 
