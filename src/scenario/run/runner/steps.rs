@@ -19,6 +19,8 @@ pub(in crate::scenario::run) struct ActiveStep {
     /// The length of `printed` when this run started.
     first_output: usize,
     output: Transcript,
+    /// The first command of a step that started before this one's first output was collected.
+    successor: Option<EventId>,
 }
 
 impl Runner<'_> {
@@ -75,11 +77,17 @@ impl Runner<'_> {
             started,
             first_output: first,
             output: Transcript::default(),
+            successor: None,
         });
     }
 
     /// Notes that a step's first command comes after the output of this instant, which would otherwise look like its own.
     fn follow_output(&mut self, now: Time, command: EventId) {
+        if let Some(previous) = self.active.last_mut()
+            && previous.started == now
+        {
+            previous.successor.get_or_insert(command);
+        }
         for (index, printed) in self.printed.iter().enumerate().rev() {
             if printed.at != now || self.commands.next_step.contains_key(&index) {
                 return;
@@ -101,6 +109,7 @@ impl Runner<'_> {
         self.collect_summaries(session);
         let ended = self.active.extract_if(.., |active| {
             let StepAudit { step, terminal, .. } = active.audit;
+            let successor = active.successor.take();
             let outputs = session.take_messages(terminal);
             let first = session.terminal(terminal).printed - outputs.len();
             for (index, output) in (first..).zip(outputs) {
@@ -113,6 +122,9 @@ impl Runner<'_> {
                     let started = &session.terminal(terminal).pipelines;
                     if let Some(next) = started.get(started.partition_point(|start| start.printed <= index)) {
                         self.commands.after_output.insert(self.printed.len(), next.event);
+                    }
+                    if let Some(command) = successor {
+                        self.commands.next_step.insert(self.printed.len(), command);
                     }
                     self.printed.push(Printed { at: now, step: active.number, chunk, again: false });
                 }

@@ -248,8 +248,8 @@ fn on_the_page_a_recorded_script_cannot_read_dropped_files_and_the_past_takes_no
 fn a_server_reads_the_configuration_that_its_command_names_but_not_its_key() {
     let files = [(".gitignore", "*"), ("cache.local", "port 6390\n# DUMMY_settings\n"), ("tls", "DUMMY_key")];
     let sandbox = project("named-settings", &files);
-    let script = "docker run -d --name r -v $PWD:/p redis redis-server /p/cache.local --tls-key-file /p/tls\n\
-        sleep 5; docker exec r redis-cli -p 6390 ping";
+    let script = "docker run -d --name db -v $PWD:/p redis redis-server /p/cache.local --tls-key-file /p/tls\n\
+        sleep 5; docker exec db redis-cli -p 6390 ping";
     assert_has(&share(&sandbox, script).stdout, "PONG");
     assert_dummies(&sandbox, "lab.rec", "settings");
 }
