@@ -9,7 +9,7 @@ use crate::i18n::{Text, t};
 use crate::observe::WorldView;
 use crate::observe::assessment::Assessment;
 use crate::observe::diagram::{Diagram, Options};
-use crate::scenario::compare::{Meter, Metric, Reading};
+use crate::scenario::compare::{Meter, Metric, Reading, Settings};
 use crate::session::rerun::{Pinned, Rerun};
 use crate::session::scheduling::named_order;
 use crate::session::shell::ShellError;
@@ -155,9 +155,12 @@ pub(super) struct ComparisonView {
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 struct SideView {
     /// The policies that produced its placements.
     label: String,
+    /// It uses nothing that Docker Swarm lacks.
+    is_swarm: bool,
     /// Empty for the session as it was typed.
     line: String,
     cluster: Diagram,
@@ -287,6 +290,7 @@ impl Lab {
             let options = Options { locale: labels.locale(), colours, election: None, assessments: &assessments };
             SideView {
                 label: labels.render(&session.policy_label()),
+                is_swarm: Settings::of(world) == Settings::swarm(),
                 line: comparison.line(side).unwrap_or_default().to_owned(),
                 cluster: Diagram::of(world, options),
                 reservations: Reservation::all(world, uses_memory),

@@ -677,6 +677,10 @@ export type SideView = {
  */
 label: string,
 /**
+ * It uses nothing that Docker Swarm lacks.
+ */
+isSwarm: boolean,
+/**
  * Empty for the session as it was typed.
  */
 line: string, cluster: Diagram,

@@ -77,16 +77,18 @@ test("a score can be edited, an invalid one changes nothing, and Compare closes 
   await expect(page.locator(".comparison, .metrics")).toHaveCount(0);
 });
 
+const rowsOf = (text: string) => (text.match(/.*→.*/g) ?? []).map((row) => row.trim().split(/ {2,}/));
+
 /** Runs the seeds, and compares their summary with that of the command that the dialog shows. */
 async function expectNativeSummary(page: Page, file?: () => Promise<string>) {
   await click(page, "Run 30 seeds");
   const summary = await page.locator(".seeds-summary").innerText({ timeout: 120_000 });
   const words = (await page.locator(".seeds-command").innerText()).match(/'[^']*'|\S+/g) ?? [];
   const [, , scenario = "", ...flags] = words.map((word) => word.replaceAll("'", ""));
-  const report = native("compare", (await file?.()) ?? scenario, ...flags).replace(/\s+/g, " ");
-  const rows = summary.split("\n").filter((line) => line.includes("→"));
-  expect(rows.length).toBeGreaterThan(0);
-  for (const row of rows) expect(report).toContain(row.trim().replace(/\s+/g, " "));
+  const report = native("compare", (await file?.()) ?? scenario, ...flags);
+  expect(rowsOf(summary).length).toBeGreaterThan(0);
+  // The report's second column names the policy.
+  expect(rowsOf(summary)).toEqual(rowsOf(report).map((cells) => cells.toSpliced(1, 1)));
 }
 
 test("a question stays in the diagram, with the memory in use and the result of 30 seeds", async ({ page }) => {

@@ -16,6 +16,7 @@ import {
   shareLink,
   shows,
   test,
+  type,
 } from "./support";
 
 /** The example project, as it looks after someone has worked on it. */
@@ -82,7 +83,7 @@ test("an ignored file that was not read has only its name after a reload", async
   await shows(page, "15 library/.env");
   await page.reload();
   await shows(page, "15 library/.env");
-  await run(page, "cat library/.env library/.env.production");
+  await type(page, "cat library/.env library/.env.production");
   await shows(page, "A=DUMMY_needed");
   await shows(page, "its content is not in the recording");
 });

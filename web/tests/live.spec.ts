@@ -151,7 +151,7 @@ for (const address of ["#traffic", "#policies"]) {
       track("setInterval", "clearInterval", true);
       track("requestAnimationFrame", "cancelAnimationFrame");
       let requests = 0;
-      const onAnswer = () => requests--;
+      const onAnswer = ({ data }: MessageEvent) => "downloaded" in data || requests--;
       const post = Worker.prototype.postMessage;
       Worker.prototype.postMessage = function (message: unknown) {
         requests++;

@@ -245,3 +245,11 @@ fn either_side_takes_any_policy_and_is_named_after_it() {
     }
     assert_eq!(ui.picture()["comparison"], Value::Null);
 }
+
+#[test]
+fn the_diagram_of_a_comparison_labels_the_policy_that_swarm_lacks() {
+    let mut ui = Ui::open(json!("policies"), "en", (120, 35));
+    ui.input(json!({ "compare": [1, "policy binpack"] }));
+    let sides = ui.picture()["comparison"]["sides"].take();
+    assert_eq!([&sides[0]["isSwarm"], &sides[1]["isSwarm"]], [true, false]);
+}

@@ -69,6 +69,7 @@ compare_policy = Policy of { $name }
 compare_as_typed = As typed
 compare_edit = { $label }, as a command
 compare_fault = Cut the busiest worker's power
+compare_not_swarm = (not Swarm)
 compare_rerun = Rerun
 compare_metrics = Metrics so far
 compare_about = Commands and faults apply to both sides. The console and the timeline show the lab as typed. With one seed, a small difference may be noise.

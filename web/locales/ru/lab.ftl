@@ -69,6 +69,7 @@ compare_policy = Стратегия { $name }
 compare_as_typed = Как в консоли
 compare_edit = { $label } в виде команды
 compare_fault = Обесточить самый занятый рабочий узел
+compare_not_swarm = (не Swarm)
 compare_rerun = Повторить
 compare_metrics = Метрики на этот момент
 compare_about = Команды и сбои действуют на обе стороны. Консоль и шкала времени относятся к исходному запуску. При одном seed небольшая разница может быть случайной.

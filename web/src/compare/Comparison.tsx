@@ -62,7 +62,9 @@ function Side({ lab, picture, comparison, onOutput, side, index }: Props & { sid
     // biome-ignore lint/a11y/useKeyWithClickEvents: the buttons inside turn keys into clicks
     <section class="diagram" aria-labelledby={id} onClick={onClick}>
       <div class="comparison-head">
-        <h2 id={id}>{`${name}: ${label}`}</h2>
+        <h2 id={id}>
+          {`${name}: ${label}`} {!side.isSwarm && <small>{t("compare_not_swarm")}</small>}
+        </h2>
         <Picker
           label={t("compare_policy", { name })}
           line={side.line}

@@ -217,7 +217,7 @@ function fill(
   };
   const rows = reservation ? 2 + Number(reservation.usedMemory !== null) + reservation.generic.length : 0;
   const isLabelled = body.height >= rows * RESERVED_ROW.labelled + NAMED_CHIP.height;
-  const bars = rows * (isLabelled ? RESERVED_ROW.labelled : RESERVED_ROW.plain);
+  const bars = Math.min(rows * (isLabelled ? RESERVED_ROW.labelled : RESERVED_ROW.plain), Math.max(body.height, 0));
   if (reservation) body.height -= bars;
   const reserved = reservation && { ...body, ...reservation, y: body.y + body.height + 2, height: bars };
   const takeRow = (): Box | undefined => {
