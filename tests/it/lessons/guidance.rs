@@ -141,5 +141,13 @@ fn a_student_at_a_terminal_is_asked_for_an_id_once() {
             let recording = std::fs::read_to_string(home.join(format!("{lesson}.rec"))).unwrap();
             assert_eq!(recording.contains("student s17"), !id.is_empty());
         }
+        if !id.is_empty() {
+            let terminal = crate::support::terminal::Pty::start_in(&home, &home, &["incident", "--record", "i.rec"]);
+            terminal.wait_for_text("s17");
+            terminal.send("echo $((6 * 700))\r");
+            terminal.wait_for_text("4200");
+            terminal.exit_with("\x04");
+            assert!(std::fs::read_to_string(home.join("i.rec")).unwrap().contains("student s17"));
+        }
     }
 }
