@@ -359,7 +359,7 @@ async function shareAsVagrant(lab: Lab, folder: string): Promise<void> {
   // Provisioning scripts expect the folders that Vagrant creates. Later logins start in its user's home.
   await lab.apply({ upload: { "/home/vagrant/.ssh/": "", "/vagrant/.vagrant/": "" } });
   const copy = `put ${shellWord(`./${folder}`)} as /vagrant`;
-  await lab.apply({ run: `${copy} && share /vagrant && HOME=/home/vagrant && cd /vagrant` });
+  await lab.apply({ run: `${copy}; share /vagrant; HOME=/home/vagrant; cd /vagrant` });
 }
 
 const shellWord = (text: string) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
