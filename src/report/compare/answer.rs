@@ -106,7 +106,7 @@ impl Answer {
         if let incomplete @ 1.. = all.filter(|row| row.verdict == Some(Verdict::Incomplete)).count() {
             let results = if incomplete == 1 { "result" } else { "results" };
             remarks.push(format!(
-                "{incomplete} {results} cannot be compared: some runs gave no value, or only a lower bound."
+                "Some runs gave no value or only a lower bound, so {incomplete} {results} cannot be compared."
             ));
         }
         Self { heading, rows, remarks }
