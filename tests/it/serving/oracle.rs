@@ -211,7 +211,7 @@ impl Case<'_> {
 
     /// What `swarmlab run` prints.
     fn report(&self, lines: &[&str], duration: Duration) -> String {
-        let sandbox = Sandbox::empty("serving-oracle");
+        let sandbox = Sandbox::empty(&format!("serving-oracle-{}", self.seed));
         self.files().iter().for_each(|(path, text)| sandbox.write(path, text));
         sandbox.write("case.toml", &self.scenario(lines, duration));
         sandbox.ok("run --verbose case.toml", "")
