@@ -178,7 +178,9 @@ impl Store {
         if let Some((files, path)) = self.files.as_ref().zip(latest.file()) {
             match files.recording(path) {
                 // The file has been continued on another computer, or the last save was cut short.
-                Some(in_file) if continues(&in_file, &latest.recording) => choice.recording = Some(in_file),
+                Some(in_file) if continues(&in_file, &latest.recording) && !is_stored(&in_file, stored) => {
+                    choice.recording = Some(in_file);
+                }
                 Some(in_file) => is_file_behind = wanted.accepts(&in_file) && !wanted.is_finished(&in_file),
                 None => is_file_behind = files.disk.exists(path) && files.is_free(path),
             }
@@ -224,6 +226,12 @@ fn is_recorded(files: &Files, path: &Path, wanted: &Wanted<'_>, choice: &Choice<
     origin.file() == Some(path) && continues(&origin.recording, recording) && !is_behind(files, path, recording)
 }
 
+/// Whether some version holds everything that a file does. If none does, the file was continued elsewhere and is the
+/// newest work, unless it is damaged. Being longer does not show that, because a retake may begin like the version before it.
+fn is_stored(in_file: &Recording, stored: &[Stored]) -> bool {
+    stored.iter().any(|it| continues(&it.recording, in_file))
+}
+
 /// Whether a file holds only an earlier state of `recording`.
 fn is_behind(files: &Files, path: &Path, recording: &Recording) -> bool {
     files.recording(path).is_some_and(|in_file| continues(recording, &in_file) && !continues(&in_file, recording))
@@ -256,10 +264,8 @@ fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, sto
             false => continues(&it.recording, &in_file),
         };
         let latest = stored.iter().find(belongs);
-        // What the store does not have was done elsewhere, and is newer than anything in it, unless it is damaged.
-        let is_stored = stored.iter().any(|it| continues(&it.recording, &in_file));
         let current = match latest {
-            Some(latest) if is_stored || files.score(path).is_none() => &latest.recording,
+            Some(latest) if is_stored(&in_file, stored) || files.score(path).is_none() => &latest.recording,
             _ => &in_file,
         };
         // Without a personal seed, `student-2.rec` may be someone else's rather than a second attempt.

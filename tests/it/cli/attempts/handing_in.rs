@@ -88,6 +88,20 @@ fn a_retake_replaces_the_file_only_with_a_result_that_is_as_good() {
 
 #[test]
 #[ignore = "slow"]
+fn a_retake_that_begins_like_the_version_in_the_file_is_resumed() {
+    for resume in [LEARN, "learn own-scale --student s1"] {
+        let sandbox = passed("hand-in-same-start");
+        sandbox.ok(&format!("{LEARN} --anew"), BEGIN);
+        sandbox.ok(resume, &format!("echo resumed\n{FINISH}"));
+        assert_passed(&sandbox, ENTRY);
+        let recording = sandbox.read(ENTRY);
+        let (before, _) = recording.split_once("echo resumed").unwrap();
+        assert!(!before.contains("service scale"), "{resume}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn save_and_a_new_record_file_get_the_best_version() {
     let sandbox = passed("hand-in-save");
     let result =
