@@ -101,6 +101,7 @@ test("a question stays in the diagram, with the memory in use and the result of 
   }
   await page.goto("#scenario=unequal-hosts&at=22s");
   await paused(page);
+  await expect(page.locator(".comparison h2")).toHaveText(["A: swarm", "B: most-free (not Swarm)"]);
   const small = side(page, "A").getByRole("button", { name: /^small,/ });
   await expect(small).toHaveAccessibleName(/memory 0%, memory in use: 58%/);
   await expect(small.locator(".reserved-used")).toContainText("58%");

@@ -47,7 +47,7 @@ function About({ picture: { finding, about, timeline, comparison } }: { picture:
   if (comparison?.question) {
     const [title, setting] = comparison.question;
     return (
-      <p class="about">
+      <p class="about about-question">
         <b>{title}</b> {setting}
       </p>
     );
