@@ -1,15 +1,17 @@
 // Builds dist/manual with mdBook. Its pages keep their paths in the repository, so their links need no change.
 
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, extname, join, resolve } from "node:path";
+import { basename, dirname, extname, join, relative, resolve } from "node:path";
 
 const CONTENTS = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs", "images"];
 const LINK = /\[([^\]]+)\]\(([^):# ]+)(#[^) ]+)?\)/g;
 /** A browser would download this file, so it gets a page. */
 const SCENARIO_KEYS = "docs/reference/scenario.toml";
 const SCENARIO_PAGE = "docs/reference/scenario.md";
+/** Readers of the site have no source tree, so they get this folder as an archive. */
+const EXAMPLE = "examples/library";
 
 const read = (path: string): string => readFileSync(path, "utf8");
 
@@ -27,12 +29,23 @@ function withSiteLinks(root: string, page: string): string {
   return read(join(root, page)).replace(LINK, (link: string, label: string, target: string) => {
     const path = join(dirname(page), target);
     if (path === SCENARIO_KEYS) return link.replace(".toml)", ".md)");
+    if (path === EXAMPLE) return link.replace(`${target})`, `${target}.tar.gz)`);
     if (path === "README.md") return link.replace(target, target.replace("README", "index"));
     if (existsSync(join(root, path))) return extname(path) ? link : label;
     // Code can look like a link.
     if (!existsSync(join("..", path))) return link;
     return label.includes(basename(path)) ? label : `${label} (\`${path}\`)`;
   });
+}
+
+/** Leads from a page to the site's start page. */
+function footer(page: string): string {
+  return `\n\n---\n\n[Open the lab](${relative(join("manual", dirname(page)), "index.html")})\n`;
+}
+
+function packExample(root: string): void {
+  mkdirSync(join(root, dirname(EXAMPLE)));
+  execFileSync("tar", ["-czf", join(root, `${EXAMPLE}.tar.gz`), "-C", join("..", dirname(EXAMPLE)), basename(EXAMPLE)]);
 }
 
 function entry(root: string, page: string): string {
@@ -76,7 +89,8 @@ export function buildManual(): [name: string, path: string][] {
     cpSync("book.toml", join(book, "book.toml"));
     for (const name of CONTENTS) cpSync(join("..", name), join(root, name), { recursive: true });
     writeFileSync(join(root, SCENARIO_PAGE), `# Scenario keys\n\n~~~toml\n${read(join(root, SCENARIO_KEYS))}~~~\n`);
-    for (const page of pagesIn(root, "")) writeFileSync(join(root, page), withSiteLinks(root, page));
+    for (const page of pagesIn(root, "")) writeFileSync(join(root, page), withSiteLinks(root, page) + footer(page));
+    packExample(root);
     writeFileSync(join(root, "SUMMARY.md"), tableOfContents(root));
     execFileSync("mdbook", ["build", book, "--dest-dir", resolve("dist/manual")], { stdio: "inherit" });
     return pageNames(root);

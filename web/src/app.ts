@@ -155,7 +155,7 @@ export class App {
     const paths = Object.keys({ ...upload.files, ...upload.withheld });
     const sharing = sharingActions(lab, paths);
     if (!stacks.length) return notify(new Problem("uploaded", paths.join("\n")), "status", sharing);
-    const commands = stacks.map((path) => `docker stack deploy -c ${shellWord(path)} app`);
+    const commands = stacks.map((path) => `docker stack deploy -c ~/${shellWord(path)} app`);
     const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
     const drill = () =>
       this.run(async () => {
@@ -356,6 +356,8 @@ function sharingActions(lab: Lab, paths: string[]) {
 }
 
 async function shareAsVagrant(lab: Lab, folder: string): Promise<void> {
+  const { recording } = await lab.snapshot();
+  if (recording.includes("share /vagrant") && !confirm(t("share_vagrant_confirm"))) return;
   // Provisioning scripts expect the folders that Vagrant creates. Later logins start in its user's home.
   await lab.apply({ upload: { "/home/vagrant/.ssh/": "", "/vagrant/.vagrant/": "" } });
   const copy = `put ${shellWord(`./${folder}`)} as /vagrant`;

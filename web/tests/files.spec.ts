@@ -29,6 +29,16 @@ test("a dropped stack file can be deployed", async ({ page }, info) => {
   await shows(page, "drop the file on the page");
 });
 
+test("the dropped stack file is deployed, and not one of its name in the working folder", async ({ page }, info) => {
+  const file = info.outputPath("stack.yml");
+  writeFileSync(file, "services: {dropped: {image: nginx}}");
+  await openSandbox(page);
+  await run(page, "cd /tmp; echo 'services: {older: {image: nginx}}' > stack.yml");
+  await drop(page, file);
+  await click(page, "Deploy it");
+  await shows(page, "Creating service app_dropped");
+});
+
 test("`put` copies a dropped folder", async ({ page }) => {
   await openSandbox(page);
   await drop(page, inRepository("examples/stacks"));

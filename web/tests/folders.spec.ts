@@ -59,7 +59,7 @@ for (const way of ["dropped", "chosen"]) {
     );
     await shows(page, "Creating service s_api");
     await shows(page, "the project reads these");
-    await expect(page.locator(".notice", { hasText: /photo\.png|now on every host/ })).toHaveCount(0);
+    await expect(page.locator(".notice", { hasText: /photo\.png|in the home folder on every host/ })).toHaveCount(0);
 
     const recording = readFileSync(await downloaded(page, () => click(page, "Download")), "utf8");
     await expect(page.locator(".notice", { hasText: "downloaded recording" }).locator("pre")).toHaveText(

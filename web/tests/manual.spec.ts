@@ -1,9 +1,10 @@
 // The site's manual, and the ways to it.
 
+import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Locator } from "@playwright/test";
-import { expect, inRepository, openSandbox, paused, run, screen, test, tool } from "./support";
+import { downloaded, expect, inRepository, openSandbox, paused, run, screen, test, tool } from "./support";
 
 const SITE = inRepository("web/dist");
 
@@ -43,7 +44,8 @@ test("the start page leads to the manual without downloading it, and the manual 
   await expect(page.locator("#offline")).toBeVisible();
   expect(requests.filter((url) => url.includes("/manual/"))).toEqual([]);
   for (const link of await page.locator("a[href^=manual]").all()) {
-    expect(existsSync(`${SITE}/${await link.getAttribute("href")}`)).toBe(true);
+    const [path, anchor] = String(await link.getAttribute("href")).split("#");
+    expect(readFileSync(`${SITE}/${path}`, "utf8")).toContain(anchor ? `id="${anchor}"` : "<main>");
   }
 
   const manual = await follow(page.getByRole("link", { name: "Manual" }));
@@ -52,6 +54,15 @@ test("the start page leads to the manual without downloading it, and the manual 
   await manual.getByRole("searchbox").pressSequentially("recover quorum loss");
   await manual.locator("a[href*='recovery.html?highlight']").first().click();
   await expect(manual.locator("main h1")).toHaveText(titleOf("recovery"));
+  await manual.getByRole("link", { name: "Open the lab" }).click();
+  await expect(manual.locator(".hero-start")).toBeVisible();
+});
+
+test("the example project can be downloaded from the manual", async ({ page }) => {
+  await page.goto("manual/docs/project.html");
+  const archive = await downloaded(page, () => page.getByRole("link", { name: "examples/library" }).click());
+  const stack = execFileSync("tar", ["-xzOf", archive, "library/stack.yml"]);
+  expect(stack).toEqual(readFileSync(inRepository("examples/library/stack.yml")));
 });
 
 test("a message or a command that names a page links to it, at any width", async ({ page }) => {

@@ -4,7 +4,19 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test as base } from "@playwright/test";
 import { serve } from "../scripts/server";
-import { click, drop, expect, inRepository, keepScreenshot, paused, prompt, run, shows, test } from "./support";
+import {
+  click,
+  drop,
+  expect,
+  inRepository,
+  keepScreenshot,
+  openSandbox,
+  paused,
+  prompt,
+  run,
+  shows,
+  test,
+} from "./support";
 
 base("a click during the download shows its progress, and then the lab", async ({ page }) => {
   const site = await serve();
@@ -46,6 +58,7 @@ test("the example project runs on hosts that the user names, and survives a relo
   await hosts.fill("one=10.0.0.1,two=10.0.0.1");
   await click(page, "Start these hosts");
   await expect(page.getByRole("alert")).toContainText("one and two");
+  await expect(hosts).toBeFocused();
   await hosts.fill(example);
   await keepScreenshot(page, "form");
   await click(page, "Start these hosts");
@@ -69,4 +82,30 @@ test("the example project runs on hosts that the user names, and survives a relo
   await prompt(page).fill("curl -si http://192.168.56.12/ | head -1");
   await prompt(page).press("Enter");
   await shows(page, "HTTP/1.1 200 OK");
+});
+
+test("sharing a project again asks before it replaces edited files", async ({ page }) => {
+  await openSandbox(page);
+  await drop(page, inRepository("examples/library"));
+  await click(page, "Share at /vagrant");
+  await shows(page, "share /vagrant");
+  await paused(page);
+  await prompt(page).focus();
+  await run(page, "echo '# edited' >> nginx.conf");
+  for (const [answer, edits] of [
+    ["dismiss", 1],
+    ["accept", 0],
+  ] as const) {
+    await run(page, "clear");
+    await drop(page, inRepository("examples/library"));
+    await Promise.all([
+      page.waitForEvent("dialog").then((dialog) => dialog[answer]()),
+      click(page, "Share at /vagrant"),
+    ]);
+    if (answer === "accept") await shows(page, "share /vagrant");
+    await paused(page);
+    await prompt(page).focus();
+    await run(page, "echo edits=$(grep -c edited /vagrant/nginx.conf)");
+    await shows(page, `edits=${edits}`);
+  }
 });
