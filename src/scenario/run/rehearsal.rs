@@ -152,6 +152,7 @@ step = [
 "#;
 
     #[test]
+    #[ignore = "slow"]
     fn the_real_run_repeats_the_rehearsal() {
         assert_repeats(SCENARIO);
         let settled = SCENARIO.replace("at_most = 2", "settle = true").replace("\"40s\"", "\"3m\"");

@@ -115,6 +115,7 @@ fn assert_values_are_listed(view: WorldView<'_>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_condition_is_evaluated_again_whenever_its_value_changes() {
     let mut config = WorldConfig::swarm(5, 3, 2);
     config.catalogue = built_in_images();

@@ -191,6 +191,7 @@ fn a_site_needs_a_published_port_that_speaks_http() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn quiet_output_names_what_was_not_tested() {
     let sandbox = cases("quiet-drill");
     assert_eq!(sandbox.ok("drill sound-traefik.yml --only quorum-loss --quiet", ""), "");

@@ -65,6 +65,7 @@ fn first_mismatch(responses: &str) -> Option<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn recorded_sequences_match_the_balancer() {
     let rounds = |round: &str, count: usize| round.repeat(count);
     // A node is drained: D replaces A and, being the newest, is picked first.

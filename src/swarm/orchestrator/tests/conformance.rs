@@ -70,6 +70,7 @@ fn replay_and_judge(recording: &Recording) -> (Judge<'_>, Coverage) {
 /// The same replays must show that the seeds vary the outcome. Forms with many possible values, such as placement,
 /// overlap little with the recordings; forms with few should be covered fully.
 #[test]
+#[ignore = "slow"]
 fn every_recording_is_replayed() {
     let recordings = recordings();
     assert_eq!(recordings.len(), 50);

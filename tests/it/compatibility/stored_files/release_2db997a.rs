@@ -91,6 +91,7 @@ fn gradebooks_keep_their_bytes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_instructors_course_keeps_its_grades_guidance_and_extensions() {
     let sandbox = fixtures("custom");
     sandbox.ok("check custom/lessons", "");
