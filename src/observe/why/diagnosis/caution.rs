@@ -100,7 +100,13 @@ impl<'a> Replacement<'a> {
                 return Some(t!(caution_later_data_stays, service, node = host.name));
             }
         }
-        may_move.then(|| t!(caution_data_stays, service, source = local.source))
+        (may_move || self.evicts_task(cx)).then(|| t!(caution_data_stays, service, source = local.source))
+    }
+
+    /// Whether the new constraints exclude a node on which a task runs. That task moves even if they allow only one node.
+    fn evicts_task(&self, cx: &Context<'_>) -> bool {
+        let mut nodes = cx.running(self.service).into_iter().filter_map(|(host, _)| cx.node_of(host));
+        nodes.any(|node| !self.constraints.iter().all(|constraint| constraint.matches(node)))
     }
 
     fn has_content(&self, cx: &Context<'_>, mount: &DataMount) -> bool {
