@@ -88,7 +88,8 @@ pub struct Scheduler {
     rng: Option<Stream>,
     mirror: Mirror,
     neighbours: Arc<Neighbours>,
-    /// Tasks without a node that are not parked, in arrival order. Each tick drops duplicates and stale entries.
+    /// Tasks without a node that are not parked. Each tick drops duplicates and stale entries. They are in arrival order
+    /// while SwarmKit's map is small; otherwise a tick sorts them or shuffles them uniformly.
     unassigned: Vec<TaskKey>,
     queue: Queue,
     /// Whether SwarmKit's map of unassigned tasks has outgrown one Go map group, after which it iterates in hash order.

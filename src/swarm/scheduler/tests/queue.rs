@@ -1,5 +1,6 @@
 //! The queue against the plain scheduler, which filters every pending task against every node in each tick.
 
+use super::super::ties::GROUP;
 use super::super::{Scheduler, Strategy as Policy, Ties};
 use super::lab::*;
 use super::properties::{Step, apply_step, step};
@@ -88,6 +89,27 @@ fn results(lab: &SchedulerFixture) -> (usize, Vec<(String, bool)>) {
     )
 }
 
+/// A scheduler with the queue, and the plain scheduler with the same random streams.
+fn schedulers(seed: Option<u64>, policy: usize) -> [SchedulerFixture; 2] {
+    [false, true].map(|is_plain| {
+        let mut lab = SchedulerFixture::new(seed.map_or(Ties::Natural, shuffled));
+        lab.scheduler.queue.is_disabled = is_plain;
+        lab.scheduler.set_strategy(Policy::built_in().nth(policy).unwrap());
+        lab.scheduler.set_draws(Seed(1).stream("policy", &()));
+        lab
+    })
+}
+
+/// Sorts the unassigned tasks if the next tick shuffles them uniformly, which leaves every outcome as likely as before.
+///
+/// The queue requeues rejected groups when a tick ends, and the plain scheduler as it visits them. Equal draws give
+/// equal results only from the same starting order.
+fn align_shuffle(scheduler: &mut Scheduler) {
+    if scheduler.unassigned_map_grown {
+        scheduler.unassigned.sort_unstable();
+    }
+}
+
 proptest! {
     // CI raises this with `PROPTEST_CASES`.
     #![proptest_config(ProptestConfig::with_cases(32))]
@@ -98,19 +120,14 @@ proptest! {
         policy in 0..9usize,
         actions in prop::collection::vec((action(), 0..5usize), 1..150),
     ) {
-        let mut labs = [false, true].map(|is_plain| {
-            let mut lab = SchedulerFixture::new(seed.map_or(Ties::Natural, shuffled));
-            lab.scheduler.queue.is_disabled = is_plain;
-            lab.scheduler.set_strategy(Policy::built_in().nth(policy).unwrap());
-            lab.scheduler.set_draws(Seed(1).stream("policy", &()));
-            lab
-        });
+        let mut labs = schedulers(seed, policy);
         let mut has_parked = false;
         for (action, steps) in &actions {
             for lab in &mut labs {
                 apply(lab, action);
                 has_parked |= lab.scheduler.queue.has_parked();
                 for _ in 0..*steps {
+                    align_shuffle(&mut lab.scheduler);
                     lab.step();
                     has_parked |= lab.scheduler.queue.has_parked();
                 }
@@ -122,6 +139,38 @@ proptest! {
             prop_assert_eq!(results(&labs[0]), results(&labs[1]));
         }
     }
+}
+
+/// If the last group of a tick fills the node, the messages of all the others are outdated, so none of them is parked.
+#[test]
+fn a_shuffled_tick_that_parks_nothing_requeues_the_same_tasks() {
+    let mut reordered = 0;
+    for seed in 0..100 {
+        let mut labs = schedulers(Some(seed), 0);
+        for lab in &mut labs {
+            lab.node("n1", |node| capacity(node, CPU, GIB));
+            for _ in 0..GROUP {
+                apply(lab, &Action::Job { cpus: 1, memory: 0, zone: Some(1) });
+            }
+            let service = lab.service("web", |spec| spec.reserved.nano_cpus = CPU);
+            lab.add(service, 2);
+            while lab.writes == 0 {
+                assert!(lab.step());
+            }
+        }
+        assert_eq!(results(&labs[0]), results(&labs[1]), "seed {seed}");
+        if labs[0].scheduler.queue.has_parked() {
+            continue;
+        }
+        reordered += usize::from(labs[0].scheduler.unassigned != labs[1].scheduler.unassigned);
+        for lab in &mut labs {
+            lab.node("n2", |node| label(node, "zone", "1"));
+            align_shuffle(&mut lab.scheduler);
+            lab.run();
+        }
+        assert_eq!(results(&labs[0]), results(&labs[1]), "seed {seed}");
+    }
+    assert!(reordered > 0, "no seed reached the case");
 }
 
 /// One node of one CPU, and `count` jobs that each need it.
