@@ -5,7 +5,6 @@
 use super::pattern::{fact, find};
 use crate::support::full_run;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
 use swarmlab::observe::why::{Explanation, Fact, SchedulingDetails};
@@ -146,13 +145,8 @@ fn involves(fact: &Fact, host: &str) -> bool {
     fact.arguments.iter().any(|(_, value)| value == host) || fact.parts.iter().any(|part| involves(part, host))
 }
 
-/// A few fixed cases by default. `PROPTEST_CASES` and `PROPTEST_RNG_SEED` override them.
-fn config() -> ProptestConfig {
-    ProptestConfig { cases: if full_run() { 24 } else { 4 }, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
-}
-
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(ProptestConfig::with_cases(if full_run() { 24 } else { 4 }))]
 
     #[test]
     fn every_named_cause_was_active(seed in 0..1000u64, script in prop::collection::vec(line(), 4..14)) {

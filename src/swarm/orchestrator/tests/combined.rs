@@ -18,7 +18,6 @@ use crate::swarm::object::{
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::check;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -473,17 +472,12 @@ fn set_policy(spec: &mut Spec, policy: &Policy) {
     spec.rollback = config;
 }
 
-/// Runs a few fixed cases by default. Override with `PROPTEST_CASES` and `PROPTEST_RNG_SEED`.
-fn config() -> ProptestConfig {
-    ProptestConfig { cases: 12, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
-}
-
 fn pause() -> impl Strategy<Value = i64> {
     prop::sample::select(vec![0i64, 0, 5, 150, 700, 1300, 4000, 9000])
 }
 
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(ProptestConfig::with_cases(12))]
 
     #[test]
     fn services_converge_or_report_the_reason(

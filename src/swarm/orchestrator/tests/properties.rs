@@ -10,7 +10,6 @@ use crate::swarm::object::{
 };
 use crate::swarm::store::{Event, Transaction};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -265,13 +264,8 @@ impl RandomRun {
     }
 }
 
-/// Runs a few fixed cases by default. Override with `PROPTEST_CASES` and `PROPTEST_RNG_SEED`.
-fn config() -> ProptestConfig {
-    ProptestConfig { cases: 96, rng_seed: RngSeed::Fixed(29), ..ProptestConfig::default() }
-}
-
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(ProptestConfig::with_cases(96))]
 
     #[test]
     fn services_converge_after_random_actions(

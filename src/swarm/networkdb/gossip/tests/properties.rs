@@ -7,7 +7,6 @@ use super::super::{Key, MemberState, Peer};
 use super::measure::{NET, secs};
 use crate::engine::Duration;
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use std::collections::BTreeMap;
 
 const HOSTS: u16 = 6;
@@ -154,12 +153,8 @@ fn run_trial(seed: u64, fidelity: Fidelity, actions: &[Action]) -> Result<(), Te
     trial.check()
 }
 
-fn config() -> ProptestConfig {
-    ProptestConfig { cases: 32, rng_seed: RngSeed::Fixed(7946), ..ProptestConfig::default() }
-}
-
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
     fn invariants_hold_at_packet_fidelity(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
