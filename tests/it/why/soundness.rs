@@ -165,10 +165,28 @@ proptest! {
     }
 }
 
-/// Runs a line, then samples the actual state once a second. The line may fail, for example if its daemon is down.
+#[test]
+fn a_fault_counts_as_active_while_a_command_blocks() {
+    let mut session = Session::new(&WorldConfig::swarm(0, 3, 2));
+    let terminal = session.open(HostId(0), None);
+    let mut samples = Vec::new();
+    play(&mut session, terminal, "pause m1; docker node ls", 0, &mut samples);
+    let explanation = Explanation::of(session.world(), "m1", &SchedulingDetails::default()).unwrap();
+    assert!(fact!(fault, command = "pause m1").position(&explanation.facts()).is_some(), "{explanation}");
+    check("m1", &explanation, &samples).unwrap();
+}
+
+/// Runs a line and waits, sampling the actual state once a second. The line may fail, for example if its daemon is down.
 fn play(session: &mut Session, terminal: TerminalId, line: &str, seconds: i64, samples: &mut Vec<ActualState>) {
     session.type_lines(terminal, line).expect("the line parses");
-    session.run_terminal(terminal, session.world().now() + Duration::from_minutes(1));
+    // A command can block for longer than `MAX_DETECTION_SECONDS`.
+    for _ in 0..60 {
+        session.run_terminal(terminal, session.world().now() + Duration::from_secs(1));
+        if session.is_idle(terminal) {
+            break;
+        }
+        samples.push(sample_state(session));
+    }
     session.interrupt(terminal);
     session.take_output(terminal);
     for _ in 0..seconds {
