@@ -135,3 +135,28 @@ test("a shared link of 2db997a opens with its state", async ({ page }) => {
   await openSandbox(page, fixture("link-fragment.txt", "2db997a").trim());
   await expectLostWorker(page);
 });
+
+async function expectLibrary(page: Page) {
+  await run(page, "docker node ls --filter name=worker02 --format '{{.Hostname}}={{.Status}}'");
+  await shows(page, "worker02=Down");
+  await run(page, "ssh worker01 cat /vagrant/secrets/token.txt");
+  await shows(page, "DUMMY_token");
+}
+
+test("the five labs of 2a8c478 are listed, and its project opens", async ({ page }) => {
+  await restoreStorage(page, "2a8c478");
+  const labs = page.locator("#saved a");
+  await expect(labs).toHaveCount(5);
+  for (const score of ["71 of 76", "24 of 102", "76 of 76", "54 of 54"]) {
+    await expect(labs.filter({ hasText: score })).toHaveCount(1);
+  }
+  await labs.filter({ hasNotText: /\d+ of \d+/ }).click();
+  await click(page, "Pause");
+  await paused(page);
+  await expectLibrary(page);
+});
+
+test("a shared link of 2a8c478 opens with its project", async ({ page }) => {
+  await openSandbox(page, fixture("link-fragment.txt", "2a8c478").trim());
+  await expectLibrary(page);
+});

@@ -1,6 +1,7 @@
 //! Files and flags of released versions keep working, also after the model or a lesson changes.
 
 mod earlier_rules;
+mod release_2a8c478;
 mod release_2db997a;
 mod release_993ca13;
 mod release_dde44de;
@@ -10,7 +11,7 @@ mod saved_work;
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{bundled_scenarios, root};
-use serde_json::Value;
+use serde_json::{Value, json};
 use swarmlab::scenario::run::Options;
 use swarmlab::session::MODEL;
 
@@ -101,6 +102,21 @@ fn assert_answers(sandbox: &Sandbox, command: &str, script: &str, lab: &str) {
     let output = sandbox.ok(command, &format!("{script}{questions}"));
     let answers: Vec<&str> = output.lines().filter(|line| line.starts_with("= ")).collect();
     assert_eq!(answers.join("\n") + "\n", sandbox.read(&format!("expected/state-{lab}.txt")), "{command}");
+}
+
+/// The state, the points and the unaided challenges of a recording.
+fn result(sandbox: &Sandbox, file: &str) -> Value {
+    let grade = &sandbox.grades(&format!("--personal {file}"))[0];
+    json!([grade["state"], grade["points"], grade["unaided"]])
+}
+
+/// Writes the recording of each lab in `web/storage.json` to `LESSON.rec` or `free.rec`.
+fn write_browser_labs(sandbox: &Sandbox) {
+    let stored: Value = sandbox.read("web/storage.json").parse().unwrap();
+    for (_, lab) in stored["localStorage"].as_object().unwrap().iter().filter(|(key, _)| key.contains(":lab:")) {
+        let lab: Value = lab.as_str().unwrap().parse().unwrap();
+        sandbox.write(&format!("{}.rec", lab["lesson"].as_str().unwrap_or("free")), lab["recording"].as_str().unwrap());
+    }
 }
 
 fn assert_fields(sandbox: &Sandbox) {

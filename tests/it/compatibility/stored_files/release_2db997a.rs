@@ -3,6 +3,7 @@
 
 use super::{
     STABLE, assert_answers, assert_compatible, assert_csv_rows, assert_flags, assert_grade_columns, assert_report,
+    result,
 };
 use crate::support::sandbox::Sandbox;
 use crate::support::{full_run, root};
@@ -20,12 +21,6 @@ fn fixtures(name: &str) -> Sandbox {
         sandbox.edit(&format!("data/swarmlab/lessons/{file}"), "@HOME@", &home);
     }
     sandbox
-}
-
-/// The state, the points and the unaided challenges of a recording.
-fn result(sandbox: &Sandbox, file: &str) -> Value {
-    let grade = &sandbox.grades(&format!("--personal {file}"))[0];
-    json!([grade["state"], grade["points"], grade["unaided"]])
 }
 
 #[test]
@@ -196,11 +191,7 @@ fn a_drill_finds_an_incompatible_proxy() {
 #[ignore = "slow"]
 fn the_labs_of_the_page_keep_their_grades_and_state() {
     let sandbox = fixtures("web");
-    let stored: Value = sandbox.read("web/storage.json").parse().unwrap();
-    for (_, lab) in stored["localStorage"].as_object().unwrap().iter().filter(|(key, _)| key.contains(":lab:")) {
-        let lab: Value = lab.as_str().unwrap().parse().unwrap();
-        sandbox.write(&format!("{}.rec", lab["lesson"].as_str().unwrap_or("free")), lab["recording"].as_str().unwrap());
-    }
+    super::write_browser_labs(&sandbox);
     assert_eq!(result(&sandbox, "orchestration.rec"), json!(["passed", 76, 1]));
     assert_eq!(result(&sandbox, "rollback.rec"), json!(["passed", 121, 2]));
     assert_eq!(result(&sandbox, "lost-quorum.rec"), json!(["open", 44, 0]));
