@@ -2,6 +2,7 @@
 //!
 //! Source: networking.md §3.
 
+use super::record::EndpointRecord;
 use super::view::NetworkView;
 use std::net::Ipv4Addr;
 
@@ -21,29 +22,8 @@ pub enum Answer {
 impl NetworkView {
     /// The addresses of a lowercase name on this network.
     pub fn find(&self, name: &str) -> Vec<Ipv4Addr> {
-        let same_name = |candidate: &str, query: &str| candidate.eq_ignore_ascii_case(query);
-        let tasks = name.strip_prefix("tasks.");
-        let mut found = Vec::new();
-        for (_, record) in self.served() {
-            let is_service_name = |query| record.service.as_ref().is_some_and(|(_, name)| same_name(name, query));
-            let matches_service =
-                |query| is_service_name(query) || record.aliases.iter().any(|candidate| same_name(candidate, query));
-            match record.vip {
-                // The virtual IP resolves until the last container has exited, even if all are being stopped.
-                Some(vip) if matches_service(name) => found.push(vip),
-                None if matches_service(name) && !record.disabled => found.push(record.address),
-                _ => {}
-            }
-            let is_match =
-                record.names.iter().any(|candidate| same_name(candidate, name)) || tasks.is_some_and(matches_service);
-            if is_match && !record.disabled {
-                found.push(record.address);
-            }
-        }
-        // Two containers may briefly have the same address.
-        found.sort_unstable();
-        found.dedup();
-        found
+        let of_tasks = name.strip_prefix("tasks.").into_iter().flat_map(|service| self.candidates(service));
+        addresses(name, self.candidates(name).chain(of_tasks))
     }
 
     /// The name of the container that has an address.
@@ -51,4 +31,31 @@ impl NetworkView {
         let (_, record) = self.served().find(|(_, record)| record.address == address && !record.disabled)?;
         Some(format!("{}.{}", record.names.first()?, self.network.name()))
     }
+}
+
+/// The sorted addresses that these records give to a lowercase name.
+pub(crate) fn addresses<'a>(name: &str, records: impl Iterator<Item = &'a EndpointRecord>) -> Vec<Ipv4Addr> {
+    let same_name = |candidate: &str, query: &str| candidate.eq_ignore_ascii_case(query);
+    let tasks = name.strip_prefix("tasks.");
+    let mut found = Vec::new();
+    for record in records {
+        let is_service_name = |query| record.service.as_ref().is_some_and(|(_, name)| same_name(name, query));
+        let matches_service =
+            |query| is_service_name(query) || record.aliases.iter().any(|candidate| same_name(candidate, query));
+        match record.vip {
+            // The virtual IP resolves until the last container has exited, even if all are being stopped.
+            Some(vip) if matches_service(name) => found.push(vip),
+            None if matches_service(name) && !record.disabled => found.push(record.address),
+            _ => {}
+        }
+        let is_match =
+            record.names.iter().any(|candidate| same_name(candidate, name)) || tasks.is_some_and(matches_service);
+        if is_match && !record.disabled {
+            found.push(record.address);
+        }
+    }
+    // Two containers may briefly have the same address.
+    found.sort_unstable();
+    found.dedup();
+    found
 }

@@ -12,9 +12,8 @@ impl NetworkView {
     /// The balancer index and configuration of a published port, or `None` if it is closed. If several balancers
     /// publish it, the newest wins, because its rule marks the packet last.
     pub fn published(&self, port: u16, protocol: Protocol) -> Option<(usize, &PortConfig)> {
-        self.tables.services().enumerate().rev().find_map(|(at, balancer)| {
-            let wanted = |config: &&PortConfig| config.published == port && config.protocol == protocol;
-            balancer.ports.iter().find(wanted).map(|config| (at, config))
-        })
+        let at = *self.tables.frontends().ports.get(&(port, protocol))?;
+        let mut ports = self.tables.ports_at(at).iter();
+        Some((at, ports.find(|config| config.published == port && config.protocol == protocol)?))
     }
 }

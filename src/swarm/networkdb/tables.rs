@@ -1,7 +1,7 @@
 //! The peer and endpoint tables of one network, in a form that many nodes can share.
 //!
 //! Records are stored by owner in a persistent table, so a modified copy shares everything but that owner's rows. Backend
-//! lists and the address index are derived on the first read after a change: tables that carry no traffic never build them.
+//! lists and the indexes are derived on the first read after a change: tables that carry no traffic never build them.
 //!
 //! Source: networking.md §1.6, §2.7.
 
@@ -9,7 +9,7 @@ use super::balancer::{Backend, Balancer};
 use super::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
 use crate::engine::Time;
 use crate::net::HostId;
-use crate::swarm::object::{ContainerId, PortConfig, ServiceKey};
+use crate::swarm::object::{ContainerId, PortConfig, Protocol, ServiceKey};
 use crate::swarm::store;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
@@ -33,6 +33,19 @@ pub(crate) struct Tables {
     sequence: u64,
     lists: OnceLock<Arc<[BackendList]>>,
     addresses: OnceLock<Arc<BTreeMap<Ipv4Addr, (u64, Endpoint)>>>,
+    frontends: OnceLock<Arc<Frontends>>,
+}
+
+/// The index of the newest balancer for each virtual IP and each published port.
+#[derive(Debug, Default)]
+pub(super) struct Frontends {
+    pub(super) vips: BTreeMap<Ipv4Addr, usize>,
+    pub(super) ports: BTreeMap<(u16, Protocol), usize>,
+}
+
+/// FNV-1a of a DNS name, ignoring case.
+fn name_hash(name: &str) -> u32 {
+    name.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte.to_ascii_lowercase())).wrapping_mul(0x0100_0193))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -73,6 +86,8 @@ impl store::Key for AddressSlot {
 struct Rows {
     peers: Vec<PeerRow>,
     endpoints: Vec<EndpointRow>,
+    /// The hash of each name with the index of its row, sorted. Each owner has its own, so that a change rebuilds little.
+    names: OnceLock<Arc<[(u32, usize)]>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -99,6 +114,24 @@ pub(super) struct BackendList {
 }
 
 impl Rows {
+    /// The records that have a name with this hash.
+    fn named(&self, hash: u32) -> impl Iterator<Item = &EndpointRecord> {
+        let names = self.names.get_or_init(|| self.index_names());
+        let first = names.partition_point(|(own, _)| *own < hash);
+        names[first..].iter().take_while(move |(own, _)| *own == hash).map(|(_, at)| &*self.endpoints[*at].record)
+    }
+
+    fn index_names(&self) -> Arc<[(u32, usize)]> {
+        let mut index = Vec::new();
+        for (at, EndpointRow { record, .. }) in self.endpoints.iter().enumerate() {
+            let service = record.service.as_ref().map(|(_, name)| name);
+            let names = record.names.iter().chain(&record.aliases).chain(service);
+            index.extend(names.map(|name| (name_hash(name), at)));
+        }
+        index.sort_unstable();
+        index.into()
+    }
+
     fn find(&self, container: ContainerId) -> Result<usize, usize> {
         self.endpoints.binary_search_by_key(&container, |row| row.container)
     }
@@ -190,7 +223,12 @@ impl Tables {
         if self.owners.get(Owner(host)).is_none() {
             self.owners.put(Owner(host), Arc::default());
         }
-        self.owners.update(Owner(host), |rows| edit(Arc::make_mut(rows))).expect("the owner was just inserted")
+        let result = self.owners.update(Owner(host), |rows| {
+            let rows = Arc::make_mut(rows);
+            rows.names.take();
+            edit(rows)
+        });
+        result.expect("the owner was just inserted")
     }
 
     fn removed(&mut self, row: &EndpointRow, now: Time) {
@@ -203,13 +241,14 @@ impl Tables {
     /// Returns the mark of a new backend's balancer, which is created with its first backend.
     fn count_backend(&mut self, record: &EndpointRecord, marks: &mut u32) -> Option<u32> {
         let service = record.service.as_ref()?;
-        let mut known = self.marks.range((service.0, 0)..=(service.0, u32::MAX)).filter_map(|it| self.position(it.1));
-        if let Some(at) = known.find(|at| self.services[*at].0.is_for(record)) {
+        let known = self.positions_of(service.0).find(|at| self.services[*at].0.is_for(record));
+        if let Some(at) = known {
             self.services[at].1 += 1;
             return Some(self.services[at].0.mark);
         }
         let mark = FIRST_MARK + *marks;
         *marks += 1;
+        self.frontends.take();
         self.marks.insert((service.0, mark));
         self.services.push((Balancer::new(service, record, mark), 1));
         Some(mark)
@@ -220,6 +259,7 @@ impl Tables {
         let at = self.position(mark?)?;
         self.services[at].1 -= 1;
         let balancer = (self.services[at].1 == 0).then(|| self.services.remove(at).0)?;
+        self.frontends.take();
         self.marks.remove(&(balancer.service, balancer.mark));
         Some(balancer)
     }
@@ -227,6 +267,32 @@ impl Tables {
     /// The index of the balancer with a mark.
     pub(super) fn position(&self, mark: u32) -> Option<usize> {
         self.services.binary_search_by_key(&mark, |(balancer, _)| balancer.mark).ok()
+    }
+
+    /// The indices of a service's balancers.
+    pub(super) fn positions_of(&self, service: ServiceKey) -> impl Iterator<Item = usize> {
+        self.marks.range((service, 0)..=(service, u32::MAX)).filter_map(|(_, mark)| self.position(*mark))
+    }
+
+    pub(super) fn ports_at(&self, position: usize) -> &[PortConfig] {
+        &self.services[position].0.ports
+    }
+
+    pub(super) fn frontends(&self) -> &Frontends {
+        self.frontends.get_or_init(|| {
+            let mut frontends = Frontends::default();
+            for (at, balancer) in self.services().enumerate() {
+                frontends.vips.extend(balancer.vip.map(|vip| (vip, at)));
+                frontends.ports.extend(balancer.ports.iter().map(|port| ((port.published, port.protocol), at)));
+            }
+            Arc::new(frontends)
+        })
+    }
+
+    /// The records whose container, service or alias has this name, and rarely others.
+    pub(super) fn candidates(&self, name: &str) -> impl Iterator<Item = &EndpointRecord> {
+        let hash = name_hash(name);
+        self.owners.values().flat_map(move |rows| rows.named(hash))
     }
 
     /// The balancers without their backends, the newest last.

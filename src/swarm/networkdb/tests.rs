@@ -165,3 +165,39 @@ fn derived_backend_lists_match_incremental_ones() {
         assert_eq!(actual.unwrap_or_default(), (expected.backends(), expected.next()));
     }
 }
+
+proptest::proptest! {
+    #![proptest_config(proptest::prelude::ProptestConfig::with_cases(32))]
+
+    #[test]
+    fn indexes_agree_with_a_scan(edits in proptest::collection::vec((0..8u8, 0..12u8, 0..4u8), 1..40)) {
+        let mut view = view();
+        for (action, number, service) in edits {
+            let mut key = key(number, Table::Endpoint);
+            key.endpoint.host = HostId(u16::from(number % 3));
+            let mut record = endpoint_record(number, ["www", "Shop", "tasks.s0", "s1"][usize::from(service)]);
+            record.service = Some((ServiceKey(service.into()), format!("S{service}").into()));
+            record.vip = (service < 3).then_some(address(100 + service % 2));
+            record.ports = vec![PortConfig { published: u16::from(service / 2), ..record.ports[0] }].into();
+            record.disabled = action == 3;
+            match action {
+                0 => view.forget_host(key.endpoint.host, Time::ZERO),
+                1 | 2 => view.remove(key, Time::ZERO),
+                _ => _ = view.put(key, &Record::Served(Arc::new(record))),
+            }
+            let network = network_view(&view);
+            for name in ["www", "shop", "s0", "s1", "s3", "tasks.s0", "tasks.shop", "web.3.abc", "other"] {
+                let records = network.served().map(|(_, record)| &**record);
+                assert_eq!(network.find(name), crate::swarm::network::names::addresses(name, records), "{name}");
+            }
+            for index in 0..3 {
+                let balancers = network.balancers();
+                let vip = address(100 + index);
+                assert_eq!(network.balancer_at(vip), balancers.iter().rposition(|each| each.vip == Some(vip)));
+                let newest = balancers.iter().rposition(|each| each.ports[0].published == u16::from(index));
+                assert_eq!(network.published(index.into(), Protocol::Tcp).map(|(at, _)| at), newest);
+            }
+            assert_eq!(network.broken(key.endpoint), None);
+        }
+    }
+}

@@ -34,7 +34,9 @@ pub struct NetworkView {
     pub balancer: Option<Ipv4Addr>,
     pub(super) tables: Arc<Tables>,
     /// Round-robin positions: a balancer's mark, and the sequence number of the backend that it picked last.
-    cursors: Vec<(u32, u64)>,
+    cursors: BTreeMap<u32, u64>,
+    /// Whether the tables have changed since the cursors of removed balancers were last dropped.
+    may_have_stale_cursors: bool,
     /// Where an unused balancer starts if the backend order is shared. Otherwise every node would send its first
     /// connection to the same backend.
     start: Option<u64>,
@@ -69,7 +71,8 @@ impl View {
             network: network.clone(),
             balancer,
             tables: Arc::default(),
-            cursors: Vec::new(),
+            cursors: BTreeMap::new(),
+            may_have_stale_cursors: false,
             start: None,
             balancers: OnceLock::new(),
         };
@@ -105,7 +108,7 @@ impl View {
         {
             return false;
         }
-        view.balancers.take();
+        view.tables_changed();
         Arc::make_mut(&mut view.tables).put(key.endpoint, record, &mut self.marks)
     }
 
@@ -156,6 +159,7 @@ impl View {
             view.adopt(shared, host, seed);
             // The group may not yet have received the node's earlier leave of this network.
             view.tables.remove_owner(host, now);
+            view.may_have_stale_cursors = true;
         }
     }
 
@@ -181,11 +185,17 @@ impl View {
 
     /// Records that a balancer gave a connection to its backend at index `at`.
     pub fn take(&mut self, network: NetworkKey, balancer: usize, at: usize) {
-        let Some(NetworkView { tables, cursors, balancers, .. }) = self.networks.get_mut(&network) else { return };
+        let Some(NetworkView { tables, cursors, balancers, may_have_stale_cursors, .. }) =
+            self.networks.get_mut(&network)
+        else {
+            return;
+        };
         let list = &tables.lists()[balancer];
         let Some(&sequence) = list.sequences.get(at) else { return };
-        cursors.retain(|(mark, _)| *mark != list.balancer.mark && tables.position(*mark).is_some());
-        cursors.push((list.balancer.mark, sequence));
+        if std::mem::take(may_have_stale_cursors) {
+            cursors.retain(|mark, _| tables.position(*mark).is_some());
+        }
+        cursors.insert(list.balancer.mark, sequence);
         if let Some(balancers) = balancers.get_mut() {
             balancers[balancer].take(at);
         }
@@ -193,6 +203,11 @@ impl View {
 }
 
 impl NetworkView {
+    fn tables_changed(&mut self) {
+        self.balancers.take();
+        self.may_have_stale_cursors = true;
+    }
+
     fn adopt(&mut self, shared: &SharedTables, host: HostId, seed: Seed) {
         match shared.networks.get(&self.network.key) {
             Some(tables) if Arc::ptr_eq(tables, &self.tables) => return,
@@ -200,14 +215,14 @@ impl NetworkView {
             None if self.tables.is_unused() => return,
             None => self.tables = Arc::default(),
         }
-        self.balancers.take();
+        self.tables_changed();
         self.start.get_or_insert_with(|| seed.key("gossip.first_backend", &host).at(0));
     }
 
     /// Rewinds the round-robin cursors after a removal, as IPVS does. A cursor that moves past the head of the list
     /// starts a new rotation.
     fn backends_removed(&mut self) {
-        self.balancers.take();
+        self.tables_changed();
         for (mark, sequence) in &mut self.cursors {
             if *sequence != u64::MAX && !self.tables.has_backend_since(*mark, *sequence) {
                 *sequence = u64::MAX;
@@ -225,7 +240,13 @@ impl NetworkView {
     pub fn broken(&self, endpoint: Endpoint) -> Option<String> {
         let record = self.tables.get(endpoint);
         let expected = record.filter(|record| record.service.is_some()).map(|record| u8::from(!record.disabled));
-        let all = self.balancers().iter().flat_map(|balancer| balancer.backends());
+        let balancers = self.balancers();
+        // Every connection is checked, so a task is only looked for in the balancers of its own service.
+        let positions: &mut dyn Iterator<Item = usize> = match record.and_then(|record| record.service.as_ref()) {
+            Some((service, _)) => &mut self.tables.positions_of(*service),
+            None => &mut (0..balancers.len()),
+        };
+        let all = positions.filter_map(|at| balancers.get(at)).flat_map(Balancer::backends);
         let mut weights = all.filter(|backend| backend.endpoint == endpoint).map(|backend| backend.weight);
         let (found, more) = (weights.next(), weights.next());
         (found != expected || more.is_some()).then(|| {
@@ -267,14 +288,19 @@ impl NetworkView {
         self.tables.endpoint_records()
     }
 
+    /// The records whose container, service or alias has this name, and rarely others.
+    pub(crate) fn candidates(&self, name: &str) -> impl Iterator<Item = &EndpointRecord> {
+        self.tables.candidates(name)
+    }
+
     /// The load balancers, the newest last.
     pub fn balancers(&self) -> &[Balancer] {
         self.balancers.get_or_init(|| {
             let mut balancers = Vec::new();
             for list in self.tables.lists() {
                 let mut balancer = list.balancer.clone();
-                let passed = match self.cursors.iter().find(|(mark, _)| *mark == balancer.mark) {
-                    Some((_, last)) => list.sequences.partition_point(|sequence| sequence >= last),
+                let passed = match self.cursors.get(&balancer.mark) {
+                    Some(last) => list.sequences.partition_point(|sequence| sequence >= last),
                     None => (self.start.unwrap_or(0) % list.sequences.len() as u64) as usize,
                 };
                 if passed > 0 {
@@ -289,6 +315,6 @@ impl NetworkView {
     /// The index of a virtual IP's balancer. If there are several, the newest wins, because its rule marks the packet
     /// last.
     pub fn balancer_at(&self, vip: Ipv4Addr) -> Option<usize> {
-        self.tables.services().rposition(|balancer| balancer.vip == Some(vip))
+        self.tables.frontends().vips.get(&vip).copied()
     }
 }

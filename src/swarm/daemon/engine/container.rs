@@ -339,6 +339,13 @@ impl Container {
         }
     }
 
+    /// Whether [`Self::hostname`] is this name, ignoring case.
+    pub(crate) fn has_hostname(&self, name: &str) -> bool {
+        // Every lookup asks, and writing the ID out is slow.
+        let is_short_id = self.spec().hostname.is_empty() && self.host_name.is_none();
+        (!is_short_id || name.len() == 12) && self.hostname().eq_ignore_ascii_case(name)
+    }
+
     /// Whether the container is listening on `port`.
     pub fn listens(&self, port: u32) -> bool {
         if self.runtime.has_exited {

@@ -26,6 +26,35 @@ fn local_driver(name: &str) -> &'static str {
     }
 }
 
+/// The interface of an attachment to a swarm network, without its number.
+fn swarm_interface(attachment: &Attachment) -> Option<Interface> {
+    let network = &attachment.network;
+    let address = attachment.address?;
+    Some(Interface {
+        number: 0,
+        network: network.name().clone(),
+        key: Some(network.key),
+        ingress: network.spec.ingress,
+        address,
+        subnet: network.subnet_of(address)?,
+        mtu: network.mtu(),
+        gateway: None,
+    })
+}
+
+impl Container {
+    /// A task's interfaces on overlay networks with DNS, without their numbers. They precede its other interfaces.
+    pub(crate) fn leading_interfaces(&self) -> impl Iterator<Item = Interface> {
+        let attachments = self.task().map_or(&[] as &[Attachment], |task| &task.networks);
+        attachments.iter().filter_map(swarm_interface).filter(Interface::has_names)
+    }
+
+    /// Whether a command such as `nc -l` listens in it.
+    pub(crate) fn has_own_sockets(&self) -> bool {
+        !self.runtime.sockets.is_empty()
+    }
+}
+
 impl Engine {
     /// The address of the ingress sandbox on `docker_gwbridge`, if the node has a routing mesh.
     pub(crate) fn ingress_gateway(&self, overlays: &View) -> Option<Lease> {
@@ -35,40 +64,26 @@ impl Engine {
     /// The interfaces of a container. At startup, overlay networks are numbered first, then local networks, then
     /// ingress.
     pub(crate) fn interfaces(&self, container: &Container) -> Vec<Interface> {
-        let mut interfaces = Vec::new();
-        let attachments: Vec<&Attachment> = self.places(container).collect();
-        let swarm_interface = |entry: &Attachment| {
-            let address = entry.address?;
-            Some(Interface {
-                number: 0,
-                network: entry.network.name().clone(),
-                key: Some(entry.network.key),
-                ingress: entry.network.spec.ingress,
-                address,
-                subnet: entry.network.subnet_of(address)?,
-                mtu: entry.network.mtu(),
-                gateway: None,
-            })
-        };
-        interfaces.extend(
-            attachments.iter().copied().filter(|entry| !entry.network.spec.ingress).filter_map(swarm_interface),
-        );
-        for name in self.local_networks(container) {
-            if let Some(lease) = self.bridges.leased(&name, container.id) {
+        let mut interfaces = Vec::with_capacity(4);
+        let mut ingress = Vec::new();
+        for interface in self.places(container).filter_map(swarm_interface) {
+            if interface.ingress { ingress.push(interface) } else { interfaces.push(interface) }
+        }
+        for name in self.local_networks_without(container, None) {
+            if let Some(lease) = self.bridges.leased(name, container.id) {
                 interfaces.push(Interface {
                     number: 0,
-                    network: name.as_str().into(),
+                    network: name.into(),
                     key: None,
                     ingress: false,
                     address: lease.address,
                     subnet: lease.subnet,
                     mtu: DEFAULT_MTU,
-                    gateway: Some(lease.gateway).filter(|_| !self.bridges.is_internal(&name)),
+                    gateway: Some(lease.gateway).filter(|_| !self.bridges.is_internal(name)),
                 });
             }
         }
-        interfaces
-            .extend(attachments.iter().copied().filter(|entry| entry.network.spec.ingress).filter_map(swarm_interface));
+        interfaces.append(&mut ingress);
         let slots = container.own().map(|standalone| &standalone.wires[..]).unwrap_or_default();
         for (entry, interface) in interfaces.iter_mut().enumerate() {
             let assigned = slots.iter().position(|slot| slot.as_ref() == Some(&interface.network));
@@ -80,37 +95,33 @@ impl Engine {
 
     /// Returns the local networks that a container is connected to while it runs.
     pub fn local_networks(&self, container: &Container) -> Vec<String> {
-        self.local_networks_without(container, None)
+        self.local_networks_without(container, None).into_iter().map(str::to_owned).collect()
     }
 
     /// Like [`Self::local_networks`], as if the container had left the swarm network `left`.
-    fn local_networks_without(&self, container: &Container, left: Option<NetworkKey>) -> Vec<String> {
+    fn local_networks_without<'a>(&self, container: &'a Container, left: Option<NetworkKey>) -> Vec<&'a str> {
         match &container.owner {
             Owner::Task(task) => {
                 let overlay = |attachment: &&Attachment| !attachment.network.is_node_local();
-                let mut names: Vec<String> = task
-                    .networks
-                    .iter()
-                    .filter(|p| p.network.is_node_local())
-                    .map(|p| p.network.name().to_string())
-                    .collect();
+                let mut names: Vec<&str> =
+                    task.networks.iter().filter(|p| p.network.is_node_local()).map(|p| &**p.network.name()).collect();
                 if task.networks.iter().any(|attachment| overlay(&attachment) && !attachment.network.spec.internal) {
-                    names.push(GATEWAY_BRIDGE.into());
+                    names.push(GATEWAY_BRIDGE);
                 } else if task.networks.is_empty() {
-                    names.push(BRIDGE.into());
+                    names.push(BRIDGE);
                 }
                 names
             }
             Owner::User(standalone) => {
                 let is_swarm_network = |name: &str| self.provision.guest_on(container.id, name).is_some();
-                let names = standalone.endpoints.iter().map(|endpoint| endpoint.network.clone());
-                let mut names: Vec<String> = names.filter(|name| !is_swarm_network(name)).collect();
+                let names = standalone.endpoints.iter().map(|endpoint| endpoint.network.as_str());
+                let mut names: Vec<&str> = names.filter(|name| !is_swarm_network(name)).collect();
                 // A container with only swarm networks needs `docker_gwbridge` for external connectivity.
                 let mut remaining =
                     self.provision.guest(container.id).filter(|attachment| Some(attachment.network.key) != left);
                 let has_external = remaining.any(|attachment| !attachment.network.spec.internal);
                 if names.is_empty() && has_external {
-                    names.push(GATEWAY_BRIDGE.into());
+                    names.push(GATEWAY_BRIDGE);
                 }
                 names
             }
@@ -220,7 +231,7 @@ impl Engine {
     /// numbers, and a new one takes the lowest free number.
     fn update_interfaces(&mut self, id: ContainerId, left: Option<NetworkKey>) {
         let Some(container) = self.containers.get(&id).filter(|container| container.own().is_some()) else { return };
-        let local = self.local_networks_without(container, left);
+        let local: Vec<String> = self.local_networks_without(container, left).into_iter().map(str::to_owned).collect();
         let attachments = self.provision.guest(id).filter(|attachment| Some(attachment.network.key) != left);
         let networks: Vec<Arc<str>> = attachments
             .map(|attachment| attachment.network.name().clone())

@@ -31,7 +31,7 @@ fn lookup_hosts_file(host: &Host, container: &Container, name: &str) -> Option<I
     if let Some((_, address)) = extra {
         return address.parse().ok();
     }
-    if !container.hostname().eq_ignore_ascii_case(name) {
+    if !container.has_hostname(name) {
         return None;
     }
     let listed = |interface: &Interface| !interface.ingress && &*interface.network != GATEWAY_BRIDGE;
@@ -47,9 +47,16 @@ pub fn lookup(host: &Host, container: &Container, name: &str, rng_key: Key, env:
     if name == "localhost" {
         return Answer::Addresses(vec![Ipv4Addr::LOCALHOST]);
     }
+    let is_serving = host.daemon == DaemonState::Running && !host.is_paused();
+    // Most lookups end at the first step of the search below, which does not need the list of all interfaces.
+    if is_serving
+        && let Some(answer) = container.leading_interfaces().find_map(|net| lookup_on(host, &net, &name, rng_key))
+    {
+        return answer;
+    }
     let interfaces = host.engine.interfaces(container);
     let nets: Vec<&Interface> = interfaces.iter().filter(|interface| interface.has_names()).collect();
-    if !nets.is_empty() && (host.daemon != DaemonState::Running || host.is_paused()) {
+    if !nets.is_empty() && !is_serving {
         return Answer::Failed;
     }
     // Try the whole name, then each split into `NAME.NETWORK`.
@@ -57,15 +64,8 @@ pub fn lookup(host: &Host, container: &Container, name: &str, rng_key: Key, env:
     candidates.extend(name.rmatch_indices('.').map(|(at, _)| (&name[..at], Some(&name[at + 1..]))));
     for (candidate, network) in candidates {
         for net in nets.iter().filter(|net| network.is_none_or(|network| net.network.eq_ignore_ascii_case(network))) {
-            let mut found = match net.key {
-                Some(key) => host.network.network(key).map(|view| view.find(candidate)).unwrap_or_default(),
-                None => lookup_on_bridge(host, &net.network, candidate),
-            };
-            if !found.is_empty() {
-                found.sort_unstable();
-                found.dedup();
-                rng_key.stream().shuffle(&mut found);
-                return Answer::Addresses(found);
+            if let Some(answer) = lookup_on(host, net, candidate, rng_key) {
+                return answer;
             }
         }
     }
@@ -74,6 +74,20 @@ pub fn lookup(host: &Host, container: &Container, name: &str, rng_key: Key, env:
         return Answer::Failed;
     }
     query_upstream(host, &container.dns().nameservers, env)
+}
+
+/// The addresses of a name on one network, if it has any.
+fn lookup_on(host: &Host, net: &Interface, name: &str, rng_key: Key) -> Option<Answer> {
+    let mut found = match net.key {
+        Some(key) => host.network.network(key)?.find(name),
+        None => lookup_on_bridge(host, &net.network, name),
+    };
+    if found.len() > 1 {
+        found.sort_unstable();
+        found.dedup();
+        rng_key.stream().shuffle(&mut found);
+    }
+    (!found.is_empty()).then_some(Answer::Addresses(found))
 }
 
 /// Queries the upstream servers in order. Public servers cannot resolve lab names; the lab's hosts run no DNS server

@@ -121,7 +121,9 @@ pub(in crate::swarm::world) fn send_first_packet(
     let mut lost: Option<PacketLoss> = None;
     let mut slow = Vec::new();
     for (number, (leg, ends, link)) in links.enumerate() {
-        slow.extend(ends.map(|ends| (leg, ends, link)));
+        if explain {
+            slow.extend(ends.map(|ends| (leg, ends, link)));
+        }
         let first = attempt * SAMPLES_PER_ATTEMPT + number as u64 * SAMPLES_PER_LINK;
         match round_trip(link, rng_key, first) {
             Ok(latency) => handshake_rtt += latency,
@@ -137,7 +139,7 @@ pub(in crate::swarm::world) fn send_first_packet(
     }
     let (mut chosen, mut fresh, bottleneck, legs) = (walk.entry, walk.fresh, walk.narrow, walk.legs);
     let mut hops = walk.steps.unwrap_or_default();
-    for (leg, ends, link) in slow.into_iter().filter(|_| explain) {
+    for (leg, ends, link) in slow {
         annotate_slow_link(&mut hops, leg, link, ends, env);
     }
     if let Some(lost) = lost {
