@@ -52,9 +52,9 @@ impl RequestStats {
             RequestResult::Served { sent, latency } => {
                 self.last_served = self.last_served.max(Some(sent));
                 self.latency_sum += i128::from(latency.as_nanos());
-                let empty =
-                    || Arc::new(Histogram::new_with_bounds(1, MAX_LATENCY_MICROS, 2).expect("the bounds are valid"));
-                Arc::make_mut(self.latencies.get_or_insert_with(empty)).saturating_record(latency_micros(latency));
+                let latencies =
+                    self.latencies.get_or_insert_with(|| Arc::new(Histogram::new(2).expect("the precision is valid")));
+                Arc::make_mut(latencies).record(latency_micros(latency)).expect("the histogram grows");
             }
             RequestResult::Failed { sent, next, continues } => {
                 self.failed += 1;
