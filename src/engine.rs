@@ -42,6 +42,7 @@ mod random;
 mod time;
 mod trace;
 mod wheel;
+pub(crate) mod work;
 
 #[doc(hidden)]
 pub use self::FiredEvent as Happening;

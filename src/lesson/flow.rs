@@ -8,7 +8,7 @@ use super::evaluation::StepView;
 use super::keep::{Inventory, Keep, Loss};
 use super::own_swarm::{OwnSwarms, OwnView};
 use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
-use crate::engine::Time;
+use crate::engine::{Time, work};
 use crate::session::{Directive, Input, Session, TerminalId, is_read_only_line};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -97,6 +97,8 @@ pub struct Flow {
     pub(super) answers_shown: BTreeSet<usize>,
     /// A challenge has the mark that it got in another attempt.
     pub(super) is_retake: bool,
+    /// The [work] that checks and their trials have taken.
+    pub(super) work: u64,
     /// The results of each step.
     pub records: Vec<StepRecord>,
 }
@@ -128,6 +130,7 @@ impl Flow {
             missed_step: false,
             answers_shown: BTreeSet::new(),
             is_retake: false,
+            work: 0,
             records,
         }
     }
@@ -259,6 +262,7 @@ impl Flow {
 
     /// Updates the progress. Call this after every event and input.
     pub fn follow(&mut self, session: &Session) {
+        let work_before = work::spent();
         while let Some(entry) = session.inputs().get(self.inputs_read) {
             self.inputs_read += 1;
             if let Input::Typed { terminal, text } = &entry.input
@@ -277,6 +281,7 @@ impl Flow {
             }
         }
         self.evaluate(session);
+        self.work += work::spent() - work_before;
     }
 
     fn evaluate(&mut self, session: &Session) {

@@ -2,6 +2,7 @@
 
 use super::Rule;
 use super::own_swarm::OwnSwarms;
+use crate::engine::work;
 use crate::i18n::{Text, t};
 use crate::observe::{View, WorldView};
 use crate::predicate::Condition;
@@ -231,6 +232,7 @@ impl Inventory {
                 add(Kind::Network, network.name(), network.id.text().to_string());
             }
         }
+        work::charge(facts.len() as u64);
         Self { facts, has_reported: view.leader().is_some(), managers }
     }
 

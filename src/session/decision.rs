@@ -6,7 +6,7 @@
 use super::Session;
 use super::replay::Script;
 use super::shell::{LabCommand, Verb, lab_command};
-use crate::engine::{EventId, Time};
+use crate::engine::{EventId, Time, work};
 use crate::observe::decision::{self, NodeScores, Placement, Table};
 use crate::shell::syntax::List;
 
@@ -114,6 +114,8 @@ impl Session {
         let base = self.nearby_checkpoint.as_ref().filter(|base| base.world.now() < since);
         let mut session = base.map_or_else(|| Self::new(&recording.start), |base| (**base).clone());
         session.keep_trace(false);
+        // The grader has no checkpoint, and a student must be warned by what it will count.
+        work::charge(work::EVENT * session.moment().event);
         let (mut unblocked_by, mut passed, mut last_index) = (None, false, 0);
         while script.next_at(&mut session)? < at {
             script.step(&mut session).ok()?;

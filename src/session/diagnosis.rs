@@ -2,7 +2,7 @@
 
 use super::{CompletedCommand, Session, TerminalId};
 use crate::docker;
-use crate::engine::{Seed, Time};
+use crate::engine::{Seed, Time, work};
 use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::observe::WorldView;
@@ -102,6 +102,7 @@ impl Session {
 
     pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
+        work::charge(work::DIAGNOSIS + commands.len() as u64);
         // Only a rerun asks without a trace, and nobody reads its answers.
         let shows_repair = self.world.env.trace.is_on() && !self.is_in_challenge();
         let lab = shows_repair.then_some(self as &dyn Sandbox);

@@ -21,6 +21,7 @@ pub(crate) use programs::DEFAULT_PATH;
 use super::expand::Error;
 use super::syntax::List;
 use super::{Effect, Environment, Flavor, Grammar, Pid, Stream, System, limits, text, tools};
+use crate::engine::work;
 use crate::i18n::{Text, t};
 use control::Frame;
 use io::{Descriptor, Pipe};
@@ -183,7 +184,12 @@ impl Shell {
             if machine.spent.work > limits::WORK || machine.too_many_iterations() {
                 return Effect::OutOfFuel;
             }
-            if machine.step() {
+            let fuel_before = machine.spent.work;
+            let has_stepped = machine.step();
+            // A command that is refused for its size pays with fuel that it never uses.
+            let fuel = machine.spent.work.saturating_sub(fuel_before).min(limits::WORK / 4);
+            work::charge((fuel as u64).div_ceil(work::SHELL_FUEL_PER_UNIT));
+            if has_stepped {
                 blocked = 0;
                 continue;
             }

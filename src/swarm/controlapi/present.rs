@@ -1,7 +1,7 @@
 //! Conversion of store objects to Engine API types.
 
 use super::{ReadContext, cluster, networks};
-use crate::engine::Time;
+use crate::engine::{Time, work};
 use crate::memo::Memo;
 use crate::swarm::api::{self, time::rfc3339};
 use crate::swarm::ca::{RootCa, RootId};
@@ -23,6 +23,7 @@ pub fn timestamp(time: Time) -> String {
 
 /// Converts a node, including its manager status.
 pub fn node(node: &Node, view: &ReadContext<'_>) -> api::Node {
+    work::charge(work::API_OBJECT);
     let description = &node.description;
     let reported = !description.hostname.is_empty();
     let plugins = description.plugins.iter().flat_map(|plugins| plugins.iter());
@@ -101,6 +102,7 @@ fn tls_info(cluster: Option<&Cluster>, issuer: Option<RootId>) -> api::TlsInfo {
 
 /// Converts a service. `insert_defaults` fills omitted fields with SwarmKit's defaults.
 pub fn service(service: &Service, insert_defaults: bool) -> api::Service {
+    work::charge(work::API_OBJECT);
     let allocated = service.endpoint.ports.as_deref().unwrap_or_default();
     let requested = service.spec.api.endpoint_spec.as_ref().map_or(&[][..], |endpoint| &endpoint.ports);
     let named = |config: &PortConfig| {
@@ -212,6 +214,7 @@ fn update_config(config: &UpdateConfig) -> api::UpdateConfig {
 
 /// Converts a task.
 pub fn task(task: &Task, state: &State) -> api::Task {
+    work::charge(work::API_OBJECT);
     let status = &task.status;
     let is_running = status.state == crate::swarm::object::TaskState::Running;
     let mut spec = (*task.spec.api).clone();
