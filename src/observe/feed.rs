@@ -16,7 +16,7 @@ type Sink<'a> = &'a mut dyn FnMut(ElementId, Option<ObjectRef>);
 /// A tracked list, with its contents at the last poll.
 #[derive(Clone, Debug)]
 pub(crate) enum Feed {
-    Tasks(Arc<State>),
+    Tasks { seen: Arc<State>, is_detailed: bool },
     Nodes(Arc<State>),
     Containers(Containers),
 }
@@ -25,12 +25,21 @@ impl Feed {
     /// The lists that have a feed: those that grow with the cluster and change often.
     pub(crate) const ROOTS: [Root; 3] = [Root::Tasks, Root::Nodes, Root::Containers];
 
-    /// The feed of one of [`Self::ROOTS`]. The `files` of containers are left empty unless requested.
-    pub(crate) fn new(root: Root, files: bool) -> Self {
+    /// The fields of a list's elements that take most of the time to fill in.
+    pub(crate) fn costly_fields(root: Root) -> &'static [&'static str] {
         match root {
-            Root::Tasks => Self::Tasks(Arc::default()),
+            Root::Tasks => &["id", "name", "addresses"],
+            Root::Containers => &["files"],
+            _ => &[],
+        }
+    }
+
+    /// The feed of one of [`Self::ROOTS`]. Unless it is detailed, the costly fields are left empty.
+    pub(crate) fn new(root: Root, is_detailed: bool) -> Self {
+        match root {
+            Root::Tasks => Self::Tasks { seen: Arc::default(), is_detailed },
             Root::Nodes => Self::Nodes(Arc::default()),
-            _ => Self::Containers(Containers { files, cursor: None, hosts: Vec::new() }),
+            _ => Self::Containers(Containers { files: is_detailed, cursor: None, hosts: Vec::new() }),
         }
     }
 
@@ -39,11 +48,12 @@ impl Feed {
         match (self, view.leader()) {
             (Self::Containers(seen), _) => seen.poll(view, sink),
             (_, None) => return false,
-            (Self::Tasks(seen), Some((_, leader))) => {
+            (Self::Tasks { seen, is_detailed }, Some((_, leader))) => {
+                let convert = if *is_detailed { WorldView::task } else { WorldView::brief_task };
                 let state = &leader.state;
                 let mut report = |key: TaskKey| {
                     let task =
-                        state.tasks.get(key).map(|task| ObjectRef::Task(Arc::new(vec![view.task(task, state)]), 0));
+                        state.tasks.get(key).map(|task| ObjectRef::Task(Arc::new(vec![convert(view, task, state)]), 0));
                     sink((HostId(0), key.0.into()), task);
                 };
                 state.tasks.diff(&seen.tasks, &mut report);

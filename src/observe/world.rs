@@ -7,6 +7,7 @@
 use super::reach;
 use super::{Container, Host, Member, Network, Node, ObjectRef, Port, Raft, Root, Service, Task, Text, Update, View};
 use crate::engine::Time;
+use crate::engine::work;
 use crate::net::HostId;
 use crate::raft::Role;
 use crate::swarm::control;
@@ -79,6 +80,7 @@ impl<'a> WorldView<'a> {
     }
 
     fn service(service: &object::Service, state: &State) -> Service {
+        work::charge(work::OBSERVED_OBJECT);
         let counts = control::counts(service, state);
         Service {
             name: service.name().clone(),
@@ -122,6 +124,7 @@ impl<'a> WorldView<'a> {
     }
 
     pub(super) fn node(self, node: &object::Node, manager: &Manager) -> Node {
+        work::charge(work::OBSERVED_OBJECT);
         let member = manager.state.member_of_node(node.key);
         let leader = member.is_some_and(|member| member.raft == manager.member);
         let active = leader || member.is_some_and(|m| manager.peers.get(m.raft).is_some_and(|peer| peer.active));
@@ -143,11 +146,22 @@ impl<'a> WorldView<'a> {
     }
 
     pub(super) fn task(self, task: &object::Task, state: &State) -> Task {
+        work::charge(work::OBSERVED_OBJECT);
         Task {
             id: text(task.id.text()),
+            name: text(task.name()),
+            addresses: addresses(&task.networks),
+            ..self.brief_task(task, state)
+        }
+    }
+
+    /// A task whose [costly fields](super::feed::Feed::costly_fields) are empty.
+    pub(super) fn brief_task(self, task: &object::Task, state: &State) -> Task {
+        Task {
+            id: Text::default(),
             service: task.service_name.clone(),
             slot: u64::from(task.slot),
-            name: text(task.name()),
+            name: Text::default(),
             node: task
                 .node
                 .and_then(|node| state.nodes.get(node))
@@ -158,7 +172,7 @@ impl<'a> WorldView<'a> {
             error: task.status.err.clone().unwrap_or_default(),
             image: task.spec.image.clone(),
             version: task.spec_version,
-            addresses: addresses(&task.networks),
+            addresses: Arc::default(),
         }
     }
 }
@@ -290,6 +304,7 @@ impl View for WorldView<'_> {
             local.sort_by(|a, b| (a.created_at, &a.name).cmp(&(b.created_at, &b.name)));
             containers.extend(local.into_iter().map(|local| container(host, local, true)));
         }
+        work::charge(work::OBSERVED_OBJECT * containers.len() as u64);
         Arc::new(containers)
     }
 

@@ -143,6 +143,19 @@ fn find_terms(node: &Node, element: usize, depth: usize, out: &mut Vec<(Node, us
     }
 }
 
+/// Whether a term reads one of these fields of a variable, or uses a variable as a whole.
+fn may_read(term: &Node, fields: &[&str]) -> bool {
+    match &term.kind {
+        Kind::Local(_) => true,
+        Kind::Field(of, name) if matches!(of.kind, Kind::Local(_)) => fields.contains(&&**name),
+        _ => {
+            let mut reads = false;
+            visit_children(term, &mut |child| reads |= may_read(child, fields));
+            reads
+        }
+    }
+}
+
 /// The values of an aggregate's terms. Errors, and values that cannot be map keys, are compared by their debug form.
 type Signature = Arc<[Result<Key, String>]>;
 
@@ -181,6 +194,9 @@ impl Groups {
         let old = match element {
             Some(element) => {
                 let signature = aggregate.signature(element);
+                if self.signatures.get(&id) == Some(&signature) {
+                    return;
+                }
                 self.groups.entry(signature.clone()).or_insert_with(|| (element.clone(), 0)).1 += 1;
                 self.signatures.insert(id, signature)
             }
@@ -213,10 +229,17 @@ pub(super) struct Index {
 
 impl Index {
     pub(super) fn new(tree: &Node, aggregates: &Arc<[Aggregate]>) -> Self {
-        let files = || contains(tree, &|kind| matches!(kind, Kind::Field(_, name) if &**name == "files"));
-        let lists = Feed::ROOTS.into_iter().filter(|list| aggregates.iter().any(|aggregate| aggregate.list == *list));
+        let mut feeds = Vec::new();
+        for list in Feed::ROOTS {
+            let mut own = aggregates.iter().filter(|aggregate| aggregate.list == list).peekable();
+            if own.peek().is_some() {
+                let mut terms = own.flat_map(|aggregate| &aggregate.terms);
+                let is_detailed = terms.any(|(term, _)| may_read(term, Feed::costly_fields(list)));
+                feeds.push((list, Feed::new(list, is_detailed), false));
+            }
+        }
         Self {
-            feeds: lists.map(|list| (list, Feed::new(list, files()), false)).collect(),
+            feeds,
             groups: vec![Groups::default(); aggregates.len()],
             aggregates: aggregates.clone(),
             live: contains(tree, &|kind| matches!(kind, Kind::Call(Function::Live, _))).then(LiveCounts::new),

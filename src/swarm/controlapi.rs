@@ -102,7 +102,7 @@ pub(crate) fn read(request: &ControlRequest, view: &ReadContext<'_>) -> Option<A
             Err(error) => Err(error.into()),
         },
         Request::ServiceInspect { id, insert_defaults } => match services::find(state, id) {
-            Ok(service) => Ok(Response::Service(Arc::new(present::service(&service, *insert_defaults)))),
+            Ok(service) => Ok(Response::Service(polled::service(service, *insert_defaults))),
             Err(error) => Err(error.into()),
         },
         Request::TaskList(filters) => match list::tasks(filters, state) {

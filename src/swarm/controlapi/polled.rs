@@ -1,4 +1,4 @@
-//! Caches the lists that an attached client polls five times a second.
+//! Caches the service and the lists that an attached client polls five times a second.
 //!
 //! Each list keeps the parts of the store that it was built from, and compares them by address. They are copied on write, so
 //! a hit cannot change an answer, even after time travel or in another world. The caches belong to the thread and not to a
@@ -20,6 +20,25 @@ thread_local! {
     /// The most recently used list comes first.
     static TASK_LISTS: RefCell<Vec<TaskList>> = const { RefCell::new(Vec::new()) };
     static NODE_LIST: RefCell<Option<NodeList>> = const { RefCell::new(None) };
+    static INSPECTED: RefCell<Option<Inspected>> = const { RefCell::new(None) };
+}
+
+struct Inspected {
+    service: Arc<Service>,
+    has_defaults: bool,
+    document: Arc<api::Service>,
+}
+
+/// The same as [`present::service`].
+pub(super) fn service(service: Arc<Service>, insert_defaults: bool) -> Arc<api::Service> {
+    INSPECTED.with_borrow_mut(|cached| {
+        cached.take_if(|old| !Arc::ptr_eq(&old.service, &service) || old.has_defaults != insert_defaults);
+        let inspected = cached.get_or_insert_with(|| {
+            let document = Arc::new(present::service(&service, insert_defaults));
+            Inspected { service, has_defaults: insert_defaults, document }
+        });
+        inspected.document.clone()
+    })
 }
 
 struct TaskList {

@@ -15,7 +15,7 @@ use std::sync::Arc;
 ///
 /// The engine's "not found" or "ambiguous" error.
 pub fn find(state: &State, name: &str) -> Result<Arc<Service>, ApiError> {
-    let by_id = state.services_called(name).find(|service| service.id.text() == name);
+    let by_id = state.services_called(name).find(|service| service.id.has_text(name));
     let by_name = || state.services_called(name).find(|service| &**service.name() == name);
     if let Some(service) = by_id.or_else(by_name) {
         return Ok(service.clone());

@@ -76,6 +76,12 @@ fn assert_lists_are_fresh(session: &Session) {
     );
     let nodes = [("membership", "accepted")];
     assert_eq!(read(session, Request::NodeList(filters(&[]))), read(session, Request::NodeList(filters(&nodes))));
+    // A list of services has no cache.
+    let listed = read(session, Request::ServiceList { filters: filters(&[("name", "web")]), status: false });
+    let [plain, with_defaults, again] = [false, true, false]
+        .map(|insert_defaults| read(session, Request::ServiceInspect { id: "web".into(), insert_defaults }));
+    assert!(listed.contains(&plain["Service(".len()..plain.len() - 1]), "{listed}\n{plain}");
+    assert!(plain == again && plain != with_defaults);
 }
 
 #[test]

@@ -42,6 +42,8 @@ fn watched_conditions_agree_with_a_full_evaluation() {
         "nodes['w2'].status == 'ready' && services['web'].running == 5",
         "['w1', 'w2'].all(name, tasks.exists(t, t.state == 'running' && name == t.node))",
         "['a'].exists(zone, nodes.exists(n, n.labels.zone == zone && n.status == 'down')) || tasks.size() == 5",
+        "tasks.exists(t, t.name == 'web.5')",
+        "tasks.exists(t, [t][0].name == 'web.5' && raft.quorum)",
         "spread('web') == 0",
         "truth.containers.size() % 2 == 0",
         "truth.containers.filter(c, c.running).size() % 2 == 0",
