@@ -4,6 +4,8 @@
 //! instructions, beyond those of a run of size 1. A comment `# superlinear:` with a reason exempts a scenario at the full
 //! sizes. It needs Valgrind. Set `SWARMLAB_BENCH_BINARY` to measure another build.
 //!
+//! It also compares the cost of the requests in two variants of each scenario in `benches/requests`.
+//!
 //! `.ci/scaling` compiles this file without Cargo, so it may use only the standard library.
 
 use std::path::Path;
@@ -12,6 +14,12 @@ use std::process::{Command, ExitCode, Stdio};
 const SIZES: [u64; 3] = [1, 500, 5_000];
 const SMALL_SIZES: [u64; 3] = [1, 30, 300];
 const MAX_RATIO: f64 = 13.0;
+
+/// A scenario of `benches/requests`, two values of its `VARIANT`, and how many times as much the second may cost.
+const REQUEST_CASES: [(&str, [&str; 2], f64); 2] = [
+    ("watched-answer", ["requests.failed == 0", r#"["w1", "w2", "w3"].all(host, answer(host, 80) == "ok")"#], 3.0),
+    ("unrelated-services", ["3", "150"], 2.0),
+];
 
 /// The instructions of one run, in millions.
 fn instructions(name: &str, template: &str, size: u64) -> f64 {
@@ -30,6 +38,22 @@ fn instructions(name: &str, template: &str, size: u64) -> f64 {
     summary.expect("they end with a summary") / 1e6
 }
 
+/// Prints the cost of a minute of traffic in both variants, and returns their ratio.
+fn request_ratio(name: &str, variants: [&str; 2]) -> f64 {
+    let path = format!("{}/benches/requests/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    let template = std::fs::read_to_string(path).expect("the scenario can be read");
+    let [plain, varied] = variants.map(|variant| {
+        let template = template.replace("VARIANT", variant);
+        instructions(name, &template, 61) - instructions(name, &template, 1)
+    });
+    println!("{name:20} {plain:12.0} {varied:12.0} {:6.1}", varied / plain);
+    varied / plain
+}
+
+fn is_selected(name: &str, filters: &[String]) -> bool {
+    filters.is_empty() || filters.iter().any(|filter| name.contains(filter))
+}
+
 fn main() -> ExitCode {
     if Command::new("valgrind").arg("--version").stdout(Stdio::null()).status().is_err() {
         eprintln!("skipped: this benchmark needs Valgrind");
@@ -45,7 +69,7 @@ fn main() -> ExitCode {
     let mut status = ExitCode::SUCCESS;
     for shape in shapes {
         let name = &shape.file_stem().unwrap_or_default().to_string_lossy();
-        if !filters.is_empty() && !filters.iter().any(|filter| name.contains(filter)) {
+        if !is_selected(name, &filters) {
             continue;
         }
         let template = &std::fs::read_to_string(&shape).expect("the shape can be read");
@@ -58,6 +82,13 @@ fn main() -> ExitCode {
         let is_exempt = !is_small && template.contains("# superlinear:");
         if ratio > MAX_RATIO && !is_exempt {
             eprintln!("error: the ratio of {name} is above {MAX_RATIO}");
+            status = ExitCode::FAILURE;
+        }
+    }
+    println!("\n{:20} {:>12} {:>12} {:>6}", "a minute of traffic", "plain", "variant", "ratio");
+    for (name, variants, limit) in REQUEST_CASES {
+        if is_selected(name, &filters) && request_ratio(name, variants) > limit {
+            eprintln!("error: the ratio of {name} is above {limit}");
             status = ExitCode::FAILURE;
         }
     }

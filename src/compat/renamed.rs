@@ -258,13 +258,14 @@ impl RequestTable {
     /// The released name of `request_trace`.
     #[deprecated(note = "kept for compatibility; new programs should use `swarmlab::Lab`")]
     pub fn story(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
-        self.request_trace(number, now)
+        let trace = self.request_trace(number, now)?;
+        Some(Arc::new(trace.with_hops(self.paths(trace.number))))
     }
 
     /// The released name of `recent_traces`.
     #[deprecated(note = "kept for compatibility; new programs should use `swarmlab::Lab`")]
     pub fn stories(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
-        self.recent_traces()
+        self.traces.iter().map(|trace| trace.in_english())
     }
 }
 

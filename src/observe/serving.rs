@@ -1,26 +1,26 @@
 //! Whether clients are served now, for each port and route. The verdict of `why`, the condition `answer` and drills
 //! all ask here. The data path decides, so it needs no leader and no traffic.
 
+mod answer;
 mod external;
 mod misdirection;
 pub(crate) mod overload;
 mod probes;
 
+pub(crate) use answer::{AnswerCache, answer};
 pub(crate) use external::External;
 pub(crate) use misdirection::Misdirection;
 
 use crate::i18n::Text;
 use crate::net::HostId;
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::network::path::{PacketOutcome, RequestSource};
+use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::{Availability, Id, PortConfig, Service};
 use crate::swarm::requests::RequestDetails;
-use crate::swarm::requests::activity::Ending;
 use crate::swarm::store::State;
-use crate::swarm::world::dataplane::follow;
 use crate::swarm::world::swarms::Swarm;
-use crate::swarm::world::{DaemonState, Host, Obstacle, Probe, ProbeReply, ProbeResult, Prober, World, packet_word};
+use crate::swarm::world::{DaemonState, Host, Obstacle, Probe, ProbeReply, ProbeResult, Prober, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -251,53 +251,6 @@ impl<'a> Survey<'a> {
         }
         replies
     }
-}
-
-/// The [name](crate::swarm::network::connection::Outcome::word) of what the next client would get at a host's port.
-/// A proxy gets a request on each of its routes, and the first failure counts.
-pub(crate) fn answer(world: &World, host: HostId, port: u16) -> &'static str {
-    let from = RequestSource::Outside;
-    let to = (world.host(host).interface, port);
-    let (packet, _) = follow(world.hosts(), &world.env, from, to, None, false);
-    let PacketOutcome::Taken { by, port, .. } = packet else { return packet_word(packet) };
-    let server = world.host(by.host);
-    if world.env.rules.requests_decide_serving
-        && let Some(container) = server.engine.containers.get(&by.container)
-    {
-        let mut prober = Prober::new(world);
-        for target in probes::targets(port, &[(server, container)]) {
-            let probe = Probe { from, to, entry: None, details: target.request() };
-            let reply = prober.send(&probe);
-            if reply.result == ProbeResult::Failed && !target.is_missed_by(&reply) {
-                return reply.outcome;
-            }
-            let endings = overload::latest_endings(world, &reply.servers).unwrap_or_default();
-            if let Some(Ending::Lost(outcome) | Ending::Failed(outcome)) = endings.last() {
-                return outcome;
-            }
-            // A survey reads the whole swarm, which is too slow for every evaluation of a condition.
-            if (reply.obstacle.is_some() || target.problem.is_some())
-                && let Some(misdirection) = misdirection_in(world, (server, container), target, probe)
-            {
-                return misdirection.outcome();
-            }
-        }
-    }
-    packet_word(packet)
-}
-
-/// How the service of a container misdirects a probe.
-fn misdirection_in(
-    world: &World,
-    (host, container): (&Host, &Container),
-    target: Target,
-    probe: Probe,
-) -> Option<Misdirection> {
-    let swarm = world.swarms().into_iter().find(|swarm| swarm.contains(host.id))?;
-    let world = world.only(&swarm);
-    let mut survey = Survey::new(&world, &swarm)?;
-    let service = survey.state.services.get(container.task()?.service)?;
-    survey.route(service, Some(probe.to.1), target, vec![probe]).misdirection
 }
 
 pub(crate) fn published(service: &Service) -> &[PortConfig] {

@@ -14,7 +14,10 @@ use super::select::{element_of, field_of};
 use super::syntax::{Function, Kind, Macro, Node, Operator};
 use super::value::{Key, Value, absolute, arithmetic, double, elements, extreme, length, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, resources, traffic};
+use crate::engine::work;
+use crate::observe::serving::AnswerCache;
 use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView, live};
+use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
 
 /// The reason that a value is unknown.
@@ -50,6 +53,8 @@ pub(super) struct Evaluator<'a> {
     pub(super) locals: Vec<Value>,
     /// The comparisons whose operands are recorded.
     pub(super) comparisons: &'a mut [Comparison],
+    /// The cache of a watched condition, and the world behind the view.
+    pub(super) answers: Option<(&'a mut AnswerCache, &'a World)>,
     steps: u64,
     /// The evaluator for the state at the start of the lesson step.
     step_start: Option<Box<Evaluator<'a>>>,
@@ -68,7 +73,9 @@ impl<'a> Evaluator<'a> {
     }
 
     pub(super) fn verdict(&mut self, tree: &Node) -> Verdict {
-        match self.bool(tree) {
+        let result = self.bool(tree);
+        work::charge(self.steps.min(MAX_CONDITION_STEPS) / work::CONDITION_STEPS_PER_UNIT);
+        match result {
             Ok(true) => Verdict::True,
             Ok(false) => Verdict::False,
             Err(reason) => Verdict::Unknown { reason },
@@ -120,6 +127,15 @@ impl<'a> Evaluator<'a> {
             Some(services) => Ok(Value::ObjectList(ObjectList::Services(services))),
             None => Ok(Value::StoredServices(ObjectList::Services(live::stored_services(view)?))),
         }
+    }
+
+    fn answer(&mut self, host: &str, port: u16) -> Result<Arc<str>> {
+        if let Some((cache, world)) = &mut self.answers
+            && let Some(host) = world.host_named(host)
+        {
+            return Ok(cache.answer(world, host, port).into());
+        }
+        self.view()?.answer(host, port)
     }
 
     pub(super) fn bool(&mut self, node: &Node) -> Result<bool> {
@@ -508,7 +524,7 @@ impl<'a> Evaluator<'a> {
                     _ => None,
                 };
                 let port = port.filter(|port| *port > 0).ok_or("the port must be a number from 1 to 65535")?;
-                Value::Text(self.view()?.answer(text(0)?, port)?)
+                Value::Text(self.answer(text(0)?, port)?)
             }
             Function::Resolve => Value::Text(self.view()?.resolve(text(0)?, text(1)?)?),
             Function::Usage => traffic::usage(self.view()?.usage(text(0)?)?),

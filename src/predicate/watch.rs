@@ -5,10 +5,13 @@
 use super::comparison::{Comparison, record_skipped};
 use super::evaluate::Evaluator;
 use super::groups::{Index, contains};
-use super::syntax::{Function, Kind};
+use super::syntax::{Function, Kind, Node};
 use super::vacuity::Vacuity;
 use super::{Claim, Condition, ConditionError, Verdict, check, claims, value};
+use crate::observe::serving::AnswerCache;
 use crate::observe::{Root, View, WorldView};
+use crate::swarm::world::World;
+use std::borrow::Cow;
 
 /// A condition with its cached verdict.
 #[derive(Clone, Debug)]
@@ -18,6 +21,7 @@ pub struct Watcher {
     /// See [`Self::traffic_stamp`]. `None` before the first evaluation.
     requests: Option<u64>,
     index: Index,
+    answers: AnswerCache,
     /// Whether it reads more of the containers than the `live` counts.
     reads_containers: bool,
     /// The revision of the `live` counts at the last change of the containers.
@@ -36,7 +40,8 @@ impl Watcher {
                 Kind::Root(Root::Containers) | Kind::Call(Function::Usage | Function::Kept | Function::Query(_), _)
             )
         });
-        Self { condition, stamps, requests: None, index, reads_containers, live_revision: None, last: None }
+        let answers = AnswerCache::default();
+        Self { condition, stamps, requests: None, index, answers, reads_containers, live_revision: None, last: None }
     }
 
     /// The condition.
@@ -47,23 +52,33 @@ impl Watcher {
     /// Returns the current verdict, and whether the condition was re-evaluated.
     pub fn judge(&mut self, view: &dyn View) -> (&Verdict, bool) {
         let changed = self.changed(view);
-        if changed {
-            self.last = None;
+        if changed || self.last.is_none() {
+            let (mut evaluator, tree) = self.evaluator(view);
+            self.last = Some(evaluator.verdict(tree));
         }
-        (
-            self.last.get_or_insert_with(|| Evaluator::indexed(view, &mut self.index).verdict(&self.condition.tree)),
-            changed,
-        )
+        (self.last.as_ref().expect("it has been evaluated"), changed)
+    }
+
+    /// An evaluator that uses the caches, and the tree that they are for.
+    fn evaluator<'a>(&'a mut self, view: &'a dyn View) -> (Evaluator<'a>, &'a Node) {
+        let mut evaluator = Evaluator::indexed(view, &mut self.index);
+        if self.condition.roots.contains(&Root::Reach)
+            && let Some(world) = whole_world(view)
+        {
+            self.answers.begin(world);
+            evaluator.answers = Some((&mut self.answers, world));
+        }
+        (evaluator, &self.condition.tree)
     }
 
     /// Evaluates the condition even if nothing has changed, and records the operands of its `comparisons`.
     pub(crate) fn evaluate(&mut self, view: &dyn View, comparisons: &mut [Comparison]) -> Verdict {
         comparisons.iter_mut().for_each(|comparison| comparison.operands = None);
-        let mut evaluator = Evaluator::indexed(view, &mut self.index);
+        let (mut evaluator, tree) = self.evaluator(view);
         evaluator.comparisons = comparisons;
-        let verdict = evaluator.verdict(&self.condition.tree);
+        let verdict = evaluator.verdict(tree);
         if verdict == Verdict::False {
-            record_skipped(&mut evaluator, &self.condition.tree);
+            record_skipped(&mut evaluator, tree);
         }
         self.last = Some(verdict.clone());
         verdict
@@ -105,7 +120,11 @@ impl Watcher {
             let stamp = view.stamp(root);
             if stamp != seen {
                 self.stamps[index].1 = stamp;
-                changed |= root != Root::Containers || self.reads_containers || self.live_changed(view);
+                changed |= match root {
+                    Root::Containers => self.reads_containers || self.live_changed(view),
+                    Root::Reach => changed || whole_world(view).is_none_or(|world| self.answers.has_changed(world)),
+                    _ => true,
+                };
             }
         }
         changed
@@ -118,6 +137,14 @@ impl Watcher {
         counts.update(WorldView(world));
         self.live_revision = Some(counts.revision());
         self.live_revision != seen
+    }
+}
+
+/// The world behind a view, unless the view hides a part of it.
+fn whole_world(view: &dyn View) -> Option<&World> {
+    match view.reported_world()? {
+        Cow::Borrowed(world) => Some(world),
+        Cow::Owned(_) => None,
     }
 }
 
@@ -160,7 +187,8 @@ impl Quantity {
 
     /// The current value, unless it is unknown or not a finite number.
     pub(crate) fn value(&mut self, view: &dyn View) -> Option<f64> {
-        let number = value::double(&Evaluator::indexed(view, &mut self.0.index).value(&self.0.condition.tree).ok()?);
+        let (mut evaluator, tree) = self.0.evaluator(view);
+        let number = value::double(&evaluator.value(tree).ok()?);
         number.is_finite().then_some(number)
     }
 }

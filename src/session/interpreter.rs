@@ -14,7 +14,7 @@ use super::shell::verb::expand_variables;
 use super::shell::{NETWORK_CLIENTS, join_lines};
 use super::terminal::Process;
 use super::{Session, TerminalId};
-use crate::engine::Duration;
+use crate::engine::{Duration, work};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::shell::{Effect, Environment, Exec, Pid, Stream, limits};
@@ -82,7 +82,11 @@ impl Session {
                 None => terminal.foreground.is_none(),
             };
             if !(waits && terminal.blocked) {
-                while let Progress::More = self.advance(id) {}
+                let work_before = work::spent();
+                while let Progress::More = self.advance(id) {
+                    work::charge(work::COMMAND_STEP);
+                }
+                self.world.add_work_since(work_before);
             }
             if self.is_idle(id) {
                 self.busy.remove(index);

@@ -208,6 +208,34 @@ impl Proxy {
             && self.routes() == other.routes()
     }
 
+    /// Whether it would choose the same backends as `other`, which has the same configuration.
+    pub fn rotates_like(&self, other: &Self) -> bool {
+        self.pools.len() == other.pools.len()
+            && self.pools.iter().zip(&other.pools).all(|((name, own), (other_name, other))| {
+                name == other_name
+                    && !own.has_failures()
+                    && own.rotation().eq(other.rotation())
+                    && own.external_server() == other.external_server()
+            })
+    }
+
+    /// For each configured backend, whether a request at this time resolves its name again.
+    pub fn expired_names(&self, now: Time) -> impl Iterator<Item = bool> {
+        let servers = self.pools.values().flat_map(|pool| &pool.servers);
+        servers.map(move |server| server.expires.is_some_and(|at| at <= now))
+    }
+
+    /// Whether only the rotation has decided the requests since it was `before`. A failed address returns after a time,
+    /// and DNS gives several new addresses in a random order.
+    pub fn has_only_rotated(&self, before: &Self) -> bool {
+        let has_loaded = before.is_nginx() && before.next_step.is_some();
+        !has_loaded
+            && self.pools.iter().all(|(name, pool)| {
+                let is_known = before.pools.get(name).is_some_and(|old| old.backends().eq(pool.backends()));
+                !pool.has_failures() && (is_known || pool.size() <= 1)
+            })
+    }
+
     /// Formats a message of the error log. `at` is the time on the host's clock.
     pub fn log_line(&self, at: Time, message: &str) -> String {
         match &self.kind {

@@ -48,7 +48,7 @@ pub use fault::Flaps;
 pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
-pub(crate) use requests::probe::{Obstacle, Probe, ProbeReply, ProbeResult, Prober, packet_word};
+pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, packet_word};
 pub(crate) use requests::step_process;
 pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
 pub use setup::{HostSpec, WorldConfig};
@@ -58,7 +58,7 @@ pub use self::{
     ChangeCounters as Changes, ClientEvent as Told, InvariantViolation as Violation, RequestOrigin as Asker,
     RequestTable as Asking, RequestTrace as Story, WorldConfig as DataCentre,
 };
-use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace};
+use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace, work};
 use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};
 use crate::swarm::agent::AgentOutbox;
@@ -376,6 +376,8 @@ impl World {
     /// Handles the next event. Returns false if there is none.
     pub fn step(&mut self) -> bool {
         let Some(scheduled) = self.env.kernel.pop() else { return false };
+        let work_before = work::spent();
+        work::charge(work::EVENT);
         self.sample_usage_if_due(scheduled.at);
         if !self.skips(&scheduled.event) {
             self.handle(scheduled.event);
@@ -387,6 +389,7 @@ impl World {
         if self.env.kernel.handled().is_multiple_of(check::FULL_CHECK_INTERVAL_PER_HOST) {
             self.run_checks_if_due();
         }
+        self.add_work_since(work_before);
         true
     }
 

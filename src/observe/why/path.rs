@@ -45,7 +45,8 @@ fn lines(world: &World, request: &RequestTrace, depth: usize) -> Vec<Line> {
             out.extend([Line::Heading(t!(why_attempt, attempt)), Line::Path(rows.collect())]);
         }
     }
-    let drop_cause = tries.last().and_then(|(at, hops)| Some((*at, hops.iter().rev().find_map(|hop| hop.trouble)?)));
+    let last_cause = paths.last().and_then(|path| path.iter().rev().find_map(|step| step.cause));
+    let drop_cause = tries.last().map(|(at, _)| *at).zip(last_cause);
     let cause = match (to, drop_cause) {
         (Target::Name(name), _) => unresolved_name_explanation(world, name, *begun),
         (_, Some((at, drop_cause))) => failure_explanation(world, drop_cause, at),

@@ -69,6 +69,10 @@ impl CpuTime {
         })
     }
 
+    pub(crate) fn is_constant(&self) -> bool {
+        matches!(self.nanos, Distribution::Constant(_))
+    }
+
     pub(crate) fn draw(&self, rng: Key) -> Duration {
         Duration::from_nanos(match &self.nanos {
             Distribution::Constant(nanos) => *nanos,

@@ -228,16 +228,15 @@ pub enum ConnectStep {
 }
 
 impl Connection {
-    /// Records the path of one packet.
+    /// Records the path of one packet. It becomes text only if its trace is read.
     pub(crate) fn record_attempt(&mut self, at: Time, path: Vec<Step>) {
-        self.tries.push((at, path.iter().map(Step::in_english).collect()));
+        self.tries.push((at, Vec::new()));
         self.paths.push(path);
     }
 
     /// Adds a hop to the path of the last packet.
     pub(crate) fn record_step(&mut self, step: Step) {
-        if let (Some((_, hops)), Some(path)) = (self.tries.last_mut(), self.paths.last_mut()) {
-            hops.push(step.in_english());
+        if let Some(path) = self.paths.last_mut() {
             path.push(step);
         }
     }

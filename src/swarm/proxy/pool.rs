@@ -85,6 +85,16 @@ impl Pool {
         self.servers.iter().flat_map(|server| server.addresses().map(|address| (address, server.port)))
     }
 
+    /// Whether an address has failures that count, so that the time decides whether it is in the rotation.
+    pub fn has_failures(&self) -> bool {
+        self.servers.iter().any(|server| server.max_fails > 0 && server.peers.iter().any(|peer| peer.fails > 0))
+    }
+
+    /// Each address with its place in the rotation.
+    pub fn rotation(&self) -> impl Iterator<Item = (Ipv4Addr, i64)> {
+        self.servers.iter().flat_map(|server| &server.peers).map(|peer| (peer.address, peer.credit))
+    }
+
     /// Chooses the next available backend that is not in `tried`.
     pub fn pick(&mut self, tried: &[(Ipv4Addr, u16)], now: Time) -> Option<(Ipv4Addr, u16)> {
         [false, true].into_iter().find_map(|backup| self.pick_among(backup, tried, now))

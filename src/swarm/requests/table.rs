@@ -2,14 +2,14 @@
 
 use super::load::{Attempt, Load, Traffic};
 use super::servers::Servers;
-use super::trace::RequestTrace;
+use super::trace::{RequestTrace, RetainedTraces, StoredTrace};
 use super::{HttpRequest, RequestDetails};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::swarm::client::ClientId;
 use crate::swarm::cpu::ServiceTimes;
 use crate::swarm::network::connection::{ARP_TIMEOUT, Connection, HttpPage, Outcome};
-use crate::swarm::network::path::{IpvsEntry, RequestSource, Step};
+use crate::swarm::network::path::{IpvsEntry, RequestSource};
 use crate::swarm::network::record::Endpoint;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::Ipv4Addr;
@@ -42,9 +42,8 @@ pub struct RequestTable {
     pub(crate) open: BTreeMap<u64, OpenRequest>,
     pub(crate) servers: Servers,
     /// Traces of recently finished requests, oldest first.
-    pub(super) traces: VecDeque<Arc<RequestTrace>>,
-    /// The localisable packet paths of `traces`, by request ID.
-    pub(super) paths: BTreeMap<u64, Arc<[Vec<Step>]>>,
+    pub(crate) traces: VecDeque<Arc<StoredTrace>>,
+    pub(super) retained: RetainedTraces,
     /// The last finished request that did not come from a container.
     pub(crate) last_external: Option<SentRequest>,
     /// Finished loads, oldest first.
@@ -81,14 +80,16 @@ pub(crate) struct OpenRequest {
     pub(crate) served: Option<ServiceTimes>,
     /// For a request of a load.
     pub(crate) attempt: Attempt,
+    /// The ID of the load's request that this is, or that caused it.
+    pub(crate) load_request: Option<u64>,
 }
 
 impl OpenRequest {
     /// A request for `/` that is about to connect.
     pub(crate) fn new(connection: Connection, origin: RequestOrigin) -> Self {
-        let (subrequests, request, details, server, served, attempt) = Default::default();
+        let (subrequests, request, details, server, served, attempt, load_request) = Default::default();
         let (stage, traced) = (Stage::Opening, true);
-        Self { connection, origin, stage, subrequests, request, details, traced, server, served, attempt }
+        Self { connection, origin, stage, subrequests, request, details, traced, server, served, attempt, load_request }
     }
 }
 
@@ -162,6 +163,23 @@ impl RequestTable {
         self.last_id
     }
 
+    /// Adds a request, and returns its ID.
+    pub(crate) fn insert(&mut self, mut open: OpenRequest) -> u64 {
+        let number = self.next_id();
+        open.load_request = self.load_request(number, open.origin);
+        self.open.insert(number, open);
+        number
+    }
+
+    /// The [`OpenRequest::load_request`] of a new request.
+    pub(crate) fn load_request(&self, number: u64, origin: RequestOrigin) -> Option<u64> {
+        match origin {
+            RequestOrigin::Load(_) => Some(number),
+            RequestOrigin::Program(caller, _) => self.open.get(&caller)?.load_request,
+            RequestOrigin::Client(_) | RequestOrigin::Inside(..) => None,
+        }
+    }
+
     /// Sets the content of a request that has just started.
     pub fn asks_for(&mut self, number: u64, request: Arc<HttpRequest>) {
         if let Some(open) = self.open.get_mut(&number) {
@@ -207,7 +225,7 @@ impl RequestTable {
 
     /// Traces of recently finished requests, oldest first.
     pub(crate) fn recent_traces(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
-        self.traces.iter()
+        self.traces.iter().map(|trace| &trace.summary)
     }
 
     /// The last request of the load before this one, if it was for the same page and failed.

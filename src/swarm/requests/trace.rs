@@ -4,9 +4,10 @@ use super::table::{OpenRequest, RequestOrigin, RequestTable};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::path::{Hop, IpvsEntry, LOOPBACK_V6, RequestSource, Step};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::net::Ipv4Addr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// Number of finished request traces to keep.
 const MAX_TRACES: usize = 100;
@@ -55,50 +56,126 @@ pub struct RequestTrace {
     pub took: Duration,
 }
 
+/// A trace as the table holds it. Rendering hops costs more than the request, so they stay messages until they are read.
+#[derive(Debug)]
+pub(crate) struct StoredTrace {
+    /// Its `tries` have only their times.
+    pub(crate) summary: Arc<RequestTrace>,
+    /// The hops of each try.
+    paths: Vec<Vec<Step>>,
+    /// See [`OpenRequest::load_request`].
+    load_request: Option<u64>,
+    /// The shorter of the client's timeouts.
+    pub(crate) timeout: Option<Duration>,
+    in_english: OnceLock<Arc<RequestTrace>>,
+}
+
+impl StoredTrace {
+    pub(crate) fn new(summary: RequestTrace, paths: Vec<Vec<Step>>, load_request: Option<u64>) -> Self {
+        Self { summary: Arc::new(summary), paths, load_request, timeout: None, in_english: OnceLock::new() }
+    }
+
+    /// The whole trace, as the public API returns it.
+    pub(crate) fn in_english(&self) -> &Arc<RequestTrace> {
+        self.in_english.get_or_init(|| Arc::new(self.summary.with_hops(&self.paths)))
+    }
+}
+
+impl RequestTrace {
+    /// A copy whose tries have these paths, in English.
+    pub(crate) fn with_hops(&self, paths: &[Vec<Step>]) -> Self {
+        let mut trace = self.clone();
+        for ((_, hops), path) in trace.tries.iter_mut().zip(paths) {
+            *hops = path.iter().map(Step::in_english).collect();
+        }
+        trace
+    }
+}
+
 impl OpenRequest {
     /// The request's trace so far.
-    pub(crate) fn trace(&self, number: u64, now: Time, outcome: Option<Outcome>) -> RequestTrace {
-        let connection = &self.connection;
-        RequestTrace {
+    pub(crate) fn into_trace(self, number: u64, now: Time, outcome: Option<Outcome>) -> StoredTrace {
+        let connection = self.connection;
+        let deadline = connection.connect_by.into_iter().chain(connection.limit).min();
+        let summary = RequestTrace {
             number,
             from: connection.from,
             to: Target::Address(connection.to.0, connection.to.1),
             begun: connection.begun,
-            tries: connection.tries.clone(),
-            parts: self.subrequests.clone(),
+            tries: connection.tries,
+            parts: self.subrequests,
             entry: connection.entry,
             for_another: matches!(self.origin, RequestOrigin::Program(..)),
             outcome,
             took: now - connection.begun,
-        }
+        };
+        let timeout = deadline.map(|deadline| deadline - connection.begun);
+        StoredTrace { timeout, ..StoredTrace::new(summary, connection.paths, self.load_request) }
     }
 }
 
 impl RequestTable {
     /// The trace of a recent or in-flight request. Without `number`, the last finished one that is not a subrequest.
+    /// Its hops are in [`Self::paths`].
     pub(crate) fn request_trace(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
         let Some(number) = number else {
-            return self.traces.iter().rev().find(|trace| !trace.for_another).cloned();
+            return self.recent_traces().rfind(|trace| !trace.for_another).cloned();
         };
-        let finished = self.traces.iter().find(|trace| trace.number == number).cloned();
-        finished.or_else(|| Some(Arc::new(self.open.get(&number)?.trace(number, now, None))))
+        match self.open.get(&number) {
+            Some(open) => Some(open.clone().into_trace(number, now, None).summary),
+            None => Some(self.stored_trace(number)?.summary.clone()),
+        }
     }
 
     /// The path of each packet of a request, in the order of [`RequestTrace::tries`].
     pub(crate) fn paths(&self, number: u64) -> &[Vec<Step>] {
         match self.open.get(&number) {
             Some(open) => &open.connection.paths,
-            None => self.paths.get(&number).map_or(&[], |paths| paths),
+            None => self.stored_trace(number).map_or(&[], |trace| &trace.paths),
         }
     }
 
-    pub(crate) fn record_trace(&mut self, trace: RequestTrace, paths: Vec<Vec<Step>>) {
-        self.paths.insert(trace.number, paths.into());
+    fn stored_trace(&self, number: u64) -> Option<&Arc<StoredTrace>> {
+        let recent = self.traces.iter().rfind(|trace| trace.summary.number == number);
+        recent.or_else(|| self.retained.traces.get(&number))
+    }
+
+    pub(crate) fn record_trace(&mut self, trace: StoredTrace) {
+        // The request that has just ended is no longer open, and its load does not know the outcome yet.
+        let ended = trace.summary.number;
         self.traces.push_back(Arc::new(trace));
         if self.traces.len() > MAX_TRACES
             && let Some(oldest) = self.traces.pop_front()
+            && self.may_be_named(&oldest, ended)
         {
-            self.paths.remove(&oldest.number);
+            self.retain_trace(oldest, ended);
         }
     }
+
+    /// Whether a trace belongs to the failed request that a load names, or to one that may yet become that.
+    fn may_be_named(&self, trace: &StoredTrace, ended: u64) -> bool {
+        let Some(request) = trace.load_request else { return false };
+        request == ended
+            || self.open.contains_key(&request)
+            || self.loads().any(|load| load.last_failed == Some(request))
+    }
+
+    fn retain_trace(&mut self, trace: Arc<StoredTrace>, ended: u64) {
+        let mut retained = std::mem::take(&mut self.retained);
+        retained.traces.insert(trace.summary.number, trace);
+        // Waiting until the number has doubled keeps the cost for each trace constant.
+        if retained.traces.len() > 2 * retained.needed {
+            retained.traces.retain(|_, trace| self.may_be_named(trace, ended));
+            retained.needed = retained.traces.len();
+        }
+        self.retained = retained;
+    }
+}
+
+/// The older traces that loads still need, with those of their subrequests.
+#[derive(Clone, Debug, Default)]
+pub(super) struct RetainedTraces {
+    traces: BTreeMap<u64, Arc<StoredTrace>>,
+    /// How many were left when the others were last dropped.
+    needed: usize,
 }

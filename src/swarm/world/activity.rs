@@ -1,6 +1,7 @@
-//! Bookkeeping that lets observers skip most hosts. It never affects a run.
+//! Bookkeeping that lets observers skip most hosts and changes, and tells what a run has cost. It never affects a run.
 
-use super::{Env, Host, World};
+use super::{ChangeCounters, Env, Host, World};
+use crate::engine::work;
 use crate::net::HostId;
 
 /// Length of the ring of recently changed hosts.
@@ -15,11 +16,14 @@ pub(super) struct Activity {
     managers: Vec<HostId>,
     recent: [HostId; RECENT],
     revision: u64,
+    /// See [`Env::note_routine_change`].
+    routine_changes: u64,
+    work: u64,
 }
 
 impl Default for Activity {
     fn default() -> Self {
-        Self { managers: Vec::new(), recent: [HostId(0); RECENT], revision: 0 }
+        Self { managers: Vec::new(), recent: [HostId(0); RECENT], revision: 0, routine_changes: 0, work: 0 }
     }
 }
 
@@ -35,6 +39,12 @@ impl Activity {
 }
 
 impl Env {
+    /// Declares that one increment of the [`ChangeCounters`] has altered no route and no server: a load balancer has
+    /// moved on to its next backend, or a health check has only read.
+    pub(super) fn note_routine_change(&mut self) {
+        self.activity.routine_changes += 1;
+    }
+
     /// Must be called when a manager starts on `host`.
     pub(in crate::swarm) fn note_manager(&mut self, host: HostId) {
         if let Err(at) = self.activity.managers.binary_search(&host) {
@@ -44,6 +54,28 @@ impl Env {
 }
 
 impl World {
+    /// The [work] that its events and the commands of its terminals have taken, which a replay repeats.
+    pub(crate) fn work(&self) -> u64 {
+        self.env.activity.work
+    }
+
+    /// Counts the thread's work since it was `before` as this world's.
+    #[inline]
+    pub(crate) fn add_work_since(&mut self, before: u64) {
+        self.env.activity.work += work::spent() - before;
+    }
+
+    /// The number of [routine changes](Env::note_routine_change).
+    pub(crate) fn routine_changes(&self) -> u64 {
+        self.env.activity.routine_changes
+    }
+
+    /// Increases whenever a request that is given the same backends may have another outcome.
+    pub(crate) fn routes_revision(&self) -> u64 {
+        let ChangeCounters { belief, raft: _, hosts, containers, network } = self.env.changes;
+        belief + hosts + containers + network - self.env.activity.routine_changes
+    }
+
     /// The hosts that run a manager or once did, in order.
     pub(crate) fn manager_hosts(&self) -> impl Iterator<Item = &Host> {
         self.env.activity.managers.iter().map(|&host| self.host(host))

@@ -16,11 +16,13 @@ use crate::swarm::daemon::engine::access_log::{AccessLogEntry, HttpRequest, MAX_
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::PacketOutcome;
+use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::activity::{BackendName, Route};
 use crate::swarm::requests::client::Network;
 use crate::swarm::requests::load::Attempt;
 use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
 use crate::swarm::requests::table::OpenRequest;
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -154,7 +156,7 @@ impl World {
             match network.lookup(&name, true, rng) {
                 Answer::Addresses(addresses) if !addresses.is_empty() => to.0 = addresses[0],
                 _ => {
-                    let request = self.nameless(from, &name, false);
+                    let request = self.record_failed_lookup(from, &name, false, Some(RequestOrigin::Load(number)));
                     return self.record_load_outcome(number, (attempt, now), Some(request), &Outcome::NoName);
                 }
             }
@@ -261,10 +263,28 @@ impl World {
     fn write_access_logs(&mut self, number: u32) {
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
         let http_request = Arc::<HttpRequest>::default();
-        for (at, endpoint, from) in std::mem::take(&mut load.access_log) {
-            let container = self.hosts[endpoint.host.index()].engine.containers.get(&endpoint.container);
-            let bytes = container.map_or(0, |container| default_response_body(container).len());
-            self.log_access(endpoint, AccessLogEntry { at, from, asked: http_request.clone(), status: 200, bytes });
+        let mut batches: Vec<(Endpoint, Vec<(Time, Ipv4Addr)>)> = Vec::new();
+        let mut batch_of = BTreeMap::new();
+        for (at, server, from) in std::mem::take(&mut load.access_log) {
+            // Each line of a followed log sets a timer, so those keep their order among the servers.
+            let is_followed = self.host(server.host).engine.is_log_followed(server.container);
+            let index = if is_followed { batches.len() } else { *batch_of.entry(server).or_insert(batches.len()) };
+            if index == batches.len() {
+                batches.push((server, Vec::new()));
+            }
+            batches[index].1.push((at, from));
+        }
+        for (server, requests) in batches {
+            let Some(container) = self.host(server.host).engine.containers.get(&server.container) else { continue };
+            let bytes = default_response_body(container).len();
+            let entries = requests.into_iter().map(|(at, from)| AccessLogEntry {
+                at,
+                from,
+                asked: http_request.clone(),
+                status: 200,
+                bytes,
+            });
+            self.log_access(server, entries);
         }
     }
 }

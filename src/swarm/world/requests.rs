@@ -36,7 +36,7 @@ use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::requests::programs::Url;
 use crate::swarm::requests::table::{OpenRequest, RequestOrigin, Stage};
-use crate::swarm::requests::trace::{RequestTrace, Target};
+use crate::swarm::requests::trace::{RequestTrace, StoredTrace, Target};
 pub(crate) use exec::step_process;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -103,8 +103,7 @@ impl World {
     }
 
     fn start_request(&mut self, open: OpenRequest) -> u64 {
-        let number = self.env.asking.next_id();
-        self.env.asking.open.insert(number, open);
+        let number = self.env.asking.insert(open);
         self.on_request_timer(number);
         number
     }
@@ -115,8 +114,7 @@ impl World {
         if sent.hops.is_empty() && open.traced {
             self.explain(&connection, &mut sent);
         }
-        let number = self.env.asking.next_id();
-        self.env.asking.open.insert(number, open);
+        let number = self.env.asking.insert(open);
         self.after_first_packet(number, connection, sent, self.env.kernel.now());
     }
 
@@ -129,6 +127,17 @@ impl World {
     /// Records a failed DNS lookup as a request, so that `why` can explain it. Returns its number. `is_subrequest` marks
     /// a subrequest.
     pub fn nameless(&mut self, from: RequestSource, name: &str, is_subrequest: bool) -> u64 {
+        self.record_failed_lookup(from, name, is_subrequest, None)
+    }
+
+    /// Like [`Self::nameless`]. With its `origin`, the trace is kept for as long as a load names it.
+    pub(super) fn record_failed_lookup(
+        &mut self,
+        from: RequestSource,
+        name: &str,
+        is_subrequest: bool,
+        origin: Option<RequestOrigin>,
+    ) -> u64 {
         let (resolver, reason) = dns::lookup_failure(&self.hosts, &self.env, from, name);
         let step = Step::new(resolver, reason);
         let (now, number) = (self.now(), self.env.asking.next_id());
@@ -137,14 +146,15 @@ impl World {
             from,
             to: Target::Name(name.into()),
             begun: now,
-            tries: vec![(now, vec![step.in_english()])],
+            tries: vec![(now, Vec::new())],
             parts: Vec::new(),
             entry: None,
             for_another: is_subrequest,
             outcome: Some(Outcome::NoName),
             took: Duration::ZERO,
         };
-        self.env.asking.record_trace(trace, vec![vec![step]]);
+        let load_request = origin.and_then(|origin| self.env.asking.load_request(number, origin));
+        self.env.asking.record_trace(StoredTrace::new(trace, vec![vec![step]], load_request));
         number
     }
 
@@ -195,6 +205,7 @@ impl World {
             entry.take(self.host_mut(entry.host).0);
             // The next connection goes to another backend.
             self.env.changes.network += 1;
+            self.env.note_routine_change();
             self.check_backend_choice(&entry);
         }
         sent
@@ -325,9 +336,9 @@ impl World {
         let rng =
             self.env.seed.key("request.name", &(server.container.0, results.len(), self.env.kernel.now().nanos()));
         let from = RequestSource::Container(server);
+        let reply_to = RequestOrigin::Program(number, self.depth(number) + 1);
         match dns::resolve(host, container, name, rng, &self.env) {
             Answer::Addresses(found) => {
-                let reply_to = RequestOrigin::Program(number, self.depth(number) + 1);
                 // `ask` may finish the request before it returns the number.
                 let subrequest = self.env.asking.last_id + 1;
                 self.record_subrequest(number, &url, subrequest);
@@ -338,7 +349,7 @@ impl World {
                 self.start_request(OpenRequest { details, ..OpenRequest::new(connection, reply_to) });
             }
             _ => {
-                let subrequest = self.nameless(from, name, true);
+                let subrequest = self.record_failed_lookup(from, name, true, Some(reply_to));
                 self.record_subrequest(number, &url, subrequest);
                 self.subrequest_ended(number, Outcome::NoName);
             }
@@ -482,7 +493,7 @@ impl World {
         let (at, status, bytes) = (self.now() + processing, page.status, page.html().len());
         if let Some(open) = self.env.asking.open.get(&number).filter(|open| !open.connection.unlisted) {
             let asked = open.request.clone();
-            self.log_access(server, AccessLogEntry { at, from: source, asked, status, bytes });
+            self.log_access(server, [AccessLogEntry { at, from: source, asked, status, bytes }]);
         }
         if self.expires_before(number, at) {
             return;
@@ -494,12 +505,14 @@ impl World {
         }
     }
 
-    /// Adds a request to the server's access log, if it keeps one.
-    pub(super) fn log_access(&mut self, server: Endpoint, entry: AccessLogEntry) {
+    /// Adds requests to the server's access log, if it keeps one.
+    pub(super) fn log_access(&mut self, server: Endpoint, entries: impl IntoIterator<Item = AccessLogEntry>) {
         let container = self.hosts[server.host.index()].engine.containers.get(&server.container);
         if container.is_some_and(has_access_log) {
             let (host, env) = self.host_mut(server.host);
-            host.engine_do(env, |engine, _, out| engine.visited(server.container, entry, out));
+            host.engine_do(env, |engine, _, out| {
+                entries.into_iter().for_each(|entry| engine.visited(server.container, entry, out));
+            });
         }
     }
 
@@ -522,15 +535,15 @@ impl World {
             route.backend = self.env.asking.first_server(open.connection.entry, &open.subrequests).or(route.backend);
             self.record_route(route, is_subrequest);
         }
+        let OpenRequest { origin, attempt, served: service_times, connection: Connection { from, .. }, .. } = open;
         if keeps_trace {
             self.unrecorded_steps(number, &open, &outcome)
                 .into_iter()
                 .for_each(|step| open.connection.record_step(step));
-            let trace = open.trace(number, now, Some(outcome.clone()));
             self.env.asking.remember(&open);
-            self.env.asking.record_trace(trace, open.connection.paths);
+            self.env.asking.record_trace(open.into_trace(number, now, Some(outcome.clone())));
         }
-        match open.origin {
+        match origin {
             RequestOrigin::Client(client) => {
                 self.env.told.push(ClientEvent::Heard { client, request: number, outcome, took: latency })
             }
@@ -538,7 +551,7 @@ impl World {
                 self.host_mut(host).0.engine.told(exec, [JournalEntry::Page(outcome, latency, number)]);
                 self.step_exec(host, exec);
             }
-            RequestOrigin::Program(parent, _) => match open.connection.from {
+            RequestOrigin::Program(parent, _) => match from {
                 // The caller's own client has given up.
                 RequestSource::Container(caller) if !self.env.asking.open.contains_key(&parent) => {
                     self.env.release_worker(caller, parent);
@@ -546,10 +559,11 @@ impl World {
                 _ => self.subrequest_ended(parent, outcome),
             },
             RequestOrigin::Load(load) => {
-                if let Some((load, times)) = self.env.asking.loads.get_mut(&load).zip(open.served.filter(|_| served)) {
+                if let Some((load, times)) = self.env.asking.loads.get_mut(&load).zip(service_times.filter(|_| served))
+                {
                     load.record_service_times(times);
                 }
-                self.record_load_outcome(load, (open.attempt, started), keeps_trace.then_some(number), &outcome);
+                self.record_load_outcome(load, (attempt, started), keeps_trace.then_some(number), &outcome);
             }
         }
     }

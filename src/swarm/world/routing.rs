@@ -2,6 +2,7 @@
 
 use super::event::{Body, Event, Packet, SEND_TIMEOUT};
 use super::{ClientEvent, DaemonState, Env, Host, World};
+use crate::engine::work;
 use crate::net::{EPHEMERAL, HostId, HostState, Transit};
 use crate::raft::Role;
 use crate::swarm::agent::AgentTimer;
@@ -28,6 +29,7 @@ impl World {
 
     #[inline(never)]
     fn handle_other(&mut self, event: Event) {
+        work::charge(work::COMPLEX_EVENT);
         match &event {
             // A request or a resumed call can stop or remove containers immediately. Its other effects show in the
             // host's manager.
@@ -56,7 +58,7 @@ impl World {
                 self.on_host(host, |host, env| host.handle(event, env));
                 self.gossip_connectivity_changed();
             }
-            Event::Engine(host, EngineTimer::Exec(number)) => self.step_exec(host, number),
+            Event::Engine(host, EngineTimer::Exec(number)) => self.on_exec_timer(host, number),
             Event::Request { .. } | Event::Engine(..) if self.distribute(&event) => {}
             Event::DiskDone(host, _)
             | Event::Leader(host, ..)

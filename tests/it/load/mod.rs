@@ -4,6 +4,7 @@ mod background;
 mod failures;
 mod observing;
 mod queueing;
+mod traces;
 mod traffic;
 
 use swarmlab::Lab;

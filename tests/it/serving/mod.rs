@@ -5,3 +5,4 @@ mod data;
 mod drills;
 mod oracle;
 mod stacks;
+mod watched;

@@ -148,6 +148,11 @@ impl AccessLogEntry {
 }
 
 impl Engine {
+    /// Whether a new entry in a container's access log wakes a client.
+    pub(crate) fn is_log_followed(&self, id: ContainerId) -> bool {
+        self.is_watched(id)
+    }
+
     /// Records a request in a container's access log, and wakes the clients that follow the log.
     pub fn visited(&mut self, id: ContainerId, entry: AccessLogEntry, out: &mut EngineOutbox) {
         let Some(container) = self.containers.get_mut(&id) else { return };

@@ -33,7 +33,25 @@ pub(crate) fn step_process(
     Some(process.step(ExecContext { container, engine, network, now, wall, seed, disk_full, host_resolver }, exec))
 }
 
+/// Whether a step has left the files, the programs and the server of its container alone.
+fn only_reads(progress: &Progress) -> bool {
+    progress.written.is_none()
+        && progress.assumed_port.is_none()
+        && progress.signal.is_none()
+        && !progress.reload
+        && !progress.oom_killed
+}
+
 impl World {
+    /// Handles a command's timer, which has been counted as a change of the containers.
+    pub(in crate::swarm::world) fn on_exec_timer(&mut self, host: HostId, number: u32) {
+        // A step counts its own changes. Only that of a proxy relies on the timer's.
+        if self.host(host).engine.executing(number).is_none_or(|exec| exec.role != Role::Proxy) {
+            self.env.note_routine_change();
+        }
+        self.step_exec(host, number);
+    }
+
     /// Runs one step of a command in a container.
     pub(in crate::swarm::world) fn step_exec(&mut self, host: HostId, number: u32) {
         let Some(exec) = self.host(host).engine.executing(number) else { return };
@@ -46,6 +64,7 @@ impl World {
             return self.step_proxy(host, number);
         }
         let Some(mut process) = self.host_mut(host).0.engine.take_process(number, now) else { return };
+        let was_listening = process.ports().next().is_some();
         let step = |exec| step_process(&self.hosts, &self.env, host, exec, Arc::make_mut(&mut process));
         let Some(mut progress) = self.host(host).engine.executing(number).and_then(step) else { return };
         if role != Role::HealthCheck {
@@ -53,6 +72,9 @@ impl World {
         }
         let requests = std::mem::take(&mut progress.requests);
         self.env.changes.containers += 1;
+        if role == Role::HealthCheck && only_reads(&progress) && !was_listening && process.ports().next().is_none() {
+            self.env.note_routine_change();
+        }
         self.on_host(host, |host, env| {
             host.engine_do(env, |engine, cx, out| engine.apply_step(number, process, progress, cx, out));
         });

@@ -3,8 +3,12 @@
 //! The walk of its first packet decides most requests. One that passes a proxy or calls another service is sent in a
 //! frozen copy of the world, in which only requests advance, servers are idle and links lose no packets.
 
+mod footprint;
+
+pub(crate) use footprint::Footprint;
+
 use super::{OpenRequest, RequestOrigin, responds_alone};
-use crate::engine::{Duration, Kernel, QueueKind};
+use crate::engine::{Duration, Kernel, QueueKind, work};
 use crate::i18n::Text;
 use crate::net::{HostId, LinkSpec};
 use crate::swarm::client::ClientId;
@@ -95,11 +99,13 @@ pub(crate) struct Prober<'a> {
     copy: Option<World>,
     timeout: Duration,
     work: u64,
+    /// If set, each probe extends it. One that has no footprint clears it.
+    pub(crate) footprint: Option<Footprint>,
 }
 
 impl<'a> Prober<'a> {
     pub(crate) fn new(world: &'a World) -> Self {
-        Self { world, copy: None, timeout: TIMEOUT, work: 0 }
+        Self { world, copy: None, timeout: TIMEOUT, work: 0, footprint: None }
     }
 
     /// Waits until a proxy has given up on its backend, and has said why.
@@ -125,7 +131,13 @@ impl<'a> Prober<'a> {
         if outcome == PacketOutcome::Refused {
             reply.obstacle = Some(Obstacle::Refused(probe.to.1));
         }
-        let PacketOutcome::Taken { by, port, .. } = outcome else { return reply };
+        let PacketOutcome::Taken { by, port, .. } = outcome else {
+            self.footprint = None;
+            return reply;
+        };
+        if let Some(footprint) = &mut self.footprint {
+            footprint.add_balancer(world, walk.entry);
+        }
         let Some(container) = world.running_container(by) else { return reply };
         let net = &world.env.net;
         let legs = walk.legs.into_iter().flatten().filter(|(a, b)| a != b);
@@ -163,6 +175,7 @@ impl<'a> Prober<'a> {
         copy.env.kernel = Kernel::new(world.now(), QueueKind::Heap, world.env.kernel.limits());
         let (outcome, latency) = copy.run_alone(probe, self.timeout).unwrap_or((Outcome::NoAnswer, self.timeout));
         self.work += copy.env.kernel.handled();
+        work::charge(work::PROBE + work::COMPLEX_EVENT * copy.env.kernel.handled());
         let routes = copy.env.asking.traffic.activity.latest.iter().map(|each| each.route);
         let mut links = routes.clone().filter_map(overlay_link);
         let result = if !outcome.is_success() {
@@ -172,7 +185,8 @@ impl<'a> Prober<'a> {
         } else {
             ProbeResult::Served
         };
-        let servers = routes.filter_map(|route| route.backend).collect();
+        let servers: Vec<_> = routes.filter_map(|route| route.backend).collect();
+        self.footprint = self.footprint.take().and_then(|footprint| footprint.with_probe(world, copy, &servers));
         ProbeReply { result, outcome: outcome.word(), servers, obstacle: obstacle(copy, &outcome) }
     }
 }
