@@ -5,13 +5,13 @@ use crate::observe::assessment::{Tone, Verdict};
 use crate::session::Session;
 use crate::swarm::object::{Mode, NodeKey, NodeState, Task, TaskState};
 use crate::swarm::store::State;
-use crate::swarm::world::{ChangeCounters, World};
+use crate::swarm::world::World;
 
 /// The work, in units of [`cost`], for which every change is assessed. As much again is spread over the rest of the run.
 const BUDGET: i64 = 20_000;
 /// The changes within one such interval are assessed together.
 const RESOLUTION: Duration = Duration::from_millis(100);
-/// The interval of samples while only the [`strain`] changes, or while the services are harmed.
+/// The interval of samples while only traffic flows or the [`strain`] changes, or while the services are harmed.
 const REFRESH: Duration = Duration::from_secs(1);
 
 /// How long after a possible failure the reserve may be used. A container stops shortly after its shutdown request.
@@ -40,8 +40,7 @@ pub(crate) struct VerdictLog {
     pub(crate) sampled_from: Option<Time>,
     pub(crate) has_several_swarms: bool,
     duration: Duration,
-    /// The time, the [`stamp`] and the [`strain`] of the last sample.
-    last: Option<(Time, u64, u64)>,
+    last: Option<Sample>,
     /// The first change since the last sample.
     changed_at: Option<Time>,
     routine: Budget,
@@ -51,6 +50,22 @@ pub(crate) struct VerdictLog {
     alert_until: Time,
     /// The number of faults and outages that have been noticed.
     incidents: usize,
+}
+
+/// The time and the change counters of an assessment.
+#[derive(Clone, Copy, Debug)]
+struct Sample {
+    at: Time,
+    stamp: u64,
+    strain: u64,
+    routine_changes: u64,
+}
+
+impl Sample {
+    fn of(session: &Session) -> Self {
+        let world = session.world();
+        Self { at: world.now(), stamp: stamp(session), strain: strain(world), routine_changes: world.routine_changes() }
+    }
 }
 
 /// Limits the work that is spent on samples.
@@ -79,11 +94,7 @@ impl VerdictLog {
     pub(super) fn observe(&mut self, session: &mut Session) {
         let now = session.world().now();
         let next = session.next_event_time().unwrap_or(Time::MAX).min(Time::ZERO + self.duration);
-        let is_current = self.last.is_some_and(|(at, stamp_then, strain_then)| {
-            let may_drift = self.is_harmed() || strain_then != strain(session.world());
-            stamp_then == stamp(session) && (next <= at + REFRESH || !may_drift)
-        });
-        if is_current {
+        if self.is_current(Sample::of(session), next) {
             return;
         }
         self.follow_store(session.world());
@@ -104,6 +115,18 @@ impl VerdictLog {
         if self.is_harmed() && next - now > REFRESH {
             self.foresee_recovery(session, next);
         }
+    }
+
+    /// Whether the last sample stands until the `next` event.
+    fn is_current(&self, present: Sample, next: Time) -> bool {
+        let Some(last) = self.last.filter(|last| last.stamp == present.stamp) else { return false };
+        let is_recent = next <= last.at + REFRESH;
+        let may_drift = self.is_harmed() || last.strain != present.strain;
+        if last.routine_changes == present.routine_changes {
+            return is_recent || !may_drift;
+        }
+        // An assessment probes every backend, so a request that succeeds on a sound cluster adds nothing to it.
+        is_recent && !may_drift && self.services.last().is_some_and(|verdict| verdict.tone == Tone::Good)
     }
 
     fn is_harmed(&self) -> bool {
@@ -170,7 +193,7 @@ impl VerdictLog {
 
     pub(super) fn sample(&mut self, session: &Session) {
         let now = session.world().now();
-        self.last = Some((now, stamp(session), strain(session.world())));
+        self.last = Some(Sample::of(session));
         let since = self.changed_at.take().filter(|at| now - *at < RESOLUTION).unwrap_or(now);
         self.has_several_swarms |= session.world().swarms().len() > 1;
         let Some([services, control_plane]) = verdicts_of_largest(session) else { return };
@@ -210,10 +233,9 @@ fn services_at(session: &Session, at: Time) -> Option<Verdict> {
     verdicts_of_largest(&later).map(|[services, _]| services)
 }
 
-/// Increases with each change to the cluster, and with each command.
+/// Increases with each change to the cluster other than a routine one, and with each command.
 fn stamp(session: &Session) -> u64 {
-    let ChangeCounters { belief, raft, hosts, containers, network } = session.world().env.changes;
-    belief + raft + hosts + containers + network + session.done() as u64
+    session.world().routes_revision() + session.world().env.changes.raft + session.done() as u64
 }
 
 /// Increases while requests fail or use CPU, which can change a verdict although the cluster stays the same.
