@@ -6,12 +6,13 @@ use super::{Line, Step};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::diagnosis::{Abort, Sandbox};
-use crate::predicate::Verdict;
+use crate::predicate::{Condition, Verdict};
 use crate::session::shell::{check_syntax, lab_command, parse_script};
 use crate::session::{CompletedCommand, Session};
 use std::cell::RefCell;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// Maximum number of events on one copy.
 const MAX_EVENTS: u64 = 500_000;
@@ -26,11 +27,39 @@ pub(super) enum Trials {
     /// The rest has held since this state. The trials start from it, because a replay passes through the same state,
     /// whereas the end of the stability period may fall between two events.
     Due(Arc<Session>),
-    Failed(Arc<[Failure]>),
+    Failed(Arc<FailedTrials>),
+}
+
+/// The trials of one state, of which one has failed. That decides the check, so the others run only for a reader.
+#[derive(Debug)]
+pub(super) struct FailedTrials {
+    step: Arc<Step>,
+    start: Arc<Session>,
+    own: Arc<OwnSwarms>,
+    origin: Arc<Session>,
+    /// The places of the trials that passed before it.
+    passed: Vec<usize>,
+    first: Failure,
+    all: OnceLock<Vec<Failure>>,
+}
+
+impl FailedTrials {
+    fn find_all(&self) -> Vec<Failure> {
+        let copies = Copies::of(self.origin.clone());
+        let mut failures = Vec::new();
+        for (place, trial) in self.step.check.trials(self.step.challenge) {
+            if place == self.first.place {
+                failures.push(self.first.clone());
+            } else if !self.passed.contains(&place) {
+                failures.extend(copies.judge(place, &trial, &self.start, &self.own));
+            }
+        }
+        failures
+    }
 }
 
 /// A trial that did not hold.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Failure {
     /// The index of its entry in `missing`.
     pub place: usize,
@@ -56,6 +85,21 @@ pub(super) struct Copies {
 }
 
 impl Copies {
+    fn of(origin: Arc<Session>) -> Self {
+        Self { origin, by_commands: RefCell::default(), last_read: RefCell::default() }
+    }
+
+    /// Runs a trial, and returns its failure unless it holds.
+    fn judge(&self, place: usize, trial: &Condition, start: &Session, own: &OwnSwarms) -> Option<Failure> {
+        self.last_read.replace(Some(self.origin.clone()));
+        let verdict = trial.judge(&StepView::new(&self.origin, start, own).with_copies(self));
+        if verdict == Verdict::True {
+            return None;
+        }
+        let explanation = format!("the trial for entry {} of `missing` is {verdict}", place + 1);
+        Some(Failure { place, explanation, origin: self.origin.clone(), copy: self.last_read.take() })
+    }
+
     /// The copy that has run these commands on the leader.
     pub(super) fn after(&self, commands: &str) -> Result<Arc<Session>, String> {
         let mut known = self.by_commands.borrow_mut();
@@ -82,38 +126,51 @@ impl Trials {
     }
 
     /// Runs the trials if they are due, and returns whether they have passed. `start` is the start of the step.
-    pub(super) fn pass(&mut self, step: &Step, start: &Session, own: &OwnSwarms) -> bool {
-        if let Self::Due(state) = self {
-            let failures = failures(step, state, start, own);
-            *self = if failures.is_empty() { Self::Passed } else { Self::Failed(failures.into()) };
+    ///
+    /// `suspects` are the places of the trials that have failed in this step, the latest last. They are the most likely
+    /// to fail again, so they run first.
+    pub(super) fn pass(
+        &mut self,
+        step: &Arc<Step>,
+        start: &Arc<Session>,
+        own: &Arc<OwnSwarms>,
+        suspects: &mut Vec<usize>,
+    ) -> bool {
+        let Self::Due(state) = self else { return matches!(self, Self::Passed) };
+        let mut origin = state.unattended_copy(false);
+        origin.run(state.world().now() + step.stable, |_| true);
+        let copies = Copies::of(Arc::new(origin));
+        let mut trials = step.check.trials(step.challenge);
+        trials.sort_by_key(|(place, _)| Reverse(suspects.iter().position(|suspect| suspect == place)));
+        let mut passed = Vec::new();
+        for (place, trial) in trials {
+            if let Some(first) = copies.judge(place, &trial, start, own) {
+                suspects.retain(|suspect| *suspect != place);
+                suspects.push(place);
+                *self = Self::Failed(Arc::new(FailedTrials {
+                    step: step.clone(),
+                    start: start.clone(),
+                    own: own.clone(),
+                    origin: copies.origin,
+                    passed,
+                    first,
+                    all: OnceLock::new(),
+                }));
+                return false;
+            }
+            passed.push(place);
         }
-        matches!(self, Self::Passed)
+        *self = Self::Passed;
+        true
     }
 
+    /// Every trial that fails, in the order of the check. The first call runs those that the verdict did not need.
     pub(super) fn failures(&self) -> &[Failure] {
         match self {
-            Self::Failed(failures) => failures,
+            Self::Failed(trials) => trials.all.get_or_init(|| trials.find_all()),
             _ => &[],
         }
     }
-}
-
-fn failures(step: &Step, state: &Session, start: &Session, own: &OwnSwarms) -> Vec<Failure> {
-    let mut origin = state.unattended_copy(false);
-    origin.run(state.world().now() + step.stable, |_| true);
-    let copies = Copies { origin: Arc::new(origin), by_commands: RefCell::default(), last_read: RefCell::default() };
-    let view = StepView::new(&copies.origin, start, own).with_copies(&copies);
-    let mut failures = Vec::new();
-    for (place, trial) in step.check.trials(step.challenge) {
-        copies.last_read.replace(Some(copies.origin.clone()));
-        let verdict = trial.judge(&view);
-        if verdict != Verdict::True {
-            let copy = copies.last_read.take();
-            let explanation = format!("the trial for entry {} of `missing` is {verdict}", place + 1);
-            failures.push(Failure { place, explanation, origin: copies.origin.clone(), copy });
-        }
-    }
-    failures
 }
 
 /// Whether the trials must be repeated after a command.

@@ -182,6 +182,8 @@ pub struct StepEvaluator {
     /// The check without its trials.
     check: Watcher,
     trials: Trials,
+    /// See [`Trials::pass`].
+    suspects: Vec<usize>,
     /// Number of finished commands processed.
     commands_seen: usize,
     /// The indices of the commands that finished while the rest of the check held.
@@ -217,6 +219,7 @@ impl StepEvaluator {
             missed_why: false,
             check: Watcher::new(step.check.without_trials()),
             trials: Trials::of(&step),
+            suspects: Vec::new(),
             commands_seen: session.done(),
             counted: BTreeSet::new(),
             holds_since: None,
@@ -353,7 +356,7 @@ impl StepEvaluator {
         }
         let held = |since: Option<Time>, stable| since.is_some_and(|since| now >= since && now - since >= stable);
         let was_stable = held(self.holds_since, self.step.stable) && self.holds_since.is_some_and(|since| since < now);
-        let was_stable = was_stable && self.trials.pass(&self.step, &start, &own);
+        let was_stable = was_stable && self.trials.pass(&self.step, &start, &own, &mut self.suspects);
         let finished = session.done_since(self.commands_seen);
         if session.done() > self.commands_seen {
             if self.check.condition().holds_without(&view, &is_read_only) {
@@ -377,7 +380,8 @@ impl StepEvaluator {
         }
         self.holds_since = if holds { self.holds_since.or(Some(now)) } else { None };
         self.find_violation(session, &view);
-        let is_stable = held(self.holds_since, self.step.stable) && self.trials.pass(&self.step, &start, &own);
+        let is_stable =
+            held(self.holds_since, self.step.stable) && self.trials.pass(&self.step, &start, &own, &mut self.suspects);
         if (was_stable || is_stable) && self.violation.is_none() {
             if self.is_attached(session) {
                 (self.was_held, self.holds_since) = (true, None);
@@ -436,7 +440,7 @@ impl StepEvaluator {
 
     /// If trials have failed on the cluster as it is, the time of the state that they copied.
     pub(super) fn failed_trials_at(&self) -> Option<Time> {
-        if self.trials.failures().is_empty() { None } else { self.holds_since }
+        if matches!(self.trials, Trials::Failed(_)) { self.holds_since } else { None }
     }
 
     /// The failure of the trial that has this entry of `missing`.
