@@ -204,9 +204,9 @@ pub struct GradeArgs {
     /// Minimum passing score, as a percentage.
     #[arg(long, value_name = "PERCENT", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=100))]
     pub pass_mark: u8,
-    /// Time limit for replaying one recording.
-    #[arg(long, value_name = "SECONDS", default_value_t = 15, value_parser = clap::value_parser!(u64).range(1..))]
-    pub timeout: u64,
+    /// Limit the real time of each replay, instead of its simulated work.
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
+    pub timeout: Option<u64>,
     /// Internal: grade the recording on stdin for a parent process.
     #[arg(long, hide = true)]
     pub worker: bool,

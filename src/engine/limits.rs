@@ -15,6 +15,8 @@ pub const MAX_TASKS: u64 = 110_000;
 pub const MAX_BRACE_WORDS: usize = 10_000;
 /// Events that are replayed to grade one recording.
 pub const MAX_GRADED_EVENTS: u64 = 5_000_000;
+/// Units of [work](super::work) that grading one recording may take.
+pub(crate) const MAX_GRADED_WORK: u64 = 60_000_000;
 /// Maximum duration of an asciinema recording.
 pub const MAX_CAST_DURATION: Duration = Duration::from_secs(2_000);
 /// Services in one world, other than jobs.

@@ -11,6 +11,7 @@ mod export;
 mod gradebook;
 mod group;
 mod incident;
+mod length;
 pub mod marks;
 mod ranking;
 #[cfg(feature = "native")]
@@ -29,6 +30,7 @@ use serde::{Deserialize, Serialize};
 pub use self::personal_seed as own_seed;
 pub use attempt::{Attempt, Grader};
 pub(crate) use challenges::Challenges;
+pub(crate) use length::Length;
 pub(crate) use ranking::Score;
 #[cfg(feature = "native")]
 pub(crate) use {

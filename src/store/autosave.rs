@@ -7,7 +7,7 @@ use super::slot::Slot;
 use super::{FORMAT, Files, Group, Store, Summary};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::lesson::grade::Score;
+use crate::lesson::grade::{Length, Score};
 use crate::lesson::progress::Progress;
 use crate::lesson::{LessonPresenter, Phase, Points};
 use crate::session::{Entry, Input, Recording, Session, TerminalId, Timeline};
@@ -31,11 +31,21 @@ pub(super) struct Version {
     pub text: Rc<str>,
     /// Set for an attempt.
     pub score: Option<Score>,
+    /// Known only for a window's own work, because a recording does not tell what its commands cost.
+    pub length: Length,
 }
 
 impl Version {
     pub fn of(entry: super::Entry) -> Option<Self> {
-        Some(Self { recording: entry.recording()?, text: entry.text.into(), score: entry.summary.score })
+        Some(Self::stored(entry.recording()?, &entry.text, entry.summary.score))
+    }
+
+    pub fn stored(recording: Recording, text: &str, score: Option<Score>) -> Self {
+        Self { recording, text: text.into(), score, length: Length::default() }
+    }
+
+    pub fn cost(&self) -> ReplayCost {
+        if self.length == Length::Excessive { ReplayCost::Excessive } else { ReplayCost::of(&self.recording) }
     }
 
     /// Whether a window's present is an attempt rather than a lab.
@@ -110,6 +120,8 @@ pub(crate) struct Autosave {
     /// The number of events at the last save.
     events: u64,
     repeat_at: u64,
+    /// The length of the attempt when it was last measured.
+    length: Length,
     /// The number of inputs and the real second at which the marks of other versions were last read.
     pub(super) marks_read: Option<(usize, u64)>,
     pub(super) store_error: Option<Text>,
@@ -212,6 +224,7 @@ impl Autosave {
 
     /// Saves if anything has changed. Call it once before the first input. Returns whether there was new work.
     pub(crate) fn update(&mut self, session: &Session, presenter: Option<&LessonPresenter>) -> bool {
+        self.measure_length(session, presenter);
         let busy = session.terminals().iter().filter(|terminal| !terminal.is_idle()).count();
         let activity = Some(Activity {
             inputs: session.shared_inputs(),
@@ -224,6 +237,16 @@ impl Autosave {
             && self.slot.as_ref().is_some_and(|slot| slot.backend.now() >= self.repeat_at);
         let has_changed = std::mem::replace(&mut self.activity, activity) != self.activity;
         (has_changed || is_due) && self.checkpoint(session, presenter)
+    }
+
+    /// Warns when an attempt approaches the grader's limits, and when it passes them.
+    fn measure_length(&mut self, session: &Session, presenter: Option<&LessonPresenter>) {
+        let Some(presenter) = presenter else { return };
+        let length = Length::of(session, presenter);
+        if length > self.length && self.is_attempt() {
+            self.notices.extend(length.warning(presenter).map(Notice::Message));
+        }
+        self.length = length;
     }
 
     fn work(&self, session: &Session, presenter: Option<&LessonPresenter>) -> Work {
@@ -240,6 +263,7 @@ impl Autosave {
         if self.slot.is_none() && self.file.is_none() && self.store_error.is_none() {
             return false;
         }
+        self.measure_length(session, presenter);
         let work = self.work(session, presenter);
         let score = if self.is_attempt() { work.score } else { None };
         let change = match self.stage {
@@ -256,7 +280,7 @@ impl Autosave {
         }
         let recording = session.recording();
         self.events = recording.end.event;
-        let version = Version { text: recording.to_text().into(), recording, score };
+        let version = Version { text: recording.to_text().into(), recording, score, length: self.length };
         let _lock = self.slot.as_ref().map(|slot| slot.backend.lock());
         // The file comes first: after a kill between the two writes, it is the one that gets graded.
         self.save_file(&version, change);
@@ -288,12 +312,15 @@ impl Autosave {
             && held != Holds::Better
             && let Some(Score { points, most, .. }) = file.score()
         {
-            self.notices.push(Notice::Message(t!(store_keeps_better, file = file.shown(), points, most)));
+            self.notices.push(Notice::Message(match version.length {
+                Length::Excessive => t!(grade_file_kept, file = file.shown(), points, most),
+                _ => t!(store_keeps_better, file = file.shown(), points, most),
+            }));
         }
     }
 
     fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, change: Change) {
-        let score = if ReplayCost::of(&version.recording) == ReplayCost::Excessive { None } else { version.score };
+        let score = if version.cost() == ReplayCost::Excessive { None } else { version.score };
         let mut summary = Summary { format: FORMAT, score, ..Summary::of(&version.recording) };
         let is_storable = |path: &&Path| path.to_str().is_some();
         summary.file = self.file().filter(|_| self.is_attempt()).filter(is_storable).map(Path::to_owned);

@@ -30,9 +30,9 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ReplayCost {
     Low,
-    /// The replay takes seconds, so it may exceed the grader's timeout on a slow or busy machine.
+    /// The replay takes seconds, so it may exceed a `--timeout` on a slow or busy machine.
     High,
-    /// The grader refuses it for its number of events.
+    /// The grader refuses it for its events or its work.
     Excessive,
 }
 

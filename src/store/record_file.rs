@@ -201,7 +201,7 @@ impl RecordFile {
         let version = match (content, old) {
             (Content::Earlier | Content::Version, Some(recording)) => {
                 let score = if present.is_attempt() { (self.files.grade)(&text) } else { None };
-                Some(Version { recording, text: (*text).into(), score })
+                Some(Version::stored(recording, &text, score))
             }
             _ => None,
         };
@@ -243,7 +243,7 @@ impl RecordFile {
 
 /// The score with which the present competes for the file. Of two equal results, the file keeps the one that is surer to be graded.
 fn eligible_score(present: &Version, in_file: Option<&Version>) -> Option<Score> {
-    let cost = ReplayCost::of(&present.recording);
+    let cost = present.cost();
     let is_surer = |old: &Version| old.score == present.score && ReplayCost::of(&old.recording) < cost;
     if cost == ReplayCost::Excessive || in_file.is_some_and(is_surer) { None } else { present.score }
 }

@@ -5,6 +5,7 @@ use super::decision::{Change, EntryAction, Occupant};
 use super::history::{continues, is_same_exercise};
 use super::{Backend, Entry, Group, Notice, Summary};
 use crate::i18n::Text;
+use crate::lesson::grade::Length;
 use crate::scenario::sweep::digest;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -120,7 +121,12 @@ impl Slot {
 
     fn is_continued(&self, old: &Entry, version: &Version) -> bool {
         match &self.standing {
-            Standing::Written(last) if *last.text == old.text => continues(&version.recording, &last.recording),
+            Standing::Written(last) if *last.text == old.text => {
+                (version.length != Length::Excessive || last.length == Length::Excessive)
+                    && continues(&version.recording, &last.recording)
+            }
+            // What can still be graded is kept beside what cannot.
+            _ if version.length == Length::Excessive && old.summary.score.is_some() => false,
             _ => old.recording().is_some_and(|old| continues(&version.recording, &old)),
         }
     }

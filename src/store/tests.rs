@@ -267,7 +267,7 @@ fn check_earlier_result_is_kept(events: u64) {
     let mut recording = timeline.recording();
     recording.end.event = events;
     let summary = Summary::of(&recording);
-    let long = autosave::Version { text: recording.to_text().into(), recording, score: school.grade(&gradable) };
+    let long = autosave::Version::stored(recording.clone(), &recording.to_text(), school.grade(&gradable));
     autosave.file.unwrap().save(&long, decision::Change::Work, Some(&store)).unwrap();
     autosave.slot.unwrap().save(&long, &summary, decision::Change::Work, &mut Vec::new()).unwrap();
     assert_eq!(disk.text(file), gradable);

@@ -154,7 +154,9 @@ impl<'a> Report<'a> {
                     parts.extend(cell.attempt.shares_own_commands().then(|| t!(grade_same_history_short)));
                     json!({"href": files[cell.index], "text": self.text(&Text::join(parts, ", "))})
                 }
-                None if submissions.contains(&Submission::Unreadable) => json!(self.text(&t!(grade_unreadable))),
+                None if submissions.contains(&Submission::Unreadable) => {
+                    json!(self.text(&Submission::why_unreadable(attempts, student)))
+                }
                 None if submissions.contains(&Submission::Skipped) => json!(self.text(&t!(grade_only_skipped))),
                 None if submissions.contains(&Submission::Missing) => json!(self.text(&t!(grade_missing))),
                 None => json!(""),

@@ -162,7 +162,7 @@ impl<'a> GradeColumn<'a> {
             let best = results.0.get(lesson).map(|cell| cell.attempt);
             let Some(best @ Attempt { grade, .. }) = best.filter(|best| Submission::of(best) == Submission::Graded)
             else {
-                notes.push(t!(grade_export_none, student, reason = why_ungraded(&submissions)));
+                notes.push(t!(grade_export_none, student, reason = why_ungraded(attempts, student)));
                 continue;
             };
             if listed.may_be_namesakes() {
@@ -259,13 +259,13 @@ fn choose_lesson<'a>(course: &Course, attempts: &'a [Attempt], wanted: Option<&s
     chosen.copied().ok_or_else(|| t!(grade_export_choose_lesson, lessons = Text::join(&lessons, ", ")))
 }
 
-fn why_ungraded(submissions: &BTreeSet<Submission>) -> Text {
+fn why_ungraded(attempts: &[Attempt], student: &str) -> Text {
     let reason = |submission: &Submission| match submission {
         Submission::Graded => t!(grade_export_other_lesson),
         Submission::Refused => t!(grade_refused),
-        Submission::Unreadable => t!(grade_unreadable),
+        Submission::Unreadable => Submission::why_unreadable(attempts, student),
         Submission::Skipped => t!(grade_only_skipped),
         Submission::Missing => t!(grade_missing),
     };
-    Text::join(submissions.iter().map(reason), ", ")
+    Text::join(Submission::of_student(attempts, student).iter().map(reason), ", ")
 }

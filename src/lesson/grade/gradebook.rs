@@ -1,6 +1,7 @@
 //! The table of students by lesson, with one result for each student in each lesson.
 
 use super::{Attempt, Outcome};
+use crate::i18n::Text;
 use crate::lesson::Course;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,6 +30,14 @@ impl Submission {
 
     pub fn of_student(attempts: &[Attempt], student: &str) -> BTreeSet<Self> {
         attempts.iter().filter(|attempt| attempt.student() == student).map(Self::of).collect()
+    }
+
+    /// The reasons of a student's files with the state `unknown`. Such a file may be sound, but past a limit.
+    pub fn why_unreadable(attempts: &[Attempt], student: &str) -> Text {
+        let own =
+            attempts.iter().filter(|attempt| attempt.student() == student && Self::of(attempt) == Self::Unreadable);
+        let reasons: BTreeSet<&str> = own.map(|attempt| attempt.grade.outcome.reason()).collect();
+        Text::join(reasons, "; ")
     }
 
     /// The label used in tables.

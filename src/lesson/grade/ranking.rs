@@ -1,6 +1,8 @@
 //! Decides which of two results is better, for the store and for `grade`.
 
 use super::{Attempt, Challenges, Grade, Grader, Outcome};
+use crate::engine::limits::MAX_GRADED_WORK;
+use crate::engine::work;
 use crate::lesson::{Course, Sources};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -29,7 +31,9 @@ impl Score {
 
     /// Grades the text of a recording. `None` if it is refused or cannot be graded.
     pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
-        Grader::new(course, sources).grade("", text).score()
+        let work_before = work::spent();
+        let attempt = Grader::new(course, sources).grade("", text);
+        if work::spent() - work_before > MAX_GRADED_WORK { None } else { attempt.score() }
     }
 
     /// Orders results for `--score unaided`. `None` if there was no challenge to solve.

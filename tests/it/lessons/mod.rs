@@ -9,6 +9,7 @@ mod gradebook;
 mod grading;
 mod guidance;
 mod lms;
+mod long_attempts;
 mod presenting;
 mod recorded;
 mod roster;

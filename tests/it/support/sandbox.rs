@@ -69,7 +69,7 @@ impl Sandbox {
     }
 
     pub fn grades(&self, arguments: &str) -> Vec<Value> {
-        let result = self.run(&format!("grade {arguments} --json - --timeout 600"), "");
+        let result = self.run(&format!("grade {arguments} --json -"), "");
         let json: Value = serde_json::from_str(&result.stdout).unwrap_or_else(|_| panic!("{}", result.stderr));
         json["grades"].as_array().unwrap().clone()
     }

@@ -1,0 +1,69 @@
+//! Without flags, a grade depends only on the file: the limit counts simulated work.
+
+use crate::support::sandbox::Sandbox;
+use crate::support::{full_run, root};
+use serde_json::{Value, json};
+
+const LOAD: &str = "load http://w1:8080/ rate=200/s for=1m\n";
+
+fn cases(name: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("long-{name}"));
+    sandbox.copy_in(&root().join("tests/cases/long-attempts"), ".");
+    sandbox
+}
+
+/// The state and the points.
+fn grade(sandbox: &Sandbox, arguments: &str) -> Value {
+    let report: Value = sandbox.run(&format!("grade {arguments} --json -"), "").stdout.parse().unwrap();
+    json!([report["grades"][0]["state"], report["grades"][0]["points"]])
+}
+
+#[test]
+#[ignore = "slow"]
+fn loads_and_failed_deployments_cost_no_points() {
+    let sandbox = cases("lesson-21");
+    let deploy = "docker stack deploy -c shop.yml shop\nwait 1m\n";
+    let detours = match full_run() {
+        true => vec![LOAD.to_owned(), deploy.repeat(40)],
+        false => vec![LOAD.replace("1m", "3s") + deploy],
+    };
+    for (number, detour) in detours.iter().enumerate() {
+        let script = sandbox.read("lesson-21-load.txt").replace(LOAD, detour);
+        sandbox.ok(&format!("learn 21 --student s{number} --record s{number}.rec"), &script);
+        assert_eq!(grade(&sandbox, &format!("s{number}.rec")), json!(["passed", 54]));
+    }
+    if full_run() {
+        assert_eq!(grade(&sandbox, "long-attempt.rec"), json!(["passed", 54]));
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+#[cfg(target_os = "linux")]
+fn an_attempt_past_the_work_limit_is_warned_and_displaces_nothing() {
+    let sandbox = cases("limit");
+    let first_step = "\na\n2\ndocker service create --name web --replicas 4 nginx:1.25\ndocker service ps web\n";
+    // `cut` pays for each pair of a byte and a field, so this counts as much work but takes little time.
+    let setup = "printf %100000s > line; fields=$(seq -s, 700)\n";
+    let loops = "for i in $(seq 120); do cut -s -f $fields line; sleep 0.01; done\n".repeat(4);
+    let script = format!("{first_step}{setup}{loops}");
+    let output = sandbox.run("learn 5 --student s1 --record s1.rec", &script);
+    let printed = output.stdout + &output.stderr;
+    let warnings = ["half of the simulation", "too long to be graded"];
+    assert_eq!(warnings.map(|warning| printed.matches(warning).count()), [1, 1]);
+
+    sandbox.write("whole.rec", &sandbox.read("data/swarmlab/lessons/spread-scale.rec"));
+    assert_eq!(grade(&sandbox, "s1.rec"), json!(["open", 12]));
+    assert_eq!(grade(&sandbox, "whole.rec"), json!(["unknown", 0]));
+    assert_eq!(grade(&sandbox, "whole.rec --timeout 600"), json!(["open", 12]));
+
+    sandbox.write("roster.csv", "Username,Grade\ns1,\nwhole,\n");
+    let book = sandbox.run("grade s1.rec whole.rec --roster roster.csv --gradebook out.csv --json -", "");
+    let report: Value = book.stdout.parse().unwrap();
+    let reason = report["grades"][1]["reason"].as_str().unwrap();
+    assert!(reason.contains("work limit") && book.stderr.contains(reason), "{reason}\n{}", book.stderr);
+
+    std::fs::remove_file(sandbox.0.join("s1.rec")).unwrap();
+    sandbox.ok("learn 5 --export exported.rec", "");
+    assert_eq!(grade(&sandbox, "exported.rec"), json!(["open", 12]));
+}
