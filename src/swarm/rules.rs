@@ -158,6 +158,8 @@ impl Rules {
         faults_take_several_names: true,
     };
 
+    const MODEL_1_8: Self = Self { ..Self::CURRENT };
+
     const MODEL_1_7: Self = Self {
         requests_decide_serving: false,
         why_has_one_answer: false,
@@ -168,7 +170,7 @@ impl Rules {
         overlay_neighbours_expire: false,
         copy_checks_stages: false,
         faults_take_several_names: false,
-        ..Self::CURRENT
+        ..Self::MODEL_1_8
     };
 
     const MODEL_1_6: Self = Self {
@@ -226,6 +228,7 @@ impl Rules {
             "1.5" => Self::MODEL_1_5,
             "1.6" => Self::MODEL_1_6,
             "1.7" => Self::MODEL_1_7,
+            "1.8" => Self::MODEL_1_8,
             _ => Self::CURRENT,
         }
     }
