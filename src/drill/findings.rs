@@ -4,7 +4,7 @@ mod data;
 pub(super) mod migration;
 mod rules;
 
-pub(super) use data::is_taken_for_cache;
+pub(super) use data::{has_unknown_folder, is_taken_for_cache};
 pub(crate) use rules::Impact;
 pub(super) use rules::{RULES, Rule};
 

@@ -2,7 +2,7 @@
 
 use super::extension;
 use super::source::File;
-use crate::swarm::daemon::image::servers::{is_database_choice, is_database_variable, scheme_and_address};
+use crate::swarm::daemon::image::record::{is_database_choice, is_database_variable, scheme_and_address};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A variable whose name contains one of these is replaced whatever its value.

@@ -1,12 +1,11 @@
 //! Tells from a service's image, name and settings what kind of program it runs, which decides what is worth reporting.
 
 use super::clients::{Clients, flatten};
-use super::data::last_name;
 use super::extension::Facts;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::facts::command::Runs;
 use crate::swarm::daemon::image::facts::data::Settings;
-use crate::swarm::daemon::image::facts::{has_word, is_listed};
+use crate::swarm::daemon::image::facts::has_word;
 use crate::swarm::daemon::image::{Contents, repository};
 use serde_json::{Map, Value};
 
@@ -66,8 +65,6 @@ impl Role {
         let program = repository(&image).rsplit('/').next().unwrap_or_default();
 
         let is_store = contents.keeps_data(&image, settings).value && !contents.server.replicable;
-        let runs_other_server =
-            settings.words.iter().any(|word| is_listed(last_name(word), "--sentinel mongos redis-sentinel"));
         let has_no_data = facts.data.as_ref().map_or_else(|| settings.names_backend(), Vec::is_empty);
 
         let is_public = !text("ports").is_empty() || !clients.routed.is_empty();
@@ -87,7 +84,7 @@ impl Role {
                     && (lacks_password || has_word(name, SETUP) || has_word(name, "backup cron dump restore"))
             }
         };
-        let exclusive = is_store && !runs_client && !runs_other_server && !has_no_data;
+        let exclusive = is_store && !runs_client && !settings.runs_other_server() && !has_no_data;
         Self {
             exclusive,
             auxiliary: is_called(TOOLS)

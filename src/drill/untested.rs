@@ -1,6 +1,7 @@
-//! What a drill could not test about a stack's clients. It fails nothing, but the verdict names it.
+//! What a drill could not test about a stack's clients and data. It fails nothing, but the verdict names it.
 
 use super::baseline::Profile;
+use super::findings::has_unknown_folder;
 use super::routes::{RouteCheck, Verdict};
 use std::collections::BTreeSet;
 
@@ -16,6 +17,7 @@ pub(super) enum Reason {
     NoProxy,
     NoReplicas,
     UnknownPorts,
+    UnknownFolder,
 }
 
 impl Reason {
@@ -24,6 +26,7 @@ impl Reason {
         match self {
             Self::NoProxy => "the routing to",
             Self::NoReplicas | Self::UnknownPorts => "ports of",
+            Self::UnknownFolder => "the data folder of",
             _ => "routes of",
         }
     }
@@ -41,6 +44,7 @@ impl Reason {
             Self::NoProxy => "no route of a published port leads to the service, despite its proxy labels",
             Self::NoReplicas => "the service has no replicas",
             Self::UnknownPorts => "the drill cannot know where the server listens",
+            Self::UnknownFolder => "the data folder is unknown (declare `x-swarmlab: { data: [PATH] }` in the service)",
         }
     }
 }
@@ -82,6 +86,9 @@ pub(super) fn of_deployment(
         let is_backend = checks.iter().any(|check| check.backends.contains(&service.name));
         if guessed.contains(&service.name) && (is_backend || service.has_port()) {
             untested.insert(Untested { reason: Reason::UnknownPorts, service: service.name.clone(), route: None });
+        }
+        if has_unknown_folder(service) {
+            untested.insert(Untested { reason: Reason::UnknownFolder, service: service.name.clone(), route: None });
         }
         if !is_backend && !service.is_traefik() && service.clients.has_proxy_labels {
             untested.insert(Untested { reason: Reason::NoProxy, service: service.name.clone(), route: None });

@@ -3,14 +3,15 @@
 
 mod purpose;
 
-pub(crate) use purpose::{MountUser, is_config, is_custom_bind, last_name};
+pub(crate) use crate::swarm::daemon::image::facts::data::is_config;
+pub(crate) use purpose::{MountUser, is_custom_bind, last_name};
 
 use crate::engine::Time;
 use crate::swarm::api::{ContainerSpec, Mount, MountRequest};
 use crate::swarm::daemon::engine::filesystem::volume_path;
 use crate::swarm::daemon::engine::{Container, Database};
 use crate::swarm::daemon::image::Contents;
-use crate::swarm::daemon::image::servers::is_version_file;
+use crate::swarm::daemon::image::record::is_version_file;
 use crate::swarm::daemon::tree::normalize_path;
 use crate::swarm::daemon::volumes::{Storage, is_anonymous_name};
 use crate::swarm::world::{Host, World};

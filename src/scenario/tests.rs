@@ -233,8 +233,9 @@ fn display_prints_one_line_per_problem() {
 
 #[test]
 fn built_in_catalogue_is_valid() {
-    let text = include_str!("../swarm/daemon/catalogue.toml");
-    let text = regex::Regex::new(r"\n(layers = \d+|tags = \[[^\]]*\])").unwrap().replace_all(text, "");
+    let known = built_in_images();
+    let tables = known.entries().map(|(name, _)| (name.to_owned(), known.definition(name).unwrap().into_toml().into()));
+    let text = toml::Table::from_iter([("images".to_owned(), toml::Value::Table(tables.collect()))]).to_string();
     let catalogue = parse_images("catalogue.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
     assert!(catalogue.entries().eq(built_in_images().entries()));
     assert!(catalogue.entries().count() >= 15);

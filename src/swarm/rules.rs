@@ -76,7 +76,7 @@ pub(crate) struct Rules {
     pub overlays_take_time: bool,
     /// A request to a host that has disappeared times out until the client's neighbour entry fails.
     pub neighbours_expire: bool,
-    /// A server exits for the reasons in `daemon/image/startup.toml`.
+    /// A server exits for the reasons in `daemon/catalogue.toml`.
     pub servers_refuse_to_start: bool,
     /// A build applies simple `RUN` instructions and knows which files are certain. It follows BuildKit in its choice of
     /// stages, folders and ignore file.
@@ -101,6 +101,15 @@ pub(crate) struct Rules {
     pub copy_checks_stages: bool,
     /// `kill` and `boot` take several names.
     pub faults_take_several_names: bool,
+    /// Images have the facts that `[[model_1_8]]` in `daemon/catalogue.toml` takes away, and a data store creates its
+    /// database even without a mount.
+    pub images_inherit: bool,
+    /// Only a stated port ends the guesses about a server's ports, and it ends all of them.
+    pub guesses_yield_to_facts: bool,
+    /// A health check is assumed to pass if it fails on a file that a skipped `RUN` may have written.
+    pub checks_allow_for_skipped_run: bool,
+    /// `why` reports lost data, stray containers and missing files, and `databases` covers every data store.
+    pub lost_data_is_reported: bool,
 }
 
 impl Default for Rules {
@@ -156,9 +165,19 @@ impl Rules {
         overlay_neighbours_expire: true,
         copy_checks_stages: true,
         faults_take_several_names: true,
+        images_inherit: true,
+        guesses_yield_to_facts: true,
+        checks_allow_for_skipped_run: true,
+        lost_data_is_reported: true,
     };
 
-    const MODEL_1_8: Self = Self { ..Self::CURRENT };
+    const MODEL_1_8: Self = Self {
+        images_inherit: false,
+        guesses_yield_to_facts: false,
+        checks_allow_for_skipped_run: false,
+        lost_data_is_reported: false,
+        ..Self::CURRENT
+    };
 
     const MODEL_1_7: Self = Self {
         requests_decide_serving: false,

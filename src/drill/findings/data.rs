@@ -93,6 +93,12 @@ pub(in crate::drill) fn is_taken_for_cache(service: &Service) -> bool {
     is_cache && service.runs_server && service.facts.data.is_none()
 }
 
+/// Whether a service would need to be checked for `data-not-persisted`, but its data folder is unknown.
+pub(in crate::drill) fn has_unknown_folder(service: &Service) -> bool {
+    let Some(store) = service.store.as_ref().filter(|store| store.folder.is_none()) else { return false };
+    service.runs_server && service.facts.data.is_none() && (has_data_mount(service) || store.may_be_in_memory)
+}
+
 /// Whether nothing shows that a cache or a broker should persist. Even an anonymous volume shows that.
 fn is_volatile(service: &Service, store: &Store) -> bool {
     store.may_be_volatile && !has_data_mount(service) && anonymous_volume(service, store.folder.as_ref()).is_none()
@@ -114,8 +120,7 @@ fn not_persisted(service: &Service, contents: &Contents, store: &Store) -> Optio
     let finding = match &store.folder {
         _ if is_volatile(service, store) => return None,
         Some(folder) => unmounted_folder(service, contents, folder)?,
-        // An image that the user describes as stateful may keep its state in memory.
-        None if has_mount || store.source == Source::Declaration => return None,
+        None if has_mount || store.may_be_in_memory => return None,
         None => {
             let message = "loses its data whenever its task is replaced: it has no named volume for it".into();
             let fix = "back up the data, mount a named volume at its data folder, and pin the service to its node";

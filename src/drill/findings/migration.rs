@@ -5,7 +5,6 @@ use crate::drill::Drill;
 use crate::drill::data::{DataMount, last_name};
 use crate::drill::stack::{Service, Stack};
 use crate::swarm::daemon::engine::filesystem::is_within;
-use crate::swarm::daemon::image::servers::Server;
 use serde_json::Value;
 
 pub(in crate::drill) fn of_service(drill: &Drill, service: &Service) -> Option<Finding> {
@@ -30,7 +29,7 @@ pub(in crate::drill) fn of_service(drill: &Drill, service: &Service) -> Option<F
         steps.push("back up the data, and follow the server's upgrade guide");
         key = "image";
     }
-    let variables = Server::of(&after).map_or("", |server| &server.initial_variables).split_whitespace();
+    let variables = after.record.initial_variables.split_whitespace();
     let changed: Vec<&str> =
         variables.filter(|name| has_changed([previous, &drill.stack], &service.name, name)).collect();
     if !changed.is_empty() {

@@ -3,7 +3,7 @@
 use crate::swarm::api::Mount;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Contents;
-use crate::swarm::daemon::image::facts::data::is_database_file;
+use crate::swarm::daemon::image::facts::data::{is_config, is_database_file};
 use crate::swarm::daemon::image::facts::is_listed;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::normalize_path;
@@ -12,10 +12,6 @@ use crate::swarm::daemon::tree::normalize_path;
 const SCRATCH: &str = "cache log logs node_modules run temp tmp";
 /// Names of folders and files that applications write to.
 const DATA_NAMES: &str = "acme data database db files letsencrypt media sqlite sqlite3 storage upload uploads";
-const CONFIG_EXTENSIONS: &str = "cfg cnf conf config crt css d env hcl htaccess html htpasswd ini jar js json key log lua \
-    pem php properties py rb rules sh sock sql template tmpl toml ts txt vcl xml yaml yml";
-const CONFIG_FOLDERS: [&str; 7] =
-    ["/bin", "/docker-entrypoint-initdb.d", "/etc", "/sbin", "/usr/bin", "/usr/local/bin", "/usr/local/etc"];
 
 fn has_word(path: &str, list: &str) -> bool {
     let mut words = path.split(['/', '-', '_', '.']).map(|word| word.trim_end_matches(|c: char| c.is_ascii_digit()));
@@ -29,16 +25,6 @@ pub(crate) fn last_name(path: &str) -> &str {
 /// Whether a bind mount's source is neither a standard path nor a device, so that the drill must create it.
 pub(crate) fn is_custom_bind(mount: &Mount) -> bool {
     mount.kind == "bind" && mount.source.starts_with('/') && !HostFileSystem::default().has(&mount.source)
-}
-
-/// Whether a path in a container is a configuration file or folder. A dot is not enough to tell, because
-/// `/srv/shop.example.org` may well be a folder.
-pub(crate) fn is_config(target: &str, contents: &Contents) -> bool {
-    let name = last_name(target);
-    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
-    let is_file = name.ends_with("file") || CONFIG_EXTENSIONS.split_whitespace().any(|known| known == extension);
-    let folders = CONFIG_FOLDERS.into_iter().chain(contents.config.iter().map(|path| path.trim_end_matches('/')));
-    is_file || folders.into_iter().any(|folder| is_within(target, folder))
 }
 
 /// What is known about the program that uses some mounts.

@@ -7,8 +7,8 @@ pub(crate) mod facts;
 pub(crate) mod local;
 pub(crate) mod ownership;
 pub(crate) mod ports;
+pub(crate) mod record;
 pub(crate) mod schema;
-pub(crate) mod servers;
 
 pub(crate) use contents::{Contents, is_command_line};
 
@@ -16,6 +16,7 @@ use super::official;
 use crate::engine::Duration;
 use crate::swarm::api::HealthConfig;
 use crate::swarm::cpu::CpuProfile;
+use crate::swarm::rules::Rules;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -287,7 +288,13 @@ impl Catalogue {
                 return;
             }
         }
-        let resolved = Contents { name: repository(reference).to_owned(), ..contents.for_tag(tag(reference)) };
+        let name = repository(reference).to_owned();
+        let mut resolved = contents.for_tag(tag(reference));
+        if let Some(known) = built_in::contents(&name, tag(reference), Rules::CURRENT) {
+            resolved.record = known.record;
+        }
+        resolved.name = name;
+        resolved.is_declared = true;
         self.contents.insert(reference.to_owned(), [Arc::new(contents), Arc::new(resolved)]);
     }
 
@@ -352,10 +359,15 @@ impl Catalogue {
 
     /// What is inside an image.
     pub(crate) fn contents(&self, reference: &str) -> Arc<Contents> {
+        self.contents_under(reference, Rules::CURRENT)
+    }
+
+    /// What is inside an image in the model that has these rules.
+    fn contents_under(&self, reference: &str, rules: Rules) -> Arc<Contents> {
         let names = [familiar(reference), familiar(without_registry(reference))];
         let built_in = || {
             let entry = names.into_iter().find_map(|name| self.described(name));
-            Contents::built_in(reference, entry.is_none_or(|entry| !entry.official))
+            Contents::built_in(reference, entry.is_none_or(|entry| !entry.official), rules)
         };
         match self.described_contents(reference) {
             Some([written, _]) if written.has_only_traits() => Arc::new(built_in().with_traits(&written.server)),

@@ -88,7 +88,9 @@ impl Daemon<'_> {
             return Ok((self.engine.image(name, self.cx.catalogue), Duration::ZERO));
         }
         let found = self.cx.registry.locate(name, self.cx.registry.client(self.id, self.name, name), self.cx.catalogue);
-        let image = found.map_err(|(_, text)| text)?.unwrap_or_else(|| Image::from_catalogue(name, self.cx.catalogue));
+        let image = found
+            .map_err(|(_, text)| text)?
+            .unwrap_or_else(|| Image::from_catalogue(name, self.cx.catalogue, self.engine.rules));
         let duration = image.behaviour.pull + self.cx.registry.delay();
         Ok((image, duration))
     }

@@ -54,7 +54,7 @@ pub(crate) struct Runtime {
     /// The data folder of the server, if it is a data store of the catalogue.
     pub data: Option<Box<super::database::ServerData>>,
     /// The variable that names the database which the server calls.
-    pub database: Option<&'static crate::swarm::daemon::image::servers::DatabaseVariable>,
+    pub database: Option<&'static crate::swarm::daemon::image::record::DatabaseVariable>,
     /// The password that a Redis server asks for.
     pub password: Option<Arc<str>>,
     /// Further TCP ports that such a server is assumed to listen on.

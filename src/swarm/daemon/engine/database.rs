@@ -1,6 +1,6 @@
 //! The folder of a data store: its first initialisation, its lock, and since when clients could use it.
 //!
-//! A database is one small file with a version and a random identity. `image/startup.toml` has the data.
+//! A database is one small file with a version and a random identity. `catalogue.toml` has the data.
 //!
 //! Source: control-plane.md §2.4.
 
@@ -10,7 +10,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::daemon::image::facts::data::{Settings, Store};
 use crate::swarm::daemon::image::facts::is_listed;
-use crate::swarm::daemon::image::servers::{Data, Lock, LockKind, Server};
+use crate::swarm::daemon::image::record::{Data, Lock, LockKind, Record};
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::Change;
@@ -123,16 +123,16 @@ fn is_memory_only(settings: &Settings) -> bool {
 }
 
 impl Container {
-    fn server_folder(&self, facts: &Data, settings: &Settings) -> Option<String> {
+    fn server_folder(&self, settings: &Settings) -> Option<String> {
         if let Some(folder) = Store::of(&self.image, &self.contents, settings).folder {
             return Some(folder.path);
         }
-        facts.folders.split_whitespace().find(|folder| self.mount_at(folder).is_some()).map(str::to_owned)
+        self.contents.default_folder().filter(|folder| self.mount_at(folder).is_some())
     }
 
     fn has_database(&self, disk: &HostFileSystem) -> bool {
-        let Some(facts) = Server::of(&self.contents).and_then(|server| server.data.as_ref()) else { return false };
-        let folder = self.server_folder(facts, &self.settings());
+        let Some(facts) = self.contents.server_record().and_then(|server| server.data.as_ref()) else { return false };
+        let folder = self.server_folder(&self.settings());
         folder.is_some_and(|folder| self.file(&self.layer, disk, &facts.marker_path(&folder)).is_some())
     }
 
@@ -201,7 +201,7 @@ impl Engine {
     pub(super) fn claim_data(
         &mut self,
         id: ContainerId,
-        server: &'static Server,
+        server: &'static Record,
         settings: &Settings,
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
@@ -210,7 +210,11 @@ impl Engine {
         let Some(facts) = server.data.as_ref().filter(|facts| !has_option(settings, &facts.unless)) else {
             return Ok(());
         };
-        let Some(folder) = container.server_folder(facts, settings) else { return Ok(()) };
+        let Some(folder) = container.server_folder(settings) else { return Ok(()) };
+        let has_volume = !container.contents.volumes.is_empty() || container.mount_at(&folder).is_some();
+        if !self.rules.images_inherit && !has_volume {
+            return Ok(());
+        }
         let location = container.locate(&folder);
         let is_shared =
             container.mount_at(&folder).is_some_and(|mount| self.volumes.storage(&mount.source).is_shared());

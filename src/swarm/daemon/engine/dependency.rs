@@ -3,7 +3,7 @@
 use super::{Container, Engine};
 use crate::i18n::t;
 use crate::swarm::daemon::image::facts::data::Settings;
-use crate::swarm::daemon::image::servers::{DatabaseVariable, Server, scheme_and_address};
+use crate::swarm::daemon::image::record::{DatabaseVariable, Record, scheme_and_address};
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
@@ -42,7 +42,7 @@ impl Container {
 impl Engine {
     /// Makes a starting server ask for its password, and call its database for each request. The user's own `calls` take
     /// precedence.
-    pub(super) fn configure_connections(&mut self, id: ContainerId, server: &'static Server, settings: &Settings) {
+    pub(super) fn configure_connections(&mut self, id: ContainerId, server: &'static Record, settings: &Settings) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.runtime.password = settings.get("--requirepass").map(Arc::from);
         if server.database.is_empty() {

@@ -1,4 +1,4 @@
-//! The known reasons for which a server of the catalogue exits at its start. `image/startup.toml` has the data.
+//! The known reasons for which a server of the catalogue exits at its start. `catalogue.toml` has the data.
 
 use super::filesystem::is_within;
 use super::{Container, Engine, EngineContext, EngineOutbox};
@@ -7,7 +7,7 @@ use crate::shell::{NOT_FOUND, absolute};
 use crate::swarm::daemon::exec::programs::basename;
 use crate::swarm::daemon::image::facts::data::Settings;
 use crate::swarm::daemon::image::facts::is_listed;
-use crate::swarm::daemon::image::servers::{Mistake, OldFolder, Server};
+use crate::swarm::daemon::image::record::{Mistake, OldFolder, Record};
 use crate::swarm::daemon::image::{familiar, tag, without_digest};
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::normalize_path;
@@ -56,7 +56,7 @@ impl Engine {
         if !container.program.own || container.runtime.assumed_server {
             return Ok(());
         }
-        let Some(server) = Server::of(&container.contents) else { return Ok(()) };
+        let Some(server) = container.contents.server_record() else { return Ok(()) };
         let has_default_command = argv == container.contents.cmd && !container.contents.built;
         // This keeps the start of a plain web server cheap.
         if has_default_command && !container.contents.server.stateful && server.database.is_empty() {
@@ -163,7 +163,7 @@ impl Container {
             || self.file(&self.layer, disk, &path).is_some()
     }
 
-    fn entrypoint_error(&self, server: &'static Server, disk: &HostFileSystem) -> Option<StartupError> {
+    fn entrypoint_error(&self, server: &'static Record, disk: &HostFileSystem) -> Option<StartupError> {
         if !self.runs_entrypoint() {
             return None;
         }
@@ -200,8 +200,7 @@ impl Container {
     }
 
     fn mounts_old_folder(&self, folder: &OldFolder) -> bool {
-        self.contents.name == folder.image
-            && self.contents.volumes.contains(&folder.new_path)
+        self.contents.volumes.contains(&folder.new_path)
             && self.mounts.iter().any(|mount| normalize_path(&mount.target) == folder.path)
             && self.has_known_version()
             && !is_listed(tag(&self.image), &folder.frozen_tags)

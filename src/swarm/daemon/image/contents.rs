@@ -2,13 +2,14 @@
 
 use super::built_in::{self, is_listed, text};
 use super::facts::Fact;
-use super::facts::version::is_in_ranges;
+use super::record::Record;
 use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
 use crate::engine::{Duration, Time};
 use crate::memo::Memo;
 use crate::swarm::cpu::CpuProfile;
 use crate::swarm::daemon::official::{DEFAULT_PAGE_MARKER, PATH, ROOT_DIRECTORIES};
 use crate::swarm::daemon::tree::{Change, Tree, normalize_path, parent_dir};
+use crate::swarm::rules::Rules;
 use std::sync::{Arc, LazyLock};
 
 /// A tag may be this many major or minor versions ahead of the newest known one.
@@ -19,6 +20,10 @@ const FUTURE_VERSIONS: u32 = 9;
 pub(crate) struct Contents {
     /// The catalogue repository that it derives from.
     pub name: String,
+    /// What else the catalogue knows about that repository and tag.
+    pub record: Arc<Record>,
+    /// The content keys of a scenario describe it.
+    pub is_declared: bool,
     /// The digest of an image that was built, committed or tagged in the lab, without `sha256:`.
     pub id: String,
     /// The entrypoint or command comes from a Dockerfile or a commit, so it runs like a user's command.
@@ -101,21 +106,23 @@ fn version_numbers(tag: &str) -> (Option<u32>, Option<u32>) {
 impl Contents {
     /// The contents of a built-in image, from any registry.
     pub(crate) fn of(reference: &str) -> Arc<Self> {
-        Self::built_in(reference, false)
+        Self::built_in(reference, false, Rules::CURRENT)
     }
 
     /// The contents of a built-in image. If a scenario has `redefined` it, only the scenario's keys determine ports,
     /// responses and missing tools.
-    pub(super) fn built_in(reference: &str, redefined: bool) -> Arc<Self> {
+    pub(super) fn built_in(reference: &str, redefined: bool, rules: Rules) -> Arc<Self> {
         static UNKNOWN: LazyLock<Arc<Contents>> = LazyLock::new(|| Arc::new(Contents::default().for_tag("")));
         thread_local! {
             // Lets thousands of containers share one copy.
-            static CACHES: [Memo<String, Arc<Contents>>; 2] = const { [Memo::new(), Memo::new()] };
+            static CACHES: [Memo<String, Arc<Contents>>; 4] = const { [const { Memo::new() }; 4] };
         }
         let name = familiar(without_registry(without_digest(reference)));
-        let Some(entry) = built_in::repositories().get(repository(name)) else { return UNKNOWN.clone() };
+        if !built_in::repositories().contains_key(repository(name)) {
+            return UNKNOWN.clone();
+        }
         let resolve = || {
-            let mut contents = entry.for_tag(tag(name));
+            let mut contents = built_in::contents(repository(name), tag(name), rules).unwrap_or_default();
             if redefined {
                 contents.protocol.clear();
                 contents.requires.clear();
@@ -126,7 +133,12 @@ impl Contents {
             }
             Arc::new(contents)
         };
-        CACHES.with(|caches| caches[usize::from(redefined)].get(name, resolve))
+        CACHES.with(|caches| caches[usize::from(redefined) + 2 * usize::from(rules.images_inherit)].get(name, resolve))
+    }
+
+    /// Whether it is, or was built from, an image of the built-in catalogue.
+    pub(crate) fn is_catalogued(&self) -> bool {
+        !self.name.is_empty() && (!self.is_declared || built_in::repositories().contains_key(&self.name))
     }
 
     /// Whether it describes nothing but the [`ServerTraits`].
@@ -149,16 +161,6 @@ impl Contents {
             "debian" | "buildpack" if tag.contains("alpine") => image.base = "alpine".into(),
             "buildpack" if tag.contains("slim") => image.base = "debian".into(),
             _ => {}
-        }
-        if tag.contains("fpm") && self.is_server("php-fpm") {
-            (image.protocol, image.cmd) = ("fastcgi".into(), vec!["php-fpm".into()]);
-        }
-        if let ("postgres", (Some(..18), _)) = (self.name.as_str(), version_numbers(tag)) {
-            image.volumes = vec!["/var/lib/postgresql/data".into()];
-            // The password became mandatory in February 2020, so older point releases start without one.
-            if !is_in_ranges(tag, "9.4.26..9.5 9.5..10 10.12..11 11.7..12 12.2..") {
-                image.requires.clear();
-            }
         }
         image.env = vec![format!("PATH={PATH}")];
         self.env.iter().for_each(|variable| image.set_variable(variable.replace("$PATH", PATH)));
@@ -196,7 +198,7 @@ impl Contents {
 
     /// Whether its `sh` is known to be dash.
     pub(crate) fn has_dash(&self) -> bool {
-        let is_debian = matches!(self.base.as_str(), "debian" | "buildpack") || is_listed("ubuntu_based", &self.name);
+        let is_debian = matches!(self.base.as_str(), "debian" | "buildpack") || self.record.has_dash;
         is_debian && !["alpine", "corretto", "ubi"].iter().any(|variant| self.tag.contains(variant))
     }
 

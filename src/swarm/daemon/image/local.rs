@@ -6,6 +6,7 @@ use crate::engine::Time;
 use crate::i18n::t;
 use crate::swarm::daemon::Engine;
 use crate::swarm::daemon::registry::digest;
+use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 /// Catalogue images were created a day before the simulation starts.
@@ -21,8 +22,9 @@ pub(crate) struct Image {
 }
 
 impl Image {
-    pub(crate) fn from_catalogue(reference: &str, catalogue: &Catalogue) -> Self {
-        let contents = Contents { id: digest(reference), ..Arc::unwrap_or_clone(catalogue.contents(reference)) };
+    pub(crate) fn from_catalogue(reference: &str, catalogue: &Catalogue, rules: Rules) -> Self {
+        let contents =
+            Contents { id: digest(reference), ..Arc::unwrap_or_clone(catalogue.contents_under(reference, rules)) };
         Self { behaviour: catalogue.behaviour(reference), contents: Arc::new(contents), created: CATALOGUE_CREATED }
     }
 
@@ -56,7 +58,7 @@ impl Engine {
     }
 
     pub(crate) fn image(&self, reference: &str, catalogue: &Catalogue) -> Image {
-        self.custom_image(reference).cloned().unwrap_or_else(|| Image::from_catalogue(reference, catalogue))
+        self.custom_image(reference).cloned().unwrap_or_else(|| Image::from_catalogue(reference, catalogue, self.rules))
     }
 
     pub(crate) fn image_id(&self, reference: &str) -> String {
@@ -71,7 +73,7 @@ impl Engine {
         catalogue: &Catalogue,
     ) -> (Arc<ImageBehaviour>, Arc<Contents>) {
         let (behaviour, mut contents) = match self.custom_image(reference) {
-            None => (catalogue.behaviour(reference), catalogue.contents(reference)),
+            None => (catalogue.behaviour(reference), catalogue.contents_under(reference, self.rules)),
             // A scenario or the `image` command may describe an image that is built later, or was built before.
             Some(image) => match catalogue.described(reference).filter(|entry| !entry.official) {
                 Some(entry) => (Arc::new(super::schema::overlay(&image.behaviour, entry)), image.contents.clone()),

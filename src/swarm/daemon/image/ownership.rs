@@ -1,12 +1,13 @@
-//! What is known about an image's users and the owners of its directories. `ownership.toml` has the data.
+//! What is known about an image's users and the owners of its directories.
 
 use super::Contents;
-use super::built_in::text;
+use super::built_in::SHARED;
+use super::record::Owners;
 use crate::swarm::daemon::accounts::Accounts;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::tree::Permissions;
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
-use toml::{Table, Value};
 
 /// Directories that every image is assumed to have.
 pub(crate) const STANDARD_DIRS: &str = "/bin /dev /etc /home /lib /media /mnt /opt /proc /root /run /sbin /srv /sys /tmp /usr /var \
@@ -17,8 +18,8 @@ const CONVENTIONAL_DIRS: [&str; 6] =
 /// Directories that belong to root even in an unknown image.
 const SYSTEM_DIRS: [&str; 8] = ["/", "/bin", "/dev", "/etc", "/lib", "/sbin", "/usr", "/var"];
 
-static DATA: LazyLock<Table> =
-    LazyLock::new(|| include_str!("ownership.toml").parse().expect("ownership.toml is valid TOML"));
+static BASES: LazyLock<BTreeMap<String, Owners>> =
+    LazyLock::new(|| SHARED["bases"].clone().try_into().expect("the bases follow the schema"));
 
 /// What is known about a directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,59 +31,52 @@ pub(crate) enum Directory {
 }
 
 impl Contents {
-    fn base_table(&self) -> &'static Value {
-        let base = if self.base == "buildpack" { "debian" } else { &self.base };
-        DATA["bases"].get(base).unwrap_or(&DATA["bases"]["unknown"])
-    }
-
-    fn image_table(&self) -> Option<&'static Value> {
-        DATA["images"].get(&self.name).filter(|_| !self.base.is_empty())
+    fn owners(&self) -> Option<&Owners> {
+        self.record.owners.as_ref().filter(|_| !self.base.is_empty())
     }
 
     /// The words of a list: the base's, and then the image's.
-    fn listed(&self, key: &'static str) -> impl Iterator<Item = &'static str> + use<> {
-        let variant = |image: &'static Value| image.get(&self.base).filter(|variant| variant.get(key).is_some());
-        let image = self.image_table().map(|image| variant(image).unwrap_or(image));
-        std::iter::once(self.base_table()).chain(image).flat_map(move |table| text(table, key).split_whitespace())
+    fn listed(&self, list: fn(&Owners) -> &String) -> impl Iterator<Item = &str> {
+        let base = if self.base == "buildpack" { "debian" } else { &self.base };
+        let base = BASES.get(base).unwrap_or(&BASES["unknown"]);
+        let alpine = self.owners().and_then(|owners| owners.alpine.as_deref());
+        let own = alpine.filter(|alpine| self.base == "alpine" && !list(alpine).is_empty()).or(self.owners());
+        std::iter::once(base).chain(own).flat_map(move |owners| list(owners).split_whitespace())
     }
 
     /// Whether the lab knows all of its users and the owners of all its directories.
     fn is_described(&self) -> bool {
-        !self.skipped_run && (self.image_table().is_some() || (self.base == "scratch" && self.name.is_empty()))
+        !self.skipped_run && (self.owners().is_some() || (self.base == "scratch" && self.name.is_empty()))
     }
 
     /// Whether it is known to keep its own files in the standard folders.
     pub(super) fn has_standard_layout(&self) -> bool {
-        self.image_table().is_some()
-            || matches!(self.name.as_str(), "eclipse-temurin" | "php" | "ruby")
-            || (self.base == "scratch" && self.name.is_empty())
+        self.owners().is_some() || self.record.standard_layout || (self.base == "scratch" && self.name.is_empty())
     }
 
-    /// The files that `ownership.toml` lists, unless a build has removed them.
-    pub(crate) fn listed_files(&self) -> impl Iterator<Item = &'static str> {
-        self.listed("files").filter(|path| !self.has_removed(path))
+    /// The files that its record lists, unless a build has removed them.
+    pub(crate) fn listed_files(&self) -> impl Iterator<Item = &str> {
+        self.listed(|it| &it.files).filter(|path| !self.has_removed(path))
     }
 
     /// The users and groups of the image, including those in files that a build has copied.
     pub(crate) fn accounts(&self) -> Accounts {
-        let fields = |entry: &'static str| {
-            let mut fields = entry.split(':');
-            [(); 4].map(|()| fields.next().unwrap_or_default())
-        };
         let user = |[name, uid, gid, home]: [&str; 4]| {
             format!("{name}:x:{uid}:{gid}:{name}:{home}:{}\n", if uid == "0" { "/bin/sh" } else { "/sbin/nologin" })
         };
         let group = |[name, gid, members, _]: [&str; 4]| format!("{name}:x:{gid}:{members}\n");
         let copied = |path: &str| self.files.file(path).map(|file| String::from_utf8_lossy(&file.content).into_owned());
         Accounts {
-            passwd: copied("/etc/passwd").unwrap_or_else(|| self.listed("users").map(fields).map(user).collect()),
-            group: copied("/etc/group").unwrap_or_else(|| self.listed("groups").map(fields).map(group).collect()),
+            passwd: copied("/etc/passwd")
+                .unwrap_or_else(|| self.listed(|it| &it.users).map(fields).map(user).collect()),
+            group: copied("/etc/group")
+                .unwrap_or_else(|| self.listed(|it| &it.groups).map(fields).map(group).collect()),
             complete: self.is_described(),
         }
     }
 
     fn listed_directory(&self, path: &str) -> Option<Permissions> {
-        let entry = self.listed("directories").find(|entry| entry.split(':').next() == Some(path))?;
+        let entry = self.listed(|it| &it.directories).find(|entry| entry.split(':').next() == Some(path))?;
         let number = |index: usize, radix: u32| u32::from_str_radix(entry.split(':').nth(index)?, radix).ok();
         Some(Permissions {
             mode: number(3, 8).unwrap_or(0o755),
@@ -90,9 +84,9 @@ impl Contents {
         })
     }
 
-    /// The directories that `ownership.toml` lists.
-    pub(crate) fn listed_directories(&self) -> impl Iterator<Item = &'static str> + use<> {
-        self.listed("directories").filter_map(|entry| entry.split(':').next())
+    /// The directories that its record lists.
+    pub(crate) fn listed_directories(&self) -> impl Iterator<Item = &str> {
+        self.listed(|it| &it.directories).filter_map(|entry| entry.split(':').next())
     }
 
     /// Whether a path is certainly a directory.
@@ -161,9 +155,14 @@ impl Contents {
 
     /// The configuration file of the image's server, and the files that the server creates when it starts with the image's
     /// version of it. Each has its alternative paths and the server's message if it cannot be created.
-    pub(crate) fn startup_writes(&self) -> Option<(&'static str, Vec<(&'static str, &'static str)>)> {
-        let image = self.image_table().filter(|_| self.is_described())?;
-        let writes = image.get("writes")?.as_array()?.iter().map(|entry| (text(entry, "paths"), text(entry, "error")));
-        Some((text(image, "config"), writes.collect()))
+    pub(crate) fn startup_writes(&self) -> Option<(&str, Vec<(&str, &str)>)> {
+        let image = self.owners().filter(|_| self.is_described())?;
+        let writes = image.writes.iter().map(|write| (&*write.paths, &*write.error));
+        (!image.writes.is_empty()).then(|| (&*image.config, writes.collect()))
     }
+}
+
+fn fields(entry: &str) -> [&str; 4] {
+    let mut fields = entry.split(':');
+    [(); 4].map(|()| fields.next().unwrap_or_default())
 }

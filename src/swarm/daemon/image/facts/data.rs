@@ -1,15 +1,16 @@
 //! Whether an image runs a data store, and where it keeps its data.
 
-use super::version::LATEST_POSTGRES;
 use super::{Fact, Source, has_word, is_listed};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
+use crate::swarm::daemon::image::built_in::data_records;
 use crate::swarm::daemon::image::contents::basename;
-use crate::swarm::daemon::image::servers::Server;
+use crate::swarm::daemon::image::record::Signs;
 use crate::swarm::daemon::image::{Contents, ports, repository};
 use crate::swarm::daemon::tree::normalize_path;
+use std::sync::LazyLock;
 
-/// Servers with data of their own, by the name of their images.
+/// An image that has no record is guessed to keep data if it has one of these names.
 const DATA_STORES: &str = "cassandra clickhouse cockroach couchdb elasticsearch etcd gitlab grafana influxdb jenkins kafka \
     loki mariadb meilisearch minio mongo mongodb mysql neo4j nexus3 opensearch percona portainer postgis postgres \
     postgresql prometheus qdrant solr sonarqube timescaledb zookeeper";
@@ -17,43 +18,27 @@ const DATA_STORES: &str = "cassandra clickhouse cockroach couchdb elasticsearch 
 const CACHES: &str = "dragonfly keydb memcached mosquitto nats rabbitmq redis valkey";
 /// Words in the name of an image that say only who has built the server, or how.
 const EDITIONS: &str = "alpine apache ce cp custom docker eclipse ee enterprise ha oss rpi server stack";
-/// An image that keeps a volume in one of these folders runs a database.
-const DATABASE_FOLDERS: [&str; 4] = ["/var/lib/mysql", "/var/lib/postgresql", "/data/db", "/bitnami/postgresql"];
-
-/// The variables and flags that move the data folder of a server.
-const FOLDER_SETTINGS: [&str; 9] = [
-    "$PGDATA",
-    "--datadir",
-    "--dbpath",
-    "--dir",
-    "--storage.tsdb.path",
-    "$GF_PATHS_DATA",
-    "$RABBITMQ_MNESIA_DIR",
-    "$RABBITMQ_MNESIA_BASE",
-    "$REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY",
-];
-/// The variables that make Grafana or a registry keep its data in another service.
-const BACKEND_SETTINGS: [&str; 6] = [
-    "$GF_DATABASE_HOST",
-    "$GF_DATABASE_URL",
-    "$REGISTRY_STORAGE",
-    "$REGISTRY_STORAGE_AZURE_CONTAINER",
-    "$REGISTRY_STORAGE_GCS_BUCKET",
-    "$REGISTRY_STORAGE_S3_BUCKET",
-];
-
-/// The variables with which a database's entrypoint creates the superuser, each with the server's port.
-const SERVER_VARIABLES: [(&str, u16); 6] = [
-    ("POSTGRES_PASSWORD", 5432),
-    ("POSTGRES_HOST_AUTH_METHOD", 5432),
-    ("MYSQL_ROOT_PASSWORD", 3306),
-    ("MYSQL_ALLOW_EMPTY_PASSWORD", 3306),
-    ("MARIADB_ROOT_PASSWORD", 3306),
-    ("MONGO_INITDB_ROOT_PASSWORD", 27017),
-];
 /// Programs that have the variables, the port or the folder of a database without being one.
 const COMPANIONS: &str =
     "backup backups exporter haproxy maxscale pgbouncer pgcat pgpool proxy proxysql restore router socat tunnel";
+const CONFIG_EXTENSIONS: &str = "cfg cnf conf config crt css d env hcl htaccess html htpasswd ini jar js json key log lua \
+    pem php properties py rb rules sh sock sql template tmpl toml ts txt vcl xml yaml yml";
+const CONFIG_FOLDERS: [&str; 7] =
+    ["/bin", "/docker-entrypoint-initdb.d", "/etc", "/sbin", "/usr/bin", "/usr/local/bin", "/usr/local/etc"];
+
+static SIGNS: LazyLock<Vec<&Signs>> = LazyLock::new(|| data_records().flat_map(|record| &record.signs).collect());
+
+/// Whether a path in a container is a configuration file or folder. A dot is not enough to tell, because
+/// `/srv/shop.example.org` may well be a folder.
+pub(crate) fn is_config(target: &str, contents: &Contents) -> bool {
+    let name = basename(target);
+    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
+    // A Caddyfile is a file, but /vault/file is a folder.
+    let is_file = (name.ends_with("file") && name != "file")
+        || CONFIG_EXTENSIONS.split_whitespace().any(|known| known == extension);
+    let folders = CONFIG_FOLDERS.into_iter().chain(contents.config.iter().map(|path| path.trim_end_matches('/')));
+    is_file || folders.into_iter().any(|folder| is_within(target, folder))
+}
 
 /// Whether the command-line client of a database uses this port by default.
 pub(crate) fn is_database_port(port: u16) -> bool {
@@ -137,15 +122,15 @@ impl Settings {
             .any(|name| is_listed(name, "database db mariadb mongo mongodb mysql postgres postgresql"));
         // A name is weak evidence, which another port or a volume at another folder outweighs.
         let has_other_data = self.writable.iter().any(|target| !is_within(target, "/docker-entrypoint-initdb.d"));
-        let is_server = |(variable, port): &(&str, u16)| {
-            let has_variable = self.variables().any(|(name, _)| name.trim_end_matches("_FILE") == *variable);
+        let is_server = |Signs { variables, port, .. }: &Signs| {
+            let has_variable = self.variables().any(|(name, _)| is_listed(name.trim_end_matches("_FILE"), variables));
             if self.ports.contains(port) {
                 has_variable || (is_named && self.words.is_empty())
             } else {
                 has_variable && is_named && self.ports.is_empty() && !has_other_data
             }
         };
-        SERVER_VARIABLES.iter().any(is_server) && !self.variables().any(names_server)
+        SIGNS.iter().copied().any(is_server) && !self.variables().any(names_server)
     }
 
     /// The value of a flag, or of a variable if `name` starts with `$`.
@@ -158,8 +143,33 @@ impl Settings {
         self.get("--appendonly") == Some("yes")
     }
 
+    /// Whether the command starts a router or a monitor, which has no data of its own.
+    pub fn runs_other_server(&self) -> bool {
+        self.words.iter().any(|word| is_listed(basename(word), "--sentinel mongos redis-sentinel"))
+    }
+
     pub fn names_backend(&self) -> bool {
-        BACKEND_SETTINGS.iter().filter_map(|name| self.get(name)).any(|value| value != "filesystem")
+        let names = data_records().flat_map(|record| record.backend_settings.split_whitespace());
+        names.filter_map(|name| self.get(name)).any(|value| value != "filesystem")
+    }
+
+    /// Whether a flag or a variable names a place in a writable mount.
+    fn names_mount(&self) -> bool {
+        let values = self.env.iter().chain(&self.words).filter_map(|setting| setting.rsplit('=').next());
+        let mut paths = values.filter(|value| value.starts_with('/') && !basename(value).contains('.'));
+        paths.any(|path| self.writable.iter().any(|target| is_within(path, target)))
+    }
+
+    /// Whether they, or else the name, show that an image without a record runs a data store.
+    fn suggest_store(&self, image: &str) -> Fact<bool> {
+        let has_folder = self.writable.iter().any(|target| {
+            SIGNS.iter().flat_map(|signs| signs.folders.split_whitespace()).any(|folder| is_within(target, folder))
+        });
+        if (has_folder || self.configure_database(image)) && !has_word(basename(image), COMPANIONS) {
+            return Source::StackFile.states(true);
+        }
+        let name = server_name(image);
+        Source::Guess.states(is_listed(name, DATA_STORES) || is_listed(name, CACHES))
     }
 
     /// Whether they name an SQLite database in this folder, or one without a folder.
@@ -177,19 +187,64 @@ impl Settings {
 impl Contents {
     /// Whether the server of `image`, which has these contents, keeps data.
     pub(crate) fn keeps_data(&self, image: &str, settings: &Settings) -> Fact<bool> {
-        if self.server.stateful && self.name.is_empty() {
-            return Source::Declaration.states(true);
+        if self.is_catalogued() {
+            Source::Catalogue.states(self.server.stateful)
+        } else if self.server.stateful {
+            Source::Declaration.states(true)
+        } else {
+            settings.suggest_store(image)
         }
-        if !self.name.is_empty() {
-            return Source::Catalogue.states(self.server.stateful);
+    }
+
+    /// Whether it is an application that also keeps files, rather than a database or a queue.
+    fn is_application(&self) -> bool {
+        self.server.replicable || !self.record.database.is_empty()
+    }
+
+    /// Where its server keeps its data unless a setting moves it.
+    pub(crate) fn default_folder(&self) -> Option<String> {
+        let has_declared_volume = self.is_declared && !self.volumes.is_empty();
+        match &self.record.data_folder {
+            Some(folder) if !has_declared_volume => {
+                let major = self.major_version().or_else(|| self.record.latest.clone());
+                Some(folder.replace("{major}", &major.unwrap_or_default()))
+            }
+            _ => self.volumes.last().cloned(),
         }
-        let is_database_folder = |target: &String| DATABASE_FOLDERS.iter().any(|folder| is_within(target, folder));
-        let is_database = settings.writable.iter().any(is_database_folder) || settings.configure_database(image);
-        if is_database && !has_word(basename(image), COMPANIONS) {
-            return Source::StackFile.states(true);
+    }
+
+    /// The name and the value of the setting that moves the data folder.
+    fn folder_setting<'a>(&'a self, settings: &'a Settings) -> Option<(&'a str, &'a str)> {
+        let mut names: Vec<&str> = self.record.folder_settings.split_whitespace().collect();
+        if !self.is_catalogued() {
+            // It may be built from any known server. A plain word, such as MinIO's `server`, would be weak evidence.
+            names.extend(data_records().flat_map(|record| record.folder_settings.split_whitespace()));
+            names.retain(|name| name.starts_with(['$', '-']));
         }
-        let name = server_name(image);
-        Source::Guess.states(is_listed(name, DATA_STORES) || is_listed(name, CACHES))
+        names.into_iter().find_map(|name| Some((name.trim_start_matches('$'), settings.get(name)?)))
+    }
+
+    /// Where its server keeps its data. `None` if that is unknown.
+    fn data_folder(&self, settings: &Settings) -> Option<DataFolder> {
+        if let Some((name, path)) = self.folder_setting(settings) {
+            let is_one_path = path.starts_with('/') && !path.contains([',', '{']);
+            let place = format!("the folder that {name} names");
+            return is_one_path.then(|| DataFolder { path: normalize_path(path), place });
+        }
+        let mut path = self.default_folder()?;
+        let place = self.volumes.iter().find(|volume| is_within(&path, volume)).unwrap_or(&path).clone();
+        let targets: Vec<String> = settings.writable.iter().map(|target| normalize_path(target)).collect();
+        if !targets.iter().any(|target| is_within(&path, target)) {
+            let may_be_moved = !self.is_declared && self.record.folder_settings.is_empty() && settings.names_mount();
+            if may_be_moved || targets.iter().any(|it| is_database_file(it) || *it == self.record.possible_folder) {
+                return None;
+            }
+            // An application keeps what matters in some subfolders, but a database needs all of its folder.
+            if self.is_application() {
+                path = targets.into_iter().find(|it| is_within(it, &path) && !is_config(it, self)).unwrap_or(path);
+            }
+        }
+        Some(DataFolder { path, place })
     }
 }
 
@@ -201,14 +256,18 @@ impl Container {
 
     /// Whether it is a database or a queue, rather than an application that also keeps files.
     pub(crate) fn is_data_store(&self) -> bool {
-        let is_application = self.contents.server.replicable
-            || Server::of(&self.contents).is_some_and(|server| !server.database.is_empty());
-        self.keeps_data() && !is_application
+        self.keeps_data() && !self.contents.is_application()
     }
 
     /// The folder in which its server keeps its data, if that is known.
     pub(crate) fn data_folder(&self) -> Option<String> {
-        Some(Store::of(&self.image, &self.contents, &self.settings()).folder?.path)
+        Some(self.contents.data_folder(&self.settings())?.path)
+    }
+
+    /// Whether the user has mounted something that its server could keep data in.
+    pub(crate) fn has_data_mount(&self) -> bool {
+        let mut lasting = self.spec().mounts.iter().filter(|mount| !mount.read_only && mount.kind != "tmpfs");
+        lasting.any(|mount| !is_config(&mount.target, &self.contents) && !has_word(&mount.target, "log logs run"))
     }
 
     pub(crate) fn settings(&self) -> Settings {
@@ -241,37 +300,43 @@ pub(crate) struct Store {
     pub folder: Option<DataFolder>,
     /// It is a cache or a broker, and no flag asks it to persist anything.
     pub may_be_volatile: bool,
+    /// Only a declaration says that it has state, so that state may be in memory.
+    pub may_be_in_memory: bool,
     pub is_append_only: bool,
 }
 
 impl Store {
-    /// `None` unless the container runs a data store.
+    /// `None` unless the container runs a server whose data is meant to last.
     pub fn of_container(container: &Container) -> Option<Self> {
-        container.keeps_data().then(|| Self::of(&container.image, &container.contents, &container.settings()))
+        let Container { contents, image, program, .. } = container;
+        // A known image may run another program than its server.
+        let is_other_program = contents.is_catalogued()
+            && (!contents.server.stateful || (container.runtime.assumed_server && !contents.servers.is_empty()));
+        if !program.own || is_other_program {
+            return None;
+        }
+        let settings = container.settings();
+        if !contents.keeps_data(image, &settings).value || settings.names_backend() || settings.runs_other_server() {
+            return None;
+        }
+        let store = Self::of(image, contents, &settings);
+        (!store.may_be_volatile || container.has_data_mount()).then_some(store)
     }
 
     pub fn of(image: &str, contents: &Contents, settings: &Settings) -> Self {
         let is_append_only = settings.is_append_only();
         let persists = is_append_only || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
-        let may_be_volatile = is_listed(server_name(image), CACHES) && !persists;
-        let moved = FOLDER_SETTINGS.iter().find_map(|name| Some((name.trim_start_matches('$'), settings.get(name)?)));
-        let folder = match moved {
-            Some((name, path)) => path
-                .starts_with('/')
-                .then(|| DataFolder { path: normalize_path(path), place: format!("the folder that {name} names") }),
-            None => contents.volumes.last().map(|volume| {
-                let path = match volume.as_str() {
-                    // From version 18, which is also `latest`.
-                    "/var/lib/postgresql" => {
-                        let major = contents.major_version().unwrap_or_else(|| LATEST_POSTGRES.to_string());
-                        format!("{volume}/{major}/docker")
-                    }
-                    "/var/lib/rabbitmq" => format!("{volume}/mnesia"),
-                    _ => volume.clone(),
-                };
-                DataFolder { path, place: volume.clone() }
-            }),
-        };
-        Self { source: contents.keeps_data(image, settings).source, folder, may_be_volatile, is_append_only }
+        let is_cache =
+            if contents.is_catalogued() { contents.record.is_cache } else { is_listed(server_name(image), CACHES) };
+        let source = contents.keeps_data(image, settings).source;
+        Self {
+            source,
+            folder: contents.data_folder(settings),
+            may_be_volatile: is_cache && !persists,
+            may_be_in_memory: source == Source::Declaration
+                && !contents.is_declared
+                && !settings.suggest_store(image).value,
+            is_append_only,
+        }
     }
 }

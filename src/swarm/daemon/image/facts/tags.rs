@@ -5,8 +5,6 @@ use crate::swarm::daemon::image::{Catalogue, built_in, canonical, familiar, repo
 use crate::swarm::daemon::official;
 use crate::swarm::daemon::registry::Registry;
 
-/// The names of products whose images are called otherwise.
-const PRODUCT_NAMES: [(&str, &str); 3] = [("mongodb", "mongo"), ("nodejs", "node"), ("postgresql", "postgres")];
 /// Many ordinary words are one letter away from a name of at most this length.
 const SHORT_NAME: usize = 4;
 
@@ -16,8 +14,8 @@ pub(crate) fn intended_repository(reference: &str, catalogue: &Catalogue) -> Opt
     if catalogue.described(reference).is_some() || catalogue.has_repository(name) || official::exists(name) {
         return None;
     }
-    if let Some((_, image)) = PRODUCT_NAMES.iter().find(|(product, _)| *product == name) {
-        return Some(image);
+    if let Some(image) = built_in::repositories().values().find(|image| image.record.product.as_deref() == Some(name)) {
+        return Some(&image.name);
     }
     let known = built_in::catalogue().entries().filter(|(_, image)| image.official);
     known.map(|(known, _)| repository(known)).find(|known| is_typo(name, known))

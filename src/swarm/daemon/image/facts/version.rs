@@ -2,11 +2,9 @@
 
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::image::local::pinned_id;
+use crate::swarm::daemon::image::record::Record;
 use crate::swarm::daemon::image::{Contents, familiar, repository};
 use crate::swarm::daemon::registry::digest;
-
-/// The major version of `postgres:latest`.
-pub(super) const LATEST_POSTGRES: u32 = 18;
 
 /// The numbers at the start of a tag.
 fn numbers(tag: &str) -> Vec<u32> {
@@ -23,21 +21,25 @@ pub(crate) fn is_in_ranges(tag: &str, ranges: &str) -> bool {
     ranges.any(|(first, end)| numbers(first) <= version && (end.is_empty() || version < numbers(end)))
 }
 
+/// The part of a tag that has the server's version. An extension's own version may come first, as in `2.17.2-pg16`.
+pub(crate) fn server_version<'a>(tag: &'a str, record: &'a Record) -> &'a str {
+    match &record.latest {
+        Some(latest) if matches!(tag, "latest" | "alpine") => latest,
+        _ => tag.split('-').find_map(|part| part.strip_prefix("pg")).unwrap_or(tag),
+    }
+}
+
 impl Contents {
     /// The part of the version that decides the format of the data, if the tag has it.
     pub(crate) fn major_version(&self) -> Option<String> {
-        // An extension's own version may come first, as in `2.17.2-pg16`.
-        let mut parts = self.tag.split('-');
-        let tag = parts.find_map(|part| part.strip_prefix("pg")).unwrap_or(&self.tag);
-        match (self.name.as_str(), &numbers(tag)[..]) {
-            ("postgres", []) if matches!(tag, "latest" | "alpine") => Some(LATEST_POSTGRES.to_string()),
-            ("postgres", [9]) => Some("9.6".into()),
-            ("mysql", [5]) => Some("5.7".into()),
-            ("mysql", [8]) => Some("8.4".into()),
-            ("postgres", [major @ ..=9, minor, ..]) | ("mysql", [major @ ..=8, minor, ..]) => {
+        let version = server_version(&self.tag, &self.record);
+        let mut newest = self.record.newest_minors.split_whitespace();
+        let version = newest.find(|newest| numbers(newest)[..1] == numbers(version)).unwrap_or(version);
+        match &numbers(version)[..] {
+            [major, minor, ..] if is_in_ranges(version, &self.record.two_part_majors) => {
                 Some(format!("{major}.{minor}"))
             }
-            (_, version) => version.first().map(u32::to_string),
+            numbers => numbers.first().map(u32::to_string),
         }
     }
 }
