@@ -6,7 +6,7 @@ use super::stand_in::Part;
 use crate::engine::Duration;
 use crate::swarm::daemon::image::facts::tags::intended_repository;
 use crate::swarm::daemon::image::schema::Definition;
-use crate::swarm::daemon::image::{familiar, repository, tag};
+use crate::swarm::daemon::image::{Contents, built_in, familiar, repository, tag};
 use std::collections::{BTreeMap, BTreeSet};
 use toml::{Table, Value};
 
@@ -17,12 +17,12 @@ fn image(service: &Service) -> &str {
     &service.spec.task_template.container_spec.image
 }
 
-/// Whether a service runs an application that the catalogue does not describe.
+/// Whether a service runs an application that the catalogue does not describe, whichever keys the user has set.
 fn is_unknown(cluster: &Cluster, service: &Service) -> bool {
-    let (behaviour, contents) =
-        (cluster.catalogue.behaviour(image(service)), cluster.catalogue.contents(image(service)));
+    let behaviour = cluster.catalogue.behaviour(image(service));
+    let lacks_ports = behaviour.guesses_ports || built_in::catalogue().behaviour(image(service)).guesses_ports;
     let is_misspelt = !service.is_built && intended_repository(image(service), &cluster.catalogue).is_some();
-    contents.servers.is_empty() && behaviour.guesses_ports && !behaviour.missing && !is_misspelt
+    Contents::of(image(service)).servers.is_empty() && lacks_ports && !behaviour.missing && !is_misspelt
 }
 
 /// Whether a probe would run before [`TIME_TO_LISTEN`] is over. Our guess must not make a health check fail.
@@ -33,7 +33,9 @@ fn is_probed_early(service: &Service) -> bool {
 /// Whether the time to listen applies to a service. It is irrelevant if the stack has a health check that takes longer.
 pub(super) fn starts_late(cluster: &Cluster, service: &Service) -> bool {
     // Without a test, the settings tune the image's own health check.
-    is_unknown(cluster, service) && !service.has_health_check()
+    is_unknown(cluster, service)
+        && !service.has_health_check()
+        && cluster.catalogue.behaviour(image(service)).healthcheck.is_none()
 }
 
 /// The user's tables, with a time to listen and the ports that the stack relies on for each unknown image.
@@ -59,7 +61,7 @@ pub(super) fn tables(cluster: &Cluster, services: &[Service]) -> Table {
                 ports.extend(cluster.catalogue.behaviour(&service.image).listen.iter().copied());
             }
         }
-        if !ports.is_empty() {
+        if !ports.is_empty() && cluster.catalogue.behaviour(&name).guesses_ports {
             table
                 .entry("expose")
                 .or_insert_with(|| ports.into_iter().map(|port: u16| i64::from(port)).collect::<Vec<_>>().into());

@@ -57,7 +57,9 @@ pub(super) fn may_open(service: &Service, container: &Container, port: u16) -> b
         || container.files.iter().any(|file| is_mentioned(&String::from_utf8_lossy(&file.content)))
         || spec.mounts.iter().any(|mount| mount.kind == "volume" && is_config(&mount.target, contents))
         || service.unknown_paths.iter().any(|path| is_config(path, contents));
-    let is_stated = container.ports.is_some();
+    // Beside the port that its command names, the user's code may open others, as a debugger does.
+    let serves = published_ports(container).iter().any(|(_, target)| container.listens((*target).into()));
+    let is_stated = container.ports.is_some() && !(serves && container.behaviour.guesses_ports);
     is_configured || (!is_stated && (!is_original || container.runtime.assumed_server))
 }
 

@@ -171,7 +171,7 @@ impl Engine {
             Launch::Server | Launch::Waits | Launch::Script => {}
         }
         if program.own {
-            container.configure_ports(argv, &self.paths);
+            container.configure_ports(argv, &self.paths, self.rules);
         }
         runtime.argv = (program.words.clone(), skipped);
         (container.script, container.said) = (launch == Launch::Script, Arc::default());
@@ -216,7 +216,7 @@ impl Engine {
         }
         if let Some((argv, replaces_shell)) = progress.server {
             Arc::make_mut(&mut container.program).serve(&container.behaviour);
-            container.configure_ports(&argv, &self.paths);
+            container.configure_ports(&argv, &self.paths, self.rules);
             container.runtime.serving_since = Some(cx.now);
             container.runtime.assumed_server = !container.contents.is_server(&argv[0]);
             if replaces_shell {

@@ -8,7 +8,8 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::shell::{self, Exec, Pid, Stream, System};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::daemon::image::{ImageBehaviour, built_in, familiar, without_digest};
+use crate::swarm::daemon::image::facts::Source;
+use crate::swarm::daemon::image::{DEFAULT_COMMAND, ImageBehaviour, built_in, familiar, without_digest};
 use crate::swarm::daemon::program::is_last_command;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::network::connection::Outcome;
@@ -350,7 +351,7 @@ impl<'a> Step<'a, '_> {
         );
         if is_local
             && self.exec.role == Role::HealthCheck
-            && self.runs_unknown_server()
+            && self.may_open_any_port()
             && !container.listens(port.into())
         {
             self.progress.assumed_port = Some(port);
@@ -358,10 +359,25 @@ impl<'a> Step<'a, '_> {
         }
     }
 
+    /// Whether nothing states all the ports of the container's server. A stack file often exposes only some.
+    fn may_open_any_port(&self) -> bool {
+        if !self.machine.files.cx.engine.rules.guesses_yield_to_facts {
+            return self.runs_unknown_server();
+        }
+        let container = self.container();
+        let is_unknown = !container.contents.is_catalogued() || container.runtime.assumed_server;
+        container.program.own && is_unknown && matches!(container.port_source(), Source::Guess | Source::StackFile)
+    }
+
     /// Whether the container runs a server that neither the catalogue nor the user has described.
     fn runs_unknown_server(&self) -> bool {
         let container = self.container();
-        let unknown = container.contents.name.is_empty() && *container.behaviour == ImageBehaviour::default();
+        let Container { behaviour, contents, .. } = container;
+        let unknown = if self.machine.files.cx.engine.rules.guesses_yield_to_facts {
+            !contents.is_catalogued() && contents.cmd.is_empty() && *behaviour.command == *DEFAULT_COMMAND
+        } else {
+            contents.name.is_empty() && **behaviour == ImageBehaviour::default()
+        };
         container.program.own && (unknown || container.runtime.assumed_server)
     }
 

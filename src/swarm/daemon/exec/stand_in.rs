@@ -81,6 +81,12 @@ impl Step<'_, '_> {
     /// the image's server; returns whether that happened.
     fn recover_from_unknown_file(&mut self) -> bool {
         let Some(path) = self.machine.unknown_path.take() else { return false };
+        let may_be_written = self.container().contents.skipped_run && self.container().contents.may_differ(&path);
+        let rules = self.machine.files.cx.engine.rules;
+        if self.exec.role == Role::HealthCheck && may_be_written && rules.checks_allow_for_skipped_run {
+            self.process.unmodelled = true;
+            return false;
+        }
         let container = self.container();
         let image = self.image();
         let wrote_stderr = self.progress.output.iter().any(|(stderr, _)| *stderr);

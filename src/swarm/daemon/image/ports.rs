@@ -8,6 +8,7 @@ use crate::swarm::daemon::Container;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::{Tree, normalize_path};
 use crate::swarm::requests::programs::Probe;
+use crate::swarm::rules::Rules;
 
 /// The extensions of servers' configuration files, and the names of those that have none.
 const SETTINGS_FILES: &str = "Caddyfile cfg cnf conf config hcl ini json properties template toml xml yaml yml";
@@ -201,7 +202,7 @@ impl Container {
     }
 
     /// Decides where the server listens, given the command that starts it.
-    pub(crate) fn configure_ports(&mut self, words: &[String], disk: &HostFileSystem) {
+    pub(crate) fn configure_ports(&mut self, words: &[String], disk: &HostFileSystem, rules: Rules) {
         let image = &self.contents;
         self.loopback_ports = Vec::new();
         if image.port_options.is_empty() && image.port_directives.is_empty() && image.protocol.is_empty() {
@@ -255,8 +256,11 @@ impl Container {
             self.ports = None;
             return;
         }
+        // A flag states the port, whereas an application may ignore a variable such as PORT.
+        let has_flag = chosen_by_option && image.port_options.iter().any(|it| !values(it, words, &[]).is_empty());
+        let is_stated = self.has_fixed_ports() || (has_flag && rules.guesses_yield_to_facts);
         // A configuration that the lab cannot interpret may open any of the published ports.
-        if (guesses_ports && !self.has_fixed_ports()) || (main.is_empty() && extra.is_empty()) {
+        if (guesses_ports && !is_stated) || (main.is_empty() && extra.is_empty()) {
             extra.extend(self.published_target_ports());
         }
         let defaults = self.behaviour.listen.iter().skip(usize::from(!main.is_empty()));
