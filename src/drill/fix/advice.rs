@@ -151,6 +151,14 @@ impl Advisor<'_> {
             "data-split" if service.is_global() && service.orders_certificates() => hint(Vec::new()),
             "volume-left-behind" | "data-split" => {
                 let mut fixes = pin::fixes(self.drill, service, &result.hosts_before);
+                // On one node, start-first would run two servers on the same data.
+                let orders = [self.stop_first(ORDER), self.stop_first(ROLLBACK_ORDER)].concat();
+                if let Some(order) = self.fix(&orders).filter(|_| service.role.exclusive) {
+                    for fix in &mut fixes {
+                        fix.summary += &format!(", and {}, because start-first runs two servers", order.summary);
+                        fix.edits.extend(order.edits.iter().cloned());
+                    }
+                }
                 if service.data.iter().any(|mount| mount.shared && mount.writable) {
                     let reason =
                         "its other data is shared so that it can move, which a pin prevents; share this data too";
