@@ -157,6 +157,19 @@ impl Condition {
         Self::parse_in_scope(source, Scope::Scenario)
     }
 
+    /// Parses a scenario's `always` or `eventually`, which may also call `before`.
+    pub(crate) fn of_period(source: &str) -> Result<Self, ConditionError> {
+        Self::parse_in_scope(source, Scope::Period)
+    }
+
+    /// The condition for a period that begins with the state `start`. `None` unless it has an unresolved `before`.
+    pub(crate) fn beginning_with(&self, start: &dyn View) -> Option<Self> {
+        if !groups::contains(&self.tree, &|kind| matches!(kind, syntax::Kind::Before(_))) {
+            return None;
+        }
+        Some(Self::new(&self.source, check::before::resolved(&self.source, start)?))
+    }
+
     fn parse_in_scope(source: &str, scope: Scope) -> Result<Self, ConditionError> {
         Ok(Self::new(source, check::check_condition(source, scope)?))
     }
@@ -219,7 +232,7 @@ impl Condition {
 
     /// The same condition about the replicas that really run. `None` unless it reads a service's `running`.
     pub(crate) fn with_live_counts(&self) -> Option<Self> {
-        Self::of_scenario(&lint::with_live_counts(&self.tree, &self.source)?).ok()
+        Self::of_period(&lint::with_live_counts(&self.tree, &self.source)?).ok()
     }
 
     /// Whether it reads containers, requests or ports, which do not depend on what the managers report.

@@ -2,6 +2,8 @@
 //!
 //! Fields are checked against the schema in `observe`. Object names, such as a service's, are data and are not checked.
 
+pub(super) mod before;
+
 use cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 use regex::RegexBuilder;
 
@@ -11,7 +13,7 @@ use super::syntax::{SCORE_FUNCTIONS, Scope, first_world_access, macro_named, ope
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
-use crate::observe::{LIVE, Object, REQUESTS, USAGE, nearest, roots};
+use crate::observe::{LIVE, Object, REQUESTS, USAGE, View, nearest, roots};
 use std::collections::BTreeMap;
 
 type Checked = Result<(Node, Type), ConditionError>;
@@ -22,6 +24,8 @@ struct Checker<'a> {
     /// The variables of the enclosing macros, innermost last.
     locals: Vec<(String, Type)>,
     scope: Scope,
+    /// The state at the start of the period, once that has begun.
+    start: Option<&'a dyn View>,
 }
 
 /// Stack for parsing and checking the deepest permitted condition in an unoptimised build. Only the pages that are used
@@ -31,7 +35,7 @@ const PARSER_STACK: usize = 64 << 20;
 fn parse_and_check(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> Result<(Node, Type), ConditionError> {
     stacker::grow(PARSER_STACK, || {
         let (tree, ranges) = parse::parse(source)?;
-        Checker { ranges: &ranges, source, locals, scope }.expression(&tree)
+        Checker { ranges: &ranges, source, locals, scope, start: None }.expression(&tree)
     })
 }
 
@@ -462,10 +466,13 @@ impl Checker<'_> {
 
     fn function(&mut self, node: &IdedExpr, span: Range, call: &CallExpr) -> Checked {
         let name = call.func_name.as_str();
+        if name == "before" {
+            return self.before(span, call);
+        }
         let extra: &[FunctionDoc] = match self.scope {
             Scope::Lesson => STEP_FUNCTIONS,
             Scope::Score => SCORE_FUNCTIONS,
-            Scope::Prompt | Scope::Scenario => &[],
+            Scope::Prompt | Scope::Scenario | Scope::Period => &[],
         };
         let Some(doc) = FUNCTIONS.iter().chain(extra).find(|doc| doc.name == name) else {
             let message = match STEP_FUNCTIONS.iter().any(|doc| doc.name == name) {
@@ -504,14 +511,6 @@ impl Checker<'_> {
             types.push(ty);
         }
         let method = call.target.is_some();
-        if name == "before" {
-            return match (args.pop(), types.pop()) {
-                (Some(node), Some(ty)) if args.is_empty() && !method => {
-                    Ok((Node { kind: Kind::Before(Box::new(node)), span }, ty))
-                }
-                _ => Err(error_at(span, "`before` takes exactly one argument".into(), form())),
-            };
-        }
         if !method && let Some(query) = Query::named(name) {
             let result_type = query.check(&args, &types).map_err(|message| error_at(span, message, form()))?;
             return Ok((Node { kind: Kind::Call(Function::Query(query), args), span }, result_type));
@@ -559,7 +558,7 @@ impl Checker<'_> {
                 let function = if name == "capacity" { Function::Capacity } else { Function::Reserved };
                 (function, !method && matches!(types.len(), 1 | 2) && all_text(&types), Type::Number)
             }
-            "load" if self.scope != Scope::Scenario => {
+            "load" if !matches!(self.scope, Scope::Scenario | Scope::Period) => {
                 let message = "`load` is only available in a scenario's expectations and measures".into();
                 return Err(error_at(span, message, Some("use `requests` for the totals of all loads".into())));
             }

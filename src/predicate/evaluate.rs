@@ -319,6 +319,7 @@ impl<'a> Evaluator<'a> {
                 }
                 other => Err(format!("`matches` requires a string, found {}", other.noun())),
             },
+            Kind::Earlier(value) => value.clone(),
             Kind::Before(of) => {
                 let mut past = match self.step_start.take() {
                     Some(past) => past,

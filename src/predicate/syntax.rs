@@ -23,6 +23,8 @@ pub(super) enum Scope {
     Score,
     /// Recordings do not store step names, so `load(STEP)` must not be able to affect a run through `wait until`.
     Scenario,
+    /// An expectation of a scenario that covers a period, so that `before` has a meaning.
+    Period,
 }
 
 /// An expression with its source range.
@@ -63,6 +65,8 @@ pub(super) enum Kind {
     Matches(Box<Node>, Regex),
     /// `before(value)`
     Before(Box<Node>),
+    /// `before(value)` once its period has begun: the value, or why it was unknown.
+    Earlier(Result<Value, String>),
     Call(Function, Vec<Node>),
 }
 
@@ -223,9 +227,13 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
     doc("load", "load(STEP)", "`requests` for one named step; only in a scenario's expectations and measures"),
 ];
 
-/// Additional functions that are available only in lesson steps.
+/// Additional functions that are available in lesson steps. A scenario has only `before`.
 pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
-    doc("before", "before(VALUE)", "the value at the start of the step"),
+    doc(
+        "before",
+        "before(VALUE)",
+        "the value at the start of the step; in a scenario's `always` or `eventually`, the value at `from`",
+    ),
     doc("ran", "ran(COMMAND)", "whether a matching command has succeeded during the step"),
     doc(
         "refused",
@@ -315,7 +323,7 @@ pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
 /// Visits a node's children from left to right.
 pub(super) fn visit_children<'a>(node: &'a Node, visit: &mut dyn FnMut(&'a Node)) {
     match &node.kind {
-        Kind::Literal(_) | Kind::Root(_) | Kind::Local(_) => {}
+        Kind::Literal(_) | Kind::Earlier(_) | Kind::Root(_) | Kind::Local(_) => {}
         Kind::Field(a, _)
         | Kind::Has(a, _)
         | Kind::Not(a)

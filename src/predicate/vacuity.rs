@@ -4,6 +4,7 @@ use super::evaluate::Evaluator;
 use super::explain::text;
 use super::groups::contains;
 use super::syntax::{Function, Kind, Macro, Node, visit_children};
+use super::value::Value;
 
 pub(super) struct Vacuity<'a> {
     pub(super) evaluator: Evaluator<'a>,
@@ -87,6 +88,7 @@ impl Vacuity<'_> {
             Kind::Macro { kind: Macro::All, target, .. } => {
                 self.evaluator.has_empty_range(node).then(|| self.describe_empty(target))
             }
+            Kind::Earlier(Ok(Value::List(list))) if list.is_empty() => Some(self.describe_empty(node)),
             Kind::Macro { .. } => None,
             _ => {
                 let mut reason = None;

@@ -238,7 +238,10 @@ fn expectation(file: &File, table: Table, duration: Duration) -> Option<Expectat
         }
     };
     table.done();
-    let condition = condition(file, &text)?;
+    let condition = match when {
+        When::At(_) => condition(file, &text)?,
+        _ => report_parse_error(file, &text, Condition::of_period(&text.text))?,
+    };
     let name = name.map_or_else(|| text.text.trim().to_string(), |name| name.text);
     Some(Expectation { name, when, condition })
 }

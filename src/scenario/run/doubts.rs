@@ -62,6 +62,12 @@ impl StaleCount {
         })
     }
 
+    pub(super) fn begin_period(&mut self, start: &WorldView<'_>) {
+        if let Some(live) = self.live.beginning_with(start) {
+            self.live = live;
+        }
+    }
+
     pub(crate) fn check(&self, view: WorldView<'_>) -> Option<Doubt> {
         view.0.env.injections().next()?;
         let is_dark = |service: &String| live::is_only_reported(view, service);

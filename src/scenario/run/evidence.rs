@@ -76,7 +76,7 @@ pub(crate) struct Evidence {
     requests: Option<(u64, u64)>,
     /// The condition's claims about requests, each with the failures that it left out at the last true verdict.
     traffic: Vec<(Claim, Option<Doubt>)>,
-    stale_count: Option<StaleCount>,
+    pub(super) stale_count: Option<StaleCount>,
     was_stale: Option<Doubt>,
     /// Set if the condition was awaited and held at once.
     pub(crate) relapse: Option<Relapse>,

@@ -249,6 +249,9 @@ impl<'a> Runner<'a> {
                 // The newly scheduled step may be due before `next_stop`.
                 continue;
             }
+            if self.check_times.contains(&next_stop) {
+                self.begin_periods(session, next_stop);
+            }
             self.check_times.retain(|at| *at > next_stop);
             while let Some(&(at, step)) = self.schedule.first()
                 && at <= next_stop
@@ -263,6 +266,21 @@ impl<'a> Runner<'a> {
             self.collect(session);
             if !proceed(session) || next_stop >= end {
                 return Ok(());
+            }
+        }
+    }
+
+    /// Resolves `before` in the expectations whose period begins at `at`, ahead of the steps of that instant.
+    fn begin_periods(&mut self, session: &Session, at: Time) {
+        let view = WorldView(session.world());
+        for (index, watcher) in self.watchers.iter_mut().enumerate() {
+            if self.judges[index].span().0 == at
+                && let Some(condition) = watcher.condition().beginning_with(&view)
+            {
+                *watcher = Watcher::new(condition);
+                if let Some(count) = &mut self.evidence[index].stale_count {
+                    count.begin_period(&view);
+                }
             }
         }
     }
