@@ -9,6 +9,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Mode, NodeState, UpdateState};
+use crate::swarm::world::databases::History;
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{AnyFault, FaultRole};
 use crate::swarm::world::{Fault, World};
@@ -85,7 +86,12 @@ pub(crate) fn describe_all<'a>(
     let mut groups: Vec<(_, Vec<&TraceEvent>)> = Vec::new();
     let mut records = records.into_iter().peekable();
     while let Some(record) = records.next() {
-        if let (TraceEvent::Task { service, .. }, Some(event)) = (&record.what, TaskEvent::of(&record.what)) {
+        if let (TraceEvent::Task { id, service, .. }, Some(event)) = (&record.what, TaskEvent::of(&record.what)) {
+            if event == TaskEvent::Running
+                && let Some(change) = world.env.databases.changes.get(id)
+            {
+                lines.push(Description { text: data_change(world, change), reason: None });
+            }
             let key = (event, service, task_reason(world, record));
             match groups.iter_mut().find(|(group_key, _)| *group_key == key) {
                 Some((_, tasks)) => tasks.push(&record.what),
@@ -124,6 +130,17 @@ pub(crate) fn describe_all<'a>(
         lines.push(Description { text: task::headline(event, service, &tasks), reason });
     }
     lines
+}
+
+/// Says that a task has lost its data, or has got it back.
+pub(crate) fn data_change(world: &World, History { expected, latest, losses }: &History) -> Text {
+    let task = super::words::docker_name_of(&latest.task);
+    let node = world.env.name(latest.host);
+    match &expected.database.source {
+        _ if *losses == 0 => t!(event_data_back, task, node),
+        Some(source) => t!(event_data_left, task, node, source, origin = world.env.name(expected.host)),
+        None => t!(event_data_lost, task, node),
+    }
 }
 
 /// A daemon error without the gRPC and TLS errors that wrap it. `why` and the trace keep the full text.

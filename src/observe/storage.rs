@@ -40,22 +40,11 @@ pub(crate) fn open_databases(world: &World, service: &str) -> Vec<String> {
     for host in world.hosts() {
         for container in host.engine.containers.values() {
             if container.runs() && container.task().is_some_and(|task| *task.service_name == *service) {
-                identities.extend(open_database(host, container));
+                identities.extend(host.engine.database_of(container).map(|database| database.identity));
             }
         }
     }
     identities
-}
-
-fn open_database(host: &Host, container: &Container) -> Option<String> {
-    let data = container.runtime.data.as_ref()?;
-    if let Some(database) = data.database(&host.engine.paths) {
-        return Some(database.id.to_owned());
-    }
-    // The lab writes no files to shared storage. Any other database without a file lasts as long as its container.
-    let mut shared = DataMount::of_container(host, container).into_iter().filter(|mount| mount.scope == Scope::Shared);
-    let holder = shared.find(|mount| data.on_disk.as_ref().is_some_and(|path| path.starts_with(&mount.path)));
-    Some(holder.map_or_else(|| container.id.text(), |mount| mount.source))
 }
 
 /// A writable mount that holds data.

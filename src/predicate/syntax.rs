@@ -285,7 +285,7 @@ pub fn documentation() -> String {
     let mut out = String::from("| Function | Result |\n| --- | --- |\n");
     let row = |function: &FunctionDoc| format!("| `{}` | {} |\n", function.form, function.about);
     out.extend(FUNCTIONS.iter().map(row));
-    out += "\nOnly in lesson steps:\n\n| Function | Result |\n| --- | --- |\n";
+    out += "\nOnly in lesson steps, except for `before`:\n\n| Function | Result |\n| --- | --- |\n";
     out.extend(STEP_FUNCTIONS.iter().map(row));
     out
 }

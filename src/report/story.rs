@@ -4,6 +4,7 @@ use super::LogEntry;
 use super::progress::without_frames;
 use super::restarts::RestartLoops;
 use crate::engine::{Duration, EventId, Record, Time};
+use crate::i18n::Text;
 use crate::observe::events::{TaskEvent, describe_all, is_raft_event};
 use crate::scenario::run::{Run, faults};
 use crate::session::StepCommands;
@@ -121,6 +122,8 @@ fn describe_event(world: &World, records: &[&Record<TraceEvent>]) -> Vec<Line> {
         }
         seen.push(tone);
         for line in describe_all(world, records.iter().copied().filter(|record| Tone::of(&record.what) == tone)) {
+            let is_loss = matches!(line.text, Text::Message("event_data_left" | "event_data_lost", _));
+            let tone = if is_loss { Tone::Bad } else { tone };
             let cause = line.reason.map(|reason| reason.to_string());
             lines.push((LogEntry { at: records[0].at, text: line.text.to_string(), cause }, tone));
         }

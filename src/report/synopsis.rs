@@ -6,6 +6,7 @@ use super::story::Verbosity;
 use super::text::escaped;
 use crate::engine::{Duration, Time};
 use crate::observe::assessment::Tone;
+use crate::observe::events::data_change;
 use crate::scenario::Outcome;
 use crate::scenario::run::faults;
 use crate::scenario::run::verdicts::{VerdictChange, VerdictLog};
@@ -58,6 +59,8 @@ impl Synopsis {
         causes.sort();
         events.extend(reactions::of_cluster(world, verdicts, &causes));
         events.extend(reactions::of_tasks(world, &causes));
+        let changes = world.env.databases.changes.values();
+        events.extend(changes.map(|change| (change.latest.at, data_change(world, change).to_string())));
         let gap = if verbosity == Verbosity::Full { Duration::ZERO } else { RECURRENCE };
         events.extend(verdict_events("Control plane", &verdicts.control_plane, &causes, gap));
         events.extend(verdict_events("Services", after_start_up(&verdicts.services), &causes, gap));
@@ -65,7 +68,17 @@ impl Synopsis {
         // Within one displayed time, causes stay before their effects.
         events.sort_by_key(|(at, _)| brief(*at));
 
-        let conclusions = [caveats(verdicts), vec![clients(world)], unmet_checks(trial)].concat();
+        let mut conclusions = [caveats(verdicts), vec![clients(world)], unmet_checks(trial)].concat();
+        // The rows that are left out must not hide a loss.
+        let losses = world.env.databases.changes.values().filter(|change| change.losses > 0);
+        if events.len() > MAX_EVENTS
+            && let Some(first) = losses.min_by_key(|change| change.latest.at)
+        {
+            conclusions.insert(
+                0,
+                format!("{} (at {})", clipped(&data_change(world, first).to_string()), brief(first.latest.at)),
+            );
+        }
         let failure = trial.decisive().find_map(|finding| finding.inspect_at);
         let harm = verdicts.services.iter().chain(&verdicts.control_plane).filter(|it| it.tone >= Tone::Warning);
         let worst = harm.rev().max_by_key(|change| change.tone).map(|change| change.at);

@@ -113,6 +113,8 @@ pub(super) enum Output {
     Engine(Box<EngineOutbox>),
     /// Remove a container in a separate step, so that event subscribers see each removal separately.
     Remove(ContainerId),
+    /// A user has removed this volume.
+    VolumeRemoved(String),
     /// Get a container's overlay addresses from the managers, and then repeat the request.
     Attach(RequestId, AttachCall),
     /// Release a container's address on an overlay network.

@@ -11,6 +11,7 @@ mod autoscaling;
 pub mod check;
 pub(crate) mod cluster;
 mod daemon;
+pub(crate) mod databases;
 pub(crate) mod dataplane;
 mod detail;
 mod disk;
@@ -155,6 +156,7 @@ pub struct Env {
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
     details: Trace<detail::Detail>,
+    pub(crate) databases: Arc<databases::Databases>,
     edits: Arc<VecDeque<edits::Edit>>,
     /// Those of an earlier model while an attempt that was begun with it is replayed or resumed.
     pub(crate) rules: Rules,

@@ -57,7 +57,7 @@ use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskKey};
 use crate::swarm::rules::Rules;
 pub(crate) use command::Gap;
 pub use container::{Container, ContainerState, Owner, Standalone};
-pub(crate) use database::{DataPhase, Database};
+pub(crate) use database::{DataPhase, Database, OpenDatabase};
 pub use events::{EngineEvent, EventNetwork, EventSubject, container_subject, exec_line};
 pub use exec::RunningExec;
 use follow::LogFollowers;
@@ -183,6 +183,8 @@ pub struct Engine {
     last_number: u32,
     memory: memory::HostMemory,
     data_folders: database::DataFolders,
+    /// The tasks whose database has become ready for clients in this step.
+    pub(in crate::swarm) opened: Vec<(Arc<Task>, OpenDatabase)>,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.
     pub(crate) assumptions: Vec<crate::i18n::Text>,
     /// Network attachments, secrets and configs received from the managers.

@@ -254,6 +254,7 @@ impl Daemon<'_> {
             return Err(ApiError::new(409, text).into());
         }
         self.engine.forget_volume(name);
+        self.outputs.push(super::Output::VolumeRemoved(name.to_owned()));
         let event = self.volume_event("destroy", name);
         self.events_happened(vec![event]);
         Ok(Response::Done)
@@ -280,6 +281,7 @@ impl Daemon<'_> {
         let mut reclaimed = 0;
         for name in &unused {
             reclaimed += self.engine.forget_volume(name).unwrap_or_default() as i64;
+            self.outputs.push(super::Output::VolumeRemoved(name.clone()));
             let event = self.volume_event("destroy", name);
             self.events_happened(vec![event]);
         }

@@ -52,6 +52,7 @@ impl Host {
             Output::Reply(to, response) => env.reply(to, response),
             Output::Engine(out) => self.engine_outputs(out, env),
             Output::Remove(id) => self.engine_do(env, |engine, cx, out| engine.remove(id, false, cx, out)),
+            Output::VolumeRemoved(name) => Arc::make_mut(&mut env.databases).give_up(self.id, &name),
             Output::Attach(request_id, call) => self.attach(request_id, call, env),
             Output::Detach(container, network) => self.detach(container, Some(network), env),
             Output::EventTimer(at) => _ = env.kernel.schedule(at, Event::Engine(self.id, EngineTimer::EventsOver)),

@@ -5,6 +5,7 @@ use super::record::TraceEvent;
 use super::{Env, Host};
 use crate::swarm::agent::Outcome;
 use crate::swarm::daemon::{ContainerEvent, Engine, EngineContext, EngineOutbox};
+use std::sync::Arc;
 
 impl Host {
     /// Runs one step of the engine and executes its outputs.
@@ -35,6 +36,9 @@ impl Host {
                 }
                 ContainerEvent::Health(name, healthy) => TraceEvent::ContainerHealth { host: self.id, name, healthy },
             });
+        }
+        while let Some((task, database)) = self.engine.opened.pop() {
+            Arc::make_mut(&mut env.databases).record(self, task, database, env.kernel.now());
         }
         for (client, number, response) in out.answers.drain(..) {
             env.answer(client, number, response.map_err(Into::into));

@@ -239,6 +239,7 @@ impl World {
             proposals: 0,
             calls: 0,
             request_cause: None,
+            databases: Arc::default(),
             details: Trace::new(0, |_| true),
             edits: Arc::default(),
             rules: Rules::CURRENT,

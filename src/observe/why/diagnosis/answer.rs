@@ -28,7 +28,7 @@ pub(super) struct Answer<'a> {
 
 impl Answer<'_> {
     pub(super) fn of(&self, mut findings: Vec<Finding>) -> Explanation {
-        findings.sort_by_key(|finding| (finding.severity, finding.is_past, finding.is_setting));
+        findings.sort_by_key(|finding| (finding.severity, !finding.is_data_loss, finding.is_past, finding.is_setting));
         let mut causes = BTreeSet::new();
         findings.retain(|finding| causes.insert(finding.cause.to_string()));
         let mut findings = with_notes_merged(findings).into_iter();

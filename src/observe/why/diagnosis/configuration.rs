@@ -9,6 +9,7 @@ use crate::swarm::object::{Mode, Node, Service, TaskState};
 
 pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     without_tasks,
+    storage::lost_data,
     ports::wrong_target,
     proxy::api_client_on_worker,
     proxy::traefik,
@@ -26,11 +27,13 @@ pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     image::stale_tag,
     update::skipped,
     replicas::not_stopped,
+    replicas::stray_container,
     request::lost_during_update,
     |cx, service| replicas::drained_at_once(cx, service, None),
     eviction::recent,
     stack::overridden,
     storage::anonymous_volume,
+    storage::unmounted_folder,
     storage::separate_binds,
     placement::uneven,
     request::masked_source,

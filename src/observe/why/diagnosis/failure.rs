@@ -5,6 +5,7 @@ use super::finding::{Finding, Severity, between, shortened, some_of};
 use super::{exit, image, network, node, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
+use crate::observe::storage::{is_config, last_name};
 use crate::observe::words::docker_name_of;
 use crate::shell::quote;
 use crate::swarm::daemon::engine::networking::bound_ports;
@@ -234,6 +235,11 @@ fn missing_bind_source(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Findin
     let mut holders: Vec<&Host> = cx.hosts().filter(|other| other.engine.paths.has(path)).collect();
     if holders.is_empty() {
         let finding = Finding::error(t!(cause_bind_missing, name = failure.name, path, node = host.name));
+        if may_be_file(cx, failure, path) && cx.world.env.rules.lost_data_is_reported {
+            return Some(
+                finding.advise(t!(next_copy_file)).run(failure.service.and_then(|service| cx.inspect(service))),
+            );
+        }
         return Some(finding.advise(t!(next_create_path)).run(cx.on(host, &format!("mkdir -p {}", quote(path)))));
     }
     // An empty directory in place of the existing one would only hide the problem.
@@ -248,6 +254,19 @@ fn missing_bind_source(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Findin
         cx.update(service, &format!("--constraint-add node.hostname=={}", holder.name))
     });
     Some(finding.advise(t!(next_copy_or_pin)).run(pin.or_else(|| cx.on(holders[0], &format!("ls -l {}", quote(path))))))
+}
+
+/// Whether either name of a bind mount suggests a file, or settings that an empty directory would hide.
+fn may_be_file(cx: &Context<'_>, failure: &Failure<'_>, source: &str) -> bool {
+    let spec = failure.task.map(|task| &task.spec.api.container_spec).or(failure.container.map(Container::spec));
+    let contents = cx.world.env.catalogue.contents(spec.map_or("", |spec| &spec.image));
+    let mounts = spec.iter().flat_map(|spec| &spec.mounts).filter(|mount| mount.source == source);
+    let mut paths = mounts.map(|mount| mount.target.as_str()).chain([source]);
+    paths.any(|path| {
+        last_name(path).contains('.')
+            || is_config(path, &contents)
+            || ["/secrets/", "/.ssh/"].iter().any(|it| path.contains(it))
+    })
 }
 
 /// Whether all of a service's tasks could run on one host, with all of their bind mounts.

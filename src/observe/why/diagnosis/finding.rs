@@ -49,6 +49,8 @@ pub(super) struct Finding {
     pub(super) is_setting: bool,
     /// It describes a past event, so findings about the present precede it.
     pub(super) is_past: bool,
+    /// It says that clients no longer reach their data, which an answer states first.
+    pub(super) is_data_loss: bool,
     /// When the failed command that it explains was typed.
     pub(super) typed_at: Option<Time>,
     /// The advice and the command that undo a setting.
@@ -80,6 +82,7 @@ impl Finding {
             level: None,
             is_setting: false,
             is_past: false,
+            is_data_loss: false,
             typed_at: None,
             reversal: None,
         }

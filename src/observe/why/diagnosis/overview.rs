@@ -36,7 +36,12 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
                 let Finding { observations, remaining, .. } = finding;
                 finding = Finding { observations, remaining, ..entry.finding.clone() };
             }
-            let causes = other_causes(assessment, &entry, &finding);
+            let loss = data_loss(assessment).filter(|loss| !loss.finding.has_cause_of(&entry.finding)).map(reference);
+            let mut causes = other_causes(assessment, &entry, &finding);
+            if let Some(loss) = loss {
+                causes.retain(|cause| *cause != loss);
+                out.note(loss);
+            }
             if causes.is_empty() && finding.change.is_none() && finding.remaining.is_none() {
                 // Nothing else would explain why a sequence of repairs reverses these.
                 finding.observations.append(&mut finding.reversed);
@@ -86,10 +91,19 @@ fn is_healthy(assessment: &Assessment) -> bool {
     has_swarm(assessment) && assessment.level == Level::Healthy && assessment.services.tone <= Tone::Good
 }
 
+fn data_loss(assessment: &Assessment) -> Option<&Entry> {
+    assessment.entries.iter().find(|entry| entry.finding.is_data_loss)
+}
+
 /// The entry to lead with: what fails requests, and otherwise the most harmful.
 fn leading(cx: &Context<'_>, assessment: &Assessment) -> Option<Entry> {
     let ranked = assessment.ranked();
-    let first = *ranked.first()?;
+    let mut first = *ranked.first()?;
+    // Data that is gone stays gone. It is stated first anyway, and must not take the place of a fault that has a repair.
+    if first.finding.is("cause_data_lost") {
+        let mut others = ranked.iter().filter(|entry| entry.subject != first.subject && !entry.finding.is_data_loss);
+        first = others.find(|entry| entry.level >= Level::AtRisk || entry.is_attempt()).unwrap_or(&first);
+    }
     if is_healthy(assessment) {
         return first.is_attempt().then(|| first.clone());
     }

@@ -125,6 +125,21 @@ pub(super) fn not_stopped(cx: &Context<'_>, service: &Service) -> Option<Finding
     Some(finding.run(format!("why {node}")))
 }
 
+/// Someone has restarted the container of a task, which Swarm has replaced meanwhile.
+pub(super) fn stray_container(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let mut ended = cx
+        .tasks(service)
+        .filter(|task| matches!(task.status.state, TaskState::Complete | TaskState::Failed | TaskState::Shutdown));
+    let (task, container) = ended.find_map(|task| Some((task, cx.container_of(task).filter(|it| it.runs())?)))?;
+    let host = cx.host_of(task).filter(|_| cx.world.env.rules.lost_data_is_reported)?;
+    let finding = Finding::warning(t!(cause_stray_container, service = service.name(), node = host.name));
+    Some(
+        finding
+            .advise(t!(next_stop_stray))
+            .run(cx.docker_on(host, &format!("docker stop {}", &container.id.text()[..12]))),
+    )
+}
+
 fn runs_twice(cx: &Context<'_>, service: &Service, old: &Task) -> Option<Finding> {
     cx.container_of(old).filter(|container| container.runs() && !service.spec.mode.is_by_node())?;
     let is_replacement = |container: &Container| container.task().is_some_and(|task| task.slot == old.slot);

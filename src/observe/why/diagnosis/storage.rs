@@ -3,7 +3,7 @@
 use super::assessment::Level;
 use super::context::Context;
 use super::failure::Failure;
-use super::finding::{Finding, between, shortened, some_of};
+use super::finding::{Finding, Severity, between, shortened, some_of};
 use super::{change, data, node, placement};
 use crate::engine::Duration;
 use crate::i18n::t;
@@ -18,6 +18,7 @@ use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Availability, Service, TaskState};
 use crate::swarm::world::Host;
+use crate::swarm::world::databases::History;
 use std::collections::BTreeMap;
 
 fn mounts(service: &Service) -> &[Mount] {
@@ -69,6 +70,73 @@ pub(super) fn diagnose_file(cx: &Context<'_>, name: &str) -> Option<Vec<Finding>
     let status = status.fact(file.spec.data.ends_with(b"\n").then(|| t!(evidence_trailing_newline)));
     let found = users.iter().filter_map(|service| secret_variable(cx, service));
     Some(found.chain([status.run(cx.manager(&format!("docker {kind} inspect {name}")))]).collect())
+}
+
+/// The database that clients reach is no longer the one that they reached before.
+pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    if cx.world.env.databases.changes.is_empty() {
+        return None;
+    }
+    // A condition fails at the instant of the loss, before the manager learns that the task runs.
+    let wanted = cx.tasks(service).filter(|task| task.desired == TaskState::Running);
+    let mut running: Vec<_> = wanted.filter_map(|task| cx.host_of(task).zip(cx.container_of(task))).collect();
+    running.retain(|(_, container)| container.runs());
+    let open: Vec<_> = running.iter().filter_map(|(host, container)| host.engine.database_of(container)).collect();
+    let (container, History { expected, latest, losses }) = running.iter().find_map(|(_, container)| {
+        let history = cx.world.env.databases.of(container.task()?)?;
+        let is_back = open.iter().any(|database| database.identity == history.expected.database.identity);
+        (history.losses > 0 && !is_back && !open.is_empty()).then_some((container, history))
+    })?;
+    let name = service.name();
+    let node = cx.name(latest.host);
+    let finding = if let Some(source) = &expected.database.source {
+        let origin = cx.world.host(expected.host);
+        if source.starts_with('/') && !origin.engine.paths.has(source) {
+            return None;
+        }
+        // These rules know the way back to the data.
+        let repairable = separate_volumes(cx, service).or_else(|| ignored_database(cx, service));
+        if let Some(finding) = repairable.filter(|it| running.len() == 1 && it.severity < Severity::Note) {
+            return Some(Finding { is_data_loss: true, ..finding });
+        }
+        Finding::warning(t!(cause_data_elsewhere, service = name, node, source, origin = origin.name)).advise(t!(
+            next_return_to_data,
+            source,
+            origin = origin.name
+        ))
+    } else {
+        let cause = t!(cause_data_lost, service = name, node, origin = cx.name(expected.host));
+        match (&latest.database.source, mount_point(container)) {
+            // The user has seen the loss, and has prevented the next one.
+            (Some(_), _) if *losses > 1 => return Some(Finding::note(cause).run(cx.list_tasks(service))),
+            (Some(_), _) => Finding::warning(cause).advise(t!(next_restore_backup)),
+            (None, Some(path)) => Finding::warning(cause).advise(t!(next_keep_data_at, path)),
+            (None, None) => Finding::warning(cause).advise(t!(next_keep_data)),
+        }
+    };
+    let finding = finding.fact(t!(evidence_database_since, time = latest.at));
+    Some(Finding { is_data_loss: true, ..finding }.run(cx.list_tasks(service)))
+}
+
+/// Where a volume would keep the data of a container's server.
+fn mount_point(container: &Container) -> Option<String> {
+    let folder = container.data_folder()?;
+    Some(container.contents.volumes.iter().find(|volume| is_within(&folder, volume)).cloned().unwrap_or(folder))
+}
+
+/// A data store has a mount, but writes to the container's own layer or to an unknown folder.
+pub(super) fn unmounted_folder(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    if mounts(service).is_empty() || !cx.world.env.rules.lost_data_is_reported {
+        return None;
+    }
+    let (_, container) = cx.running(service).into_iter().next()?;
+    let finding = match Store::of_container(container).filter(|_| container.has_data_mount())?.folder {
+        None => Finding::note(t!(cause_folder_unknown, service = service.name())),
+        Some(folder) if container.mount_at(&folder.path).is_some() => return None,
+        Some(folder) => Finding::warning(t!(cause_folder_unmounted, service = service.name(), path = folder.path))
+            .advise(t!(next_named_volume, path = folder.path)),
+    };
+    Some(finding.run(cx.inspect(service)))
 }
 
 /// Each node has its own volume of the same name.
@@ -145,7 +213,7 @@ fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Ho
     if cx.running(service).len() == 1 && data::can_run_on(cx, home.host, constraints) {
         if home.database.is_some() {
             // Clients now write to the wrong database, which is more urgent than the failed update that moved it.
-            finding = finding.rated(super::finding::Severity::Error).harms(Level::AtRisk);
+            finding = finding.rated(Severity::Error).harms(Level::AtRisk);
         }
         return Some(finding.run(cx.update(service, &flags)));
     }
@@ -222,7 +290,10 @@ pub(super) fn ignored_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     let mount =
         mounts.find(|it| it.copy_on(host).is_ignored_by(host, container) && !is_used_by_another(host, service, it))?;
     if !mounted.contains(&mount) {
-        // Another volume may be a fresh start, or the return to the original.
+        // `lost_data` reports the move away from the original, so this is the return to it.
+        if cx.world.env.databases.of(container.task()?).is_some_and(|history| history.losses > 0) {
+            return None;
+        }
         let cause = t!(cause_database_unmounted, service = service.name(), source = mount.source);
         return Some(Finding::note(cause).run(cx.inspect(service)));
     }
@@ -286,7 +357,7 @@ fn options_differ(cx: &Context<'_>, service: &Service, mount: &Mount) -> Option<
 pub(super) fn mount_failed(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let detail = between(failure.error, "failed to mount local volume: ", "\n")?;
     if let Some(finding) = failure.service.and_then(|service| stale_options(cx, service)) {
-        return Some(finding.rated(super::finding::Severity::Error));
+        return Some(finding.rated(Severity::Error));
     }
     let (device, reason) = (between(detail, "mount ", ":/var/lib/docker")?, detail.rsplit(": ").next()?);
     let (name, node, device) = (failure.name, &failure.host.name, shortened(device, 50));
@@ -324,8 +395,11 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
         .fact(named.map(|named| t!(evidence_mounted_at, volume = named.source, path = named.target)))
         .advise(t!(next_named_volume, path = mount.target))
         .run(cx.inspect(service));
-    if named.is_some() && Store::of_container(container).is_some_and(|store| !store.may_be_volatile) {
-        return Some(finding.rated(super::finding::Severity::Warning));
+    let has_mount =
+        named.is_some() || (container.has_data_mount() && mounts(service).iter().any(|it| it.kind == "bind"));
+    if has_mount && Store::of_container(container).is_some_and(|store| !store.may_be_volatile && store.folder.is_some())
+    {
+        return Some(finding.rated(Severity::Warning));
     }
     cx.tasks(service).find(|task| {
         let has_served = cx

@@ -14,7 +14,7 @@ use crate::swarm::daemon::image::record::{Data, Lock, LockKind, Record};
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::tree::Change;
-use crate::swarm::daemon::volumes::is_anonymous_name;
+use crate::swarm::daemon::volumes::{Storage, is_anonymous_name};
 use crate::swarm::object::ContainerId;
 use crate::swarm::rules::Rules;
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,6 +40,17 @@ impl<'a> Database<'a> {
         let mut words = std::str::from_utf8(content.strip_prefix(ID_PREFIX.as_bytes())?).ok()?.split_whitespace();
         Some(Self { id: words.next()?, version: words.next_back()? })
     }
+}
+
+/// The database that a server offers to its clients.
+#[derive(Clone, Debug)]
+pub(crate) struct OpenDatabase {
+    /// Equal identities mean the same data.
+    pub identity: String,
+    /// The named volume or the folder of the host that has it. `None` if it ends with its task.
+    pub source: Option<String>,
+    /// Its folder on the host.
+    pub path: Option<String>,
 }
 
 /// A server accepts connections only when its data is open.
@@ -245,6 +256,7 @@ impl Engine {
         {
             self.refuse(id, error, cx, out);
         }
+        self.record_database(id, cx.now);
         self.recheck(id, cx.now, out);
         self.flush_output(id, cx.now, out);
         true
@@ -399,6 +411,45 @@ impl Engine {
         for path in mounts.filter_map(|mount| container.host_path(mount)) {
             self.data_folders.served_since.entry(path).or_insert(now);
         }
+        self.record_database(id, now);
+    }
+
+    /// Reports the database of a service's task, once clients can rely on it.
+    fn record_database(&mut self, id: ContainerId, now: Time) {
+        let Some(container) = self.containers.get(&id).filter(|_| self.rules.lost_data_is_reported) else { return };
+        let Some(task) = container.task().filter(|task| task.job_iteration.is_none()) else { return };
+        let is_open = container.runtime.data.as_ref().is_none_or(|data| data.phase == DataPhase::Open);
+        if is_open && container.is_in_service(now) && Store::of_container(container).is_some() {
+            self.opened.extend(self.database_of(container).map(|database| (task.clone(), database)));
+        }
+    }
+
+    /// The database that a container's server has open. `None` if it has none, or if its place is unknown.
+    pub(crate) fn database_of(&self, container: &Container) -> Option<OpenDatabase> {
+        let transient = OpenDatabase { identity: container.id.text(), source: None, path: None };
+        let data = container.runtime.data.as_ref();
+        let folder = match data {
+            Some(data) => data.folder.clone(),
+            None => match Store::of_container(container).filter(|_| self.rules.lost_data_is_reported)? {
+                Store { folder: Some(folder), .. } => folder.path,
+                store => return (!container.has_data_mount() && !store.may_be_in_memory).then_some(transient),
+            },
+        };
+        let (Some(mount), Some(path)) = (container.mount_at(&folder), container.locate(&folder).disk) else {
+            return Some(transient);
+        };
+        let storage = self.volumes.storage(&mount.source);
+        let identity = match data.and_then(|data| data.database(&self.paths)) {
+            _ if storage == Storage::Memory => return Some(transient),
+            Some(database) => database.id.to_owned(),
+            // The lab writes no files to shared storage.
+            None if storage.is_shared() => mount.source.clone(),
+            None if data.is_some() && !mount.read_only => return Some(transient),
+            // Without a file, only its place tells a database from another.
+            None => format!("{}:{path}", container.task()?.node_id?.text()),
+        };
+        let source = Some(mount.source.clone()).filter(|source| !is_anonymous_name(source));
+        Some(OpenDatabase { identity, source, path: Some(path) })
     }
 
     /// When a server first became ready with this folder of the host mounted.
