@@ -100,3 +100,48 @@ fn only_the_entrypoint_requires_a_database_password() {
         assert_eq!(lab.run("docker inspect -f '{{.State.Status}}' db").unwrap().trim(), state, "{arguments}");
     }
 }
+
+#[test]
+fn a_health_check_opens_a_port_only_if_none_is_stated() {
+    for (image, live) in [
+        ("busybox:1.36 httpd -f -p 80", 0),
+        ("python:3.13 python -m http.server 80", 0),
+        ("a/stated", 0),
+        ("a/slow", 1),
+        ("a/unknown", 1),
+    ] {
+        let script = format!(
+            "image a/stated listen=80; image a/slow pull=3s
+            docker service create -d --name s -p 81:81 --health-cmd 'wget -qO /dev/null http://127.0.0.1:81/' --health-interval 5s {image}
+            wait 1m"
+        );
+        for script in [script.replace("-p 81:81", ""), script] {
+            let result = lab_after(&script, 0, 1).check(&format!("services['s'].running == {live}"));
+            assert!(result.is_ok(), "{script}");
+        }
+    }
+}
+
+#[test]
+fn a_health_check_may_use_a_script_of_a_skipped_run() {
+    let script = super::case_text("data/run-writes-script.lab");
+    for (script, status) in [(script.replace("RUN", "# RUN"), "(unhealthy)"), (script, "(healthy)")] {
+        assert_has(&lab_after(&script, 0, 1).run("docker ps").unwrap(), status);
+    }
+}
+
+#[test]
+fn derived_images_inherit_their_stop_signal() {
+    let mut lab = lab_after("", 0, 1);
+    for (image, signal) in [
+        ("php:8-apache", "SIGWINCH"),
+        ("wordpress", "SIGWINCH"),
+        ("nextcloud:fpm", "SIGQUIT"),
+        ("postgis/postgis", "SIGINT"),
+    ] {
+        let script = format!("c=$(docker run -d -e POSTGRES_PASSWORD=x {image}); docker stop $c");
+        lab.run(&script).unwrap();
+        let found = lab.run("docker inspect -f '{{.Config.StopSignal}} {{.State.ExitCode}}' $c").unwrap();
+        assert_eq!(found.trim(), format!("{signal} 0"));
+    }
+}

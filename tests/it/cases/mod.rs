@@ -11,6 +11,7 @@ mod folders;
 mod host_ports;
 mod hosts;
 mod image_facts;
+mod lost_data;
 mod mesh;
 mod project;
 mod releases;

@@ -4,6 +4,7 @@ mod data;
 mod errors;
 mod facts;
 mod images;
+mod records;
 mod releases;
 mod stand_ins;
 mod traffic;
