@@ -33,9 +33,11 @@ app.run(async () => void enableOffline());
 
 async function enableOffline() {
   try {
-    await navigator.serviceWorker.register(workerUrl("offline"));
+    const registration = await navigator.serviceWorker.register(workerUrl("offline"));
     await navigator.serviceWorker.ready;
     app.worksOffline.value = true;
+    // Browsers look for a republished site by themselves, but only after a delay.
+    await registration.update();
   } catch {
     // Browsers refuse service workers over plain HTTP and when site data is blocked. The site still works online.
   }

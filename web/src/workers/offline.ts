@@ -1,4 +1,5 @@
-// The service worker that keeps the site available offline. A new version takes over once all its tabs are closed.
+// The service worker that keeps the site available offline. The page comes from the network if possible, so that a
+// returning student gets a republished site. Its assets are named after their content, and come from the cache.
 
 export {};
 
@@ -6,26 +7,39 @@ declare const self: ServiceWorkerGlobalScope;
 declare const VERSION: string;
 declare const ASSETS: string[];
 
+/** A network that takes longer than this for the page counts as offline. */
+const PAGE_TIMEOUT_MS = 4000;
+
 // Other copies of the site may share this origin.
 const prefix = `swarmlab ${self.registration.scope} `;
 const cacheName = prefix + VERSION;
 
-async function install() {
+async function install(): Promise<void> {
   const cache = await caches.open(cacheName);
   await cache.addAll([new Request("./", { cache: "reload" }), ...ASSETS]);
+  // Otherwise, work saved by the new site would be opened offline by the old one.
+  await self.skipWaiting();
 }
 
-async function activate() {
-  for (const name of await caches.keys()) {
-    if (name.startsWith(prefix) && name !== cacheName) await caches.delete(name);
-  }
+async function activate(): Promise<void> {
+  const older = (await caches.keys()).filter((name) => name.startsWith(prefix) && name !== cacheName);
+  // An open tab of the previous version may still load its editor or restart its simulator.
+  for (const name of older.slice(0, -1)) await caches.delete(name);
   await self.clients.claim();
 }
 
-async function respond(request: Request) {
-  const url = new URL(request.url);
-  url.pathname = url.pathname.replace(/\/index\.html$/, "/");
-  return (await caches.match(url, { cacheName, ignoreSearch: true, ignoreVary: true })) ?? fetch(request);
+async function page(request: Request): Promise<Response> {
+  const cached = await caches.match(self.registration.scope, { cacheName, ignoreVary: true });
+  if (!cached) return fetch(request);
+  const timeout = new Promise<Response>((resolve) => setTimeout(resolve, PAGE_TIMEOUT_MS, cached));
+  const response = await Promise.race([fetch(request, { cache: "no-cache" }).catch(() => cached), timeout]);
+  return response.status >= 400 ? cached : response;
+}
+
+async function respond(request: Request): Promise<Response> {
+  const { origin, pathname } = new URL(request.url);
+  if (origin + pathname.replace(/\/index\.html$/, "/") === self.registration.scope) return page(request);
+  return (await caches.match(request.url, { ignoreSearch: true, ignoreVary: true })) ?? fetch(request);
 }
 
 self.addEventListener("install", (event) => event.waitUntil(install()));
