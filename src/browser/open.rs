@@ -110,7 +110,15 @@ impl Opener<'_> {
 
     fn recording(&self, text: &str, origin: Option<&Entry>) -> Result<(Loaded, Autosave), Problem> {
         let recording = Recording::parse(text).map_err(|error| Problem::new("bad_recording", error))?;
-        Ok((replay(&recording, self.courses, self.locale)?, self.store.open_as_own(&recording, origin)))
+        let loaded = replay(&recording, self.courses, self.locale)?;
+        if let (_, Some(presenter), warnings) = &loaded
+            && origin.is_none()
+            && !warnings.is_empty()
+        {
+            let kept = self.store.keep_original(&recording, text, &presenter.words().title);
+            kept.map_err(|error| Problem::new("bad_recording", error.render(self.locale)))?;
+        }
+        Ok((loaded, self.store.open_as_own(&recording, origin)))
     }
 
     /// Starts or resumes a lesson or an incident. `random` is the seed of an incident that has no other.

@@ -1,7 +1,7 @@
 //! The rule for every way of handing in: one file for a student and a lesson, with the best version that can be graded.
 
-use super::history::{ReplayCost, is_same_exercise};
-use super::{Autosave, Entry, Group, Store, Summary, nothing_saved};
+use super::history::{ReplayCost, continues, is_same_exercise};
+use super::{Autosave, Entry, FORMAT, Group, Store, Summary, nothing_saved};
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
 use crate::lesson::grade::Score;
@@ -33,6 +33,10 @@ pub(crate) fn file_beside(path: &Path, student: &str, earlier: &str, lesson: &st
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let named = stem.strip_suffix(earlier).unwrap_or(&stem).trim_end_matches('-');
     path.with_file_name(file_name(if student.is_empty() { named } else { student }, lesson))
+}
+
+fn is_later_state(new: &Entry, old: &Entry) -> bool {
+    new.recording().zip(old.recording()).is_some_and(|(new, old)| continues(&new, &old) && !continues(&old, &new))
 }
 
 impl Store {
@@ -86,31 +90,52 @@ impl Store {
         let with_new_file = versions.iter().filter(|entry| seen.insert(entry.summary.file.as_deref()));
         let mut in_files: Vec<Entry> = with_new_file.filter_map(|entry| Some(self.file_of(entry)?.entry)).collect();
         in_files.retain(|in_file| versions.iter().all(|entry| entry.text != in_file.text));
-        versions.extend(in_files);
+        for in_file in in_files {
+            // A file has no time of its own, but it is newer than a version that it continues.
+            let earlier = versions.iter().position(|entry| is_later_state(&in_file, entry));
+            versions.insert(earlier.unwrap_or(versions.len()), in_file);
+        }
     }
 
-    /// The version with the highest grade, if that is above `floor`. Grading is a replay, so the listed
-    /// scores select what is graded.
-    fn best_above(&self, mut versions: Vec<Entry>, mut floor: Option<Score>) -> Option<Entry> {
-        for entry in &mut versions {
-            entry.summary.score = self.score(entry).map(Score::upper_bound);
-        }
+    /// The version with the highest grade, if that is above `floor`. `versions` are ordered newest first, which breaks
+    /// ties. Grading is a replay, so the listed scores select what is graded.
+    fn best_above(&self, mut versions: Vec<Entry>, floor: Option<Score>) -> Option<Entry> {
         versions.sort_by_cached_key(|entry| {
             let cost = entry.recording().map(|recording| ReplayCost::of(&recording));
-            (Reverse(entry.summary.score), cost, !entry.summary.is_finished())
+            (cost, !entry.summary.is_finished())
         });
+        let mut candidates = Vec::new();
+        for (place, entry) in versions.into_iter().enumerate() {
+            candidates.push((self.score(&entry).map(Score::upper_bound), Reverse(place), entry));
+        }
+        candidates.sort_by_key(|(bound, ..)| Reverse(*bound));
         let mut best = None;
-        for mut entry in versions {
-            if entry.summary.score <= floor {
+        let mut to_beat = (floor, Reverse(0));
+        for (bound, place, mut entry) in candidates {
+            if (bound, place) <= to_beat {
                 break;
             }
-            entry.summary.score = self.verified(&entry.text, entry.summary.score);
-            if entry.summary.score > floor {
-                floor = entry.summary.score;
+            entry.summary.score = self.verified(&entry.text, bound);
+            if (entry.summary.score, place) > to_beat {
+                to_beat = (entry.summary.score, place);
                 best = Some(entry);
             }
         }
         best
+    }
+
+    /// Stores an attempt from elsewhere as it is, if its replay stops early. Only the shortened replay would be saved otherwise.
+    pub(crate) fn keep_original(&self, recording: &Recording, text: &str, title: &str) -> Result<(), Text> {
+        let mut summary = Summary { format: FORMAT, title: title.to_owned(), ..Summary::of(recording) };
+        let Some(group) = summary.lesson.clone().map(Group::Attempts) else { return Ok(()) };
+        summary.score = self.verified(text, None).filter(|score| score.has_ungraded_work);
+        if summary.score.is_none() || self.entries(Some(&group)).iter().any(|entry| entry.text == text) {
+            return Ok(());
+        }
+        let backend = self.backend.clone()?;
+        summary.saved_at = backend.now();
+        summary.bytes = Some(text.len());
+        backend.write(&Entry { name: backend.free_name(&group), group, summary, text: text.to_owned() })
     }
 
     /// The grade of a recording. A store without a grader trusts the `listed` score.

@@ -3,6 +3,7 @@
 use super::{Attempt, Challenges, Grade, Grader, Outcome};
 use crate::engine::limits::MAX_GRADED_WORK;
 use crate::engine::work;
+use crate::i18n::t;
 use crate::lesson::{Course, Sources};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -16,6 +17,10 @@ pub(crate) struct Score {
     pub most: u32,
     /// `None` in the summaries that releases before 0.6.0 stored.
     pub challenges: Option<Challenges>,
+    /// The replay stopped before the end of the recording, as it does after a lesson was edited. Such a recording has more
+    /// work than another with the same result, in particular its own shortened replay, so it ranks higher.
+    #[serde(default, rename = "hasUngradedWork", skip_serializing_if = "std::ops::Not::not")]
+    pub has_ungraded_work: bool,
 }
 
 /// A fraction in fixed point, with enough digits to tell any two apart.
@@ -26,14 +31,19 @@ fn share(earned: u32, most: u32) -> u128 {
 impl Score {
     pub(in crate::lesson) fn of(grade: &Grade, challenges: Challenges) -> Self {
         let passed = grade.outcome == Outcome::Passed;
-        Self { passed, points: grade.points, most: grade.most, challenges: Some(challenges) }
+        Self { passed, points: grade.points, most: grade.most, challenges: Some(challenges), has_ungraded_work: false }
     }
 
     /// Grades the text of a recording. `None` if it is refused or cannot be graded.
     pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
         let work_before = work::spent();
         let attempt = Grader::new(course, sources).grade("", text);
-        if work::spent() - work_before > MAX_GRADED_WORK { None } else { attempt.score() }
+        if work::spent() - work_before > MAX_GRADED_WORK {
+            return None;
+        }
+        let mut stops = attempt.grade.steps.iter().map(|step| t!(replay_step_not_reproduced, step = step.id));
+        let has_ungraded_work = stops.any(|remark| attempt.remarks.contains(&remark.to_string()));
+        Some(Self { has_ungraded_work, ..attempt.score()? })
     }
 
     /// Orders results for `--score unaided`. `None` if there was no challenge to solve.
@@ -53,7 +63,8 @@ impl Score {
 
     /// The raw numbers come last, so that only equal scores rank the same.
     fn rank(self) -> impl Ord {
-        (self.passed, share(self.points, self.most), self.unaided_share(), self.points, self.most, self.challenges)
+        let result = (self.passed, share(self.points, self.most), self.unaided_share());
+        (result, self.has_ungraded_work, self.points, self.most, self.challenges)
     }
 }
 

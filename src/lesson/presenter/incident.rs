@@ -35,7 +35,13 @@ impl Dialogue {
     pub(super) fn score(&self) -> grade::Score {
         let score = self.tracker.score.clone().unwrap_or_else(Score::unsubmitted);
         let (points, most) = score.total();
-        grade::Score { passed: score.passed(), points, most, challenges: Some(grade::Challenges::default()) }
+        grade::Score {
+            passed: score.passed(),
+            points,
+            most,
+            challenges: Some(grade::Challenges::default()),
+            has_ungraded_work: false,
+        }
     }
 
     fn title(&self) -> Text {
