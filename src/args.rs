@@ -396,6 +396,12 @@ pub struct PlayArgs {
     /// Open at this simulated time, such as 45s [default: the start of a scenario, or the end of a recording].
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub at: Option<Duration>,
+    /// Keep the lab saved in this file. Name the opened recording to continue in it.
+    #[arg(long, value_name = "F", conflicts_with = "list")]
+    pub record: Option<PathBuf>,
+    /// Give the lab its folder at PATH (default: /vagrant), with the files that have changed since; can be repeated.
+    #[arg(long, value_name = "DIR[:PATH]", value_parser = Share::parse, conflicts_with = "list")]
+    pub share: Vec<Share>,
     /// Use a line-based interface, for screen readers and pipes.
     #[arg(long)]
     pub plain: bool,

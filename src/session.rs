@@ -36,13 +36,17 @@ mod replay;
 mod requests;
 pub(crate) mod rerun;
 mod restriction;
+mod reverted;
 mod sandbox;
+mod saves;
 pub mod scheduling;
 mod share;
 pub mod shell;
 mod suggestion;
 mod terminal;
 mod timeline;
+mod typing;
+mod user_terminal;
 mod verbs;
 mod waiting;
 mod writes;
@@ -57,7 +61,7 @@ pub(crate) use command_pattern::CommandPattern;
 pub(crate) use command_trace::StepCommands;
 pub use complete::Completions;
 pub(crate) use diagnosis::AssessmentCache;
-pub(crate) use directive::{Directive, Marker};
+pub(crate) use directive::{Directive, Handover, Marker};
 pub(crate) use failures::{FailedCommand, Unavailable};
 use interpreter::editor::EDITORS;
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
@@ -71,6 +75,8 @@ pub use recording::{
 };
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
+pub(crate) use reverted::HostFiles;
+pub(crate) use saves::Export;
 #[cfg(feature = "native")]
 pub(crate) use share::VAGRANT_FOLDER;
 pub(crate) use suggestion::command_words;
@@ -89,10 +95,8 @@ use crate::engine::{Fingerprint, Replay, Seed, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::swarm::api::call::Reply;
-use crate::swarm::rules::Rules;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
-use shell::ShellError;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use terminal::Process;
@@ -102,6 +106,7 @@ use terminal::Process;
 pub struct Session {
     world: World,
     terminals: Vec<Terminal>,
+    user_terminals: user_terminal::UserTerminals,
     /// Terminals that are not at their prompt, in ascending order.
     busy: Vec<TerminalId>,
     /// The terminal that started each client.
@@ -110,8 +115,7 @@ pub struct Session {
     start: Arc<WorldConfig>,
     inputs: Arc<Vec<Entry>>,
     marks: Arc<Vec<Mark>>,
-    /// Real files to which `save` commands have asked to write the recording.
-    saves: Vec<String>,
+    saves: Vec<saves::Save>,
     /// A recent checkpoint, from which `why` replays instead of from the start.
     nearby_checkpoint: Option<Arc<Session>>,
     /// The log of finished commands.
@@ -186,6 +190,7 @@ impl Session {
         Self {
             world,
             terminals: Vec::new(),
+            user_terminals: Default::default(),
             busy: Vec::new(),
             clients: BTreeMap::new(),
             next_client: 1,
@@ -282,6 +287,7 @@ impl Session {
 
     fn record_input(&mut self, input: Input) {
         self.imports.begin_step();
+        self.user_terminals.observe(&input, &self.terminals);
         let at = self.moment();
         Arc::make_mut(&mut self.inputs).push(Entry { at, input });
     }
@@ -328,63 +334,6 @@ impl Session {
         &self.terminals
     }
 
-    /// Types lines at a terminal's prompt.
-    ///
-    /// # Errors
-    ///
-    /// Fails on a syntax error, leaving the session unchanged.
-    pub fn type_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
-        shell::check_syntax(text)?;
-        self.submit(id, text);
-        Ok(())
-    }
-
-    /// Like [`Self::type_lines`], for lines whose syntax has been checked.
-    pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
-        match Directive::parse(text) {
-            Some(
-                Directive::Restrict
-                | Directive::Rules(_)
-                | Directive::CurrentWording
-                | Directive::ParsedMatching
-                | Directive::Extensions(_),
-            ) => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
-            _ => self.start_lines(id, text, None),
-        }
-    }
-
-    /// Types lines from a lesson's setup or a recording. They may start a restriction, and may not access real files.
-    pub(crate) fn type_stored_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
-        self.distrust_next_line(id);
-        shell::check_syntax(text)?;
-        self.start_lines(id, text, None);
-        Ok(())
-    }
-
-    /// Like [`Self::submit`], but does not parse `text`. A replay parses it, so the two must mean the same.
-    pub(crate) fn submit_prepared(&mut self, id: TerminalId, text: &str, prepared: PreparedLine) {
-        self.start_lines(id, text, Some(prepared));
-    }
-
-    fn start_lines(&mut self, id: TerminalId, text: &str, prepared: Option<PreparedLine>) {
-        let host = self.terminals[id.0].host;
-        self.record_input(Input::Typed { terminal: id, text: text.into() });
-        self.update_restriction(id, text);
-        match Directive::parse(text) {
-            Some(Directive::Rules(model)) => self.world.env.rules = Rules::of_model(&model),
-            Some(Directive::CurrentWording) => self.wording = Wording::Current,
-            Some(directive) => self.lesson_limits.apply(id, directive),
-            None => {}
-        }
-        self.terminals[id.0].shell.set_grammar(shell::grammar(&self.world.env.rules));
-        let lines = self.begin_lines(host, text);
-        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared);
-        if let Err(index) = self.busy.binary_search(&id) {
-            self.busy.insert(index, id);
-        }
-        self.run_terminals();
-    }
-
     /// The pending requests for real files or terminal input.
     pub(crate) fn file_requests(&self) -> Vec<FileRequest> {
         let request = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
@@ -416,11 +365,6 @@ impl Session {
         self.record_input(Input::HandIn { terminal: id, content: content.clone() });
         self.on_input_supplied(id, content);
         self.run_terminals();
-    }
-
-    /// Takes the paths to which the recording should be saved ([`Recording::to_text`]).
-    pub fn take_saves(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.saves)
     }
 
     /// Fails all pending file requests and editors with `reason` and drops pending saves. For front ends without file access.

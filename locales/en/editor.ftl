@@ -109,3 +109,4 @@ menu_group_scenarios = Scenarios
 menu_keys = Enter: open  /: search  Tab: next group  q: quit
 menu_keys_short = Enter: open  /: search  q: quit
 menu_search = Search:
+editor_stays_open = The editor stays open, because its text is not saved

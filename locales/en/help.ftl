@@ -93,3 +93,5 @@ suggest_command = did you mean `{ $command }`?
 suggest_exit = to leave, type `exit` or press Ctrl-D
 suggest_seek = `seek TIME` shows an earlier moment, and `undo` reverts the last change
 suggest_help = run `help` for the available commands
+help_put_details = A folder is merged into PATH, so no file there is removed.
+help_save_details = With `as`, it copies a file from the current host to your computer.

@@ -136,3 +136,6 @@ lesson_practice = This attempt is practice: you cannot add a student id later.
 lesson_retake = You saw the answer to this challenge in another attempt, so it does not count as solved unaided.
 lesson_grade_retake = Retake: the answer to a challenge had been shown in another attempt, and its mark was kept.
 lesson_challenge_presented = Challenge: Page Down leads to the solution.
+recover_reverted = Reverted files: { $files }. To get them back, type `recover` before you leave the lesson.
+recover_done = Recovered files: { $files }. `undo` takes this back.
+recover_nothing = No files have been reverted since you opened this lesson. Files that were reverted earlier are in the older saved versions of this attempt.

@@ -89,3 +89,13 @@ menu_saved_lab = Lab
 menu_damaged = damaged: { $file }
 menu_damaged_count = { $count } damaged
 store_without_id = Warning: this attempt has no student id, so your instructor may refuse it.
+store_result_partial = { $points } of { $most } points, because its later steps do not replay in this version of the lesson
+play_is_attempt = { $file } is an attempt, and `play` takes --record and --share only for labs; to continue it, add `--record { $file }` to the `swarmlab { $command }` command that began it
+play_changes_elsewhere = Your changes are not in { $file }. They are saved in { $saved }.
+play_changes_not_recorded =
+    Your changes are in the data folder, and not in { $file }.
+    To add them to that file, run this before you start another lab:
+      swarmlab play { $saved } --record { $file }
+play_displaced =
+    This was a new lab. To continue the earlier one instead, run:
+      swarmlab play { $backup } --record { $file }

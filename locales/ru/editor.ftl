@@ -89,3 +89,4 @@ menu_group_scenarios = Сценарии
 menu_keys = Enter: открыть  /: поиск  Tab: следующая группа  q: выход
 menu_keys_short = Enter: пуск  /: поиск  q: выход
 menu_search = Поиск:
+editor_stays_open = Редактор остаётся открытым: текст не сохранён

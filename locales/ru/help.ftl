@@ -93,3 +93,5 @@ suggest_command = возможно, имелось в виду `{ $command }`?
 suggest_exit = чтобы выйти, введите `exit` или нажмите Ctrl-D
 suggest_seek = `seek TIME` покажет прошлый момент, а `undo` отменит последнее изменение
 suggest_help = список доступных команд: `help`
+help_put_details = Папка объединяется с PATH, поэтому файлы там не удаляются.
+help_save_details = С `as` копирует файл с текущего хоста на ваш компьютер.

@@ -89,3 +89,13 @@ menu_saved_lab = Сеанс
 menu_damaged = повреждено: { $file }
 menu_damaged_count = повреждено: { $count }
 store_without_id = Внимание: у попытки нет идентификатора студента, и её могут не принять.
+store_result_partial = баллы: { $points } из { $most }, потому что дальнейшие шаги не воспроизводятся в этой версии урока
+play_is_attempt = { $file } — попытка, а `play` принимает --record и --share только для лабораторий; чтобы продолжить её, добавьте `--record { $file }` к команде `swarmlab { $command }`, которой она начата
+play_changes_elsewhere = Ваших изменений нет в { $file }. Они сохранены в { $saved }.
+play_changes_not_recorded =
+    Ваши изменения сохранены в папке данных, а не в { $file }.
+    Чтобы добавить их в этот файл, выполните до запуска другой лаборатории:
+      swarmlab play { $saved } --record { $file }
+play_displaced =
+    Это была новая лаборатория. Чтобы продолжить прежнюю, выполните:
+      swarmlab play { $backup } --record { $file }

@@ -82,7 +82,7 @@ pub struct Share {
 }
 
 impl Share {
-    fn parse(text: &str) -> Result<Self, String> {
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
         let is_drive = |local: &str| cfg!(windows) && matches!(local.as_bytes(), [b'a'..=b'z' | b'A'..=b'Z']);
         let (local, path) = match text.rsplit_once(':') {
             Some((local, path)) if !is_drive(local) => (local, path),

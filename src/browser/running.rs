@@ -8,10 +8,10 @@ use crate::docker::TERMINAL;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{LessonPresenter, Phase};
-use crate::session::Session;
 use crate::session::folder::confidential::NAMED_FILES;
-use crate::session::folder::name_list;
 use crate::session::folder::pack::{Member, Withheld, pack, unpack};
+use crate::session::folder::{name_list, split};
+use crate::session::{Export, Session};
 use crate::store::{Autosave, LocalStorage, Notice, Store};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::{self, Action};
@@ -53,12 +53,13 @@ impl Running {
         if let Some((timeline, presenter)) = self.lab.attempt_mut() {
             self.autosave.poll_marks(timeline, presenter);
         }
+        let exports = self.lab.timeline_mut().take_exports();
         let saves = self.lab.timeline_mut().take_saves();
         let mut saves: Vec<String> = saves.iter().map(|name| name.trim_start_matches("~/").to_owned()).collect();
         // The page asks for these separately, with what other tabs have stored since.
         let is_attempt = self.lab.lesson().is_some();
         let submissions = saves.extract_if(.., |name| is_attempt && !name.ends_with(".toml")).collect();
-        let downloads = self.downloads(saves);
+        let downloads = self.downloads(exports, saves);
         let saved = self.save(Autosave::update);
         let (redraw, graphical) = (typed || self.lab.is_changed(), self.panes.is_some());
         let screen = (redraw && !graphical).then(|| self.screen());
@@ -222,8 +223,13 @@ impl Running {
     }
 
     /// The name and text of each screenshot and `save`.
-    fn downloads(&mut self, saves: Vec<String>) -> Vec<(String, String)> {
+    fn downloads(&mut self, exports: Vec<Export>, saves: Vec<String>) -> Vec<(String, String)> {
         let mut files = self.lab.take_files();
+        for Export { local, content } in exports {
+            let name = split(&local).1;
+            let text = str::from_utf8(&content).map_err(|_| t!(export_not_text).render(self.lab.timeline().locale()));
+            self.lab.report_save(name, text.map(|text| files.push((name.to_owned(), text.to_owned()))));
+        }
         for name in saves {
             let recording = self.lab.timeline().recording();
             let text = match name.strip_suffix(".toml") {

@@ -3,12 +3,13 @@
 //! A file is replaced silently only by a newer version of itself. Otherwise the write is refused, or the old content is
 //! kept as `NAME~`, `NAME~2` and so on. Errors are worded to follow the file name.
 
+use super::input::{read, real_path};
 use super::saving;
 use crate::i18n::{Text, t};
 use crate::scenario;
 use crate::session::folder::{confidential, name_list};
 use crate::session::path::{Access, is_stream, write_atomically};
-use crate::session::{RECORDING_HEAD, Recording};
+use crate::session::{Export, RECORDING_HEAD, Recording};
 use crate::store::{self, RealDisk};
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
@@ -183,4 +184,23 @@ pub fn save(path: &Path, recording: &Recording) -> Result<Option<PathBuf>, Strin
         return replace(path, &text).map(|()| None);
     }
     saving::files(None).save(path, recording, &text).map_err(|problem| problem.to_string())
+}
+
+/// Writes a file of a host. Returns the backup, if the real file had other content.
+pub(super) fn export(Export { local, content }: &Export) -> Result<Option<PathBuf>, String> {
+    let path = &real_path(local);
+    if path.is_dir() {
+        return Err("is a folder; add a file name".into());
+    }
+    let backup = match head(path) {
+        Some(head) if head.starts_with(RECORDING_HEAD) => {
+            return Err("is a recording and will not be overwritten; choose another name".into());
+        }
+        Some(_) if read(path, content.len() as u64).is_ok_and(|old| old == **content) => return Ok(None),
+        Some(_) => Some(back_up(path)?),
+        None => None,
+    };
+    let access = if confidential::looks_confidential(local, content) { Access::Private } else { Access::Default };
+    write_atomically(path, content, access).map_err(write_error)?;
+    Ok(backup)
 }

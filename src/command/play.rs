@@ -1,12 +1,13 @@
 //! `swarmlab play` and `swarmlab --plain`: open a scenario, a recording or a sandbox.
 
 use super::input::read_recording;
+use super::output::shell_word;
 use super::saving::{self, Saver};
 use super::{learn, locale, project, scenarios, screen, shell};
 use crate::args::{ClusterArgs, PlayArgs, PresentArgs};
 use crate::engine::{Duration, Time};
-use crate::i18n::{Locale, Text};
-use crate::lesson::LessonPresenter;
+use crate::i18n::{Locale, Text, t};
+use crate::lesson::{Claim, LessonPresenter};
 use crate::scenario::run::Options;
 use crate::scenario::{Override, Plan};
 use crate::session::{Recording, Timeline};
@@ -31,19 +32,19 @@ pub fn sandbox(args: &ClusterArgs, plain: bool) -> u8 {
 
 /// Opens a scenario or recording in the terminal UI.
 pub fn play(args: &PlayArgs) -> u8 {
-    play_in(args, locale(None), None)
+    play_in(args, locale(None))
 }
 
 /// Presents a built-in scenario or a scenario file. Returns `None` if `name` is neither.
 pub fn present(name: &str, args: &PresentArgs) -> Option<u8> {
     let is_file = name.ends_with(".toml") && !name.ends_with("lesson.toml");
-    let play = PlayArgs { file: Some(name.into()), seed: args.seed, ..PlayArgs::default() };
-    (is_file || scenarios::names().any(|known| known == name))
-        .then(|| play_in(&play, locale(args.lang), args.record.as_deref()))
+    let play =
+        PlayArgs { file: Some(name.into()), seed: args.seed, record: args.record.clone(), ..PlayArgs::default() };
+    (is_file || scenarios::names().any(|known| known == name)).then(|| play_in(&play, locale(args.lang)))
 }
 
-/// Like [`play`], in this language. The lab is also saved to `record`.
-fn play_in(args: &PlayArgs, locale: Locale, record: Option<&Path>) -> u8 {
+/// Like [`play`], in this language.
+fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
     let Some(path) = &args.file else { return list(locale) };
     let Some(Loaded { mut timeline, mut commentary, recording }) = open(path, args.seed, &args.overrides.set, locale)
     else {
@@ -53,17 +54,34 @@ fn play_in(args: &PlayArgs, locale: Locale, record: Option<&Path>) -> u8 {
         errln!("swarmlab: the terminal UI needs an interactive terminal; use --plain for line mode");
         return 2;
     }
+    if let Some((_, claim)) = Claim::of(&recording)
+        && (args.record.is_some() || !args.share.is_empty())
+    {
+        let command = if recording.hidden_inputs() > 0 {
+            "incident".to_owned()
+        } else {
+            format!("learn {}", shell_word(&claim.id))
+        };
+        errln!("swarmlab: {}", t!(play_is_attempt, file = shell_word(&path.to_string_lossy()), command).render(locale));
+        return 2;
+    }
+    let opened = timeline.recording();
+    let Ok(notes) = project::resume(&mut timeline, path, &args.share).map_err(|problem| errln!("{problem}")) else {
+        return 2;
+    };
     // Line mode leaves a lesson out, so what is typed there does not continue the attempt.
     let (mut autosave, presenter) = match &mut commentary {
         Commentary::Lesson(presenter) if !args.plain => (learn::autosave_of(&recording, path), Some(&mut **presenter)),
         _ => (saving::store(None).open_file_as_lab(path), None),
     };
     autosave.reopen(&mut timeline, presenter);
-    let Some(mut saver) = Saver::from(autosave).recording_to(record) else { return 2 };
+    let Some(mut saver) = Saver::from(autosave).recording_to(args.record.as_deref()) else { return 2 };
+    saver.set_origin(path, opened);
     if !go_to(&mut timeline, args.at) {
         return 2;
     }
     if args.plain {
+        project::print_notes(&notes);
         return shell::plain(timeline, &mut saver);
     }
     let Some(mut config) = screen::config(locale) else { return 2 };
@@ -72,6 +90,7 @@ fn play_in(args: &PlayArgs, locale: Locale, record: Option<&Path>) -> u8 {
     assert!(!args.panic, "panic requested by --panic");
     let (status, lab) = screen::run(screen, timeline, config, &mut saver, None, |lab| {
         commentary.add_to(lab);
+        notes.iter().for_each(|note| lab.print_notice(note));
         args.finding.iter().for_each(|finding| lab.show_finding(finding));
     });
     if let Some(presenter) = lab.lesson().filter(|_| saver.autosave.is_attempt()) {

@@ -94,6 +94,8 @@ pub struct Saver {
     on_exit: OnExit,
     /// The failure of the last update.
     failure: Option<Text>,
+    /// The file that `play` has opened, and its state then.
+    origin: Option<(PathBuf, Recording)>,
 }
 
 impl From<Autosave> for Saver {
@@ -119,6 +121,20 @@ impl Saver {
         }
         self.on_exit = if is_written_on_exit(path) { OnExit::Write(path.to_owned()) } else { OnExit::Create };
         Some(self)
+    }
+
+    /// Notes the file that the lab was opened from, so that the user learns of changes that do not reach it.
+    pub fn set_origin(&mut self, path: &Path, opened: Recording) {
+        self.origin = Some((path.to_owned(), opened));
+    }
+
+    /// Says how to go on with work that is not in the file which the user has named.
+    fn continuation_hint(&self, session: &Session) -> Option<Text> {
+        match (&self.origin, &self.on_exit) {
+            (Some((path, opened)), OnExit::Nothing) => self.autosave.changes_elsewhere(session, path, opened),
+            (None, OnExit::Create) => self.autosave.displaced_lab(),
+            _ => None,
+        }
     }
 
     /// Saves if anything has changed. Returns the warning if saving has begun to fail.
@@ -171,6 +187,7 @@ impl Saver {
         self.autosave.checkpoint(session, presenter);
         let notices = self.autosave.take_notices().into_iter().map(|notice| notice.text());
         let remarks = notices.chain(self.autosave.entry_warning(session)).chain(self.autosave.closing_remarks());
+        let remarks = remarks.chain(self.continuation_hint(session));
         remarks.for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
         match &self.on_exit {
             OnExit::Write(path) => self.save_and_report(path, session, presenter),

@@ -13,7 +13,7 @@ use crate::tui::config::Config;
 use crate::tui::messages::Messages;
 use crate::tui::terminal::{Screen, theme};
 use std::io::IsTerminal;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Maximum size of the settings file.
 const CONFIG_BYTES: u64 = 64 << 10;
@@ -121,15 +121,15 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
             Err(problem) => lab.report_save(&file, Err(problem)),
         }
     }
+    for export in lab.timeline_mut().take_exports() {
+        report_save(lab, &export.local, output::export(&export));
+    }
     for file in lab.timeline_mut().take_saves() {
         let written = saver.save(Path::new(&file), lab.timeline().present(), lab.lesson());
         if let Ok(Written { result, warning, .. }) = &written {
             result.iter().chain(warning).for_each(|text| lab.print_notice(text));
         }
-        match written.map(|written| written.backup) {
-            Ok(Some(backup)) => lab.say(format!("Saved {file} (previous content: {})", backup.display())),
-            written => lab.report_save(&file, written.map(drop)),
-        }
+        report_save(lab, &file, written.map(|written| written.backup));
     }
     let timeline = lab.timeline_mut();
     timeline.suggest_put(|path| Path::new(path).exists());
@@ -141,4 +141,11 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
         }
     }
     notes.iter().for_each(|note| lab.print_notice(note));
+}
+
+fn report_save(lab: &mut Lab, file: &str, backup: Result<Option<PathBuf>, String>) {
+    match backup {
+        Ok(Some(backup)) => lab.say(format!("Saved {file} (previous content: {})", backup.display())),
+        written => lab.report_save(file, written.map(drop)),
+    }
 }

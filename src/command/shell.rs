@@ -15,7 +15,6 @@ use crate::args::ShellArgs;
 use crate::docker::{DETACH_KEYS, PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
 use crate::lesson::LessonPresenter;
-use crate::net::HostId;
 use crate::session::shell::{MAX_SHELL_BYTES, check_syntax, is_complete, steps};
 use crate::session::{EnterOutcome, Pace, Session, Stop, TerminalId, Timeline, TravelError, greeting};
 use clock::Clock;
@@ -101,6 +100,8 @@ struct ShellFrontend<'a> {
     from_stdin: bool,
     /// Number of lines read from stdin.
     lines_read: usize,
+    /// Number of inputs that the lab had when it was opened.
+    earlier_inputs: usize,
     /// The last line's exit status, if it did not run on the present timeline's terminal.
     status: Option<i32>,
     /// Ctrl-C was pressed, which also discards the rest of a multi-line input.
@@ -110,11 +111,11 @@ struct ShellFrontend<'a> {
 }
 
 impl<'a> ShellFrontend<'a> {
-    /// Opens a new terminal on the first host.
+    /// Continues at the prompt where the user left off.
     fn new(mut timeline: Timeline, interactive: bool, saver: &'a mut Saver) -> Self {
         let tty = if interactive { Terminal::open() } else { None };
-        let terminal = timeline.open(HostId(0), tty.as_ref().and_then(Terminal::width));
-        Self { interactive, hints: interactive, ..Self::with_terminal(timeline, terminal, tty, saver) }
+        let terminal = timeline.resume_prompt(tty.as_ref().and_then(Terminal::width));
+        Self { interactive, hints: interactive, status: Some(0), ..Self::with_terminal(timeline, terminal, tty, saver) }
     }
 
     /// Uses a terminal that is already open.
@@ -128,6 +129,7 @@ impl<'a> ShellFrontend<'a> {
             timeline.enable_editor();
         }
         Self {
+            earlier_inputs: timeline.present().inputs().len(),
             timeline,
             terminal,
             interactive: false,
@@ -496,10 +498,10 @@ impl<'a> ShellFrontend<'a> {
     /// Serves the session's requests to read or write real files and to read input, prompting with `question`. Returns
     /// true if the user has typed input or used the editor.
     fn serve_io_requests(&mut self, prompt_kind: Option<PromptKind>, question: &str) -> bool {
-        for file in self.timeline.take_saves() {
-            if !self.save(Path::new(&file)) {
-                self.status = Some(1);
-            }
+        let exports = self.timeline.take_exports();
+        let recordings = self.timeline.take_saves();
+        if !self.save(&exports, &recordings) {
+            self.status = Some(1);
         }
         let mut typed = self.serve_editor();
         for want in self.timeline.present().file_requests() {
@@ -569,9 +571,7 @@ impl<'a> ShellFrontend<'a> {
             let now = session.world().now();
             let stop = session.run_terminal(terminal, now + Duration::from_secs(1));
             self.show(&session.take_output(terminal));
-            for file in session.take_saves() {
-                has_failed_to_save |= !self.save(Path::new(&file));
-            }
+            has_failed_to_save |= !self.save(&session.take_exports(), &session.take_saves());
             match stop {
                 Stop::Idle => break,
                 Stop::Wants => session.refuse_file_requests("commands cannot read input while you view the past"),

@@ -8,6 +8,7 @@ use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::session::{Entry, Timeline, is_known_line, is_read_only_line};
+use restart::{Restart, RevertedFiles};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
@@ -21,6 +22,7 @@ mod miss;
 mod missing;
 mod panel;
 mod predictions;
+mod restart;
 mod results;
 mod setbacks;
 mod submission;
@@ -96,6 +98,7 @@ pub struct LessonPresenter {
     /// Identifies the failed trials that were last reported.
     trials_reported: Option<Time>,
     classroom: classroom::Classroom,
+    reverted: RevertedFiles,
 }
 
 impl LessonPresenter {
@@ -127,6 +130,7 @@ impl LessonPresenter {
             responded_at: None,
             trials_reported: None,
             classroom: classroom::Classroom::default(),
+            reverted: RevertedFiles::default(),
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
     }
@@ -359,24 +363,13 @@ impl LessonPresenter {
             "task" | "t" if self.guidance().is_some() => self.render_step(timeline) + &self.rules_paragraph(),
             "task" | "t" => self.render_step(timeline),
             "solution" => self.solution(timeline),
-            "again" => match self.guide.reset(timeline) {
-                // In the terminal UI the restart is visible without a message.
-                Ok(()) if self.is_framed() => self.render_step(timeline),
-                Ok(()) => format!("{}\n\n{}", t!(lesson_restarted).render(self.locale), self.render_step(timeline)),
-                Err(error) => format!("{error}\n"),
-            },
+            "again" => self.restart(timeline, Restart::ThisStep),
+            "recover" => self.recover_files(timeline),
             "back" if self.guide.flow.phase() == Phase::Intro => self.render_step(timeline),
             "back" if self.guide.flow.phase() == Phase::Over => {
                 format!("{}\n\n{}", self.message(t!(lesson_no_way_back)), self.render_step(timeline))
             }
-            "back" => match self.guide.back(timeline) {
-                Ok(()) if self.is_framed() => self.render_step(timeline),
-                Ok(()) => {
-                    let number = self.guide.flow.step_index().map_or(1, |at| at + 1);
-                    format!("{}\n\n{}", self.message(t!(lesson_went_back, number)), self.render_step(timeline))
-                }
-                Err(error) => format!("{error}\n"),
-            },
+            "back" => self.restart(timeline, Restart::PreviousStep),
             "?" => format!("{}\n", self.message(t!(lesson_help))),
             _ => match latin.filter(|latin| is_known_line(latin)) {
                 Some(latin) => {

@@ -197,7 +197,13 @@ impl Session {
 
     /// The loads that a terminal has started in the background, with the number of each.
     pub(crate) fn background_loads(&self, id: TerminalId) -> impl Iterator<Item = (u32, &Load)> {
-        self.jobs.iter().filter(move |job| job.command.terminal == id).map(|job| (job.number, self.load_of(job)))
+        self.background_loads_since(id, 0)
+    }
+
+    /// Like [`Self::background_loads`], without those that were started before the input with this index.
+    pub(crate) fn background_loads_since(&self, id: TerminalId, input: usize) -> impl Iterator<Item = (u32, &Load)> {
+        let own = self.jobs.iter().filter(move |job| job.command.terminal == id && job.command.input >= input);
+        own.map(|job| (job.number, self.load_of(job)))
     }
 
     /// The switch for the traffic to a service. There is none if it publishes no TCP port.

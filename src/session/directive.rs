@@ -2,7 +2,7 @@
 //!
 //! Both are valid shell input, so they need no place in the file format. Their text is stored, and must not change.
 
-use super::Input;
+use super::{Input, TerminalId};
 use std::fmt;
 
 /// The prefix of the notes that record lesson actions.
@@ -210,6 +210,8 @@ pub(crate) enum Marker {
     Editor,
     /// The line reads like a directive that changes the session, but no lesson wrote it.
     PlainNote,
+    /// From this line on, a server does not start if the recording lacks its settings. Earlier releases started it.
+    SettingsRequired,
 }
 
 impl Marker {
@@ -220,6 +222,7 @@ impl Marker {
             Self::CurrentWording => "current wording",
             Self::Editor => "editor",
             Self::PlainNote => "plain note",
+            Self::SettingsRequired => "settings required",
         }
     }
 
@@ -237,6 +240,25 @@ impl Marker {
             text = typed;
         }
         text
+    }
+}
+
+/// A comment that makes a new terminal the user's prompt, with the shell of the named one. A terminal that names itself
+/// keeps its login shell. It causes no event, so the fingerprint stays that of an uninterrupted session.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Handover(pub TerminalId);
+
+impl Handover {
+    const PREFIX: &str = "# swarmlab: prompt of terminal ";
+
+    pub(crate) fn parse(line: &str) -> Option<Self> {
+        Some(Self(TerminalId(line.strip_prefix(Self::PREFIX)?.parse().ok()?)))
+    }
+}
+
+impl fmt::Display for Handover {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", Self::PREFIX, self.0.0)
     }
 }
 

@@ -20,10 +20,14 @@ impl FileRequest {
     }
 }
 
-/// A file of the lab's user. Scripts and binaries are taken to be executable, unless a folder's manifest says otherwise.
+/// Scripts and binaries are taken to be executable, unless a folder's manifest says otherwise.
+pub(super) fn default_mode(content: &[u8]) -> u32 {
+    if content.starts_with(b"#!") || content.starts_with(b"\x7fELF") { 0o755 } else { 0o644 }
+}
+
+/// A file of the lab's user.
 pub(super) fn users_file(content: Arc<[u8]>, at: crate::engine::Time) -> tree::File {
-    let mode = if content.starts_with(b"#!") || content.starts_with(b"\x7fELF") { 0o755 } else { 0o644 };
-    tree::File { content, mode, owner: (USER_ID, USER_ID), at }
+    tree::File { mode: default_mode(&content), content, owner: (USER_ID, USER_ID), at }
 }
 
 impl Session {

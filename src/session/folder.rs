@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 pub(crate) const FOLDER_BYTES: u64 = 8 << 20;
 
 /// The number of paths that a note names.
-const NAMED_PATHS: usize = 5;
+pub(super) const NAMED_PATHS: usize = 5;
 
 /// A folder outside the lab. Paths are relative to it. That of a subfolder ends in `/`, and its own is empty.
 pub(crate) trait Source {

@@ -3,12 +3,16 @@
 //! A session's own inputs keep every content, so that a branch can still read any file. Its recording keeps only what
 //! was read while an input or an event was handled. What a view reads in between does not count.
 
-use super::files::users_file;
+#[cfg(feature = "native")]
+mod refresh;
+
+use super::files::{default_mode, users_file};
 use super::folder::confidential::NAMED_FILES;
 use super::folder::manifest::{MANIFEST_FILE, Manifest, Outcome};
 use super::folder::pack::{Form, Member, Withheld, unpack};
-use super::folder::{kinds, name_list, printable, split};
-use super::{Entry, Session};
+use super::folder::{NAMED_PATHS, kinds, name_list, printable, split};
+use super::shell::is_complete;
+use super::{Entry, Session, TerminalId};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -38,6 +42,8 @@ pub(super) struct Imports {
     manifests: BTreeMap<String, Arc<Manifest>>,
     /// The real folder behind each imported one. A recording does not keep that of `--share`.
     origins: BTreeMap<String, String>,
+    /// The members of each folder as they were last imported, whatever the lab has done to them since.
+    imported: Arc<BTreeMap<String, BTreeMap<String, File>>>,
 }
 
 /// Where a withheld file came from.
@@ -46,7 +52,7 @@ struct Source {
     input: usize,
     folder: String,
     name: String,
-    reason: Outcome,
+    withheld: Withheld,
 }
 
 impl Imports {
@@ -100,18 +106,36 @@ impl Imports {
 
     /// Registers a member of the `folder` that an input imports, and returns the file to store.
     fn add(&mut self, input: usize, folder: &str, member: &Member<'_>) -> File {
-        let Some(Withheld { size, reason, form }) = member.withheld else {
+        let Some(withheld @ Withheld { size, form, .. }) = member.withheld else {
             let content = member.content.unwrap_or_default();
             self.add_if_manifest(&normalize_path(&format!("{folder}{}", member.path)), content);
             return users_file(content.into(), Time::ZERO);
         };
-        let source = Source { input, folder: folder.to_owned(), name: member.path.to_owned(), reason };
+        let source = Source { input, folder: folder.to_owned(), name: member.path.to_owned(), withheld };
         Arc::make_mut(&mut self.sources).push(source);
         let stand_in = (form == Form::StandIn).then(|| kinds::stand_in(&[], size).into());
         let withheld = WithheldFile { content: member.content.map(Arc::from), stand_in };
         let placeholder = self.files.add(withheld, size, matches!(form, Form::Script | Form::Executable));
-        let mode = if form == Form::Executable { 0o755 } else { 0o644 };
-        File { mode, ..users_file(placeholder, Time::ZERO) }
+        users_file(placeholder, Time::ZERO)
+    }
+
+    /// The real content of a stored file, and how a new import must withhold it. `None` if the recording lacks it.
+    pub(super) fn reveal(&self, file: &File) -> Option<(Arc<[u8]>, Option<Withheld>)> {
+        let Some((id, content)) = self.files.peek(&file.content) else { return Some((file.content.clone(), None)) };
+        let content = content?;
+        let withheld = Withheld { size: content.len() as u64, ..self.sources.get(id)?.withheld };
+        Some((content, Some(withheld)))
+    }
+
+    fn remember(&mut self, folder: &str, files: &[(&Member<'_>, File)]) {
+        let imported = Arc::make_mut(&mut self.imported).entry(dir_prefix(folder)).or_default();
+        for (member, file) in files {
+            if member.is_removal() {
+                imported.remove(member.path);
+            } else if !["", "/", MANIFEST_FILE].contains(&member.path) {
+                imported.insert(member.path.to_owned(), file.clone());
+            }
+        }
     }
 
     fn add_if_manifest(&mut self, path: &str, content: &[u8]) {
@@ -132,10 +156,16 @@ impl Imports {
     }
 
     fn unavailable_hint(&self, id: usize) -> Option<Text> {
-        let Source { folder, name, reason, .. } = self.sources.get(id)?;
-        let reason = reason.reason().unwrap_or_else(|| t!(folder_reason_binary));
+        let Source { folder, name, withheld, .. } = self.sources.get(id)?;
+        let reason = withheld.reason.reason().unwrap_or_else(|| t!(folder_reason_binary));
         let path = printable(&format!("{folder}{name}"));
-        Some(t!(folder_unread_hint, path, reason, command = self.put_command(folder, name)))
+        let command = self.put_command(folder, name);
+        // Only the folders of `--share` have no origin in a replay.
+        if cfg!(feature = "native") && !self.origins.contains_key(folder) {
+            let mount = printable(&quote(folder.trim_end_matches('/')));
+            return Some(t!(folder_unread_share_hint, path, reason, mount, command));
+        }
+        Some(t!(folder_unread_hint, path, reason, command))
     }
 
     fn put_command(&self, folder: &str, name: &str) -> String {
@@ -149,7 +179,7 @@ impl Imports {
         for access in accesses {
             if let Access::Read(id) = access
                 && let Some(source) = self.sources.get(*id)
-                && source.reason.is_private()
+                && source.withheld.reason.is_private()
             {
                 by_folder.entry(source.folder.trim_end_matches('/')).or_default().push(source.name.clone());
             }
@@ -164,30 +194,77 @@ impl Imports {
     }
 }
 
+fn manifest_among(members: &[Member<'_>]) -> Manifest {
+    let manifest = members.iter().find(|member| member.path == MANIFEST_FILE);
+    manifest.and_then(|member| Manifest::parse(member.path, member.content?)).unwrap_or_default()
+}
+
+/// The permissions with which a member is stored.
+fn mode_of(member: &Member<'_>, manifest: &Manifest) -> u32 {
+    match member.withheld {
+        _ if manifest.0.get(member.path) == Some(&Outcome::NotExecutable) => 0o644,
+        Some(Withheld { form: Form::Executable, .. }) => 0o755,
+        Some(_) => 0o644,
+        None => default_mode(member.content.unwrap_or_default()),
+    }
+}
+
 impl Session {
+    /// Whether this is the user's first command in a recording that lacks the content of a file.
+    pub(super) fn should_require_settings(&self, id: TerminalId, line: &str) -> bool {
+        let files = &self.imports.files;
+        !files.requires_settings()
+            && files.absent().any(|(_, file)| file.stand_in.is_none())
+            && !self.terminals[id.0].next_untrusted
+            && !["", "exit"].contains(&line.trim())
+            && is_complete(line)
+    }
+
+    /// Applies [`Marker::SettingsRequired`](super::Marker::SettingsRequired).
+    pub(super) fn require_settings(&mut self) {
+        self.imports.files.require_settings();
+        self.world.set_withheld_files(&self.imports.files);
+    }
+
+    /// Names the files of an earlier import that `put` leaves at `path`, although the new folder lacks them.
+    pub(super) fn merge_note(&self, host: HostId, path: &str, packed: &[u8]) -> Option<Text> {
+        // Recovered files are put at the root, and come from no folder.
+        let earlier = self.imports.imported.get(&dir_prefix(path)).filter(|_| path != "/")?;
+        let names: BTreeSet<&str> = unpack(packed)?.iter().map(|member| member.path).collect();
+        let disk = self.world.host(host).engine.paths.written();
+        let mut left: Vec<String> = earlier.keys().filter(|name| !names.contains(name.as_str())).cloned().collect();
+        left.retain(|name| disk.file(&format!("{path}/{name}")).is_some());
+        let files = name_list(&left, NAMED_PATHS)?;
+        Some(t!(folder_put_merged, folder = printable(path), files))
+    }
+
     /// Stores the file or the packed folder of the latest input on some hosts.
     pub(super) fn keep_file(&mut self, hosts: &[HostId], path: &str, content: &[u8]) {
         let members = match unpack(content) {
             Some(members) => [vec![Member::new("/", &[], None)], members].concat(),
             None => vec![Member::new("", content, None)],
         };
-        let manifest = members.iter().find(|member| member.path == MANIFEST_FILE);
-        let manifest = manifest.and_then(|member| Manifest::parse(member.path, member.content?)).unwrap_or_default();
+        let manifest = manifest_among(&members);
         let mut files = Vec::new();
         for member in &members {
             let mut file = self.imports.add(self.inputs.len() - 1, &dir_prefix(path), member);
-            if manifest.0.get(member.path) == Some(&Outcome::NotExecutable) {
-                file.mode &= !0o111;
-            }
-            files.push((member.path, file));
+            file.mode = mode_of(member, &manifest);
+            files.push((member, file));
         }
+        self.imports.remember(path, &files);
         self.world.set_withheld_files(&self.imports.files);
         for &host in hosts {
             let at = self.world.host(host).wall(self.world.now());
             let paths = self.world.paths_of(host);
-            for (name, file) in &files {
-                let target = normalize_path(&format!("{path}/{name}"));
-                if !name.ends_with('/') {
+            for (member, file) in &files {
+                let target = normalize_path(&format!("{path}/{}", member.path));
+                let is_folder = member.path.ends_with('/');
+                if member.is_removal() {
+                    // A folder stays if the lab has put something in it.
+                    if paths.written().within(&target).next().is_none() {
+                        paths.remove(&target);
+                    }
+                } else if !is_folder {
                     paths.put(target, File { at, ..file.clone() });
                 } else if !paths.has_folder(&target) {
                     paths.put_folder(&target, at);

@@ -5,7 +5,7 @@ mod faults;
 use super::replay::Script;
 use super::shell::verb::{LabCommand, SchedulingCommand};
 use super::shell::{ShellError, Span, lab_command, parse_script};
-use super::{Input, Session, TerminalId};
+use super::{Handover, Input, Session, TerminalId};
 use crate::engine::Time;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{QueueOrder, Strategy};
@@ -117,6 +117,12 @@ impl Rerun {
             self.variant.terminals[id.0] = source.clone();
             self.variant.terminals[id.0].id = id;
             self.terminals[terminal.0] = id;
+        }
+        if let Input::Typed { text, .. } = &mut input
+            && let Some(Handover(source)) = Handover::parse(text)
+            && let Some(source) = self.terminals.get(source.0)
+        {
+            *text = Handover(*source).to_string();
         }
         match &mut input {
             Input::Open { .. } => self.terminals.push(TerminalId(self.variant.terminals.len())),

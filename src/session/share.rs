@@ -37,12 +37,15 @@ fn contains(folder: &str, path: &str) -> bool {
 
 impl Session {
     /// Shares [packed](super::FileRequest::pack_folder) files of the real folder `local` at an absolute path, through
-    /// inputs that a recording keeps.
+    /// inputs that a recording keeps. A folder that the lab already has is brought up to date, and the notes name the changes.
     #[cfg(feature = "native")]
-    pub(crate) fn import_shared_folder(&mut self, local: &str, path: &str, packed: &[u8]) -> Result<(), Text> {
+    pub(crate) fn share_folder(&mut self, local: &str, path: &str, packed: &[u8]) -> Result<Vec<Text>, Text> {
         self.check_shareable(path)?;
-        self.put_file(path, packed);
+        let notes = self.refresh_folder(path, packed);
         self.imports.set_origin(path, local);
+        if self.shared.paths.iter().any(|folder| contains(folder, path)) {
+            return Ok(notes);
+        }
         if path == VAGRANT_FOLDER {
             // Provisioning scripts expect the directories that Vagrant creates.
             for folder in [VAGRANT_HOME, "/home/vagrant/.ssh", "/vagrant/.vagrant"] {
@@ -51,7 +54,7 @@ impl Session {
         }
         let terminal = self.open(HostId(0), None);
         self.submit(terminal, &format!("share {}", quote(path)));
-        Ok(())
+        Ok(notes)
     }
 
     /// Runs `share` with the words after its name.

@@ -233,6 +233,21 @@ impl Terminal {
         }
     }
 
+    /// A terminal at its prompt, with the host, folder and variables of this one, which may be busy or have exited.
+    pub(super) fn successor(&self, id: TerminalId, width: Option<u16>) -> Self {
+        let shell = self.shell.successor();
+        let mut terminal = Self::new(id, shell.environment().clone(), width);
+        terminal.ssh_depth = shell.session_depth();
+        terminal.shell = shell;
+        terminal.update_variables();
+        terminal
+    }
+
+    /// The host of the shell itself. A running command, such as `ssh w1 sleep 5`, may be on another.
+    pub(super) fn prompt_host(&self) -> HostId {
+        HostId(self.shell.environment().machine)
+    }
+
     /// Whether the user typed the running line. Replayed lines must not read or write real files.
     pub fn may_access_real_files(&self) -> bool {
         !(self.untrusted || (self.runs_foreign_command && self.foreground.is_some()))

@@ -8,6 +8,7 @@ mod aside;
 mod branch_limit;
 mod editing;
 mod journal;
+mod resume;
 mod travel;
 
 pub use editing::EditorNotice;
@@ -16,7 +17,7 @@ pub use journal::JournalItem;
 use super::read_only::is_read_only_script;
 use super::replay::Script;
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
-use super::{Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
+use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
@@ -252,9 +253,9 @@ impl Timeline {
     /// Returns the session being viewed, and the host that terminal `id` is on in it.
     pub fn looked_at(&self, id: TerminalId) -> (&Session, HostId) {
         let session = self.session();
-        // A terminal that did not exist yet uses its current host.
-        let terminal = self.past_shell(id).or(session.terminals.get(id.0)).unwrap_or_else(|| self.head.terminal(id));
-        (session, terminal.host)
+        // A new login is on the terminal's current host.
+        let terminal = self.past_shell(id).or(self.prompt_source(id)).unwrap_or_else(|| self.head.terminal(id));
+        (session, if self.is_past() { terminal.prompt_host() } else { terminal.host })
     }
 
     /// Whether a past state is being viewed.
@@ -300,6 +301,27 @@ impl Timeline {
         self.head.take_saves()
     }
 
+    /// See [`Session::take_exports`].
+    pub(crate) fn take_exports(&mut self) -> Vec<Export> {
+        self.head.take_exports()
+    }
+
+    /// Writes files to their hosts, in the present.
+    pub(crate) fn write_files(&mut self, files: &HostFiles) {
+        self.head.write_files(files);
+    }
+
+    /// See [`Session::share_folder`].
+    #[cfg(feature = "native")]
+    pub(crate) fn share_folder(&mut self, local: &str, path: &str, packed: &[u8]) -> Result<Vec<Text>, Text> {
+        self.head.share_folder(local, path, packed)
+    }
+
+    /// The number of forks so far, including those of `undo` and of restarted steps.
+    pub(crate) fn fork_count(&self) -> usize {
+        self.branches_created
+    }
+
     /// Changes a terminal's width, in the present.
     pub fn resize(&mut self, id: TerminalId, width: Option<u16>) {
         self.head.resize(id, width);
@@ -333,7 +355,11 @@ impl Timeline {
         let Some(view) = &self.view else {
             let prompt = self.prompt(id);
             self.head.editing.available = self.has_editor;
-            self.head.submit(id, text);
+            if self.head.should_require_settings(id, text) {
+                self.head.submit(id, &Marker::SettingsRequired.append_to(text));
+            } else {
+                self.head.submit(id, text);
+            }
             self.record_input(id, prompt, text);
             return Ok(EnterOutcome::Begun);
         };

@@ -2,6 +2,7 @@
 
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
+use super::saves::Save;
 use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text};
 use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command, parse_with_one_name};
 use super::terminal::Process;
@@ -43,6 +44,7 @@ impl Session {
             Ok(LabCommand::Background(command)) => return self.run_background(id, &command),
             Ok(LabCommand::Ssh(destination)) => return ssh::run(&mut Context::new(self, id), &[&destination], None),
             Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
+            Ok(LabCommand::Export { path, local }) => self.export_file(id, &path, &local).map(|()| None),
             Ok(LabCommand::Heartbeats(skip)) => {
                 self.skip_idle_rounds(skip);
                 self.note_write(id);
@@ -362,13 +364,7 @@ impl Session {
                 return Ok(None);
             }
             Verb::Save { file } => {
-                let terminal = &mut self.terminals[id.0];
-                if terminal.may_access_real_files() {
-                    self.saves.push(file.clone());
-                } else if !terminal.runs_stored_line() {
-                    // A replay cannot tell this case, so neither the status nor a pipe may show it.
-                    terminal.announce(t!(folder_save_not_typed));
-                }
+                self.request_save(id, Save::Recording(file.clone()));
                 return Ok(None);
             }
             Verb::Put { local, path } => {
@@ -408,6 +404,9 @@ impl Session {
                 terminal.status = 0;
                 let host = terminal.host;
                 let path = self.path_at(id, &path);
+                if let Some(note) = self.merge_note(host, &path, &content) {
+                    self.terminals[id.0].announce(note);
+                }
                 self.keep_file(&[host], &path, &content);
                 self.imports.set_origin(&path, &local);
                 self.note_write(id);

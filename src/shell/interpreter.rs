@@ -269,6 +269,32 @@ impl Shell {
         self.set_status(status);
     }
 
+    /// A shell at its prompt, with this one's environment and remote sessions. What a running command has set temporarily
+    /// is dropped, and so are traps and `set -e`, which belong to the script that has been left.
+    pub(crate) fn successor(&self) -> Self {
+        let mut stopped = self.clone();
+        stopped.abort(self.environment().status);
+        let Process { mut env, outer_sessions, .. } = stopped.processes.swap_remove(MAIN);
+        env.options.errexit = false;
+        let mut shell = Self::new(self.flavor, env);
+        shell.grammar = self.grammar;
+        shell.processes[MAIN].outer_sessions = outer_sessions;
+        shell
+    }
+
+    /// Whether `set -e` is in force.
+    pub(crate) fn exits_on_error(&self) -> bool {
+        self.environment().options.errexit
+    }
+
+    /// Whether both have the same environment, apart from `$?` and `$SECONDS`.
+    pub(crate) fn is_set_up_like(&self, other: &Self) -> bool {
+        let mut own = self.environment().clone();
+        own.status = other.environment().status;
+        own.started = other.environment().started;
+        own == *other.environment() && self.session_depth() == other.session_depth()
+    }
+
     pub(crate) fn has_exited(&self) -> bool {
         self.processes[MAIN].state == State::Exited
     }

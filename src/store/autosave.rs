@@ -188,7 +188,7 @@ impl Autosave {
             }
         }
         self.work = Some(self.work(timeline.present(), presenter.as_deref()));
-        let interactive = timeline.present().terminals().iter().rfind(|terminal| terminal.width.is_some());
+        let interactive = timeline.present().user_terminal().filter(|terminal| terminal.width.is_some());
         let terminal = presenter.as_ref().map(|presenter| presenter.guide.learner).or(interactive.map(|it| it.id));
         let is_busy = |timeline: &Timeline, id: TerminalId| {
             !timeline.present().is_idle(id) && !timeline.present().terminal(id).exited

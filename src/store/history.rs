@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::lesson::Claim;
-use crate::session::{Directive, Entry, Input, Marker, Moment, Recording};
+use crate::session::{Directive, Entry, Handover, Input, Marker, Moment, Recording, is_read_only_line};
 use std::sync::Arc;
 
 /// Maximum length of a command in a list of labs, in characters.
@@ -24,6 +24,16 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     old_inputs.into_iter().all(|entry| new_inputs.next().is_some_and(|new| new.covers(entry)))
         && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
+}
+
+/// Whether `new` has changed something since `old`, or has taken a change back. Queries do not count.
+pub(super) fn has_changes_beyond(new: &Recording, old: &Recording) -> bool {
+    let common = new.inputs.iter().zip(old.inputs.iter()).take_while(|(new, old)| new.covers(old)).count();
+    new.inputs[common..].iter().chain(&old.inputs[common..]).any(|entry| match &entry.input {
+        // `docker exec` passes for a query, whatever it runs.
+        Input::Typed { text, .. } => !is_read_only_line(text) || text.split_whitespace().any(|word| word == "exec"),
+        other => is_work(other),
+    })
 }
 
 /// What it takes to grade a recording, least first.
@@ -72,7 +82,7 @@ pub(super) fn is_finished(recording: &Recording, has_end_step: bool) -> bool {
 /// Whether an input is the user's work. Opening, resizing, interrupting and leaving a terminal are not.
 pub(super) fn is_work(input: &Input) -> bool {
     match input {
-        Input::Typed { text, .. } => !["", "exit"].contains(&text.trim()),
+        Input::Typed { text, .. } => !["", "exit"].contains(&text.trim()) && Handover::parse(text).is_none(),
         Input::Put { .. } | Input::HandIn { content: Ok(_), .. } => true,
         Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => false,
     }

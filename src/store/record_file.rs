@@ -33,6 +33,8 @@ pub(super) struct RecordFile {
     /// The path that this work was resumed from or last written to.
     pub own_path: Option<PathBuf>,
     pub holds: Holds,
+    /// The file had content when this window opened.
+    pub was_occupied: bool,
     /// What this window last wrote, or for an attempt last found, in the file.
     last: Option<Version>,
     pub backups: Vec<PathBuf>,
@@ -50,6 +52,7 @@ struct Found {
 impl RecordFile {
     pub fn new(files: Files, path: PathBuf, when_idle: Change) -> Self {
         Self {
+            was_occupied: !files.is_free(&path),
             files,
             path,
             when_idle,

@@ -1,13 +1,16 @@
 //! What the user is told about saved work. "Saved" is said only of what the last save has written.
 
 use super::autosave::Stage;
+use super::history::has_changes_beyond;
 use super::record_file::Holds;
 use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summary, file_name};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
-use crate::lesson::{LessonPresenter, Phase};
-use crate::session::Session;
+use crate::lesson::{Claim, LessonPresenter, Phase};
+use crate::session::{Recording, Session};
+use crate::shell::quote;
 use std::cmp::Ordering;
+use std::path::Path;
 
 const MINUTE_MILLISECONDS: u64 = 60_000;
 
@@ -34,6 +37,7 @@ pub(crate) fn with_id_warning(student: Option<&str>, text: Text) -> Text {
 /// What a recording earns if it is handed in.
 fn grade(score: Option<Score>) -> Text {
     match score {
+        Some(Score { has_ungraded_work: true, points, most, .. }) => t!(store_result_partial, points, most),
         Some(Score { passed: true, points, most, .. }) => t!(store_result_passed, points, most),
         Some(Score { points, most, .. }) => t!(store_result_failed, points, most),
         None => t!(store_result_ungraded),
@@ -149,6 +153,30 @@ impl Autosave {
         });
         remarks.extend(self.progress_error.iter().cloned().chain(store_error));
         remarks
+    }
+
+    /// Says where a lab is saved, if it has changes that the file from which it was `opened` lacks.
+    pub(crate) fn changes_elsewhere(&self, session: &Session, path: &Path, opened: &Recording) -> Option<Text> {
+        let slot = self.slot.as_ref().filter(|_| self.stage == Stage::Saved && !self.is_attempt())?;
+        let present = session.recording();
+        // `save` may have written the file since, and it may be the saved lab itself.
+        let in_file = self.store.as_ref()?.files.as_ref()?.recording(path);
+        if !in_file.iter().chain([opened]).all(|old| has_changes_beyond(&present, old)) {
+            return None;
+        }
+        let file = quote(&path.to_string_lossy());
+        let saved = quote(&slot.backend.location(&slot.name));
+        if in_file.is_some() && Claim::of(opened).is_none() {
+            return Some(t!(play_changes_not_recorded, file, saved));
+        }
+        Some(t!(play_changes_elsewhere, file, saved))
+    }
+
+    /// Says how to continue the lab that the file of `--record` held before this new one.
+    pub(crate) fn displaced_lab(&self) -> Option<Text> {
+        let record = self.file.as_ref().filter(|file| file.was_occupied)?;
+        let backup = record.files.shown(record.backups.first()?);
+        Some(t!(play_displaced, file = quote(&record.shown()), backup = quote(&backup)))
     }
 
     /// Names the confidential-looking files in the saved entry, unless that has been done for the file of `--record`.

@@ -32,7 +32,6 @@ use super::theme::Theme;
 use super::view::ViewContext;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::net::HostId;
 use crate::session::{Stop, TerminalId, Timeline, localized_greeting};
 use controls::Clock;
 use ratatui::layout::Rect;
@@ -97,13 +96,11 @@ pub struct Lab {
 }
 
 impl Lab {
-    /// Creates the UI for a timeline. It reuses the latest idle interactive terminal, or opens one on the first host.
+    /// Creates the UI for a timeline. Its prompt continues where the user left off.
     pub fn new(mut timeline: Timeline, config: Config, command_history: Vec<String>) -> Self {
         timeline.set_locale(config.words.locale());
         timeline.enable_editor();
-        let reusable = timeline.present().terminals().iter().rev().find(|terminal| terminal.width.is_some());
-        let reusable = reusable.filter(|terminal| terminal.is_idle() && !terminal.exited).map(|terminal| terminal.id);
-        let terminal = reusable.unwrap_or_else(|| timeline.open(HostId(0), Some(80)));
+        let terminal = timeline.resume_prompt(Some(80));
         let running = !timeline.is_past();
         let mut lab = Self {
             views: ViewPane::new(&timeline),

@@ -128,7 +128,9 @@ impl Simulation {
     }
 
     fn refuse_real_files(&mut self) {
-        let saves = self.session.take_saves();
+        let exports = self.session.take_exports();
+        let mut saves = self.session.take_saves();
+        saves.extend(exports.iter().filter_map(|export| export.local.rsplit('/').next()).map(str::to_owned));
         // The session does not record which terminal requested a save, so match the file name against each job's
         // commands.
         for job in &mut self.running {

@@ -37,7 +37,14 @@ impl ShellFrontend<'_> {
         let copy = folder.path().join(name);
         let original = request.content.as_deref().unwrap_or_default();
         std::fs::write(&copy, original).map_err(no_copy)?;
-        run_editor(&copy)?;
+        if let Err(failure) = run_editor(&copy) {
+            if read(&copy, MAX_EDIT_BYTES as u64).is_ok_and(|content| content == original) || !copy.exists() {
+                return Err(failure);
+            }
+            let _ = folder.keep();
+            let reason = failure.render(self.timeline.locale());
+            return Err(EditorNotice::NotSaved { copy: copy.display().to_string(), reason });
+        }
         let saved = read(&copy, MAX_EDIT_BYTES as u64).and_then(|content| {
             if content != original {
                 self.timeline.save_edit(self.terminal, &content)?;

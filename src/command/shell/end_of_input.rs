@@ -14,7 +14,10 @@ impl ShellFrontend<'_> {
     /// Lets the background loads of a script finish, and stops those without an end, so that their summaries appear.
     fn finish_loads(&mut self) {
         let (id, status) = (self.terminal, self.status());
-        let is_waiting = |session: &Session| session.background_loads(id).any(|(_, load)| !load.is_endless());
+        // The loads of an opened recording keep running.
+        let since = self.earlier_inputs;
+        let is_waiting =
+            |session: &Session| session.background_loads_since(id, since).any(|(_, load)| !load.is_endless());
         if self.interactive || self.lesson.is_some() || self.timeline.is_past() || !self.timeline.present().is_idle(id)
         {
             return;
@@ -31,7 +34,7 @@ impl ShellFrontend<'_> {
             self.autosave();
         }
         let numbers: Vec<_> =
-            self.timeline.present().background_loads(id).map(|(number, _)| number.to_string()).collect();
+            self.timeline.present().background_loads_since(id, since).map(|(number, _)| number.to_string()).collect();
         if !numbers.is_empty() {
             self.enter(&format!("load stop {}", numbers.join(" ")));
             self.status = Some(status.into());

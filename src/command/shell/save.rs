@@ -1,7 +1,9 @@
 //! The autosave, and the `save` command. Its file is written outside the simulation, after the shell has gone past it.
 
 use super::ShellFrontend;
+use crate::command::output;
 use crate::i18n::Text;
+use crate::session::Export;
 use std::path::Path;
 
 /// Beyond this many inputs a script is saved only when it has grown by a tenth, which keeps the total cost linear.
@@ -45,9 +47,16 @@ impl ShellFrontend<'_> {
         }
     }
 
-    /// Saves the session as a recording or a scenario. Prints the error and returns false on failure.
-    pub(super) fn save(&self, path: &Path) -> bool {
-        self.saver.save_and_report(path, self.timeline.present(), self.lesson.as_ref())
+    /// Writes files of the hosts, and the session as recordings or scenarios. Prints the errors and returns false on failure.
+    pub(super) fn save(&self, exports: &[Export], recordings: &[String]) -> bool {
+        let mut is_saved = true;
+        for export in exports {
+            is_saved &= output::announce(Path::new(&export.local), output::export(export));
+        }
+        for file in recordings {
+            is_saved &= self.saver.save_and_report(Path::new(file), self.timeline.present(), self.lesson.as_ref());
+        }
+        is_saved
     }
 
     /// Passes the failure of a line's `save` to a script's `$?` and `set -e`. It is entered as `false`, so that a replay,

@@ -4,7 +4,7 @@ use super::Guide;
 use crate::engine::{Duration, Time};
 use crate::lesson::{Flow, Phase, StepEvaluator, abandoned};
 use crate::session::Directive;
-use crate::session::{Entry, Input, Session, Timeline, TravelError};
+use crate::session::{Entry, HostFiles, Input, Session, Timeline, TravelError};
 
 /// Time that a command gets to end after each Ctrl-C.
 const INTERRUPT_TIMEOUT: Duration = Duration::from_secs(15);
@@ -59,6 +59,13 @@ impl Guide {
             Some(target) => self.return_to(timeline, target, Some(previous.unwrap_or(0))),
             None => self.return_to(timeline, (self.restart_position, None), self.flow.step_index()),
         }
+    }
+
+    /// Writes files on the student's behalf, so that `undo` can take them back.
+    pub(crate) fn write_files(&mut self, timeline: &mut Timeline, files: &HostFiles) {
+        self.save_snapshot(timeline.present().position());
+        timeline.write_files(files);
+        self.look(timeline);
     }
 
     /// The moment before the student's first line since the previous step was completed, or since the lesson began.

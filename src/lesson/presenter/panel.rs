@@ -123,7 +123,7 @@ impl LessonPresenter {
             return self.incident_panel(dialogue);
         }
         let flow = &self.guide.flow;
-        let (phase, mut blocks, actions) = match flow.phase() {
+        let (phase, mut blocks, mut actions) = match flow.phase() {
             Phase::Intro => ("intro", parse(&self.greeting()), vec![Action::enter("start")]),
             Phase::Asks(index) => ("question", self.question_blocks(index), Vec::new()),
             Phase::Ready => {
@@ -148,6 +148,9 @@ impl LessonPresenter {
                 ("over", vec![complete, recap], next.into_iter().collect())
             }
         };
+        if self.reverted.is_offered && flow.phase() != Phase::Over {
+            actions.push(Action::command("recover"));
+        }
         if let (Phase::Asks(_) | Phase::Ready, Some(notice)) = (flow.phase(), self.challenge_notice()) {
             blocks.insert(0, Block::Remark(spans(&self.text(notice))));
         }

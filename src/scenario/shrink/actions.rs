@@ -231,6 +231,7 @@ impl LabCommand {
             | Self::Ssh(_)
             | Self::Scheduling(_)
             | Self::Autoscale(_)
+            | Self::Export { .. }
             | Self::Heartbeats(_) => Vec::new(),
         }
     }

@@ -8,7 +8,7 @@ use crate::engine::Time;
 use crate::net::HostId;
 use crate::scenario::Plan;
 use crate::scenario::run::{Execution, Options};
-use crate::session::{CompletedCommand, Input, Recording, Session, TerminalId};
+use crate::session::{CompletedCommand, Handover, Input, Recording, Session, TerminalId};
 use crate::swarm::world::{Host, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -89,6 +89,7 @@ impl Original {
         let replayed = Session::replay_and(recording, |session| {
             if let Some(entry) = session.inputs().get(inputs)
                 && let Input::Typed { terminal, text } = &entry.input
+                && Handover::parse(text).is_none()
             {
                 lines.push(Line {
                     input: inputs,

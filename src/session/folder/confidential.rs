@@ -107,7 +107,8 @@ impl Recording {
 
     /// The paths of the imported files whose content the recording holds, except those known only by a command line.
     pub(crate) fn imported_files(&self) -> Vec<String> {
-        let paths: BTreeSet<String> = self.imports().0.into_iter().map(|(path, _)| path).collect();
+        let paths: BTreeSet<String> =
+            self.imports().0.into_iter().map(|(path, _)| path.trim_start_matches("./").to_owned()).collect();
         paths.into_iter().filter(|path| split(path).1 != MANIFEST_FILE && !path.starts_with('`')).collect()
     }
 

@@ -2,7 +2,7 @@
 //!
 //! After a header, each entry is a line `LENGTH PATH` and that many bytes. A folder with withheld files has another
 //! header and needs recording format 3. The line of such a file is `LENGTH:SIZE:REASON:FORM PATH`, where `LENGTH` is `-`
-//! if the content is absent.
+//! if the content is absent. With a third header, which needs format 4, a line `- PATH` also removes a path.
 
 use super::manifest::Outcome;
 use crate::session::{Entry, Input};
@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 const HEADER: &[u8] = b"\0swarmlab folder\n";
 const WITHHOLDING_HEADER: &[u8] = b"\0swarmlab folder with withheld files\n";
+const REMOVING_HEADER: &[u8] = b"\0swarmlab folder with removed files\n";
 
 /// What the lab knows about a withheld file's content without reading it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,7 +62,7 @@ impl Withheld {
 pub(crate) struct Member<'a> {
     /// It is relative and has no line break. That of a folder ends in `/`.
     pub path: &'a str,
-    /// Only a withheld file can lack it.
+    /// Only a withheld file and a removal lack it.
     pub content: Option<&'a [u8]>,
     pub withheld: Option<Withheld>,
 }
@@ -70,10 +71,20 @@ impl<'a> Member<'a> {
     pub(crate) fn new(path: &'a str, content: &'a [u8], withheld: Option<&Withheld>) -> Self {
         Self { path, content: Some(content), withheld: withheld.copied() }
     }
+
+    pub(crate) fn is_removal(&self) -> bool {
+        self.content.is_none() && self.withheld.is_none()
+    }
 }
 
 pub(crate) fn pack(members: &[Member<'_>]) -> Vec<u8> {
-    let header = if members.iter().any(|member| member.withheld.is_some()) { WITHHOLDING_HEADER } else { HEADER };
+    let header = if members.iter().any(Member::is_removal) {
+        REMOVING_HEADER
+    } else if members.iter().any(|member| member.withheld.is_some()) {
+        WITHHOLDING_HEADER
+    } else {
+        HEADER
+    };
     let mut packed = header.to_vec();
     for member in members {
         let mut fields = member.content.map_or_else(|| "-".to_owned(), |content| content.len().to_string());
@@ -86,9 +97,13 @@ pub(crate) fn pack(members: &[Member<'_>]) -> Vec<u8> {
     packed
 }
 
+pub(crate) fn has_removals(packed: &[u8]) -> bool {
+    packed.starts_with(REMOVING_HEADER)
+}
+
 /// The members of a packed folder; `None` for an ordinary file.
 pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<Member<'_>>> {
-    let withholding = packed.strip_prefix(WITHHOLDING_HEADER);
+    let withholding = packed.strip_prefix(WITHHOLDING_HEADER).or(packed.strip_prefix(REMOVING_HEADER));
     let mut rest = withholding.or(packed.strip_prefix(HEADER))?;
     let mut members = Vec::new();
     while !rest.is_empty() {
@@ -102,7 +117,7 @@ pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<Member<'_>>> {
             length = first;
             member.withheld = Some(Withheld::parse(others)?);
         }
-        if length != "-" || member.withheld.is_none() {
+        if length != "-" || (member.withheld.is_none() && !has_removals(packed)) {
             let (content, after) = rest.split_at_checked(length.parse().ok()?)?;
             member.content = Some(content);
             rest = after;
@@ -113,12 +128,12 @@ pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<Member<'_>>> {
 }
 
 impl Entry {
-    /// The packed folder that this input imports, if that has withheld files.
+    /// The packed folder that this input imports, if that can have withheld files.
     pub(crate) fn withholding_folder(&self) -> Option<&[u8]> {
         let (Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. }) = &self.input else {
             return None;
         };
-        content.starts_with(WITHHOLDING_HEADER).then_some(&**content)
+        (content.starts_with(WITHHOLDING_HEADER) || has_removals(content)).then_some(&**content)
     }
 
     /// This input with the content of only those withheld files whose path `is_kept`.
@@ -130,7 +145,7 @@ impl Entry {
         self.with_content(pack(&members).into())
     }
 
-    fn with_content(&self, new: Arc<[u8]>) -> Self {
+    pub(in crate::session) fn with_content(&self, new: Arc<[u8]>) -> Self {
         let mut entry = self.clone();
         if let Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } = &mut entry.input {
             *content = new;
@@ -144,6 +159,9 @@ impl Entry {
         let Some(new) = self.withholding_folder().and_then(unpack) else { return false };
         self.with_content(Arc::default()) == earlier.with_content(Arc::default())
             && new.len() == old.len()
-            && new.into_iter().zip(old).all(|(new, old)| old == new || old == Member { content: None, ..new })
+            && new
+                .into_iter()
+                .zip(old)
+                .all(|(new, old)| old == new || (!old.is_removal() && old == Member { content: None, ..new }))
     }
 }

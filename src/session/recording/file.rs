@@ -1,5 +1,6 @@
 //! The TOML file format of recordings. Formats 1 and 2 differ only in the keys of `[[image]]`. Format 3 adds
-//! [packed folders](crate::session::folder::pack) with withheld files.
+//! [packed folders](crate::session::folder::pack) with withheld files. Format 4 adds removed files, and two comments
+//! that earlier releases would skip: a [`Handover`] and [`Marker::SettingsRequired`].
 //!
 //! Default values are omitted, so a small lab takes a few kilobytes. Times and durations use Go's duration syntax. File
 //! contents are stored as text, or as hexadecimal if they are not UTF-8.
@@ -10,8 +11,8 @@ mod shape;
 use super::{Entry, Input, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
-use crate::session::TerminalId;
-use crate::session::folder::pack::unpack;
+use crate::session::folder::pack::{has_removals, unpack};
+use crate::session::{Handover, Marker, TerminalId};
 use crate::swarm::world::{HostSpec, WorldConfig};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use shape::{FileContent, FileInput, FileMark, FileRecording, Hosts};
@@ -21,7 +22,8 @@ use std::sync::Arc;
 pub const MAX_BYTES: usize = 64 << 20;
 
 /// The latest format version. All earlier ones can be read.
-const FORMAT: i64 = 3;
+const FORMAT: i64 = 4;
+const WITHHOLDING_FORMAT: i64 = 3;
 /// The version of a recording without withheld files, which earlier releases can open.
 const PLAIN_FORMAT: i64 = 2;
 
@@ -54,6 +56,19 @@ fn invalid(location: impl Into<String>, problem: impl Into<String>) -> Recording
     RecordingError::Content { place: location.into(), problem: problem.into() }
 }
 
+/// The earliest format whose readers replay an input correctly.
+fn format_for(entry: &Entry) -> i64 {
+    if let Input::Typed { terminal, text } = &entry.input {
+        let inherits_shell = Handover::parse(text).is_some_and(|Handover(source)| source != *terminal);
+        return if inherits_shell || Marker::SettingsRequired.is_in(text) { FORMAT } else { PLAIN_FORMAT };
+    }
+    match entry.withholding_folder() {
+        Some(packed) if has_removals(packed) => FORMAT,
+        Some(_) => WITHHOLDING_FORMAT,
+        None => PLAIN_FORMAT,
+    }
+}
+
 pub(super) fn write(recording: &Recording) -> String {
     let config = &recording.start;
     let name = |host: HostId| config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
@@ -82,9 +97,8 @@ pub(super) fn write(recording: &Recording) -> String {
         out
     };
     let Seed(seed) = config.seed;
-    let withholds = recording.inputs.iter().any(|entry| entry.withholding_folder().is_some());
     let file = FileRecording {
-        format: if withholds { FORMAT } else { PLAIN_FORMAT },
+        format: recording.inputs.iter().map(format_for).max().unwrap_or(PLAIN_FORMAT),
         model: recording.model.clone(),
         seed: seed.into(),
         fingerprint: recording.fingerprint.map(|fingerprint| fingerprint.to_string()),

@@ -9,17 +9,16 @@ use crate::shell::quote;
 
 impl Timeline {
     /// The shell state produced by lines entered at `id` while viewing the past.
-    pub(crate) fn past_shell(&self, id: TerminalId) -> Option<&Terminal> {
+    pub(super) fn past_shell(&self, id: TerminalId) -> Option<&Terminal> {
         self.past_shell.as_ref().filter(|shell| self.is_past() && shell.id == id)
     }
 
-    /// Terminal `id` at the viewed moment, or a new terminal on its host if it was busy, had exited or did not exist.
+    /// The prompt `id` at the viewed moment, ready for a line.
     fn recorded_shell(&self, id: TerminalId) -> Terminal {
-        match self.session().terminals.get(id.0) {
-            Some(terminal) if terminal.is_idle() && !terminal.exited => terminal.clone(),
-            terminal => {
-                Terminal::new(id, self.head.login_on(terminal.unwrap_or_else(|| self.head.terminal(id)).host), None)
-            }
+        match self.prompt_source(id) {
+            Some(terminal) if terminal.id == id && terminal.is_idle() && !terminal.exited => terminal.clone(),
+            Some(terminal) => terminal.successor(id, None),
+            None => Terminal::new(id, self.head.login_on(self.head.terminal(id).host), None),
         }
     }
 
@@ -62,7 +61,7 @@ impl Timeline {
     }
 
     /// After a fork, enters the lines that give the terminal `id` the state of a [`Self::past_shell`].
-    pub(crate) fn restore_shell(&mut self, id: TerminalId, past: Option<Terminal>) {
+    pub(super) fn restore_shell(&mut self, id: TerminalId, past: Option<Terminal>) {
         let Some(past) = past else { return };
         let mut lines = Vec::new();
         let terminal = self.head.terminal(id);

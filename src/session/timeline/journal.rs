@@ -4,11 +4,11 @@ use super::Timeline;
 use crate::docker::PromptKind;
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
-use crate::session::Marker;
 use crate::session::output::Output;
 use crate::session::shell::verb::overview;
 use crate::session::terminal::notice;
 use crate::session::{Chunk, Input, Prompt, Session, TerminalId};
+use crate::session::{Handover, Marker};
 use std::sync::Arc;
 
 /// An item of the transcript.
@@ -161,7 +161,7 @@ impl Timeline {
         for entry in &session.inputs[*inputs..] {
             let before = |terminal: &TerminalId| previous.get(terminal.0).copied();
             match &entry.input {
-                Input::Typed { terminal, text } => {
+                Input::Typed { terminal, text } if Handover::parse(text).is_none() => {
                     let host =
                         before(terminal).map_or_else(|| session.terminal(*terminal).host, |previous| previous.host);
                     let item = JournalItem::Typed(Prompt::of(&session.world, host), Marker::strip_all(text).into());

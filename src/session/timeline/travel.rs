@@ -23,7 +23,8 @@ impl Timeline {
     pub(super) fn travel(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
         let terminals = self.terminal_settings();
         let message = self.run_travel_command(id, verb);
-        self.reopen(&terminals[..=id.0]);
+        let source = self.head.user_terminal().map(|terminal| terminal.id);
+        self.reopen(&terminals[..=id.0], id, source);
         message
     }
 
@@ -32,10 +33,12 @@ impl Timeline {
         self.head.terminals.iter().map(|terminal| (terminal.host, terminal.width)).collect()
     }
 
-    /// Opens those of `terminals` that the present lacks.
-    fn reopen(&mut self, terminals: &[(HostId, Option<u16>)]) {
+    /// Opens those of `terminals` that the present lacks. If `prompt` is among them, it takes over from `source`.
+    fn reopen(&mut self, terminals: &[(HostId, Option<u16>)], prompt: TerminalId, source: Option<TerminalId>) {
         for (host, width) in terminals.iter().skip(self.head.terminals.len()) {
-            self.head.open(*host, *width);
+            if self.head.open(*host, *width) == prompt {
+                self.head.hand_over(prompt, source);
+            }
         }
     }
 
@@ -424,8 +427,9 @@ impl Timeline {
     pub fn fork_at(&mut self, id: TerminalId) -> ForkOutcome {
         let past_shell = self.past_shell(id).cloned();
         let terminals = self.terminal_settings();
+        let source = self.prompt_source(id).map(|terminal| terminal.id);
         let kept = self.fork();
-        self.reopen(&terminals);
+        self.reopen(&terminals, id, source);
         let running = (!self.head.is_idle(id)).then(|| {
             let typed = self.head.inputs.iter().rev().find_map(|entry| match &entry.input {
                 Input::Typed { terminal, text } if *terminal == id => text.trim().lines().next(),

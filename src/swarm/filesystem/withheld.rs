@@ -10,7 +10,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The `strerror` text for a file that the opened recording has only by name.
-const UNAVAILABLE: &str = "its content is not in the recording";
+pub(crate) const UNAVAILABLE: &str = "its content is not in the recording";
 const MARKER: &str = "\0swarmlab withheld file ";
 /// A script can look for any number of paths, so missing ones are logged only while the log is shorter than this.
 const MAX_LOGGED: usize = 10_000;
@@ -54,7 +54,12 @@ impl File {
     }
 
     pub(crate) fn is_withheld(&self) -> bool {
-        Placeholder::parse(&self.content).is_some()
+        self.withheld_id().is_some()
+    }
+
+    /// Its number among the [`WithheldFiles`].
+    pub(crate) fn withheld_id(&self) -> Option<usize> {
+        Some(Placeholder::parse(&self.content)?.id)
     }
 }
 
@@ -88,6 +93,8 @@ struct Table {
     files: Vec<WithheldFile>,
     /// Absolute paths. That of a folder ends in a slash.
     left_out: Vec<String>,
+    /// Whether a server refuses to start if the content of its settings is absent.
+    requires_settings: bool,
     /// All clones share it, because a command's result may depend on what a discarded copy of the world has read.
     /// The model only writes to it, so the sharing cannot change a run.
     log: Arc<Mutex<AccessLog>>,
@@ -141,6 +148,42 @@ impl WithheldFiles {
         let placeholder = Placeholder::parse(stored)?;
         let file = table.files.get(placeholder.id)?;
         Some((placeholder, file))
+    }
+
+    /// The number and the content of the file behind a placeholder. Nothing is logged, so the result may only go into a
+    /// new input, and never into the run.
+    pub(crate) fn peek(&self, stored: &[u8]) -> Option<(usize, Option<Arc<[u8]>>)> {
+        let (placeholder, file) = self.find(stored)?;
+        Some((placeholder.id, file.content.as_ref().map(|content| placeholder.expand(content))))
+    }
+
+    /// The files that the opened recording has only by name, with their numbers.
+    pub(crate) fn absent(&self) -> impl Iterator<Item = (usize, &WithheldFile)> {
+        self.0.iter().flat_map(|table| &table.files).enumerate().filter(|(_, file)| file.content.is_none())
+    }
+
+    pub(crate) fn require_settings(&mut self) {
+        self.table_mut().requires_settings = true;
+    }
+
+    pub(crate) fn requires_settings(&self) -> bool {
+        self.0.as_ref().is_some_and(|table| table.requires_settings)
+    }
+
+    /// Gives `reader` a copy of the table, and returns the numbers of the absent files that it needed. The copy has its
+    /// own log, so that what other clones read cannot affect the result.
+    pub(crate) fn missed_by(&self, reader: impl FnOnce(Self)) -> Vec<usize> {
+        let mut copy = self.clone();
+        copy.table_mut().log = Arc::default();
+        reader(copy.clone());
+        let mut missed = Vec::new();
+        for access in copy.accesses_since(0) {
+            if let Access::Unavailable(id) = access {
+                missed.push(id);
+            }
+            self.record(access);
+        }
+        missed
     }
 
     /// What a program gets from a file with the `stored` content. The error is a `strerror` text.

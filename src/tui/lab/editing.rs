@@ -2,6 +2,7 @@
 
 use super::{Focus, Lab};
 use crate::i18n::t;
+use crate::session::HostFiles;
 use crate::tui::input::{KeyEvent, without_altgr};
 use crate::tui::pane::editor::{Editor, Request};
 use crate::tui::pane::popup::{Popup, TextDialog};
@@ -12,14 +13,21 @@ impl Lab {
         self.editor.as_ref().is_some_and(|editor| editor.is_modified())
     }
 
-    /// Opens or closes the pane to match the session.
+    /// Opens or closes the pane to match the session. Whatever has ended its command, an editor with unsaved text stays
+    /// open until the user closes it.
     pub(in crate::tui) fn sync_editor(&mut self) {
         let request = self.timeline.edit_request(self.terminal);
-        let Some(file) = request else { return self.editor = None };
-        if self.editor.as_ref().is_some_and(|editor| editor.edits(&file)) {
-            return;
+        if let Some(editor) = &mut self.editor {
+            if editor.detached_file().is_some() || request.as_ref().is_some_and(|file| editor.edits(file)) {
+                return;
+            }
+            if editor.is_modified() {
+                self.changed = true;
+                return editor.detach();
+            }
         }
         self.editor = None;
+        let Some(file) = request else { return };
         self.focus = Focus::Prompt;
         self.changed = true;
         match Editor::open(file, self.timeline.present()) {
@@ -47,6 +55,7 @@ impl Lab {
 
     pub(super) fn serve_editor(&mut self, request: Option<Request>) {
         let Some(editor) = &mut self.editor else { return };
+        let detached = editor.detached_file();
         let exit = match request {
             None => false,
             Some(Request::Exit) => true,
@@ -58,11 +67,23 @@ impl Lab {
                 false
             }
             Some(Request::Save { then_exit }) => {
-                editor.save(|content| self.timeline.save_edit(self.terminal, content)) && then_exit
+                let is_saved = editor.save(|content| {
+                    let Some(file) = &detached else { return self.timeline.save_edit(self.terminal, content) };
+                    let files = HostFiles::edited(file, content);
+                    match &mut self.lesson {
+                        Some(lesson) => lesson.presenter.guide.write_files(&mut self.timeline, &files),
+                        None => self.timeline.write_files(&files),
+                    }
+                    Ok(())
+                });
+                is_saved && then_exit
             }
         };
         if exit {
-            self.timeline.close_editor(self.terminal);
+            self.editor = None;
+            if detached.is_none() {
+                self.timeline.close_editor(self.terminal);
+            }
             self.catch_up();
             self.run_type_ahead();
         }

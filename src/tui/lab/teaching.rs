@@ -140,7 +140,7 @@ impl Lab {
             return true;
         }
         let Some(lesson) = &mut self.lesson else { return false };
-        let position = self.timeline.present().position();
+        let forks = self.timeline.fork_count();
         let before = lesson.presenter.guide.flow.phase();
         let consumed = lesson.handle_line(&mut self.timeline, text);
         let phase = lesson.presenter.guide.flow.phase();
@@ -151,7 +151,7 @@ impl Lab {
             // The pane breaks a long link across lines, so the wider console repeats it.
             lesson.links().iter().for_each(|link| self.console.print(&format!("{link}\n")));
         }
-        if self.timeline.present().position() < position {
+        if self.timeline.fork_count() != forks {
             // The step was restarted, so discard the later history and output.
             self.after_rewrite();
         }

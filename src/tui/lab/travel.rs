@@ -2,7 +2,6 @@
 
 use crate::engine::{EventId, Record, Time};
 use crate::i18n::t;
-use crate::net::HostId;
 use crate::session::TravelError;
 use crate::swarm::world::record::TraceEvent;
 use crate::tui::events::{describe_record, is_turning_point};
@@ -11,12 +10,12 @@ use crate::tui::lab::Lab;
 impl Lab {
     /// Like [`Self::after_seek`], after the past has changed. The current terminal may not exist on the new branch.
     pub(super) fn after_rewrite(&mut self) {
-        let terminals = self.timeline.present().terminals();
-        if terminals.get(self.terminal.0).is_none() {
-            let open_terminal = terminals.iter().rev().find(|terminal| terminal.width.is_some() && !terminal.exited);
-            let (open_terminal, host) =
-                (open_terminal.map(|terminal| terminal.id), terminals.last().map_or(HostId(0), |last| last.host));
-            self.terminal = open_terminal.unwrap_or_else(|| self.timeline.open(host, Some(self.console.width())));
+        if self.terminal.0 >= self.timeline.present().terminals().len() {
+            self.terminal = self.timeline.resume_prompt(Some(self.console.width()));
+        }
+        if let Some(editor) = self.editor.as_mut().filter(|editor| editor.detached_file().is_some()) {
+            // What it has saved since it lost its command may have been reverted too.
+            editor.detach();
         }
         self.views.reset_history(&self.timeline);
         self.after_seek(Ok(()));
@@ -134,20 +133,15 @@ impl Lab {
             self.footer.message = Some(self.labels.render(&refusal));
             return;
         }
-        let host = self.timeline.session().world().host_named(&self.timeline.prompt(self.terminal).host);
         let session = self.timeline.session();
         let is_idle = session.terminals().get(self.terminal.0).is_some_and(|terminal| terminal.is_idle());
-        let branch = match host.filter(|_| !is_idle && self.lesson.is_none()) {
-            None => self.timeline.fork_at(self.terminal).kept,
-            Some(host) => {
-                // Leave the running command alone and open a new terminal: an exported scenario can express that, but
-                // not Ctrl-C.
-                let past_shell = self.timeline.past_shell(self.terminal).cloned();
-                let branch = self.timeline.fork();
-                self.terminal = self.timeline.open(host, Some(self.console.width()));
-                self.timeline.restore_shell(self.terminal, past_shell);
-                branch
-            }
+        let branch = if is_idle || self.lesson.is_some() {
+            self.timeline.fork_at(self.terminal).kept
+        } else {
+            // An exported scenario can express a new terminal beside the running command, but not Ctrl-C.
+            let (branch, terminal) = self.timeline.fork_with_new_prompt(self.terminal, Some(self.console.width()));
+            self.terminal = terminal;
+            branch
         };
         self.after_rewrite();
         self.footer.message = Some(self.labels.render(&t!(ui_forked, branch)));

@@ -90,6 +90,11 @@ impl Lab {
         self.refresh();
         // The caller opens the next lesson.
         let is_over = self.lesson().is_some_and(LessonPresenter::next_requested);
+        if is_over && self.has_unsaved_text() {
+            self.lesson.as_mut()?.presenter.offer_next();
+            self.editor.as_mut()?.warn_of_unsaved_text();
+            return Some(TerminalAction::Nothing);
+        }
         Some(if is_over { TerminalAction::Quit } else { TerminalAction::Nothing })
     }
 
@@ -111,7 +116,7 @@ impl Lab {
 
     /// Whether the shell has exited, or the user has quit.
     pub fn is_over(&self) -> bool {
-        self.has_quit || self.timeline.present().terminal(self.terminal).exited
+        self.has_quit || (self.timeline.present().terminal(self.terminal).exited && !self.has_unsaved_text())
     }
 
     /// Runs a line at an idle terminal.

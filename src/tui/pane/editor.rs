@@ -52,8 +52,8 @@ pub(in crate::tui) struct Editor {
     encoding: Encoding,
     /// The content when it was last checked.
     content: Vec<u8>,
-    /// The content on the host's disk.
-    saved: Vec<u8>,
+    /// The content on the host's disk, unless that may have been reverted.
+    saved: Option<Vec<u8>>,
     check: FileCheck,
     question: Option<Question>,
     /// Shown until the next key.
@@ -63,6 +63,8 @@ pub(in crate::tui) struct Editor {
     clipboard: String,
     /// The last key cut or copied a line, so the next one adds to the clipboard.
     collecting: bool,
+    /// Its command no longer runs, as after a restarted step.
+    is_detached: bool,
 }
 
 fn text_area(file: &EditRequest, lines: Vec<String>) -> TextArea<'static> {
@@ -101,13 +103,14 @@ impl Editor {
             area: Mutex::new(area),
             encoding,
             check: file.check(session, &content),
-            saved: content.clone(),
+            saved: Some(content.clone()),
             content,
             question: None,
             message: file.content.is_none().then(|| t!(editor_new_file)),
             query: String::new(),
             clipboard: String::new(),
             collecting: false,
+            is_detached: false,
             file,
         })
     }
@@ -127,19 +130,35 @@ impl Editor {
         Arc::ptr_eq(&self.file, file)
     }
 
+    /// Keeps the text although the editor's command has ended, and tells the user.
+    pub fn detach(&mut self) {
+        self.is_detached = true;
+        self.saved = None;
+        self.warn_of_unsaved_text();
+    }
+
+    pub fn warn_of_unsaved_text(&mut self) {
+        self.message = Some(t!(editor_stays_open));
+    }
+
+    /// The file, if no command is left to save it.
+    pub fn detached_file(&self) -> Option<Arc<EditRequest>> {
+        self.is_detached.then(|| self.file.clone())
+    }
+
     /// Passes the content to `write`, and shows the result. Returns whether the file was saved.
     pub fn save(&mut self, write: impl FnOnce(&[u8]) -> Result<(), String>) -> bool {
         if let Err(reason) = write(&self.content) {
             self.message = Some(t!(editor_not_saved, reason));
             return false;
         }
-        self.saved.clone_from(&self.content);
+        self.saved = Some(self.content.clone());
         self.message = Some(t!(editor_saved, file = self.file.name()));
         true
     }
 
     pub fn is_modified(&self) -> bool {
-        self.content != self.saved
+        self.saved.as_ref() != Some(&self.content)
     }
 
     /// Checks the text again if it has changed.

@@ -24,6 +24,11 @@ pub(crate) enum LabCommand {
     Autoscale(AutoscaleCommand),
     /// `heartbeats`: whether steady ones are skipped.
     Heartbeats(bool),
+    /// `save PATH as LOCALFILE`.
+    Export {
+        path: String,
+        local: String,
+    },
 }
 
 impl LabCommand {
@@ -44,7 +49,11 @@ impl LabCommand {
             },
             Self::Each(verbs) => verbs.iter().flat_map(|(verb, _)| verb.hosts()).collect(),
             Self::Ssh(host) => vec![host],
-            Self::Background(_) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => Vec::new(),
+            Self::Background(_)
+            | Self::Scheduling(_)
+            | Self::Autoscale(_)
+            | Self::Heartbeats(_)
+            | Self::Export { .. } => Vec::new(),
         }
     }
 
@@ -58,6 +67,7 @@ impl LabCommand {
         match self {
             Self::Verb(verb) => verb.is_read_only(),
             Self::Each(_) => false,
+            Self::Export { .. } => true,
             Self::Request(..) | Self::Ssh(_) | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => {
                 true
             }
@@ -74,7 +84,7 @@ impl LabCommand {
                 Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
             ) => true,
             Self::Verb(verb) => !verb.is_read_only(),
-            Self::Request(..) | Self::Ssh(_) => false,
+            Self::Request(..) | Self::Ssh(_) | Self::Export { .. } => false,
             Self::Background(command) => !matches!(command, BackgroundCommand::List),
             Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) | Self::Each(_) => true,
         }

@@ -127,7 +127,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
         doc("heartbeats", &["skip|all"], t!(heartbeats_help), "heartbeats all"),
         doc("mark", &["NAME"], t!(help_mark), "mark before-update"),
         doc("note", &["TEXT"], t!(help_note), "note now the quorum is lost"),
-        doc("save", &["FILE"], t!(help_save), "save lab.rec"),
+        doc("save", &["FILE", "PATH as LOCALFILE"], t!(help_save), "save lab.rec"),
         doc("undo", &[""], t!(help_undo), "undo"),
         doc("fork", &[""], t!(help_fork), "fork"),
         doc("seek", &["TIME", "MARK"], t!(help_seek), "seek 1m30s"),
@@ -252,6 +252,8 @@ fn details(verb: &str) -> Option<Text> {
         "heartbeats" => t!(heartbeats_help_details),
         "image" => t!(help_image_details),
         "load" => Text::join([t!(help_load_details), t!(background_help)], "\n"),
+        "put" => t!(help_put_details),
+        "save" => t!(help_save_details),
         "why" => t!(help_why_details),
         _ => return None,
     })

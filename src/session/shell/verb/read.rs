@@ -204,9 +204,19 @@ impl<'a> Reader<'a> {
             "load" => self.load(is_background)?,
             "kill" if self.peek().is_some_and(|name| name.starts_with('%')) => self.stop_loads()?,
             "image" => self.image()?,
+            "save" => self.save()?,
             _ => LabCommand::Verb(self.body()?),
         };
         self.finish(command)
+    }
+
+    fn save(&mut self) -> ParseResult<LabCommand> {
+        let file = self.task("a file")?;
+        if self.peek() != Some("as") {
+            return Ok(LabCommand::Verb(Verb::Save { file }));
+        }
+        self.take();
+        Ok(LabCommand::Export { path: file, local: self.task("a local file")? })
     }
 
     fn ssh(&mut self, form: &str) -> ParseResult<LabCommand> {
@@ -329,7 +339,6 @@ impl<'a> Reader<'a> {
             "why" => Verb::Why { subject: self.rest().map(|arg| arg.text).unwrap_or_default() },
             "mark" => Verb::Mark { name: self.rest_or("a name")?.text },
             "note" => Verb::Note { text: self.rest_or("the text of the note")?.text },
-            "save" => Verb::Save { file: self.task("a file")? },
             "undo" => Verb::Undo,
             "fork" => Verb::Fork,
             "seek" => {

@@ -4,6 +4,8 @@
 //!
 //! Source: docs/images.md; the entrypoint scripts of the official nginx image.
 
+mod unread;
+
 use super::{Container, Engine, EngineContext, EngineOutbox};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
@@ -205,6 +207,9 @@ impl Engine {
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
+        if self.fail_without_settings(id, argv, cx, out) {
+            return;
+        }
         // An image with `calls` has been described by the user.
         let Some(container) = self.containers.get(&id).filter(|container| container.behaviour.asks().next().is_none())
         else {

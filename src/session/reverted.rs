@@ -1,0 +1,101 @@
+//! Carries files from a discarded history into the present.
+
+use super::files::default_mode;
+use super::folder::confidential::NAMED_FILES;
+use super::folder::manifest::MANIFEST_FILE;
+use super::folder::pack::{Member, Withheld, pack};
+use super::folder::{name_list, split};
+use super::{EditRequest, Session, TerminalId};
+use crate::i18n::Text;
+use crate::net::HostId;
+use crate::shell::quote;
+use crate::swarm::filesystem::tree::{Entry, dir_prefix};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Volumes are the cluster's state rather than the user's files.
+const DOCKER_DATA: &str = "/var/lib/docker/";
+
+/// Keeps the line that restores permissions within the length limit.
+const MAX_CHMODS: usize = 50;
+
+#[derive(Clone, Debug)]
+struct KeptFile {
+    content: Arc<[u8]>,
+    withheld: Option<Withheld>,
+    mode: u32,
+}
+
+/// Files by host and absolute path. They do not refer to the session that they were taken from.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct HostFiles(BTreeMap<HostId, BTreeMap<String, KeptFile>>);
+
+impl HostFiles {
+    /// The files of `discarded` that `present` lacks or has with other content.
+    pub(crate) fn reverted(discarded: &Session, present: &Session) -> Self {
+        let mut files = Self::default();
+        for host in discarded.world.hosts() {
+            let remaining = present.world.host(host.id).engine.paths.written();
+            for (path, entry) in host.engine.paths.written().within("/") {
+                if let Entry::File(file) = entry
+                    && !path.starts_with(DOCKER_DATA)
+                    && !path.contains('\n')
+                    && split(path).1 != MANIFEST_FILE
+                    && remaining.file(path).is_none_or(|other| other.content != file.content)
+                    && let Some((content, withheld)) = discarded.imports.reveal(file)
+                {
+                    let kept = KeptFile { content, withheld, mode: file.mode };
+                    files.0.entry(host.id).or_default().insert(path.to_owned(), kept);
+                }
+            }
+        }
+        files
+    }
+
+    /// An editor's file with new content.
+    pub(crate) fn edited(file: &EditRequest, content: &[u8]) -> Self {
+        let kept = KeptFile { content: content.into(), withheld: None, mode: default_mode(content) };
+        Self(BTreeMap::from([(file.host, BTreeMap::from([(file.path.clone(), kept)]))]))
+    }
+
+    /// Adds files, which replace those with the same host and path.
+    pub(crate) fn extend(&mut self, newer: Self) {
+        for (host, files) in newer.0 {
+            self.0.entry(host).or_default().extend(files);
+        }
+    }
+
+    /// Names the files as seen from a terminal. `None` if there are none.
+    pub(crate) fn names(&self, session: &Session, id: TerminalId) -> Option<Text> {
+        let terminal = session.terminal(id);
+        let folder = dir_prefix(&terminal.dir);
+        let mut names = BTreeSet::new();
+        for (host, files) in &self.0 {
+            for path in files.keys() {
+                if *host == terminal.host {
+                    names.insert(path.strip_prefix(&folder).unwrap_or(path).to_owned());
+                } else {
+                    names.insert(format!("{}:{path}", session.world.env.name(*host)));
+                }
+            }
+        }
+        name_list(&Vec::from_iter(names), NAMED_FILES)
+    }
+}
+
+impl Session {
+    /// Writes files with an ordinary `put` on each host, so that it is recorded, graded and undone like the user's own.
+    /// It runs in a new terminal, because the user's may be busy or on another host.
+    pub(super) fn write_files(&mut self, files: &HostFiles) {
+        for (host, files) in &files.0 {
+            let mut line = "put recovered as /".to_owned();
+            for (path, file) in files.iter().filter(|(_, it)| it.mode != default_mode(&it.content)).take(MAX_CHMODS) {
+                line += &format!("; chmod {:o} {}", file.mode, quote(path));
+            }
+            let members = files.iter().map(|(path, it)| Member::new(&path[1..], &it.content, it.withheld.as_ref()));
+            let terminal = self.open(*host, None);
+            self.submit(terminal, &line);
+            self.supply_input(terminal, Ok(pack(&Vec::from_iter(members)).into()));
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! Records typed lines, applies the notes and markers among them, and passes them to a terminal.
+
+use super::shell::{self, ShellError};
+use super::{Directive, Handover, Input, Marker, PreparedLine, Session, TerminalId, Wording};
+use crate::swarm::rules::Rules;
+
+impl Session {
+    /// Types lines at a terminal's prompt.
+    ///
+    /// # Errors
+    ///
+    /// Fails on a syntax error, leaving the session unchanged.
+    pub fn type_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
+        shell::check_syntax(text)?;
+        self.submit(id, text);
+        Ok(())
+    }
+
+    /// Like [`Self::type_lines`], for lines whose syntax has been checked.
+    pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
+        match Directive::parse(text) {
+            Some(
+                Directive::Restrict
+                | Directive::Rules(_)
+                | Directive::CurrentWording
+                | Directive::ParsedMatching
+                | Directive::Extensions(_),
+            ) => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
+            _ if Handover::parse(text).is_some() => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
+            _ => self.start_lines(id, text, None),
+        }
+    }
+
+    /// Types lines from a lesson's setup or a recording. They may start a restriction, and may not access real files.
+    pub(crate) fn type_stored_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
+        self.distrust_next_line(id);
+        shell::check_syntax(text)?;
+        self.start_lines(id, text, None);
+        Ok(())
+    }
+
+    /// Like [`Self::submit`], but does not parse `text`. A replay parses it, so the two must mean the same.
+    pub(crate) fn submit_prepared(&mut self, id: TerminalId, text: &str, prepared: PreparedLine) {
+        self.start_lines(id, text, Some(prepared));
+    }
+
+    pub(super) fn start_lines(&mut self, id: TerminalId, text: &str, prepared: Option<PreparedLine>) {
+        let host = self.terminals[id.0].host;
+        self.record_input(Input::Typed { terminal: id, text: text.into() });
+        if let Some(handover) = Handover::parse(text) {
+            return self.apply_handover(id, handover);
+        }
+        if Marker::SettingsRequired.is_in(text) {
+            self.require_settings();
+        }
+        self.update_restriction(id, text);
+        match Directive::parse(text) {
+            Some(Directive::Rules(model)) => self.world.env.rules = Rules::of_model(&model),
+            Some(Directive::CurrentWording) => self.wording = Wording::Current,
+            Some(directive) => self.lesson_limits.apply(id, directive),
+            None => {}
+        }
+        self.terminals[id.0].shell.set_grammar(shell::grammar(&self.world.env.rules));
+        let lines = self.begin_lines(host, text);
+        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared);
+        if let Err(index) = self.busy.binary_search(&id) {
+            self.busy.insert(index, id);
+        }
+        self.run_terminals();
+    }
+}
