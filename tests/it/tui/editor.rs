@@ -310,3 +310,18 @@ fn a_syntax_error_is_marked_on_the_line_to_correct() {
         shows(&mut lab, NORMAL, &parts);
     }
 }
+
+#[test]
+fn a_relative_path_is_edited_in_the_prompts_folder_after_a_fork_and_after_reopening() {
+    let mut lab = swarm();
+    run(&mut lab, "on m2; mkdir app; cd app; NAME=notes", 1);
+    run(&mut lab, "wait 1m; cd /; NAME=other", 61);
+    lab.enter("seek 40s");
+    lab.enter("fork");
+    run(&mut lab, "echo forked > $NAME", 60);
+    lab.enter("exit");
+    let mut lab = Lab::new(replayed(&lab), Config::default(), Vec::new());
+    type_text(&mut lab, "nano $NAME\nreopened ");
+    press(&mut lab, "ctrl-s");
+    assert_eq!(file_on(replayed(&lab).present(), 1, "app/notes").unwrap(), b"reopened forked\n");
+}

@@ -5,8 +5,10 @@ use serde_json::{Value, json};
 use swarmlab::i18n::Locale;
 use swarmlab::lesson::incident::{Catalogue, Exercise, Request};
 use swarmlab::lesson::{Attempt, LessonPresenter, Sources, TranslatedCourse};
+use swarmlab::session::Session;
 use swarmlab::tui::Lab;
 use swarmlab::tui::config::Config;
+use swarmlab::tui::keymap::Action;
 
 const LESSON: &str = r#"
 format = 1
@@ -170,5 +172,29 @@ fn an_incident_shows_neither_its_cause_nor_whether_a_diagnosis_is_right() {
     let first = unmarked(answer(&mut lab, lines[0].as_str().unwrap()));
     for line in lines {
         assert_eq!(unmarked(answer(&mut lab, line.as_str().unwrap())), first);
+    }
+}
+
+#[test]
+fn no_rewrite_of_the_history_closes_a_modified_editor() {
+    let rewrites: [fn(&mut Lab); 4] = [
+        |lab| _ = answer(lab, "again"),
+        |lab| _ = answer(lab, "back"),
+        |lab| _ = lab.act(Action::Undo),
+        |lab| _ = lab.enter("fork"),
+    ];
+    for rewrite in rewrites {
+        let mut lab = lesson(None);
+        for line in ["", "a", "2", "echo saved > notes", "nano notes"] {
+            answer(&mut lab, line);
+        }
+        send(&mut lab, json!({ "edit": "typed\n" }));
+        rewrite(&mut lab);
+        let editor = json!(lab.panes())["editor"].take();
+        assert_eq!((&editor["text"], &editor["modified"]), (&json!("typed\n"), &json!(true)));
+        assert!(send(&mut lab, json!({ "save": { "text": "typed\n", "close": true } }))["editor"].is_null());
+        let replayed = Session::replay(&lab.timeline().recording()).unwrap().session;
+        let file = replayed.world().hosts()[0].engine.paths.written().file("/home/lab/notes").unwrap();
+        assert_eq!(&*file.content, b"typed\n");
     }
 }
