@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { extname } from "node:path";
+import { extname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 
 const BASE = "/swarmlab/";
 const TYPES: Record<string, string> = {
@@ -18,13 +19,14 @@ const TYPES: Record<string, string> = {
 };
 
 export async function serve(port = 0) {
+  let folder = fileURLToPath(new URL("../dist", import.meta.url));
   const server = createServer(async (request, response) => {
     try {
       // Parsing resolves `..`.
       const { pathname } = new URL(request.url ?? "", "http://localhost");
       if (!pathname.startsWith(BASE)) throw new Error("outside the site");
       const name = pathname.slice(BASE.length) || "index.html";
-      const content = await readFile(new URL(`../dist/${name}`, import.meta.url));
+      const content = await readFile(join(folder, name));
       response.writeHead(200, { "content-type": TYPES[extname(name)] ?? "application/octet-stream" }).end(content);
     } catch {
       response.writeHead(404).end(`Not found. Run web/build, and open ${BASE}`);
@@ -33,6 +35,10 @@ export async function serve(port = 0) {
   await once(server.listen(port, "127.0.0.1"), "listening");
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${BASE}`,
+    /** Serves another folder at the same address. */
+    publish(site: string): void {
+      folder = site;
+    },
     stop: () => server.close().closeAllConnections(),
   };
 }

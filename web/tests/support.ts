@@ -37,7 +37,7 @@ export const inRepository = (path: string) => fileURLToPath(new URL(`../../${pat
 
 export const SCENARIOS = readdirSync(inRepository("scenarios")).flatMap((name) => name.match(/.*(?=\.toml$)/) ?? []);
 
-const PROGRAM = process.env.SWARMLAB ?? inRepository("target/release/swarmlab");
+export const PROGRAM = process.env.SWARMLAB ?? inRepository("target/release/swarmlab");
 
 /** Runs the native program, which must succeed. */
 export const native = (...args: string[]) => execFileSync(PROGRAM, args, { encoding: "utf8" });

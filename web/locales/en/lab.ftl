@@ -40,6 +40,7 @@ action_hint = Hint
 action_commands = Show the commands
 action_answer = Show the answer
 action_solution = Solution
+action_recover = Recover files
 action_again = Restart step
 action_undo = Undo
 
@@ -47,6 +48,7 @@ action_undo = Undo
 
 editor = Editor
 editor_modified = Modified
+editor_download = Download this file
 editor_save = Save
 editor_save_close = Save and close
 editor_close = Close the editor

@@ -40,6 +40,7 @@ action_hint = Подсказка
 action_commands = Показать команды
 action_answer = Показать ответ
 action_solution = Решение
+action_recover = Вернуть файлы
 action_again = Заново
 action_undo = Отменить
 
@@ -47,6 +48,7 @@ action_undo = Отменить
 
 editor = Редактор
 editor_modified = Изменён
+editor_download = Скачать этот файл
 editor_save = Сохранить
 editor_save_close = Сохранить и закрыть
 editor_close = Закрыть редактор

@@ -3,6 +3,7 @@
 import { useRef, useState } from "preact/hooks";
 import type { EditorView } from "../generated";
 import { t } from "../messages";
+import { download } from "../transfer";
 import { Button } from "../ui/Button";
 import { CodeEditor } from "../ui/CodeEditor";
 import type { Code } from "../ui/code";
@@ -16,6 +17,7 @@ export function Editor({ lab, view }: { lab: Lab; view: EditorView }) {
   const error = typeof view.check === "object" ? view.check.failed : undefined;
 
   const save = (close: boolean) => code.current && lab.send({ save: { text: code.current.text, close } });
+  const downloadText = (): void => download(view.path.replace(/.*\//, ""), code.current?.text ?? view.text);
   // The texts differ until the simulator has answered, or if it refuses the text as too large.
   const exit = () => (view.modified || code.current?.text !== view.text ? setAsking(true) : lab.send("closeEditor"));
   const onAnswer = (answer: string) => {
@@ -29,6 +31,7 @@ export function Editor({ lab, view }: { lab: Lab; view: EditorView }) {
       <div class="editor-bar">
         <h2 translate={false}>{view.path}</h2>
         <small>{view.modified && t("editor_modified")}</small>
+        <Button class="quiet compact" icon="download" label={t("editor_download")} onClick={downloadText} />
         <Button label={t("editor_save")} onClick={() => save(false)} />
         <Button class="primary" label={t("editor_save_close")} onClick={() => save(true)} />
         <Button class="quiet compact" icon="close" label={t("editor_close")} onClick={exit} />

@@ -34,6 +34,8 @@ export function Lesson({ lab }: { lab: Lab }) {
   if (!view) return null;
 
   const [done, total] = view.progress;
+  // A browser may delete its storage, so graded work must leave it before the student goes on.
+  const needsHandIn = view.phase === "over" && Boolean(lab.lesson?.student);
   return (
     <section class="lesson" aria-labelledby="lesson-title" data-phase={view.phase}>
       <div class="lesson-head">
@@ -50,12 +52,17 @@ export function Lesson({ lab }: { lab: Lab }) {
         {view.phase === "over" && mayBeEvicted.value && <p class="eviction">{t("eviction")}</p>}
         {view.past && <Button class="primary" label={t("return_to_lesson")} onClick={() => lab.send("now")} />}
         {view.phase === "over" && !view.past && (
-          <Button icon="download" label={t("download_attempt")} onClick={() => lab.download().catch(report)} />
+          <Button
+            class={needsHandIn ? "primary" : ""}
+            icon="download"
+            label={t("download_attempt")}
+            onClick={() => lab.download().catch(report)}
+          />
         )}
         {view.actions.map(({ kind, line, primary }) => (
           <Button
             key={primary || kind}
-            class={primary ? "primary" : ""}
+            class={primary && !needsHandIn ? "primary" : ""}
             label={t(`action_${kind}`)}
             // A double click would open the solution after the last hint, or confirm a submission.
             onClick={(event) => event.detail < 2 && lab.send({ lesson: line })}

@@ -81,6 +81,7 @@ export class Lab {
   address = location.href;
   private tab: TabState | null = null;
   private pending = 0;
+  /** Zero while the lab is paused, so that a pause is not made up for, whereas a slow frame is. */
   private lastTick = 0;
   private tickTimer?: number;
   private checkpointTimer?: number;
@@ -135,6 +136,7 @@ export class Lab {
     batch(() => this.show(update));
     if (edits && !this.pendingEdits && this.prompt.value) this.draft.value = [...this.prompt.value.draft];
     if (update.running) this.scheduleTick();
+    else this.lastTick = 0;
     this.checkpointTimer ??= window.setTimeout(() => this.checkpoint().catch(report), CHECKPOINT_MS);
     await stored;
     if (update.copied && !(await copy(update.copied))) notify(new Problem("copy_failed", update.copied));
@@ -213,7 +215,7 @@ export class Lab {
         // Ticks must not pile up ahead of Ctrl-C.
         if (this.pending) return this.scheduleTick();
         const now = performance.now();
-        const elapsed = now - (start - this.lastTick < MAX_TICK_MS ? this.lastTick : start);
+        const elapsed = now - (this.lastTick || start);
         this.lastTick = now;
         // At the speed of commands, 10 ms is one slice of the simulation, so they end at the same time on any machine.
         this.send({ tick: Math.min(Math.round(elapsed / 10) * 10, MAX_TICK_MS) });

@@ -111,6 +111,7 @@ export class Code {
       EditorView.updateListener.of(({ docChanged }) => docChanged && options().onChange(this.text)),
       keymap.of([
         { key: "Mod-s", run: save },
+        { key: "Ctrl-s", run: save },
         { key: "Ctrl-o", run: save },
         { key: "Ctrl-x", run: exit },
         { key: "Enter", run: insertNewlineKeepIndent },
