@@ -33,7 +33,8 @@ const PROJECT_LINES: [&str; 8] = [
     "echo # > /vagrant/notes/old.txt",
     "touch mistake\nundo",
 ];
-const LESSON_LINES: [&str; 4] = ["hint", "again", "touch mistake\nundo", "echo # > log\nagain\nrecover"];
+/// `recover` reaches only the restarts of its own sitting, so no sitting ends between the two.
+const LESSON_LINES: [&str; 4] = ["hint", "again\nrecover", "touch mistake\nundo", "echo # > log\nagain\nrecover"];
 const INCIDENT_LINES: [&str; 3] = ["hint", "diagnose 3.1", "docker service ls"];
 
 /// Writes the prompt and the state of the cluster to a real file.
