@@ -11,7 +11,7 @@ use crate::swarm::rules::Rules;
 
 /// Reads every file that a starting server takes its settings from. Only the reads matter, so the results are dropped.
 fn read_settings(container: &Container, argv: &[String], disk: &HostFileSystem, rules: Rules) {
-    container.clone().configure_ports(argv, disk);
+    container.clone().configure_ports(argv, disk, rules);
     let files = ProxyFiles::of(container, disk);
     let mut report = Report::default();
     if container.serves_as("nginx") {
