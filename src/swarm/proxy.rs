@@ -219,6 +219,11 @@ impl Proxy {
             })
     }
 
+    /// Whether a backend has failed, so that the time decides whether it gets requests.
+    pub fn has_failures(&self) -> bool {
+        self.pools.values().any(Pool::has_failures)
+    }
+
     /// For each configured backend, whether a request at this time resolves its name again.
     pub fn expired_names(&self, now: Time) -> impl Iterator<Item = bool> {
         let servers = self.pools.values().flat_map(|pool| &pool.servers);

@@ -41,6 +41,8 @@ pub(crate) struct VerdictLog {
     pub(crate) has_several_swarms: bool,
     duration: Duration,
     last: Option<Sample>,
+    /// At that sample, the services were sound, and no proxy was waiting to try a failed backend again.
+    was_steady: bool,
     /// The first change since the last sample.
     changed_at: Option<Time>,
     routine: Budget,
@@ -126,7 +128,7 @@ impl VerdictLog {
             return is_recent || !may_drift;
         }
         // An assessment probes every backend, so a request that succeeds on a sound cluster adds nothing to it.
-        is_recent && !may_drift && self.services.last().is_some_and(|verdict| verdict.tone == Tone::Good)
+        is_recent && !may_drift && self.was_steady
     }
 
     fn is_harmed(&self) -> bool {
@@ -197,6 +199,7 @@ impl VerdictLog {
         let since = self.changed_at.take().filter(|at| now - *at < RESOLUTION).unwrap_or(now);
         self.has_several_swarms |= session.world().swarms().len() > 1;
         let Some([services, control_plane]) = verdicts_of_largest(session) else { return };
+        self.was_steady = services.tone == Tone::Good && !has_failed_backend(session.world());
         // The shortest detail names the services, and the second shortest counts the managers in words.
         record(&mut self.services, since, &services, 1);
         record(&mut self.control_plane, since, &control_plane, 2);
@@ -215,6 +218,13 @@ fn record(changes: &mut Vec<VerdictChange>, at: Time, verdict: &Verdict, detail:
         Some(last) if last.state == state => last.tone = last.tone.min(verdict.tone),
         _ => changes.push(VerdictChange { at, tone: verdict.tone, state }),
     }
+}
+
+fn has_failed_backend(world: &World) -> bool {
+    // Only requests find failures, and a run without any may have many thousands of containers.
+    let mut containers = world.hosts().iter().flat_map(|host| host.engine.containers.values());
+    world.env.requests().last_id > 0
+        && containers.any(|container| container.runs() && container.proxy().is_some_and(|proxy| proxy.has_failures()))
 }
 
 fn is_up(task: &Task) -> bool {
