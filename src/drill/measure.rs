@@ -9,7 +9,7 @@ use crate::net::HostId;
 use crate::observe::{self, Root, Task, View, WorldView};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::health::HealthStatus;
-use crate::swarm::object::ContainerId;
+use crate::swarm::object::{ContainerId, TaskState, UpdateState};
 use crate::swarm::world::{DaemonState, Host, World};
 use std::collections::BTreeMap;
 
@@ -297,18 +297,18 @@ impl<'a> Meter<'a> {
     /// Whether the managers know the actual state, and have nothing left to do for any measured service.
     pub fn is_at_rest(&self, world: &World) -> bool {
         let view = WorldView(world);
-        let (Some(nodes), Some(services)) = (view.nodes(), view.services()) else { return false };
+        let (Some(nodes), Some((_, leader))) = (view.nodes(), view.leader()) else { return false };
         let is_known = |node: &observe::Node| {
             let daemon = world.host_named(&node.name).map(|host| world.host(host).daemon);
             matches!((daemon, &*node.status), (Some(DaemonState::Running), "ready") | (Some(DaemonState::Off), "down"))
         };
         let mut running = vec![Some(0); self.trackers.len()];
-        for service in services.iter() {
-            let Some(&index) = self.indices.get(&*service.name) else { continue };
-            match &*service.update.state {
-                "updating" | "rollback_started" => return false,
+        for service in leader.state.services.values() {
+            let Some(&index) = self.indices.get(&**service.name()) else { continue };
+            match service.update_status.as_ref().map(|status| status.state) {
+                Some(UpdateState::Updating | UpdateState::RollbackStarted) => return false,
                 // The tasks of the broken image are restarted forever.
-                _ if *service.image == *BROKEN_IMAGE => running[index] = None,
+                _ if *service.spec.task.image == *BROKEN_IMAGE => running[index] = None,
                 _ => {}
             }
         }
@@ -316,13 +316,14 @@ impl<'a> Meter<'a> {
         if !nodes.iter().all(is_known) || is_stopping || self.next_poll != Time::MAX {
             return false;
         }
-        for task in view.tasks().unwrap_or_default().iter().filter(|it| matches!(&*it.desired, "running" | "ready")) {
-            let Some(Some(count)) = self.indices.get(&*task.service).map(|index| &mut running[*index]) else {
+        for task in leader.state.tasks.values().filter(|it| matches!(it.desired, TaskState::Running | TaskState::Ready))
+        {
+            let Some(Some(count)) = self.indices.get(&*task.service_name).map(|index| &mut running[*index]) else {
                 continue;
             };
-            match &*task.state {
-                "running" => *count += 1,
-                "pending" if !task.error.is_empty() => {}
+            match task.status.state {
+                TaskState::Running => *count += 1,
+                TaskState::Pending if task.status.err.as_ref().is_some_and(|error| !error.is_empty()) => {}
                 _ => return false,
             }
         }

@@ -102,7 +102,7 @@ impl Network {
 
     /// Whether `reference` is the network's name or full ID.
     pub fn is_called(&self, reference: &str) -> bool {
-        *self.spec.name == *reference || self.id.text() == reference
+        *self.spec.name == *reference || self.id.has_text(reference)
     }
 
     /// Whether this is a predefined network that represents each host's local network of the same name.

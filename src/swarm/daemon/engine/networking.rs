@@ -43,12 +43,6 @@ fn swarm_interface(attachment: &Attachment) -> Option<Interface> {
 }
 
 impl Container {
-    /// A task's interfaces on overlay networks with DNS, without their numbers. They precede its other interfaces.
-    pub(crate) fn leading_interfaces(&self) -> impl Iterator<Item = Interface> {
-        let attachments = self.task().map_or(&[] as &[Attachment], |task| &task.networks);
-        attachments.iter().filter_map(swarm_interface).filter(Interface::has_names)
-    }
-
     /// Whether a command such as `nc -l` listens in it.
     pub(crate) fn has_own_sockets(&self) -> bool {
         !self.runtime.sockets.is_empty()
@@ -91,6 +85,16 @@ impl Engine {
         }
         interfaces.sort_by_key(|interface| interface.number);
         interfaces
+    }
+
+    /// The first of a container's interfaces with DNS, as far as they are on overlay networks. They lack their numbers.
+    pub(crate) fn leading_interfaces<'a>(&'a self, container: &'a Container) -> impl Iterator<Item = Interface> {
+        let of_task = container.task().map_or(&[] as &[Attachment], |task| &task.networks);
+        let slots = container.own().map(|standalone| &standalone.wires[..]).unwrap_or_default();
+        let names = slots.iter().flatten().filter(|name| &***name != GATEWAY_BRIDGE);
+        let of_standalone =
+            names.map_while(move |name| self.provision.guest(container.id).find(|it| it.network.name() == name));
+        of_task.iter().chain(of_standalone).filter_map(swarm_interface).filter(Interface::has_names)
     }
 
     /// Returns the local networks that a container is connected to while it runs.

@@ -50,7 +50,8 @@ pub fn lookup(host: &Host, container: &Container, name: &str, rng_key: Key, env:
     let is_serving = host.daemon == DaemonState::Running && !host.is_paused();
     // Most lookups end at the first step of the search below, which does not need the list of all interfaces.
     if is_serving
-        && let Some(answer) = container.leading_interfaces().find_map(|net| lookup_on(host, &net, &name, rng_key))
+        && let Some(answer) =
+            host.engine.leading_interfaces(container).find_map(|net| lookup_on(host, &net, &name, rng_key))
     {
         return answer;
     }
