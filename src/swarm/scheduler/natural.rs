@@ -7,6 +7,11 @@ use std::cmp::Ordering;
 /// Compares two names in natural order. Names that differ only in leading zeros are compared bytewise.
 pub(super) fn natural_cmp(a: &str, b: &str) -> Ordering {
     let (mut left, mut right) = (a.as_bytes(), b.as_bytes());
+    // The names of queued jobs mostly differ only in a final number with as many digits.
+    let common = left.iter().zip(right).take_while(|(x, y)| x == y).count();
+    if left.len() == right.len() && left[common..].iter().chain(&right[common..]).all(u8::is_ascii_digit) {
+        return left.get(common).cmp(&right.get(common));
+    }
     loop {
         let (Some(&x), Some(&y)) = (left.first(), right.first()) else {
             return left.len().cmp(&right.len()).then_with(|| a.cmp(b));
