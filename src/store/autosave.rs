@@ -1,7 +1,7 @@
 //! Keeps one window's work saved. It writes after each input, so a killed process loses at most that input.
 
 use super::decision::Change;
-use super::history::{ReplayCost, command, is_work};
+use super::history::{command, has_too_many_events, is_work};
 use super::record_file::{Holds, RecordFile};
 use super::slot::Slot;
 use super::{FORMAT, Files, Group, Store, Summary};
@@ -44,8 +44,8 @@ impl Version {
         Self { recording, text: text.into(), score, length: Length::default() }
     }
 
-    pub fn cost(&self) -> ReplayCost {
-        if self.length == Length::Excessive { ReplayCost::Excessive } else { ReplayCost::of(&self.recording) }
+    pub fn is_too_long(&self) -> bool {
+        self.length == Length::Excessive || has_too_many_events(&self.recording)
     }
 
     /// Whether a window's present is an attempt rather than a lab.
@@ -320,7 +320,7 @@ impl Autosave {
     }
 
     fn save_entry(&mut self, version: &Version, presenter: Option<&LessonPresenter>, change: Change) {
-        let score = if version.cost() == ReplayCost::Excessive { None } else { version.score };
+        let score = if version.is_too_long() { None } else { version.score };
         let mut summary = Summary { format: FORMAT, score, ..Summary::of(&version.recording) };
         let is_storable = |path: &&Path| path.to_str().is_some();
         summary.file = self.file().filter(|_| self.is_attempt()).filter(is_storable).map(Path::to_owned);

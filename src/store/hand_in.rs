@@ -1,6 +1,6 @@
 //! The rule for every way of handing in: one file for a student and a lesson, with the best version that can be graded.
 
-use super::history::{ReplayCost, continues, is_same_exercise};
+use super::history::{continues, is_same_exercise};
 use super::{Autosave, Entry, FORMAT, Group, Store, Summary, nothing_saved};
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
@@ -100,10 +100,7 @@ impl Store {
     /// The version with the highest grade, if that is above `floor`. `versions` are ordered newest first, which breaks
     /// ties. Grading is a replay, so the listed scores select what is graded.
     fn best_above(&self, mut versions: Vec<Entry>, floor: Option<Score>) -> Option<Entry> {
-        versions.sort_by_cached_key(|entry| {
-            let cost = entry.recording().map(|recording| ReplayCost::of(&recording));
-            (cost, !entry.summary.is_finished())
-        });
+        versions.sort_by_key(|entry| !entry.summary.is_finished());
         let mut candidates = Vec::new();
         for (place, entry) in versions.into_iter().enumerate() {
             candidates.push((self.score(&entry).map(Score::upper_bound), Reverse(place), entry));
@@ -156,9 +153,7 @@ impl Autosave {
         let mut related = store.related(&recording, self.file());
         // Before the first save, no entry leads to this window's file.
         related.extend(self.file.as_ref().and_then(|file| file.better_version(lesson)));
-        // A shorter version with the same result is surer to be graded in time.
-        let floor = if ReplayCost::of(&recording) == ReplayCost::Low { score } else { None };
-        Some(match store.better_version(&recording, related, None, floor) {
+        Some(match store.better_version(&recording, related, None, score) {
             Some(better) if better.summary.score >= score && better.text != text => {
                 HandIn { name, text: better.text, score: better.summary.score, is_present: false }
             }

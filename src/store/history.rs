@@ -12,9 +12,9 @@ const COMMAND_CHARS: usize = 60;
 /// Whether `new` holds everything that `old` does, so that replacing `old` loses nothing.
 ///
 /// Time counts too, because a step may be completed by waiting. The width of a window does not, and neither does a final
-/// `exit`, which a resumed lesson drops. An attempt that has grown much longer may not be graded in time.
+/// `exit`, which a resumed lesson drops. An attempt that has grown too long has lost its grade.
 pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
-    if ReplayCost::of(new) > ReplayCost::of(old) && Claim::of(old).is_some() {
+    if has_too_many_events(new) && !has_too_many_events(old) && Claim::of(old).is_some() {
         return false;
     }
     let is_exit = |entry: &Entry| matches!(&entry.input, Input::Typed { text, .. } if text.trim() == "exit");
@@ -36,24 +36,9 @@ pub(super) fn has_changes_beyond(new: &Recording, old: &Recording) -> bool {
     })
 }
 
-/// What it takes to grade a recording, least first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum ReplayCost {
-    Low,
-    /// The replay takes seconds, so it may exceed a `--timeout` on a slow or busy machine.
-    High,
-    /// The grader refuses it for its events or its work.
-    Excessive,
-}
-
-impl ReplayCost {
-    pub fn of(recording: &Recording) -> Self {
-        match recording.end.event {
-            events if events > MAX_GRADED_EVENTS => Self::Excessive,
-            events if events > MAX_GRADED_EVENTS / 10 => Self::High,
-            _ => Self::Low,
-        }
-    }
+/// Whether the grader refuses a recording without replaying it.
+pub(super) fn has_too_many_events(recording: &Recording) -> bool {
+    recording.end.event > MAX_GRADED_EVENTS
 }
 
 fn without_resizes(recording: &Recording) -> impl Iterator<Item = &Entry> {

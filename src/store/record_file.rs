@@ -4,7 +4,7 @@ use super::autosave::Version;
 use super::decision::{Change, Content, FileAction, FileFacts};
 use super::files::{Files, back_up, numbered, parse, write_failed};
 use super::hand_in::file_beside;
-use super::history::{ReplayCost, continues, is_same_exercise};
+use super::history::{continues, is_same_exercise};
 use super::{Entry, Group, Store, Summary};
 use crate::i18n::Text;
 use crate::lesson::Claim;
@@ -92,7 +92,7 @@ impl RecordFile {
             content: found.content,
             change: if change == Change::Nothing { self.when_idle } else { change },
             in_file: found.version.as_ref().and_then(|version| version.score),
-            present: eligible_score(present, found.version.as_ref()),
+            present: if present.is_too_long() { None } else { present.score },
             stored: None,
         };
         // Only the grader's own verdict may displace a result.
@@ -242,13 +242,6 @@ impl RecordFile {
             self.when_idle = Change::Nothing;
         }
     }
-}
-
-/// The score with which the present competes for the file. Of two equal results, the file keeps the one that is surer to be graded.
-fn eligible_score(present: &Version, in_file: Option<&Version>) -> Option<Score> {
-    let cost = present.cost();
-    let is_surer = |old: &Version| old.score == present.score && ReplayCost::of(&old.recording) < cost;
-    if cost == ReplayCost::Excessive || in_file.is_some_and(is_surer) { None } else { present.score }
 }
 
 fn related(store: Option<&Store>, present: &Version, path: &Path) -> Vec<Entry> {

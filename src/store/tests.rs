@@ -247,13 +247,11 @@ fn a_file_that_now_holds_other_work_is_left_alone() {
 #[test]
 fn an_attempt_that_grows_too_long_to_be_graded_keeps_its_earlier_result() {
     use crate::engine::limits::MAX_GRADED_EVENTS;
-    // The shorter one is allowed, but its replay may exceed the grader's timeout.
-    for events in [MAX_GRADED_EVENTS + 1, MAX_GRADED_EVENTS / 2] {
-        check_earlier_result_is_kept(events);
-    }
+    check_earlier_result(MAX_GRADED_EVENTS + 1, true);
+    check_earlier_result(MAX_GRADED_EVENTS, false);
 }
 
-fn check_earlier_result_is_kept(events: u64) {
+fn check_earlier_result(events: u64, is_kept: bool) {
     let disk = Rc::new(MemoryDisk::default());
     let school = School::new();
     let store = store_on(&disk, &school);
@@ -270,6 +268,6 @@ fn check_earlier_result_is_kept(events: u64) {
     let long = autosave::Version::stored(recording.clone(), &recording.to_text(), school.grade(&gradable));
     autosave.file.unwrap().save(&long, decision::Change::Work, Some(&store)).unwrap();
     autosave.slot.unwrap().save(&long, &summary, decision::Change::Work, &mut Vec::new()).unwrap();
-    assert_eq!(disk.text(file), gradable);
-    assert!(store.entries(None).iter().any(|entry| entry.text == gradable));
+    assert_eq!(disk.text(file) == gradable, is_kept);
+    assert_eq!(store.entries(None).iter().any(|entry| entry.text == gradable), is_kept);
 }
