@@ -41,7 +41,7 @@ impl Attempt {
         let original = revision(entry, sources, Claim::of(recording)?.1.revision)
             .filter(|old| covers(current, old) || !archived_texts(entry, sources, old).is_empty());
         let lesson = original.as_ref().unwrap_or(current);
-        let restored = Restored::replay(recording, lesson).ok()?;
+        let restored = Restored::replay_whole(recording, lesson).ok()?;
         let mut recording = restored.session.recording();
         if let Some(exited) = restored.session.terminals().iter().find(|terminal| terminal.exited) {
             // If the student left with `exit`, resume just before that line.

@@ -57,12 +57,21 @@ impl Restored {
     /// # Errors
     /// [`Outcome::Refused`] if the file was edited, [`Outcome::Unknown`] if it cannot be replayed.
     pub fn replay(recording: &Recording, lesson: &Arc<Lesson>) -> Result<Self, Outcome> {
+        Self::replay_within(recording, lesson, MAX_GRADED_EVENTS)
+    }
+
+    /// Like [`Self::replay`], however long the recording is. A student must be able to reopen it in order to shorten it.
+    pub(super) fn replay_whole(recording: &Recording, lesson: &Arc<Lesson>) -> Result<Self, Outcome> {
+        Self::replay_within(recording, lesson, recording.end.event.saturating_add(MAX_GRADED_EVENTS))
+    }
+
+    fn replay_within(recording: &Recording, lesson: &Arc<Lesson>, max_events: u64) -> Result<Self, Outcome> {
         let found = Claim::find(recording.inputs.iter().map(|entry| &entry.input));
         let (start_index, claim) = found
             .filter(|(_, claim)| claim.id == lesson.id)
             .ok_or_else(|| Outcome::Unknown(format!("not a recording of lesson `{}`", lesson.id)))?;
-        if recording.end.event > MAX_GRADED_EVENTS {
-            return Err(Outcome::Unknown(format!("the recording exceeds the limit of {MAX_GRADED_EVENTS} events")));
+        if recording.end.event > max_events {
+            return Err(Outcome::Unknown(format!("the recording exceeds the limit of {max_events} events")));
         }
         // The student's terminal is the last one opened before the lesson begins.
         let width = recording.inputs[..start_index].iter().rev().find_map(|entry| match entry.input {
@@ -101,7 +110,7 @@ impl Restored {
         }
         remarks.push(if same_commands { t!(replay_not_exact) } else { t!(replay_other_setup) });
         let mut restored = Self { session: timeline.present().clone(), flow: guide.flow, remarks };
-        restored.replay_student(recording, start_index, claim.revision == lesson.revision)?;
+        restored.replay_student(recording, start_index, claim.revision == lesson.revision, max_events)?;
         Ok(restored.with_remark_on_why(recording))
     }
 
@@ -124,8 +133,9 @@ impl Restored {
         recording: &Recording,
         start_index: usize,
         same_revision: bool,
+        max_events: u64,
     ) -> Result<(), Outcome> {
-        let mut pacer = Pacer::new(MAX_GRADED_EVENTS);
+        let mut pacer = Pacer::new(max_events);
         pacer.align(&self.session, recording.inputs[start_index].at.at);
         // A note in the recording overrides this one, if the attempt was begun with a still earlier model.
         if Rules::of_model(&recording.model) != Rules::CURRENT {

@@ -155,7 +155,7 @@ impl<'a> Report<'a> {
                     json!({"href": files[cell.index], "text": self.text(&Text::join(parts, ", "))})
                 }
                 None if submissions.contains(&Submission::Unreadable) => {
-                    json!(self.text(&Submission::why_unreadable(attempts, student)))
+                    json!(self.text(&Submission::Unreadable.reasons(attempts, student)))
                 }
                 None if submissions.contains(&Submission::Skipped) => json!(self.text(&t!(grade_only_skipped))),
                 None if submissions.contains(&Submission::Missing) => json!(self.text(&t!(grade_missing))),

@@ -262,8 +262,8 @@ fn choose_lesson<'a>(course: &Course, attempts: &'a [Attempt], wanted: Option<&s
 fn why_ungraded(attempts: &[Attempt], student: &str) -> Text {
     let reason = |submission: &Submission| match submission {
         Submission::Graded => t!(grade_export_other_lesson),
-        Submission::Refused => t!(grade_refused),
-        Submission::Unreadable => Submission::why_unreadable(attempts, student),
+        Submission::Refused => Text::join([t!(grade_refused), submission.reasons(attempts, student)], ": "),
+        Submission::Unreadable => submission.reasons(attempts, student),
         Submission::Skipped => t!(grade_only_skipped),
         Submission::Missing => t!(grade_missing),
     };

@@ -32,10 +32,9 @@ impl Submission {
         attempts.iter().filter(|attempt| attempt.student() == student).map(Self::of).collect()
     }
 
-    /// The reasons of a student's files with the state `unknown`. Such a file may be sound, but past a limit.
-    pub fn why_unreadable(attempts: &[Attempt], student: &str) -> Text {
-        let own =
-            attempts.iter().filter(|attempt| attempt.student() == student && Self::of(attempt) == Self::Unreadable);
+    /// Why a student's files of this kind have no grade. An unreadable one may be sound, but past a limit.
+    pub fn reasons(self, attempts: &[Attempt], student: &str) -> Text {
+        let own = attempts.iter().filter(|attempt| attempt.student() == student && Self::of(attempt) == self);
         let reasons: BTreeSet<&str> = own.map(|attempt| attempt.grade.outcome.reason()).collect();
         Text::join(reasons, "; ")
     }

@@ -67,3 +67,17 @@ fn an_attempt_past_the_work_limit_is_warned_and_displaces_nothing() {
     sandbox.ok("learn 5 --export exported.rec", "");
     assert_eq!(grade(&sandbox, "exported.rec"), json!(["open", 12]));
 }
+
+#[test]
+fn an_attempt_past_the_event_limit_can_be_resumed() {
+    let sandbox = Sandbox::empty("long-resumed");
+    sandbox.copy_in(&root().join("tests/compat/2db997a/home/s1-9.rec"), "long.rec");
+    // That of an earlier model is replayed by time, so it can claim any number of events.
+    let text = sandbox.read("long.rec");
+    let events = crate::support::compiled(r"(\[end\]\nat = .*\nevent = )\d+");
+    sandbox.write("long.rec", &events.replace(&text, "${1}6000000"));
+    assert_eq!(grade(&sandbox, "long.rec"), json!(["unknown", 0]));
+    sandbox.copy_in(&root().join("tests/compat/2db997a/resume/lesson9.txt"), "rest.txt");
+    sandbox.ok("learn 9 --student s1 --record long.rec", &sandbox.read("rest.txt"));
+    assert_eq!(grade(&sandbox, "long.rec"), json!(["passed", 76]));
+}
