@@ -9,6 +9,9 @@ impl Timeline {
     /// opened, that is the one in which the user worked then. `None` stands for a new login.
     pub(super) fn prompt_source(&self, id: TerminalId) -> Option<&Terminal> {
         let session = self.session();
+        if !self.head.user_terminals.contains(id) {
+            return session.terminals.get(id.0);
+        }
         // The first step of a scenario looks like a user's script until the second one starts.
         let earlier = session.user_terminal().filter(|terminal| self.head.user_terminals.contains(terminal.id));
         session.terminals.get(id.0).or(earlier)
