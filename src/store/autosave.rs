@@ -122,6 +122,8 @@ pub(crate) struct Autosave {
     repeat_at: u64,
     /// The length of the attempt when it was last measured.
     length: Length,
+    /// The number of completed steps then.
+    completed_steps: usize,
     /// The number of inputs and the real second at which the marks of other versions were last read.
     pub(super) marks_read: Option<(usize, u64)>,
     pub(super) store_error: Option<Text>,
@@ -239,14 +241,18 @@ impl Autosave {
         (has_changed || is_due) && self.checkpoint(session, presenter)
     }
 
-    /// Warns when an attempt approaches the grader's limits, and when it passes them.
+    /// Warns when an attempt approaches the grader's limits, when it passes them, and after each step that it
+    /// completes beyond them. A restart may not have gone back far enough.
     fn measure_length(&mut self, session: &Session, presenter: Option<&LessonPresenter>) {
         let Some(presenter) = presenter else { return };
         let length = Length::of(session, presenter);
-        if length > self.length && self.is_attempt() {
+        let completed_steps = presenter.guide.flow.records.iter().filter(|step| step.done.is_some()).count();
+        let is_in_vain = length == Length::Excessive && completed_steps > self.completed_steps;
+        if (length > self.length || is_in_vain) && self.is_attempt() {
             self.notices.extend(length.warning(presenter).map(Notice::Message));
         }
         self.length = length;
+        self.completed_steps = completed_steps;
     }
 
     fn work(&self, session: &Session, presenter: Option<&LessonPresenter>) -> Work {

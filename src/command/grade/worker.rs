@@ -5,7 +5,7 @@ use crate::args::GradeArgs;
 use crate::command::{lesson, read_text};
 use crate::engine::limits::MAX_GRADED_WORK;
 use crate::engine::work;
-use crate::lesson::grade::{Attempt, Grader};
+use crate::lesson::grade::{Attempt, Grader, Outcome};
 use crate::session::MAX_RECORDING_BYTES;
 use std::io::Write;
 use std::path::Path;
@@ -15,6 +15,8 @@ use std::time::{Duration, Instant};
 
 /// Maximum resident memory of a worker. Only Linux reports it.
 const MAX_MEMORY_MIB: u64 = 1024;
+/// A larger file is parsed only by a worker, whose memory is limited.
+const MAX_UNSUPERVISED_BYTES: usize = 4 << 20;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Without `--timeout`, this ends a replay that hangs. An unoptimised build reaches the work limit sooner.
 const BACKSTOP: Duration = Duration::from_secs(60 * 60);
@@ -23,11 +25,17 @@ const MAX_POLL_GAP: Duration = Duration::from_secs(1);
 
 /// Grades one file within the limits on work or time, and on memory. `name` is its name without the extension.
 pub fn grade(args: &GradeArgs, file: &Path, name: &str) -> Attempt {
-    let graded = read_text(file, MAX_RECORDING_BYTES as u64).and_then(|text| {
-        let child = spawn(args, name).map_err(|error| format!("cannot start the replay: {error}"))?;
-        supervise(child, &text, args.timeout.map(Duration::from_secs))
-    });
-    graded.unwrap_or_else(|reason| Attempt::unknown(name, reason))
+    let text = match read_text(file, MAX_RECORDING_BYTES as u64) {
+        Ok(text) => text,
+        Err(reason) => return Attempt::unknown(name, reason),
+    };
+    let child = spawn(args, name).map_err(|error| format!("cannot start the replay: {error}"));
+    let graded = child.and_then(|child| supervise(child, &text, args.timeout.map(Duration::from_secs)));
+    let mut attempt = graded.unwrap_or_else(|reason| Attempt::unknown(name, reason));
+    if matches!(attempt.grade.outcome, Outcome::Unknown(_)) && text.len() <= MAX_UNSUPERVISED_BYTES {
+        attempt.find_owner(&text);
+    }
+    attempt
 }
 
 fn spawn(args: &GradeArgs, name: &str) -> std::io::Result<Child> {

@@ -75,6 +75,16 @@ impl Attempt {
         Grade::ungraded(file, "", Outcome::Unknown(reason)).into()
     }
 
+    /// Reads who recorded a file that could not be graded, so that their work is not reported as missing.
+    #[cfg(feature = "native")]
+    pub(crate) fn find_owner(&mut self, text: &str) {
+        if let Ok(recording) = Recording::parse(text)
+            && let Some((_, claim)) = Claim::of(&recording)
+        {
+            self.owner = student::owner(&recording, &claim.id, &self.file);
+        }
+    }
+
     /// Takes away the grade, and keeps what is known about the file.
     pub(super) fn refuse(&mut self, reason: String) {
         let grade = Grade::ungraded(&self.grade.student, &self.grade.lesson, Outcome::Refused(reason));

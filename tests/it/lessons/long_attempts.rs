@@ -46,26 +46,26 @@ fn an_attempt_past_the_work_limit_is_warned_and_displaces_nothing() {
     // `cut` pays for each pair of a byte and a field, so this counts as much work but takes little time.
     let setup = "printf %100000s > line; fields=$(seq -s, 700)\n";
     let loops = "for i in $(seq 120); do cut -s -f $fields line; sleep 0.01; done\n".repeat(4);
-    let script = format!("{first_step}{setup}{loops}");
+    let second_step = "\na\n2\nagain\ndocker service scale web=8\ndocker service ps web\n";
+    let script = format!("{first_step}{setup}{loops}{second_step}");
     let output = sandbox.run("learn 5 --student s1 --record s1.rec", &script);
     let printed = output.stdout + &output.stderr;
     let warnings = ["half of the simulation", "too long to be graded"];
-    assert_eq!(warnings.map(|warning| printed.matches(warning).count()), [1, 1]);
+    assert_eq!(warnings.map(|warning| printed.matches(warning).count()), [1, 2]);
 
     sandbox.write("whole.rec", &sandbox.read("data/swarmlab/lessons/spread-scale.rec"));
     assert_eq!(grade(&sandbox, "s1.rec"), json!(["open", 12]));
     assert_eq!(grade(&sandbox, "whole.rec"), json!(["unknown", 0]));
-    assert_eq!(grade(&sandbox, "whole.rec --timeout 600"), json!(["open", 12]));
-
-    sandbox.write("roster.csv", "Username,Grade\ns1,\nwhole,\n");
-    let book = sandbox.run("grade s1.rec whole.rec --roster roster.csv --gradebook out.csv --json -", "");
-    let report: Value = book.stdout.parse().unwrap();
-    let reason = report["grades"][1]["reason"].as_str().unwrap();
-    assert!(reason.contains("work limit") && book.stderr.contains(reason), "{reason}\n{}", book.stderr);
+    assert_eq!(grade(&sandbox, "whole.rec --timeout 600"), json!(["open", 24]));
 
     std::fs::remove_file(sandbox.0.join("s1.rec")).unwrap();
     sandbox.ok("learn 5 --export exported.rec", "");
     assert_eq!(grade(&sandbox, "exported.rec"), json!(["open", 12]));
+
+    sandbox.ok("learn 5 --student s2 --record s2.rec", first_step);
+    sandbox.write("roster.csv", "Username,Grade\ns1,\ns2,\n");
+    let book = sandbox.run("grade whole.rec s2.rec --roster roster.csv --gradebook out.csv", "").stderr;
+    assert!(book.lines().any(|line| line.contains("s1:") && line.contains("work limit")), "{book}");
 }
 
 #[test]
