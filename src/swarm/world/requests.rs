@@ -76,7 +76,8 @@ impl Env {
     fn wait_in_stage(&mut self, number: u64, until: Time, stage: Stage) {
         let Some(open) = self.asking.open.get_mut(&number) else { return };
         let (until, stage) = match open.connection.limit {
-            Some(limit) if limit < until => (limit, Stage::Done(Outcome::NoAnswer)),
+            // A proxy's read timeout can pass while it connects again to a server whose backlog was full.
+            Some(limit) if limit < until => (limit.max(self.kernel.now()), Stage::Done(Outcome::NoAnswer)),
             _ => (until, stage),
         };
         open.stage = stage;

@@ -134,3 +134,11 @@ fn traffic_and_health_checks_alone_cause_no_evaluation() {
     });
     assert!(session.world().requests().total > 20);
 }
+
+#[test]
+fn a_read_timeout_can_pass_while_the_backlog_is_full() {
+    let mut session = under_traffic(1, &FRONTS[5].replace("1s", "2s"), IMAGES[4], FLAGS[0]);
+    session.run(session.world().now() + Duration::from_secs(40), |_| true);
+    assert_eq!(session.broken(), None);
+    assert!(session.world().requests().failed > 100);
+}
