@@ -43,7 +43,7 @@ mod watch;
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use crate::observe::{Root, View};
 use syntax::Scope;
@@ -126,6 +126,8 @@ pub struct Condition {
     reads_requests: bool,
     reads_usage: bool,
     aggregates: Arc<[groups::Aggregate]>,
+    /// The result of [`Self::with_live_counts`], which a sweep would otherwise parse for every seed.
+    live: Arc<OnceLock<Option<Self>>>,
 }
 
 impl fmt::Debug for Condition {
@@ -182,7 +184,15 @@ impl Condition {
         let reads_requests = syntax::reads_requests(&tree);
         let reads_usage =
             groups::contains(&tree, &|kind| matches!(kind, syntax::Kind::Call(syntax::Function::Usage, _)));
-        Self { source: source.into(), reads_requests, reads_usage, tree, roots, aggregates: aggregates.into() }
+        Self {
+            source: source.into(),
+            reads_requests,
+            reads_usage,
+            tree,
+            roots,
+            aggregates: aggregates.into(),
+            live: Arc::default(),
+        }
     }
 
     /// The source text.
@@ -232,7 +242,7 @@ impl Condition {
 
     /// The same condition about the replicas that really run. `None` unless it reads a service's `running`.
     pub(crate) fn with_live_counts(&self) -> Option<Self> {
-        Self::of_period(&lint::with_live_counts(&self.tree, &self.source)?).ok()
+        self.live.get_or_init(|| Self::of_period(&lint::with_live_counts(&self.tree, &self.source)?).ok()).clone()
     }
 
     /// Whether it reads containers, requests or ports, which do not depend on what the managers report.
