@@ -24,6 +24,7 @@ editor_how_to_exit = Ctrl-X exits. This editor has nano's keys.
 editor_no_errors = No Compose errors found
 editor_error_at = Line { $line }: { $message }
 editor_ask_save = Save changes? Y: yes  N: no  ^C: cancel
+editor_ask_rename = Not written: the name cannot be changed here.  Enter: back
 editor_ask_write = Enter: write { $file }  ^C: cancel
 editor_ask_search = Search:
 editor_ask_search_again = Search [{ $query }]:

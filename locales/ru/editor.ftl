@@ -20,6 +20,7 @@ editor_how_to_exit = Выход: Ctrl-X. Клавиши те же, что в nan
 editor_no_errors = Ошибок Compose не найдено
 editor_error_at = Строка { $line }: { $message }
 editor_ask_save = Сохранить? Y: да  N: нет  ^C: отмена
+editor_ask_rename = Не записано: имя здесь изменить нельзя.  Enter: назад
 editor_ask_write = Enter: записать { $file }  ^C: отмена
 editor_ask_search = Поиск:
 editor_ask_search_again = Поиск [{ $query }]:

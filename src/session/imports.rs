@@ -229,7 +229,10 @@ impl Session {
     /// Names the files of an earlier import that `put` leaves at `path`, although the new folder lacks them.
     pub(super) fn merge_note(&self, host: HostId, path: &str, packed: &[u8]) -> Option<Text> {
         // Recovered files are put at the root, and come from no folder.
-        let earlier = self.imports.imported.get(&dir_prefix(path)).filter(|_| path != "/")?;
+        if path == "/" {
+            return None;
+        }
+        let earlier = self.imports.imported.get(&dir_prefix(path))?;
         let names: BTreeSet<&str> = unpack(packed)?.iter().map(|member| member.path).collect();
         let disk = self.world.host(host).engine.paths.written();
         let mut left: Vec<String> = earlier.keys().filter(|name| !names.contains(name.as_str())).cloned().collect();

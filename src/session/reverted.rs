@@ -58,11 +58,55 @@ impl HostFiles {
         Self(BTreeMap::from([(file.host, BTreeMap::from([(file.path.clone(), kept)]))]))
     }
 
-    /// Adds files, which replace those with the same host and path.
+    /// Adds files, and renames a different one with the same host and path to `NAME~`.
     pub(crate) fn extend(&mut self, newer: Self) {
         for (host, files) in newer.0 {
-            self.0.entry(host).or_default().extend(files);
+            let own = self.0.entry(host).or_default();
+            for (mut path, mut file) in files {
+                while let Some(older) = own.insert(path.clone(), file.clone())
+                    && older.content != file.content
+                {
+                    path.push('~');
+                    file = older;
+                }
+            }
         }
+    }
+
+    /// Copies named `NAME~` of the files that these would replace in `present`, unless they are among `originals`.
+    pub(crate) fn backups(&self, present: &Session, originals: &Self) -> Self {
+        let mut backups = Self::default();
+        for (host, files) in self.replaced_in(present).0 {
+            let disk = present.world.host(host).engine.paths.written();
+            for (mut path, file) in files {
+                let original = originals.0.get(&host).and_then(|files| files.get(&path));
+                if original.is_some_and(|original| original.content == file.content) {
+                    continue;
+                }
+                while disk.get(&path).is_some() || self.0[&host].contains_key(&path) {
+                    path.push('~');
+                }
+                backups.0.entry(host).or_default().insert(path, file);
+            }
+        }
+        backups
+    }
+
+    /// The files of a session at the same paths, if their content differs.
+    pub(crate) fn replaced_in(&self, session: &Session) -> Self {
+        let mut replaced = Self::default();
+        for (host, files) in &self.0 {
+            for (path, kept) in files {
+                if let Some(file) = session.world.host(*host).engine.paths.written().file(path)
+                    && let Some((content, withheld)) = session.imports.reveal(file)
+                    && content != kept.content
+                {
+                    let file = KeptFile { content, withheld, mode: file.mode };
+                    replaced.0.entry(*host).or_default().insert(path.clone(), file);
+                }
+            }
+        }
+        replaced
     }
 
     /// Names the files as seen from a terminal. `None` if there are none.

@@ -154,6 +154,8 @@ pub(super) fn glob(pattern: &str, dir: &str, system: &dyn System, work: &mut usi
     if pattern.len() > super::limits::PATH_BYTES || Pattern::new(pattern).literal().is_some() {
         return Ok(Vec::new());
     }
+    // The working directory may have been removed.
+    let dir = if pattern.starts_with('/') { "/" } else { dir };
     let mut paths = vec![String::new()];
     for (index, part) in pattern.split('/').enumerate() {
         let compiled = Pattern::new(part);

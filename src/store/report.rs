@@ -157,7 +157,10 @@ impl Autosave {
 
     /// Says where a lab is saved, if it has changes that the file from which it was `opened` lacks.
     pub(crate) fn changes_elsewhere(&self, session: &Session, path: &Path, opened: &Recording) -> Option<Text> {
-        let slot = self.slot.as_ref().filter(|_| self.stage == Stage::Saved && !self.is_attempt())?;
+        if self.stage != Stage::Saved || self.is_attempt() {
+            return None;
+        }
+        let slot = self.slot.as_ref()?;
         let present = session.recording();
         // `save` may have written the file since, and it may be the saved lab itself.
         let in_file = self.store.as_ref()?.files.as_ref()?.recording(path);

@@ -53,7 +53,8 @@ impl Guide {
                 });
                 entered.map(|index| (inputs[index].at.event + index as u64 + 1, None))
             }
-            None => self.before_input_since_last_step(timeline.present()),
+            // Once the first step is done, that line would be one after its end.
+            None => self.before_input_since_last_step(timeline.present()).filter(|it| it.0 < self.restart_position),
         };
         match target {
             Some(target) => self.return_to(timeline, target, Some(previous.unwrap_or(0))),

@@ -2,7 +2,7 @@
 
 use super::LessonPresenter;
 use crate::i18n::t;
-use crate::session::{HostFiles, Timeline};
+use crate::session::{HostFiles, Session, Timeline};
 
 #[derive(Clone, Copy)]
 pub(super) enum Restart {
@@ -15,17 +15,20 @@ pub(super) enum Restart {
 pub(super) struct RevertedFiles {
     /// They stay after `recover`, which may be undone.
     files: HostFiles,
+    /// What the restart left in their place. That needs no backup.
+    originals: HostFiles,
     /// `recover` has not been used since they were reverted.
     pub is_offered: bool,
 }
 
 impl RevertedFiles {
     /// A second restart must not drop what the first one has reverted.
-    fn add(&mut self, files: HostFiles) {
+    fn add(&mut self, files: HostFiles, present: &Session) {
         if !self.is_offered {
             self.files = HostFiles::default();
         }
         self.files.extend(files);
+        self.originals = self.files.replaced_in(present);
         self.is_offered = true;
     }
 }
@@ -54,7 +57,7 @@ impl LessonPresenter {
         paragraphs.push(self.render_step(timeline));
         let step = paragraphs.join("\n\n");
         let Some(files) = names else { return step };
-        self.reverted.add(reverted);
+        self.reverted.add(reverted, timeline.present());
         let notice = self.message(t!(recover_reverted, files));
         // A pane shows the start of a long text, and a scrolling terminal its end.
         if self.live { format!("{notice}\n\n{step}") } else { format!("{step}\n{notice}\n") }
@@ -64,11 +67,17 @@ impl LessonPresenter {
         let Some(files) = self.reverted.files.names(timeline.present(), self.guide.learner) else {
             return format!("{}\n", self.message(t!(recover_nothing)));
         };
-        self.guide.write_files(timeline, &self.reverted.files);
+        let mut written = self.reverted.files.backups(timeline.present(), &self.reverted.originals);
+        let backups = written.names(timeline.present(), self.guide.learner);
+        written.extend(self.reverted.files.clone());
+        self.guide.write_files(timeline, &written);
         self.reverted.is_offered = false;
         // The `put` is no attempt at the task, so it gets no feedback.
         self.commands_seen = timeline.present().done();
-        let notice = self.message(t!(recover_done, files));
+        let notice = self.message(match backups {
+            Some(backups) => t!(recover_done_with_backups, files, backups),
+            None => t!(recover_done, files),
+        });
         if self.live || self.position() != self.presented {
             return format!("{notice}\n\n{}", self.render_step(timeline));
         }

@@ -10,7 +10,7 @@ use crate::session::folder::manifest::MANIFEST_FILE;
 use crate::session::folder::pack::{Member, pack, unpack};
 use crate::session::folder::{name_list, printable};
 use crate::session::{Recording, Session};
-use crate::swarm::filesystem::tree::{File, dir_prefix};
+use crate::swarm::filesystem::tree::{File, Tree, dir_prefix};
 use crate::swarm::filesystem::withheld::Access;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -90,32 +90,73 @@ impl Session {
             notes.extend(self.back_up_edits(path, &update, &earlier));
             update.extend(manifest_file);
             self.put_file(path, &pack(&update));
+            notes.extend(self.lost_copies(update.iter().filter_map(|member| earlier.get(member.path))));
         }
         notes
+    }
+
+    /// Names the lab's copies of replaced files whose content the recording never had.
+    fn lost_copies<'a>(&self, replaced: impl Iterator<Item = &'a File>) -> Option<Text> {
+        let unread = replaced.filter(|file| self.imports.reveal(file).is_none());
+        let ids: BTreeSet<usize> = unread.filter_map(File::withheld_id).collect();
+        let mut copies = BTreeSet::new();
+        for host in self.world.hosts() {
+            let disk = host.engine.paths.written();
+            for (path, _) in disk.within("/") {
+                if disk.file(path).and_then(File::withheld_id).is_some_and(|id| ids.contains(&id)) {
+                    copies.insert(path.to_owned());
+                }
+            }
+        }
+        Some(t!(refresh_lost_copies, files = name_list(&Vec::from_iter(copies), NAMED_FILES)?))
     }
 
     fn has_content(&self, file: &File, member: &Member<'_>) -> bool {
         self.imports.reveal(file).is_some_and(|(content, _)| Some(&*content) == member.content)
     }
 
-    /// Copies each file that was written in the lab, and that `update` would replace or remove, to `NAME~`.
+    /// Copies each file that was written in the lab, and that `update` would replace or remove, to `NAME~`. If a file
+    /// takes the place of a folder, the lab's files in it go to the folder `NAME~`.
     fn back_up_edits(&mut self, folder: &str, update: &[Member<'_>], earlier: &BTreeMap<String, File>) -> Vec<Text> {
         let disk = self.world.host(HostId(0)).engine.paths.written().clone();
         let mut notes = Vec::new();
         for member in update {
             let name = member.path.trim_end_matches('/');
-            let path = format!("{folder}/{name}");
-            let Some(file) = disk.file(&path) else { continue };
-            if earlier.get(name).is_some_and(|old| old.content == file.content) || self.has_content(file, member) {
-                continue;
-            }
+            let top = format!("{folder}/{name}");
             let mut backup = format!("{name}~");
-            while disk.get(&format!("{folder}/{backup}")).is_some() || update.iter().any(|it| it.path == backup) {
+            while exists(&disk, &format!("{folder}/{backup}")) || update.iter().any(|it| it.path == backup) {
                 backup.push('~');
             }
-            self.put_file(&format!("{folder}/{backup}"), &file.content);
-            notes.push(t!(refresh_conflict, path = printable(&path), backup = printable(&backup)));
+            let mut paths = vec![top.as_str()];
+            if name == member.path && !member.is_removal() {
+                paths.extend(disk.within(&top).map(|(path, _)| path));
+            }
+            for path in paths {
+                let Some(file) = disk.file(path) else { continue };
+                let rest = &path[top.len()..];
+                let is_unedited = earlier.get(&format!("{name}{rest}")).is_some_and(|old| old.content == file.content);
+                if !is_unedited && !self.has_content(file, member) {
+                    notes.push(self.back_up(file, path, folder, &format!("{backup}{rest}")));
+                }
+            }
         }
         notes
     }
+
+    fn back_up(&mut self, file: &File, path: &str, folder: &str, backup: &str) -> Text {
+        let target = format!("{folder}/{backup}");
+        let path = printable(path);
+        let backup = printable(backup);
+        // The start of an unread file is now neither in the recording nor on disk.
+        if self.imports.reveal(file).is_none() && !file.appended().is_empty() {
+            self.put_file(&target, file.appended());
+            return t!(refresh_conflict_appended, path, backup);
+        }
+        self.put_file(&target, &file.content);
+        t!(refresh_conflict, path, backup)
+    }
+}
+
+fn exists(disk: &Tree, path: &str) -> bool {
+    disk.get(path).is_some() || disk.has_folder(path)
 }

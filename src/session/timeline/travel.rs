@@ -366,7 +366,7 @@ impl Timeline {
         let Entry { at, input } = &inputs[number];
         let text = match input {
             Input::Typed { text, .. } => text.clone(),
-            Input::Put { path, .. } => format!("put .. as {path}"),
+            Input::Put { path, .. } => format!("put ... as {path}"),
             _ => self.head.editing.saved_by(number).map(|path| format!("edit {path}")).unwrap_or_default(),
         };
         let position = at.event + number as u64;

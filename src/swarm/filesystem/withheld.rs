@@ -53,6 +53,11 @@ impl File {
         Placeholder::parse(&self.content).map_or(self.content.len(), |it| it.size.saturating_add(it.appended.len()))
     }
 
+    /// What the lab has appended to a withheld file.
+    pub(crate) fn appended(&self) -> &[u8] {
+        Placeholder::parse(&self.content).map_or(&[], |placeholder| placeholder.appended)
+    }
+
     pub(crate) fn is_withheld(&self) -> bool {
         self.withheld_id().is_some()
     }

@@ -30,6 +30,8 @@ enum Question {
     Write {
         then_exit: bool,
     },
+    /// The user has tried to save under another name, so Enter must not overwrite the file.
+    Rename,
     Search(String),
     GoTo(String),
 }
@@ -274,6 +276,10 @@ impl Editor {
                 _ => {}
             },
             (Question::Write { then_exit }, KeyCode::Enter) => return Some(Request::Save { then_exit: *then_exit }),
+            // The rest of "yes".
+            (Question::Write { then_exit: true }, KeyCode::Char('e' | 's')) => {}
+            (Question::Write { .. }, KeyCode::Char(_) | KeyCode::Backspace) if !control => question = Question::Rename,
+            (Question::Rename, KeyCode::Enter) => return None,
             (Question::Search(typed), KeyCode::Enter) => {
                 if !typed.is_empty() {
                     self.query = std::mem::take(typed);

@@ -163,3 +163,22 @@ fn only_a_typed_save_copies_a_file_out_and_it_keeps_what_was_there() {
     }
     assert!(!sandbox.0.join("planted").exists() && !sandbox.0.join("out").exists());
 }
+
+#[test]
+fn text_typed_in_the_lab_survives_when_its_file_or_folder_is_replaced() {
+    let sandbox = project("replaced");
+    sandbox.ok(START, "cd /vagrant/notes; echo MINE=2 >> ../.env; echo mine > new.txt\n");
+    sandbox.write("app/.env", "TAG=1.26\nOTHER=3\n");
+    std::fs::remove_dir_all(sandbox.0.join("app/notes")).unwrap();
+    sandbox.write("app/notes", "a file\n");
+    assert_eq!(sandbox.ok(CONTINUE, "cat /vagrant/.env~ /vagrant/notes~/*\n"), "MINE=2\nmine\n");
+}
+
+#[test]
+fn a_copy_that_has_lost_its_unread_original_is_named() {
+    let sandbox = project("lost-copy");
+    sandbox.ok(START, "cp /vagrant/.env /tmp/my-copy\n");
+    sandbox.write("app/.env", "TAG=1.26\nOTHER=3\n");
+    let result = sandbox.run(CONTINUE, "");
+    assert_has(&(result.stdout + &result.stderr), "/tmp/my-copy");
+}

@@ -325,3 +325,14 @@ fn a_relative_path_is_edited_in_the_prompts_folder_after_a_fork_and_after_reopen
     press(&mut lab, "ctrl-s");
     assert_eq!(file_on(replayed(&lab).present(), 1, "app/notes").unwrap(), b"reopened forked\n");
 }
+
+#[test]
+fn typing_another_name_does_not_overwrite_the_file() {
+    let mut lab = lab_with("notes", b"old\n");
+    type_text(&mut lab, "nano notes\nnew ");
+    press(&mut lab, "ctrl-o");
+    type_text(&mut lab, ".bak\n");
+    assert_eq!(file_on(replayed(&lab).present(), 0, "notes").unwrap(), b"old\n");
+    press(&mut lab, "ctrl-s");
+    assert_eq!(file_on(replayed(&lab).present(), 0, "notes").unwrap(), b"new old\n");
+}

@@ -51,6 +51,7 @@ impl Editor {
             None => return draw_keys(self, is_lab_saved, canvas, last),
             Some(Question::SaveChanges) => (t!(editor_ask_save), ""),
             Some(Question::Write { .. }) => (t!(editor_ask_write, file = self.file.name()), ""),
+            Some(Question::Rename) => (t!(editor_ask_rename), ""),
             Some(Question::Search(typed)) if self.query.is_empty() => (t!(editor_ask_search), typed.as_str()),
             Some(Question::Search(typed)) => (t!(editor_ask_search_again, query = self.query), typed.as_str()),
             Some(Question::GoTo(typed)) => (t!(editor_ask_line), typed.as_str()),

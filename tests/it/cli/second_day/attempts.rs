@@ -62,3 +62,22 @@ fn a_shortened_replay_is_not_handed_in() {
         assert!(sandbox.read(file) == original, "{file}");
     }
 }
+
+#[test]
+fn recover_keeps_the_newer_text_that_it_replaces() {
+    let script = "\na\n2\necho =old > a\nagain\necho =new > a\nrecover\necho =newest > a\nrecover\nrecover\ncat a*\n";
+    let output = classroom("recover-backup").ok(LEARN, script);
+    assert_eq!(Vec::from_iter(output.lines().filter_map(|line| line.strip_prefix('='))), ["old", "new", "newest"]);
+}
+
+#[test]
+fn two_restarts_keep_both_drafts() {
+    let script = "\na\n2\necho =first > a\nagain\necho =second > a\nagain\nrecover\ncat a a~\n";
+    assert_has(&classroom("two-drafts").ok(LEARN, script), "=second\n=first\n");
+}
+
+#[test]
+fn back_restarts_a_first_step_that_is_done() {
+    let script = "\ndocker run -qd --name web -p 8010:80 nginx:1.25\ndocker ps\nback\necho =$(docker ps -q)=\n";
+    assert_has(&Sandbox::empty("second-day-back").ok("learn 1 --plain", script), "\n==\n");
+}
