@@ -42,6 +42,7 @@ pub(super) fn settings(name: &str, service: &Map<String, Value>, clients: &Clien
     let writable = list("volumes").filter(|mount| mount["read_only"] != true);
     Settings {
         name: name.to_owned(),
+        hostname: service.get("hostname").map(flatten).unwrap_or_default(),
         words: words.map(String::from).collect(),
         env: env.map(|(name, value)| format!("{name}={}", flatten(value))).collect(),
         ports: published.chain(clients.named.iter().chain(&clients.routed).copied()).collect(),

@@ -32,6 +32,8 @@ pub(super) struct Service {
     pub data: Vec<DataMount>,
     /// The targets of the writable mounts that a guess has excluded from `data`.
     pub other_mounts: Vec<String>,
+    /// The targets of its named volumes that are a tmpfs.
+    pub memory_volumes: Vec<String>,
     /// It writes to a named volume or to a data folder of its host.
     pub stateful: bool,
     /// The catalogue says that its replicas can use the same files.

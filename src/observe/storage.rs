@@ -11,6 +11,7 @@ use crate::swarm::api::{ContainerSpec, Mount, MountRequest};
 use crate::swarm::daemon::engine::filesystem::volume_path;
 use crate::swarm::daemon::engine::{Container, Database};
 use crate::swarm::daemon::image::Contents;
+use crate::swarm::daemon::image::facts::data::{Store, varies_by_task};
 use crate::swarm::daemon::image::record::is_version_file;
 use crate::swarm::daemon::tree::normalize_path;
 use crate::swarm::daemon::volumes::{Storage, is_anonymous_name};
@@ -35,12 +36,18 @@ pub(crate) fn is_shared(host: &Host, volume: &str) -> bool {
 }
 
 /// The identity of the database that each running server of a service has open. Equal identities mean the same data.
+///
+/// If a server's data folder is unknown, only its own container is known to have the data, so no check passes on a guess.
 pub(crate) fn open_databases(world: &World, service: &str) -> Vec<String> {
     let mut identities = Vec::new();
     for host in world.hosts() {
         for container in host.engine.containers.values() {
             if container.runs() && container.task().is_some_and(|task| *task.service_name == *service) {
-                identities.extend(host.engine.database_of(container).map(|database| database.identity));
+                if let Some(database) = host.engine.database_of(container) {
+                    identities.push(database.identity);
+                } else if world.env.rules.lost_data_is_reported && Store::of_container(container).is_some() {
+                    identities.push(format!("unknown data folder of container {}", &container.id.text()[..12]));
+                }
             }
         }
     }
@@ -157,7 +164,7 @@ impl DataMount {
 
 fn is_named_after_task(container: &Container, target: &str) -> bool {
     let mut declared = container.task().into_iter().flat_map(|task| &task.spec.api.container_spec.mounts);
-    declared.any(|own| own.target == target && [".Task.ID", ".Task.Name"].iter().any(|key| own.source.contains(key)))
+    declared.any(|own| own.target == target && varies_by_task(&own.source))
 }
 
 /// One host's copy of a local volume or folder.

@@ -41,7 +41,7 @@ pub(super) fn of_service(drill: &Drill, service: &Service) -> impl Iterator<Item
         let files = service.sqlite_files.iter();
         lost.extend(files.filter_map(|file| Some((file.variable.as_str(), unmounted_sqlite(service, file)?))));
     }
-    let lost = merged(lost).pop();
+    let lost = merged(lost).pop().or_else(|| unused_volume(service, store?));
     let replicas = store.and_then(|_| independent_replicas(service));
     [
         lost,
@@ -69,6 +69,17 @@ fn merged(findings: Vec<(&str, Finding)>) -> Vec<Finding> {
         finding.message += &format!("; this also affects {}", names[1..].join(", "));
     }
     groups.into_iter().map(|(finding, _)| finding).collect()
+}
+
+/// A server has its volume, but a setting makes it start empty.
+fn unused_volume(service: &Service, store: &Store) -> Option<Finding> {
+    let (reason, fix) = store.obstacle?.explain();
+    if !has_data_mount(service) || service.facts.clustered {
+        return None;
+    }
+    let message = format!("loses its data whenever its task is replaced: {reason}");
+    let finding = Finding::new("data-not-persisted", service, message).with_hint("", fix.to_string());
+    Some(Finding { declaration: Some(KEEPS_ELSEWHERE.into()), ..finding })
 }
 
 fn unmounted_sqlite(service: &Service, SqliteFile { variable, path }: &SqliteFile) -> Option<Finding> {
@@ -132,6 +143,11 @@ fn not_persisted(service: &Service, contents: &Contents, store: &Store) -> Optio
 
 fn unmounted_folder(service: &Service, contents: &Contents, folder: &DataFolder) -> Option<Finding> {
     let DataFolder { path, place } = folder;
+    if let Some(target) = service.memory_volumes.iter().find(|target| is_within(path, target)) {
+        let message = format!("loses its data whenever its task is replaced: the volume at {target} is a tmpfs");
+        let fix = "back up the data, and use a volume on disk".into();
+        return Some(Finding::new("data-not-persisted", service, message).with_hint("volumes", fix));
+    }
     let mounts = service.spec.task_template.container_spec.mounts.iter();
     let targets: Vec<String> =
         mounts.filter(|it| !it.source.is_empty() || it.kind == "tmpfs").map(|it| normalize_path(&it.target)).collect();

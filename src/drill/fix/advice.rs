@@ -153,7 +153,9 @@ impl Advisor<'_> {
                 let mut fixes = pin::fixes(self.drill, service, &result.hosts_before);
                 // On one node, start-first would run two servers on the same data.
                 let orders = [self.stop_first(ORDER), self.stop_first(ROLLBACK_ORDER)].concat();
-                if let Some(order) = self.fix(&orders).filter(|_| service.role.exclusive) {
+                if service.role.exclusive
+                    && let Some(order) = self.fix(&orders)
+                {
                     for fix in &mut fixes {
                         fix.summary += &format!(", and {}, because start-first runs two servers", order.summary);
                         fix.edits.extend(order.edits.iter().cloned());

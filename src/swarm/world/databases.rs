@@ -42,7 +42,8 @@ pub(crate) struct Databases {
 type Replica = (Id, u32, Option<Id>);
 
 fn replica(task: &Task) -> Replica {
-    (task.service_id, task.slot, task.node_id.filter(|_| task.slot == 0))
+    let node = if task.slot == 0 { task.node_id } else { None };
+    (task.service_id, task.slot, node)
 }
 
 impl Opening {

@@ -64,3 +64,48 @@ fn before_does_not_pass_without_an_earlier_value() {
         assert_has(&(output.stdout + &output.stderr), "before");
     }
 }
+
+#[test]
+fn a_database_that_cannot_be_followed_is_neither_kept_nor_lost() {
+    for server in ["dst=/var/lib/mysql bitnami/mariadb", "dst=/prometheus/data prom/prometheus --config.file=/p.yml"] {
+        let script = format!(
+            "docker service create -d --name db --mount src=data,{server}\nwait 40s\n\
+             docker service update -d --force db\nwait 40s"
+        );
+        let lab = lab_after(&script, 0, 1);
+        let facts = format!("{:?}", lab.session().diagnose("db").unwrap().facts());
+        assert!(!facts.contains("cause_data_lost"), "{facts}");
+        let replace = "docker service update -d --force db";
+        assert_eq!(run("unknown", &keeps_data_after(server, replace)).status, Some(1));
+    }
+}
+
+#[test]
+fn why_says_where_the_files_of_an_anonymous_volume_still_are() {
+    let script = format!(
+        "docker service create -d --name db -e POSTGRES_PASSWORD=a postgres:17\nwait 40s\n\
+         docker service update -d {} db\nwait 40s",
+        MOUNT.replace("--mount", "--mount-add")
+    );
+    let mut lab = lab_after(&script, 0, 1);
+    let answer = lab.run("why db").unwrap();
+    let folder = answer.split_whitespace().find(|word| word.starts_with("/var/lib/docker/")).expect(&answer);
+    lab.run(&format!("sudo cat {folder}/database.id")).unwrap();
+}
+
+fn keeps_data_after(server: &str, commands: &str) -> String {
+    format!(
+        "format = 1\nname = 'a'\nduration = '2m'\ncluster = {{ managers = 1, workers = 0 }}\n\
+         [[step]]\nat = '1s'\nrun = 'docker service create -d --name db --mount src=data,{server}'\n\
+         [[step]]\nat = '1m'\nrun = '{commands}'\n[[expect]]\nname = 'kept'\nfrom = '50s'\n{CONDITION}"
+    )
+}
+
+#[test]
+fn a_new_volume_of_the_same_name_has_other_data() {
+    for (removal, status) in [("true", 0), ("docker volume rm data", 1)] {
+        let commands = format!("docker service scale -d db=0; wait 20s; {removal}; docker service scale -d db=1");
+        let output = run("recreated", &keeps_data_after("dst=/data minio/minio server /data", &commands));
+        assert_eq!(output.status, Some(status), "{}{}", output.stdout, output.stderr);
+    }
+}

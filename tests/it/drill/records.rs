@@ -24,6 +24,7 @@ bitnami/redis /bitnami/redis/data
 valkey/valkey /data
 memcached ?/state
 cassandra /var/lib/cassandra
+couchdb:1.7 /usr/local/var/lib/couchdb
 couchdb /opt/couchdb/data
 clickhouse/clickhouse-server /var/lib/clickhouse
 elasticsearch /usr/share/elasticsearch/data
@@ -112,7 +113,9 @@ fn the_drill_and_why_agree_with_what_became_of_the_data() {
         let words: Vec<&str> = line.split(' ').collect();
         let (image, folder) = (words[0], words[1].trim_start_matches('?'));
         let command = if words.len() > 2 { format!("command: {:?},", &words[2..]) } else { String::new() };
-        let common = format!("image: '{image}', {command} environment: [POSTGRES_PASSWORD=x, MYSQL_ROOT_PASSWORD=x]");
+        let common = format!(
+            "image: '{image}', hostname: db, {command} environment: [POSTGRES_PASSWORD=x, MYSQL_ROOT_PASSWORD=x]"
+        );
         let stack = format!(
             "services:\n  right: {{ {common}, volumes: ['one:{folder}'] }}\n  wrong: {{ {common}, volumes: ['two:/store'] }}\n  \
              none: {{ {common} }}\nvolumes: {{ one: {{}}, two: {{}} }}"
@@ -137,6 +140,23 @@ fn the_drill_and_why_agree_with_what_became_of_the_data() {
         }
     }
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
+}
+
+#[test]
+fn a_volume_at_the_right_place_may_not_be_enough() {
+    let stack = "
+services:
+  right: { image: 'postgres:17', environment: [POSTGRES_PASSWORD=x], volumes: ['memory:/var/lib/postgresql/data'] }
+  wrong: { image: redis, command: [redis-server, --save, ''], volumes: ['one:/data'] }
+  none: { image: rabbitmq, volumes: ['two:/var/lib/rabbitmq'] }
+volumes: { one: {}, two: {}, memory: { driver_opts: { type: tmpfs, device: tmpfs } } }";
+    let found = ids(&report(stack, "none"));
+    let lab = lab_after_replacement(stack, "/tmp");
+    for name in ["right", "wrong", "none"] {
+        assert!(found.contains(&format!("{name} data-not-persisted")), "{found:?}");
+        let facts = format!("{:?}", lab.session().diagnose(&format!("app_{name}")).unwrap().facts());
+        assert!(facts.contains("cause_data_lost"), "{facts}");
+    }
 }
 
 #[test]

@@ -45,6 +45,10 @@ pub(super) fn advise(
     let mut lost = search.worsened(&harm);
     lost.retain(|part| matches!(part, Part::Data(_)));
     search.tolerated.merge(&harm);
+    if failing.is_empty() && finding.is_data_loss {
+        // A server that comes back without its data has not recovered.
+        return checked(&mut search, assessment, finding);
+    }
     if failing.is_empty() {
         let loss = (!lost.is_empty()).then(|| t!(trial_data_left, parts = names(&lost)));
         return recovers_alone(&mut search, assessment, &alone, &later, finding).observed(loss);

@@ -131,7 +131,10 @@ pub(super) fn stray_container(cx: &Context<'_>, service: &Service) -> Option<Fin
         .tasks(service)
         .filter(|task| matches!(task.status.state, TaskState::Complete | TaskState::Failed | TaskState::Shutdown));
     let (task, container) = ended.find_map(|task| Some((task, cx.container_of(task).filter(|it| it.runs())?)))?;
-    let host = cx.host_of(task).filter(|_| cx.world.env.rules.lost_data_is_reported)?;
+    if !cx.world.env.rules.lost_data_is_reported {
+        return None;
+    }
+    let host = cx.host_of(task)?;
     let finding = Finding::warning(t!(cause_stray_container, service = service.name(), node = host.name));
     Some(
         finding

@@ -6,7 +6,7 @@ use super::failure::Failure;
 use super::finding::{Finding, Severity, between, shortened, some_of};
 use super::{change, data, node, placement};
 use crate::engine::Duration;
-use crate::i18n::t;
+use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope, is_shared};
 use crate::shell::quote;
@@ -18,7 +18,7 @@ use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{Availability, Service, TaskState};
 use crate::swarm::world::Host;
-use crate::swarm::world::databases::History;
+use crate::swarm::world::databases::{History, Opening};
 use std::collections::BTreeMap;
 
 fn mounts(service: &Service) -> &[Mount] {
@@ -104,6 +104,9 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
             source,
             origin = origin.name
         ))
+    } else if let Some(obstacle) = Store::of_container(container).and_then(|store| store.obstacle) {
+        let (reason, fix) = obstacle.explain();
+        Finding::warning(t!(cause_data_lost_because, service = name, node, reason)).advise(t!(next_keep_data_by, fix))
     } else {
         let cause = t!(cause_data_lost, service = name, node, origin = cx.name(expected.host));
         match (&latest.database.source, mount_point(container)) {
@@ -114,8 +117,18 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
             (None, None) => Finding::warning(cause).advise(t!(next_keep_data)),
         }
     };
-    let finding = finding.fact(t!(evidence_database_since, time = latest.at));
+    let finding = finding.fact(t!(evidence_database_since, time = latest.at)).fact(anonymous_copy(cx, expected));
     Some(Finding { is_data_loss: true, ..finding }.run(cx.list_tasks(service)))
+}
+
+/// Says where lost data can still be copied from. An anonymous volume lasts as long as its task's container.
+fn anonymous_copy(cx: &Context<'_>, opening: &Opening) -> Option<Text> {
+    let path = opening.database.path.as_ref()?;
+    let host = cx.world.host(opening.host);
+    if opening.database.source.is_some() || !host.engine.paths.has_folder(path) {
+        return None;
+    }
+    Some(t!(evidence_anonymous_copy, path, node = host.name))
 }
 
 /// Where a volume would keep the data of a container's server.
@@ -130,7 +143,10 @@ pub(super) fn unmounted_folder(cx: &Context<'_>, service: &Service) -> Option<Fi
         return None;
     }
     let (_, container) = cx.running(service).into_iter().next()?;
-    let finding = match Store::of_container(container).filter(|_| container.has_data_mount())?.folder {
+    if !container.has_data_mount() {
+        return None;
+    }
+    let finding = match Store::of_container(container)?.folder {
         None => Finding::note(t!(cause_folder_unknown, service = service.name())),
         Some(folder) if container.mount_at(&folder.path).is_some() => return None,
         Some(folder) => Finding::warning(t!(cause_folder_unmounted, service = service.name(), path = folder.path))

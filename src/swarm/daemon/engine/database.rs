@@ -128,11 +128,6 @@ fn has_option(settings: &Settings, list: &str) -> bool {
     settings.words.iter().filter_map(|word| word.split('=').next()).any(|option| is_listed(option, list))
 }
 
-/// Whether the flags of Redis disable persistence.
-fn is_memory_only(settings: &Settings) -> bool {
-    settings.words.windows(2).any(|pair| pair == ["--save", ""]) && !settings.is_append_only()
-}
-
 impl Container {
     fn server_folder(&self, settings: &Settings) -> Option<String> {
         if let Some(folder) = Store::of(&self.image, &self.contents, settings).folder {
@@ -232,7 +227,7 @@ impl Engine {
         let persists = self.rules.stores_keep_data
             && !location.read_only
             && !is_shared
-            && !is_memory_only(settings)
+            && !settings.is_memory_only()
             && !settings.names_backend();
         let lock = server.lock.as_ref().filter(|lock| {
             let is_modelled = self.rules.stores_keep_data || (lock.seconds == 0 && !container.script);
@@ -416,7 +411,10 @@ impl Engine {
 
     /// Reports the database of a service's task, once clients can rely on it.
     fn record_database(&mut self, id: ContainerId, now: Time) {
-        let Some(container) = self.containers.get(&id).filter(|_| self.rules.lost_data_is_reported) else { return };
+        if !self.rules.lost_data_is_reported {
+            return;
+        }
+        let Some(container) = self.containers.get(&id) else { return };
         let Some(task) = container.task().filter(|task| task.job_iteration.is_none()) else { return };
         let is_open = container.runtime.data.as_ref().is_none_or(|data| data.phase == DataPhase::Open);
         if is_open && container.is_in_service(now) && Store::of_container(container).is_some() {
@@ -430,7 +428,9 @@ impl Engine {
         let data = container.runtime.data.as_ref();
         let folder = match data {
             Some(data) => data.folder.clone(),
-            None => match Store::of_container(container).filter(|_| self.rules.lost_data_is_reported)? {
+            None if !self.rules.lost_data_is_reported => return None,
+            None => match Store::of_container(container)? {
+                Store { obstacle: Some(_), .. } => return Some(transient),
                 Store { folder: Some(folder), .. } => folder.path,
                 store => return (!container.has_data_mount() && !store.may_be_in_memory).then_some(transient),
             },
@@ -445,10 +445,17 @@ impl Engine {
             // The lab writes no files to shared storage.
             None if storage.is_shared() => mount.source.clone(),
             None if data.is_some() && !mount.read_only => return Some(transient),
-            // Without a file, only its place tells a database from another.
-            None => format!("{}:{path}", container.task()?.node_id?.text()),
+            // Without a file, only its place and the age of its volume tell a database from another.
+            None => {
+                let created = self.volumes.created_at(&mount.source).unwrap_or(Time::ZERO);
+                format!("{}:{path}@{created}", container.task()?.node_id?.text())
+            }
         };
         let source = Some(mount.source.clone()).filter(|source| !is_anonymous_name(source));
+        // The server falls back on the image's volume here, but the real one may use one of its mounts.
+        if source.is_none() && self.rules.lost_data_is_reported && container.data_folder().is_none() {
+            return None;
+        }
         Some(OpenDatabase { identity, source, path: Some(path) })
     }
 

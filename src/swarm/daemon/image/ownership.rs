@@ -32,7 +32,7 @@ pub(crate) enum Directory {
 
 impl Contents {
     fn owners(&self) -> Option<&Owners> {
-        self.record.owners.as_ref().filter(|_| !self.base.is_empty())
+        if self.base.is_empty() { None } else { self.record.owners.as_ref() }
     }
 
     /// The words of a list: the base's, and then the image's.
@@ -156,7 +156,10 @@ impl Contents {
     /// The configuration file of the image's server, and the files that the server creates when it starts with the image's
     /// version of it. Each has its alternative paths and the server's message if it cannot be created.
     pub(crate) fn startup_writes(&self) -> Option<(&str, Vec<(&str, &str)>)> {
-        let image = self.owners().filter(|_| self.is_described())?;
+        if !self.is_described() {
+            return None;
+        }
+        let image = self.owners()?;
         let writes = image.writes.iter().map(|write| (&*write.paths, &*write.error));
         (!image.writes.is_empty()).then(|| (&*image.config, writes.collect()))
     }

@@ -28,6 +28,8 @@ pub(crate) struct Record {
     pub folder_settings: String,
     /// The settings that make it keep its data in another service.
     pub backend_settings: String,
+    /// It files its data under the hostname, unless it has one of these settings.
+    pub node_name_settings: String,
     /// Its data is often meant to be lost.
     pub is_cache: bool,
     pub signs: Option<Signs>,

@@ -1,6 +1,7 @@
 //! Whether an image runs a data store, and where it keeps its data.
 
 use super::{Fact, Source, has_word, is_listed};
+use crate::i18n::{Text, t};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::built_in::data_records;
@@ -49,6 +50,11 @@ pub(crate) fn is_database_file(path: &str) -> bool {
     [".db", ".sqlite", ".sqlite3"].iter().any(|extension| path.ends_with(extension))
 }
 
+/// Whether a template gives each replacement of a task another value.
+pub(crate) fn varies_by_task(template: &str) -> bool {
+    [".Task.ID", ".Task.Name"].iter().any(|key| template.contains(key))
+}
+
 /// The program that an image is named after: `redis-server` is Redis, but `redis-exporter` and `flask-redis` are not.
 fn server_name(image: &str) -> &str {
     let words = basename(repository(image)).split(['-', '_', '.']);
@@ -69,6 +75,8 @@ pub(crate) struct Settings {
     pub ports: Vec<u16>,
     /// The targets of its writable mounts.
     pub writable: Vec<String>,
+    /// As the service states it, with any template. Empty for the default.
+    pub hostname: String,
 }
 
 /// An SQLite database that a variable selects.
@@ -141,6 +149,14 @@ impl Settings {
     /// Whether Redis reads its append-only file instead of its snapshot. See <https://github.com/redis/redis/issues/12484>.
     pub fn is_append_only(&self) -> bool {
         self.get("--appendonly") == Some("yes")
+    }
+
+    /// Whether the flags of Redis disable persistence.
+    pub fn is_memory_only(&self) -> bool {
+        let Some(flag) = self.words.iter().rposition(|word| word == "--save") else { return false };
+        // A drill splits commands into words, which drops an empty argument.
+        let has_rule = self.words.get(flag + 1).is_some_and(|rule| !rule.is_empty() && !rule.starts_with("--"));
+        !has_rule && !self.is_append_only()
     }
 
     /// Whether the command starts a router or a monitor, which has no data of its own.
@@ -224,11 +240,23 @@ impl Contents {
         names.into_iter().find_map(|name| Some((name.trim_start_matches('$'), settings.get(name)?)))
     }
 
+    fn data_obstacle(&self, settings: &Settings) -> Option<Obstacle> {
+        if self.protocol == "redis" && settings.is_memory_only() {
+            return Some(Obstacle::PersistenceOff);
+        }
+        let names = &self.record.node_name_settings;
+        if names.is_empty() || names.split_whitespace().any(|name| settings.get(name).is_some()) {
+            return None;
+        }
+        (settings.hostname.is_empty() || varies_by_task(&settings.hostname)).then_some(Obstacle::NewHostname)
+    }
+
     /// Where its server keeps its data. `None` if that is unknown.
     fn data_folder(&self, settings: &Settings) -> Option<DataFolder> {
         if let Some((name, path)) = self.folder_setting(settings) {
             let is_one_path = path.starts_with('/') && !path.contains([',', '{']);
-            let place = format!("the folder that {name} names");
+            let is_argument = name.starts_with(char::is_lowercase);
+            let place = format!("the folder that {} names", if is_argument { "its command" } else { name });
             return is_one_path.then(|| DataFolder { path: normalize_path(path), place });
         }
         let mut path = self.default_folder()?;
@@ -275,6 +303,7 @@ impl Container {
         let service = self.task().and_then(|task| task.service_name.rsplit('_').next());
         Settings {
             name: service.unwrap_or(&self.name).to_owned(),
+            hostname: self.task().map(|task| task.spec.api.container_spec.hostname.clone()).unwrap_or_default(),
             words: self.program.words.to_vec(),
             env: [self.contents.env.clone(), self.env()].concat(),
             ports: self.published_target_ports().collect(),
@@ -291,6 +320,23 @@ pub(crate) struct DataFolder {
     pub place: String,
 }
 
+/// Why a new task starts empty even if it has the same volume.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Obstacle {
+    PersistenceOff,
+    NewHostname,
+}
+
+impl Obstacle {
+    /// A clause with the reason, and one with the remedy.
+    pub fn explain(self) -> (Text, Text) {
+        match self {
+            Self::PersistenceOff => (t!(loss_persistence_off), t!(loss_fix_persistence)),
+            Self::NewHostname => (t!(loss_new_hostname), t!(loss_fix_hostname)),
+        }
+    }
+}
+
 /// What a data store needs from its mounts.
 #[derive(Clone, Debug)]
 pub(crate) struct Store {
@@ -303,6 +349,7 @@ pub(crate) struct Store {
     /// Only a declaration says that it has state, so that state may be in memory.
     pub may_be_in_memory: bool,
     pub is_append_only: bool,
+    pub obstacle: Option<Obstacle>,
 }
 
 impl Store {
@@ -337,6 +384,7 @@ impl Store {
                 && !contents.is_declared
                 && !settings.suggest_store(image).value,
             is_append_only,
+            obstacle: contents.data_obstacle(settings),
         }
     }
 }
