@@ -222,7 +222,7 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
     doc(
         "databases",
         "databases(SERVICE)",
-        "the identity of the database that each running container of the service has open; it changes if the data is lost",
+        "the identity of the database that each running container of the service has open; it changes if the data is lost, and with each container if the data folder is unknown (declare `stateful` and `volumes` for the image)",
     ),
     doc("load", "load(STEP)", "`requests` for one named step; only in a scenario's expectations and measures"),
 ];

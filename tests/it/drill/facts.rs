@@ -37,8 +37,9 @@ fn the_data_folder_is_compared_with_the_mounts() {
         ("image: 'redis:7', command: redis-server --dir /db --appendonly yes".into(), "/db", true),
         ("image: 'redis:7', command: redis-server --save 60 1".into(), "/etc/redis", false),
         ("image: 'redis:7'".into(), "/etc/redis", true),
-        ("image: 'rabbitmq:4'".into(), "/var/lib/rabbitmq/mnesia", true),
-        ("image: 'rabbitmq:4'".into(), "/var/lib/rabbitmq/data", false),
+        ("image: 'rabbitmq:4'".into(), "/var/lib/rabbitmq/mnesia", false),
+        ("image: 'rabbitmq:4', hostname: a".into(), "/var/lib/rabbitmq/mnesia", true),
+        ("image: 'rabbitmq:4', hostname: a".into(), "/var/lib/rabbitmq/data", false),
         ("image: grafana/grafana".into(), "/etc/grafana", false),
         ("image: grafana/grafana, environment: [GF_DATABASE_HOST=db]".into(), "/etc/grafana", true),
     ];
