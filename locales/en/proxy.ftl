@@ -47,6 +47,7 @@ proxy_constrained = { $service } does not satisfy the provider's constraints, { 
 proxy_no_tasks = { $service } had no running task on a network at Traefik's last poll
 proxy_container_labels = its labels are on the containers of { $service }; the Swarm provider reads the service's labels (`deploy.labels`)
 proxy_entry_point_redirects = the entry point { $name } redirects to { $to }
+proxy_no_local_tasks = no ready task of { $service } runs on the node of Traefik, whose Docker provider sees no other node; the Swarm provider would
 proxy_no_swarm_provider = Traefik's Swarm provider is not enabled, so it does not read the labels of services
 proxy_provider_failed = Traefik's last poll of the swarm failed: { $error }
 proxy_network_guessed = Traefik picks one of the networks of { $service } at random ({ $networks }); name the one that it shares in the label traefik.swarm.network (traefik.docker.network before 3.2.2)

@@ -47,6 +47,7 @@ proxy_constrained = { $service } не удовлетворяет огранич�
 proxy_no_tasks = при последнем опросе у { $service } не было работающих задач, подключённых к сети
 proxy_container_labels = его метки стоят на контейнерах { $service }, а провайдер Swarm читает метки сервиса (`deploy.labels`)
 proxy_entry_point_redirects = точка входа { $name } перенаправляет на { $to }
+proxy_no_local_tasks = на узле Traefik нет готовой задачи { $service }, а провайдер Docker, в отличие от провайдера Swarm, не видит другие узлы
 proxy_no_swarm_provider = провайдер Swarm в Traefik не включён, поэтому метки сервисов не читаются
 proxy_provider_failed = последний опрос кластера из Traefik не удался: { $error }
 proxy_network_guessed = Traefik выбирает одну из сетей { $service } случайно ({ $networks }); укажите общую сеть в метке traefik.swarm.network (до версии 3.2.2 — traefik.docker.network)

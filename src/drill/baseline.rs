@@ -274,7 +274,7 @@ fn is_setup(cluster: &Cluster, service: &Service) -> bool {
 
 /// A Traefik that finds its routes here only because the daemons are assumed to accept its API version.
 fn old_api_client(session: &Session, service: &Service, container: &Container) -> Option<Finding> {
-    container.proxy()?.swarm_endpoint()?;
+    container.proxy()?.api_endpoint()?;
     let assumption = t!(proxy_api_version_assumed, tag = tag(&container.image));
     if !session.world().env.assumptions.contains(&assumption) {
         return None;

@@ -254,7 +254,7 @@ impl Case<'_> {
     /// Why a request that fails here may succeed on a real swarm.
     fn doubt(&self, failure: &Failure) -> Option<Reason> {
         let proxy = running_container(self.world, self.service).and_then(Container::proxy);
-        let ignores_labels = proxy.is_some_and(|proxy| !proxy.is_nginx() && proxy.swarm_endpoint().is_none());
+        let ignores_labels = proxy.is_some_and(|proxy| !proxy.is_nginx() && proxy.api_endpoint().is_none());
         if ignores_labels && !self.stack.iter().any(has_traefik_labels) {
             return Some(Reason::NoRoutes);
         }

@@ -151,7 +151,9 @@ impl Daemon<'_> {
             daemon: cx.running,
             asked: None,
         };
+        let earlier = out.events.len();
         step(self.engine, &mut engine_cx, out);
+        self.engine.notify_watchers(earlier, engine_cx.now, out);
     }
 
     fn run_engine(&mut self, step: impl FnOnce(&mut Engine, &mut EngineContext<'_>, &mut EngineOutbox)) {

@@ -110,6 +110,8 @@ pub(crate) struct Rules {
     pub checks_allow_for_skipped_run: bool,
     /// `why` reports lost data, stray containers and missing files, and `databases` covers every data store.
     pub lost_data_is_reported: bool,
+    /// Traefik's Docker provider routes to the labelled tasks on its node.
+    pub traefik_watches_containers: bool,
 }
 
 impl Default for Rules {
@@ -169,6 +171,7 @@ impl Rules {
         guesses_yield_to_facts: true,
         checks_allow_for_skipped_run: true,
         lost_data_is_reported: true,
+        traefik_watches_containers: true,
     };
 
     const MODEL_1_8: Self = Self {
@@ -176,6 +179,7 @@ impl Rules {
         guesses_yield_to_facts: false,
         checks_allow_for_skipped_run: false,
         lost_data_is_reported: false,
+        traefik_watches_containers: false,
         ..Self::CURRENT
     };
 

@@ -183,6 +183,8 @@ pub struct Engine {
     last_number: u32,
     memory: memory::HostMemory,
     data_folders: database::DataFolders,
+    /// The containers whose proxy follows the events of this engine.
+    watchers: BTreeSet<ContainerId>,
     /// The tasks whose database has become ready for clients in this step.
     pub(in crate::swarm) opened: Vec<(Arc<Task>, OpenDatabase)>,
     /// Assumptions made during the current operation. The host passes them on to `Env::assume`.

@@ -12,6 +12,8 @@ use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
 use crate::swarm::api::time::date;
 use crate::swarm::network::connection::{NO_ROUTER_TEXT, reason_phrase};
+use crate::swarm::object::Task;
+use crate::swarm::rules::Rules;
 use crate::swarm::store::State;
 use labels::{Router, Routing};
 use settings::{EntryPoint, INTERNAL_ENTRY_POINT, Options, Settings};
@@ -21,6 +23,8 @@ use std::sync::Arc;
 /// The first delay before a failed poll is repeated. It grows by half each time.
 const FIRST_BACKOFF: Duration = Duration::from_millis(500);
 const MAX_BACKOFF: Duration = Duration::from_secs(60);
+/// The default of `providersThrottleDuration`: the least time between two changes of the configuration.
+const THROTTLE: Duration = Duration::from_secs(2);
 /// Maximum number of attempts that the `retry` middleware makes here.
 const MAX_ATTEMPTS: usize = 100;
 /// Maximum number of middlewares that one request passes, including those in chains.
@@ -32,6 +36,7 @@ pub(super) struct Traefik {
     routing: Arc<Routing>,
     /// The error of the last poll, and the delay until the next.
     failure: Option<(String, Duration)>,
+    polled_at: Time,
 }
 
 /// Reads the static configuration. `tag` is the image's tag, if it tells the version. Returns the proxy and its ports.
@@ -40,19 +45,38 @@ pub(crate) fn load(
     env: &[String],
     tag: Option<&str>,
     files: &dyn Files,
+    rules: Rules,
     report: &mut Report,
 ) -> Result<(Proxy, Vec<(u16, bool)>), LoadError> {
-    let settings = Settings::read(argv, env, tag, files, report)?;
+    let settings = Settings::read(argv, env, tag, files, rules, report)?;
     let ports = settings.entry_points.iter().map(|entry| (entry.port, entry.loopback)).collect();
-    let traefik = Traefik { settings: Arc::new(settings), routing: Arc::default(), failure: None };
+    let traefik =
+        Traefik { settings: Arc::new(settings), routing: Arc::default(), failure: None, polled_at: Time::ZERO };
     Ok((Proxy { kind: Kind::Traefik(traefik), pools: BTreeMap::new(), next_step: None }, ports))
 }
 
 impl Proxy {
-    /// The address of the Docker API that Traefik's Swarm provider polls.
-    pub fn swarm_endpoint(&self) -> Option<&str> {
+    /// The address of the Docker API that Traefik's provider reads.
+    pub fn api_endpoint(&self) -> Option<&str> {
         let Kind::Traefik(traefik) = &self.kind else { return None };
-        Some(traefik.settings.swarm.as_ref()?.get("endpoint").unwrap_or("unix:///var/run/docker.sock"))
+        Some(traefik.settings.provider()?.get("endpoint").unwrap_or("unix:///var/run/docker.sock"))
+    }
+
+    /// Whether it is a Traefik whose Docker provider follows the containers of its host.
+    pub fn watches_containers(&self) -> bool {
+        matches!(&self.kind, Kind::Traefik(traefik) if traefik.settings.docker.is_some())
+    }
+
+    /// When that provider lists the containers again after one of them has changed, unless it is about to anyway.
+    pub fn refresh_time(&self, now: Time) -> Option<Time> {
+        let Kind::Traefik(traefik) = &self.kind else { return None };
+        let is_watching = traefik.settings.docker.as_ref()?.flag("watch") != Some(false);
+        (is_watching && self.next_step.is_none()).then(|| now.max(traefik.polled_at + THROTTLE))
+    }
+
+    /// Whether it is a Traefik that may get routers from this provider, which is not modelled.
+    pub fn has_other_provider(&self, name: &str) -> bool {
+        matches!(&self.kind, Kind::Traefik(traefik) if traefik.settings.other_providers.iter().any(|it| it == name))
     }
 
     /// Whether it is a Traefik that picks one of a backend's networks at random at each poll.
@@ -60,13 +84,21 @@ impl Proxy {
         matches!(&self.kind, Kind::Traefik(traefik) if !traefik.routing.warnings.is_empty())
     }
 
-    /// Applies the result of a poll: the leader's store, or the API's error.
-    pub fn polled(&mut self, store: Result<&State, String>, now: Time, random: Key, report: &mut Report) {
+    /// Applies the result of a poll: the leader's store, or the API's error. `local` are the ready tasks on its host.
+    pub fn polled(
+        &mut self,
+        store: Result<&State, String>,
+        local: &[&Task],
+        now: Time,
+        random: Key,
+        report: &mut Report,
+    ) {
         let Kind::Traefik(traefik) = &mut self.kind else { return };
-        let Some(provider) = &traefik.settings.swarm else { return };
+        let Some(provider) = traefik.settings.provider() else { return };
+        traefik.polled_at = now;
         match store {
             Ok(store) => {
-                let (routing, mut pools) = labels::discover(store, &traefik.settings, provider, random, report);
+                let (routing, mut pools) = labels::discover(store, local, &traefik.settings, provider, random, report);
                 report
                     .errors
                     .extend(routing.errors.iter().filter(|error| !traefik.routing.errors.contains(error)).cloned());
@@ -78,7 +110,8 @@ impl Proxy {
                 (traefik.routing, traefik.failure, self.pools) = (Arc::new(routing), None, pools);
                 let interval = provider.duration("refreshseconds").or(provider.duration("swarmmoderefreshseconds"));
                 let interval = interval.unwrap_or(Duration::from_secs(15)).max(Duration::from_secs(1));
-                self.next_step = (provider.flag("watch") != Some(false)).then_some(now + interval);
+                let polls = traefik.settings.swarm.is_some() && provider.flag("watch") != Some(false);
+                self.next_step = polls.then_some(now + interval);
             }
             Err(error) => {
                 let backoff =
@@ -95,6 +128,7 @@ impl Traefik {
         let time = date(at.nanos(), "%Y-%m-%dT%H:%M:%SZ");
         match self.settings.major {
             Some(2) => format!("time=\"{time}\" level=error msg={message:?} providerName=docker"),
+            _ if self.settings.docker.is_some() => format!("{time} ERR error={message:?} providerName=docker"),
             _ => format!("{time} ERR error={message:?} providerName=swarm"),
         }
     }
@@ -212,9 +246,11 @@ impl Traefik {
             report.notes.extend(rejection(router).map(|reason| t!(proxy_router_skipped, router = router.name, reason)));
         }
         report.notes.extend(self.provider_problem());
+        let has_docker_failed = settings.docker.is_some() && self.failure.is_some();
         // Another provider may have a router, unless the request is clearly meant for a service of the swarm.
-        let may_route =
-            |provider: &&String| matching.is_empty() && (*provider != "docker" || (cx.has_labelled_containers)());
+        let may_route = |provider: &&String| {
+            matching.is_empty() && (*provider != "docker" || (!has_docker_failed && (cx.has_labelled_containers)()))
+        };
         if let Some(provider) = settings.other_providers.iter().find(may_route) {
             report.assumptions.push(t!(proxy_provider_assumed, provider));
             return Decision::Placeholder;
@@ -224,8 +260,8 @@ impl Traefik {
 
     fn provider_problem(&self) -> Option<Text> {
         match (&self.settings.swarm, &self.failure) {
-            (None, _) => Some(t!(proxy_no_swarm_provider)),
             (_, Some((error, _))) => Some(t!(proxy_provider_failed, error)),
+            (None, _) if self.routing.routers.is_empty() => Some(t!(proxy_no_swarm_provider)),
             _ => None,
         }
     }

@@ -29,7 +29,10 @@ pub(super) fn api_client_on_worker(cx: &Context<'_>, service: &Service) -> Optio
     let spec = &service.spec.task.api.container_spec;
     let needs_manager = matches!(image_name(service), "traefik" | "visualizer" | "portainer" | "portainer-ce");
     spec.mounts.iter().find(|mount| needs_manager && mount.source.ends_with("/docker.sock"))?;
-    let (host, _) = cx.running(service).into_iter().find(|(host, _)| !host.manages())?;
+    let (host, container) = cx.running(service).into_iter().find(|(host, _)| !host.manages())?;
+    if container.proxy().is_some_and(|proxy| proxy.watches_containers()) {
+        return None;
+    }
     let finding = Finding::warning(t!(cause_socket_on_worker, service = service.name(), node = host.name));
     let managers = cx.managers().filter_map(|manager| cx.node_of(manager));
     let removals = managers.map(|node| placement::flags_to_allow(service, node)).min_by_key(String::len);
@@ -134,7 +137,7 @@ fn ambiguous_network(cx: &Context<'_>, proxy: &Service, backend: &Service) -> Op
 }
 
 /// What a proxy notes on a request's path about its own errors, the most specific first.
-const PROXY_NOTES: [&str; 15] = [
+const PROXY_NOTES: [&str; 16] = [
     "proxy_cached_at_start",
     "proxy_cached_until",
     "proxy_no_resolver",
@@ -147,6 +150,7 @@ const PROXY_NOTES: [&str; 15] = [
     "proxy_not_enabled",
     "proxy_constrained",
     "proxy_no_tasks",
+    "proxy_no_local_tasks",
     "proxy_router_skipped",
     "proxy_no_backend",
     "proxy_no_router",

@@ -45,7 +45,7 @@ impl Container {
     }
 
     /// Whether the container is running and, if it has a health check, healthy.
-    pub(super) fn is_ready(&self) -> bool {
+    pub(crate) fn is_ready(&self) -> bool {
         self.runs()
             && match &self.health {
                 Some(health) => health.status() == HealthStatus::Healthy,

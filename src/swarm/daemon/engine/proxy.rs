@@ -6,6 +6,7 @@
 
 mod unread;
 
+use super::events::EventSubject;
 use super::{Container, Engine, EngineContext, EngineOutbox};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
@@ -36,6 +37,16 @@ const PROXY_KEYWORDS: [(&str, &str); 5] = [
     ("nginx", "_pass"),
     ("nginx-unprivileged", "_pass"),
 ];
+
+/// Whether the images with this last part of a repository name do nothing but forward requests.
+pub(crate) fn is_proxy_name(name: &str) -> bool {
+    OTHER_PROXIES.split_whitespace().any(|proxy| proxy == name)
+}
+
+/// Whether they are a web server, which its configuration can make a proxy.
+pub(crate) fn is_web_server_name(name: &str) -> bool {
+    PROXY_KEYWORDS.iter().any(|(server, _)| *server == name)
+}
 
 /// A container's files, for its proxy.
 pub(crate) struct ProxyFiles<'a> {
@@ -158,8 +169,7 @@ impl<'a> ProxyFiles<'a> {
             let in_file = |path: &String| container.settings_in(self.layer, self.disk, path, argv).contains(keyword);
             argv.iter().any(|word| word == keyword) || container.supplied_paths(self.disk).iter().any(in_file)
         };
-        OTHER_PROXIES.split_whitespace().any(|proxy| proxy == name)
-            || PROXY_KEYWORDS.iter().any(|(server, keyword)| *server == name && mentions(keyword))
+        is_proxy_name(name) || PROXY_KEYWORDS.iter().any(|(server, keyword)| *server == name && mentions(keyword))
     }
 }
 
@@ -219,7 +229,8 @@ impl Engine {
         let loaded = if container.serves_as("traefik") {
             let tag = container.contents.id.is_empty().then(|| tag(&container.image));
             let env = [container.contents.env.clone(), container.env()].concat();
-            traefik::load(argv, &env, tag, &files, &mut report).map(|(proxy, ports)| Some((ports, Some(proxy))))
+            traefik::load(argv, &env, tag, &files, self.rules, &mut report)
+                .map(|(proxy, ports)| Some((ports, Some(proxy))))
         } else if container.serves_as("nginx") {
             let unchanged =
                 container.files.is_empty() && container.mounts.is_empty() && container.contents.id.is_empty();
@@ -247,7 +258,10 @@ impl Engine {
             Ok(Some((ports, proxy))) => {
                 container.listen_on(&ports);
                 if let Some(mut proxy) = proxy {
-                    let needs_network = proxy.is_nginx() || proxy.swarm_endpoint().is_some();
+                    if proxy.watches_containers() {
+                        self.watchers.insert(id);
+                    }
+                    let needs_network = proxy.is_nginx() || proxy.api_endpoint().is_some();
                     proxy.next_step = needs_network.then_some(cx.now + STARTUP_DELAY);
                     self.install_proxy(id, Some(proxy), out);
                 }
@@ -262,6 +276,29 @@ impl Engine {
             self.spawn(id, ExecRequest::default(), Role::Proxy, at, out);
         }
         self.containers.entry(id).and_modify(|container| container.runtime.proxy = proxy.map(Arc::new));
+    }
+
+    /// Schedules a refresh of each Docker provider, if an event after the first `earlier` ones concerns it.
+    /// Source: Traefik's `pkg/provider/docker/pdocker.go`.
+    pub(crate) fn notify_watchers(&mut self, earlier: usize, now: Time, out: &mut EngineOutbox) {
+        if self.watchers.is_empty() {
+            return;
+        }
+        let has_change = out.events.iter().skip(earlier).any(|event| {
+            let EventSubject::Container { action, .. } = &event.subject else { return false };
+            action == "start" || action == "die" || action.starts_with("health_status")
+        });
+        if !has_change {
+            return;
+        }
+        self.watchers.retain(|id| self.containers.get(id).is_some_and(Container::runs));
+        for id in self.watchers.clone() {
+            let Some(mut proxy) = self.containers[&id].proxy().cloned() else { continue };
+            proxy.next_step = proxy.refresh_time(now);
+            if proxy.next_step.is_some() {
+                self.install_proxy(id, Some(proxy), out);
+            }
+        }
     }
 
     /// Makes nginx reload its configuration at `at`. Returns whether the container runs nginx.

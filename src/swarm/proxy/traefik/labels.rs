@@ -1,4 +1,4 @@
-//! Traefik's Swarm provider: turns the labels and running tasks of services into routers and backends.
+//! Traefik's Swarm and Docker providers: turn the labels and running tasks of services into routers and backends.
 //!
 //! Source: Traefik's `pkg/provider/docker` and `pkg/provider/configuration.go`.
 
@@ -9,7 +9,7 @@ use super::settings::{Options, Settings};
 use crate::engine::Key;
 use crate::i18n::{Text, t};
 use crate::swarm::api::Labels;
-use crate::swarm::object::{Attachment, Service, TaskState};
+use crate::swarm::object::{Attachment, Service, Task, TaskState};
 use crate::swarm::store::State;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -73,6 +73,8 @@ impl Router {
 
 struct Discovery<'a> {
     store: &'a State,
+    /// All that the Docker provider sees.
+    local: &'a [&'a Task],
     settings: &'a Settings,
     provider: &'a Options,
     random: Key,
@@ -86,14 +88,19 @@ struct Discovery<'a> {
 /// Builds the dynamic configuration, and the backends of each Traefik service.
 pub(super) fn discover(
     store: &State,
+    local: &[&Task],
     settings: &Settings,
     provider: &Options,
     random: Key,
     report: &mut Report,
 ) -> (Routing, BTreeMap<String, Pool>) {
     let (routing, pools) = Default::default();
-    let mut discovery = Discovery { store, settings, provider, random, draws: 0, report, routing, pools };
+    let mut discovery = Discovery { store, local, settings, provider, random, draws: 0, report, routing, pools };
     for service in store.services.values() {
+        if settings.docker.is_some() {
+            discovery.add_containers(service);
+            continue;
+        }
         let (name, labels) = (service.name(), traefik_labels(&service.spec.api.labels));
         let problem = discovery.add_backends(service, &labels).err();
         discovery.add_routers(service, &labels, problem);
@@ -159,6 +166,18 @@ impl Discovery<'_> {
         error.into()
     }
 
+    /// Adds the routers in a service's container labels. Without a port label, the image would decide, which is not modelled.
+    fn add_containers(&mut self, service: &Service) {
+        let labels = traefik_labels(&service.spec.task.api.container_spec.labels);
+        let has_ports = balancers(service.name(), &labels).values().all(|options| options.has("server"));
+        if labels.has("http.routers") && has_ports {
+            let problem = self.add_backends(service, &labels).err();
+            self.add_routers(service, &labels, problem);
+        } else if self.local.iter().any(|task| task.service_id == service.id) {
+            self.routing.middlewares.extend(labels.sections("http.middlewares"));
+        }
+    }
+
     /// Adds a service's backends and middlewares. Fails with the reason if Traefik ignores the service.
     fn add_backends(&mut self, service: &Service, labels: &Options) -> Result<(), Text> {
         let name = service.name();
@@ -167,7 +186,9 @@ impl Discovery<'_> {
         }
         let constraints = self.provider.get("constraints");
         let rule = constraints.and_then(|text| Rule::parse(text).ok());
-        if rule.is_some_and(|rule| rule.matches_labels(&service.spec.api.labels) == Some(false)) {
+        let is_local = self.settings.docker.is_some();
+        let all_labels = if is_local { &service.spec.task.api.container_spec.labels } else { &service.spec.api.labels };
+        if rule.is_some_and(|rule| rule.matches_labels(all_labels) == Some(false)) {
             return Err(t!(proxy_constrained, service = name, constraints = constraints.unwrap_or_default()));
         }
         if labels.has("tcp") || labels.has("udp") {
@@ -182,7 +203,11 @@ impl Discovery<'_> {
         }
         let addresses = self.addresses(service, labels);
         if addresses.is_empty() && self.provider.flag("allowemptyservices") != Some(true) {
-            return Err(t!(proxy_no_tasks, service = name));
+            return Err(if is_local {
+                t!(proxy_no_local_tasks, service = name)
+            } else {
+                t!(proxy_no_tasks, service = name)
+            });
         }
         if let Some(field) = unknown_field(name, labels) {
             return Err(self.error(name, format!("field not found, node: {field}")));
@@ -226,6 +251,9 @@ impl Discovery<'_> {
         let running =
             tasks.filter(|task| task.desired == TaskState::Running && task.status.state == TaskState::Running);
         let endpoints: Vec<&[Attachment]> = match labels.flag("swarm.lbswarm").or(labels.flag("docker.lbswarm")) {
+            _ if self.settings.docker.is_some() => {
+                self.local.iter().filter(|task| task.service_id == service.id).map(|task| &task.networks[..]).collect()
+            }
             Some(true) => vec![&service.endpoint.vips],
             _ => running.map(|task| &task.networks[..]).collect(),
         };

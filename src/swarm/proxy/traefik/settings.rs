@@ -4,6 +4,7 @@ use super::super::{Files, LoadError, Report};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::shell::absolute;
+use crate::swarm::rules::Rules;
 use libyaml_safer::{EventData, Parser};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -169,6 +170,8 @@ pub(super) struct Settings {
     pub entry_points: Vec<EntryPoint>,
     /// The options of the Swarm provider, if it is enabled.
     pub swarm: Option<Options>,
+    /// Those of the Docker provider, if it is enabled instead and uses a local socket.
+    pub docker: Option<Options>,
     /// The providers that are not modelled, and that may define routers.
     pub other_providers: Vec<String>,
 }
@@ -179,6 +182,7 @@ impl Settings {
         env: &[String],
         tag: Option<&str>,
         files: &dyn Files,
+        rules: Rules,
         report: &mut Report,
     ) -> Result<Self, LoadError> {
         let numbers = tag.unwrap_or_default().trim_start_matches('v').split(['.', '-']);
@@ -209,9 +213,12 @@ impl Settings {
         let swarm_mode = providers.flag("docker.swarmmode") == Some(true);
         let swarm = (swarm_mode || providers.has("swarm"))
             .then(|| providers.section(if swarm_mode { "docker" } else { "swarm" }));
+        let is_local = providers.get("docker.endpoint").is_none_or(|endpoint| endpoint.starts_with("unix://"));
+        let watches = rules.traefik_watches_containers && swarm.is_none() && providers.has("docker") && is_local;
+        let docker = watches.then(|| providers.section("docker"));
         let is_older =
             |release: &[u32; 3]| version.first() == Some(&release[0]) && version[..] < release[..version.len().min(3)];
-        if swarm.is_some() && NEGOTIATING_RELEASES.iter().any(is_older) {
+        if (swarm.is_some() || watches) && NEGOTIATING_RELEASES.iter().any(is_older) {
             report.assumptions.push(t!(proxy_api_version_assumed, tag = tag.unwrap_or_default()));
         }
         let may_route = |name: &&str| match *name {
@@ -222,12 +229,17 @@ impl Settings {
             name => providers.has(name),
         };
         let other_providers = providers.names().into_iter().filter(may_route).map(str::to_owned).collect();
-        Ok(Self { entry_points: entry_points(&options), options, major, swarm, other_providers })
+        Ok(Self { entry_points: entry_points(&options), options, major, swarm, docker, other_providers })
     }
 
-    /// The name of an object of the Swarm provider, or `None` if the reference names another provider.
+    /// The options of the provider that is modelled.
+    pub fn provider(&self) -> Option<&Options> {
+        self.swarm.as_ref().or(self.docker.as_ref())
+    }
+
+    /// The name of an object of that provider, or `None` if the reference names another provider.
     pub fn local_name(&self, reference: &str) -> Option<String> {
-        let own = if self.major == Some(2) { "docker" } else { "swarm" };
+        let own = if self.major == Some(2) || self.docker.is_some() { "docker" } else { "swarm" };
         let (name, provider) = reference.split_once('@').unwrap_or((reference, own));
         (provider == own).then(|| name.to_lowercase())
     }

@@ -65,9 +65,19 @@ impl World {
         let (Some(mut proxy), mut report, now) = (container.proxy().cloned(), Report::default(), self.now()) else {
             return;
         };
-        let Some(endpoint) = proxy.swarm_endpoint() else { return };
-        let store = self.docker_api(at, container, endpoint, &mut report).and_then(|host| self.store_through(host));
-        proxy.polled(store, now, self.network_of(at).random("traefik.network", now), &mut report);
+        let Some(endpoint) = proxy.api_endpoint() else { return };
+        let daemon = self.docker_api(at, container, endpoint, &mut report);
+        let no_swarm = State::default();
+        let mut local = Vec::new();
+        let store = if proxy.watches_containers() {
+            let ready = self.host(at.host).engine.containers.values().filter(|it| it.is_ready());
+            local.extend(ready.filter_map(|it| it.task()).map(|task| &**task));
+            // The store only supplies the labels of those tasks, so no manager needs to answer.
+            daemon.map(|_| self.last_committed().unwrap_or(&no_swarm))
+        } else {
+            daemon.and_then(|host| self.store_through(host))
+        };
+        proxy.polled(store, &local, now, self.network_of(at).random("traefik.network", now), &mut report);
         if container.proxy().is_some_and(|old| !old.routes_like(&proxy)) {
             self.env.changes.network += 1;
         }

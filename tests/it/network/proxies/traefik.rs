@@ -202,3 +202,20 @@ fn redirects_tls_and_middlewares() {
     load(lab, "m1/app");
     assert!(assumes(lab, "301"), "a load that reaches no backend is reported");
 }
+
+#[test]
+fn the_docker_provider_follows_the_tasks_of_its_own_node() {
+    let lab = &mut lab(1, 1);
+    let flags = FLAGS.replace("swarm", "docker");
+    run(lab, &format!("{CREATE} {SOCKET} --constraint node.hostname==w1 traefik:v3.6 {flags}; wait 30s"));
+    let labels = "--container-label 'traefik.http.routers.a.rule=Host(`a.test`)' \
+                  --container-label traefik.http.services.a.loadbalancer.server.port=80";
+    backend(lab, "app", &format!("{labels} --constraint node.role==worker"));
+    for (change, expected) in
+        [("--force", "app"), ("--constraint-rm node.role==worker --constraint-add node.role==manager", "404")]
+    {
+        run(lab, &format!("docker service update -q {change} app"));
+        assert_eq!(host(lab, "a.test"), expected);
+    }
+    prints(lab, "why", "Docker provider");
+}

@@ -20,7 +20,7 @@ fn read_settings(container: &Container, argv: &[String], disk: &HostFileSystem, 
     } else if container.serves_as("traefik") {
         let tag = container.contents.id.is_empty().then(|| tag(&container.image));
         let env = [container.contents.env.clone(), container.env()].concat();
-        let _ = traefik::load(argv, &env, tag, &files, &mut report);
+        let _ = traefik::load(argv, &env, tag, &files, rules, &mut report);
     }
 }
 
