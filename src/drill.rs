@@ -5,20 +5,24 @@
 //! [`Report::verify_fixes`] then reruns experiments with each suggested fix.
 
 mod baseline;
+mod blame;
 mod cause;
 mod changes;
 mod clients;
 mod cluster;
 mod completeness;
 mod data;
+mod diagnoses;
 mod experiment;
 mod extension;
 mod findings;
 mod fix;
 mod handlers;
 mod images;
+mod labels;
 mod measure;
 mod ports;
+mod proxies;
 mod redact;
 mod report;
 mod role;
@@ -28,11 +32,13 @@ mod service;
 mod source;
 mod stack;
 mod stand_in;
+mod traffic;
 mod untested;
 
 pub use experiment::Experiment;
 pub use fix::RunAll;
 pub use measure::Measurement;
+pub(crate) use proxies::Listing;
 pub use report::Report;
 pub(crate) use report::outline::Outline;
 pub(crate) use source::locate_error;
@@ -72,6 +78,7 @@ pub struct Options {
     pub cluster: Option<String>,
     /// Services whose program is replaced by a generic healthy server.
     pub stand_ins: Vec<String>,
+    pub(crate) listing: Listing,
 }
 
 /// A stack, its cluster and the experiments to run.

@@ -41,7 +41,7 @@ pub(crate) use fields::{LIVE, REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
 pub use usage::Usage;
-pub(crate) use why::diagnosis::assessment;
+pub(crate) use why::diagnosis::{assessment, host_variable};
 pub use world::WorldView;
 
 /// A shared immutable string.

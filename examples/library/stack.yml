@@ -20,6 +20,9 @@ services:
       replicas: 2
       placement:
         constraints: [node.role == worker]
+    # Docker ignores this. A drill does not build the image, so it needs the port.
+    x-swarmlab:
+      listen: [8087]
 
   db:
     image: postgres:17

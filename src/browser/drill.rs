@@ -2,7 +2,7 @@
 
 use super::Progress;
 use super::protocol::{Problem, SourceError};
-use crate::drill::{Drill, Experiment, Measurement, Options, Outline, Report, locate_error};
+use crate::drill::{Drill, Experiment, Listing, Measurement, Options, Outline, Report, locate_error};
 use crate::lesson::Sources;
 use crate::report::shell_word;
 use crate::session::folder::kinds::is_stand_in;
@@ -47,6 +47,7 @@ pub fn run(request: DrillRequest, progress: Progress) -> Result<DrillResult, Pro
     (options.name, options.directory) = ("app".into(), "/".into());
     (options.files, options.variables) = (vec![request.path], variables(&request.variables)?);
     (options.managers, options.workers, options.stand_ins) = (request.managers, request.workers, request.stand_ins);
+    options.listing = Listing::Known(request.files.keys().map(|path| format!("/{path}")).collect());
     let read = |path: &str| {
         let content = request.files.get(path.trim_start_matches('/'));
         let content = content.ok_or("is missing; drop it on the page together with the stack file")?;

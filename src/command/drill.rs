@@ -9,7 +9,7 @@ use super::output::{self, shell_word};
 use super::results::{check_outputs, is_stdout, write_output};
 use super::workers::{INTERRUPTED, Next, Workers};
 use crate::args::{DrillArgs, PlayArgs};
-use crate::drill::{Bundle, Drill, Experiment, Measurement, Options, Report, locate_error};
+use crate::drill::{Bundle, Drill, Experiment, Listing, Measurement, Options, Report, locate_error};
 use crate::session::folder::confidential::looks_confidential;
 use crate::session::folder::split;
 use inputs::Inputs;
@@ -18,6 +18,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 const MAX_RUNS: usize = 1_000_000;
+/// With these, a proxy's configuration may hold a token or a password hash.
+const CREDENTIAL_WORDS: [&str; 4] = ["api-key", "authorization", "basicauth", "bearer "];
 
 /// The working directory, and the folder to which code review tools want paths to be relative.
 struct Folders {
@@ -143,6 +145,7 @@ fn print(report: &Report, args: &DrillArgs, folders: &Folders) {
         (_, _, true) => out!("{}", report.to_text()),
         _ => out!("{}", report.to_brief_text()),
     }
+    github::summarise(&|| report.to_markdown());
     github::annotate(&|| report.to_github_annotations(&folders.directory, &folders.root), takes_stdout(args));
 }
 
@@ -162,6 +165,7 @@ fn options(args: &DrillArgs, folders: &Folders) -> Options {
         workers: args.workers,
         cluster: args.cluster.clone(),
         stand_ins: args.stand_in.clone(),
+        listing: Listing::Disk(inputs::files_below),
     }
 }
 
@@ -173,6 +177,7 @@ fn run<'a>(drill: &'a Drill, seeds: &[u64], args: &DrillArgs, workers: &Workers)
     let mut report = Report::new(drill);
     (report.max_outage, report.max_failed_requests) = (args.max_outage, args.max_failed_requests);
     (report.strict, report.fail_on) = (args.strict, args.fail_on.clone());
+    report.is_patch_requested = args.patch.is_some();
     run_each(workers, "experiments", &drill.runs(seeds), &mut |experiment, seed, measurement| {
         report.add(experiment, &measurement, &play_command(args, experiment, seed));
     })?;
@@ -203,13 +208,21 @@ fn unknown_experiment(drill: &Drill, name: &str) -> String {
     format!("there is no experiment `{name}`; this drill has {}", names.join(", "))
 }
 
+fn has_credential(config: &str) -> bool {
+    let mut authorities = config.split("://").skip(1).filter_map(|rest| rest.split(['/', ' ', '\n']).next());
+    authorities.any(|it| it.contains('@')) || CREDENTIAL_WORDS.iter().any(|word| config.to_lowercase().contains(word))
+}
+
 /// The original names of the confidential configs among a drill's files, by their paths there.
 pub(super) fn confidential_configs(drill: &Drill) -> BTreeMap<String, String> {
     let files = drill.files();
     let mut names = BTreeMap::new();
     for (copy, original) in drill.copied_configs() {
         let content = files.get(&copy).map_or("", String::as_str);
-        if looks_confidential(&original, content.as_bytes()) || super::folder::is_private(Path::new("."), &original) {
+        if has_credential(content)
+            || looks_confidential(&original, content.as_bytes())
+            || super::folder::is_private(Path::new("."), &original)
+        {
             names.insert(copy, split(&original).1.to_owned());
         }
     }

@@ -26,6 +26,17 @@ pub fn annotate(commands: &dyn Fn() -> String, on_stderr: bool) {
     }
 }
 
+/// Appends Markdown to the summary of the job, if there is one.
+pub fn summarise(markdown: &dyn Fn() -> String) {
+    let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| is_active() && !path.is_empty()) else {
+        return;
+    };
+    let file = std::fs::File::options().create(true).append(true).open(&path);
+    if let Err(error) = file.and_then(|mut file| file.write_all(markdown().as_bytes())) {
+        errln!("warning: the step summary {} {}", path.display(), super::output::write_error(error));
+    }
+}
+
 /// Keeps the runner from executing anything in `text`, which may quote a user's file.
 pub fn escape_workflow_commands(text: &str) -> Cow<'_, str> {
     let starts_command = |line: &str| line.trim_start().starts_with("::");

@@ -1,11 +1,10 @@
 //! The output that `run`, `sweep` and `merge` share: text, report files, GitHub Actions and the exit status.
 
 use super::github;
-use super::output::{self, write_error};
+use super::output;
 use crate::args::TestArgs;
 use crate::report::{Summary, ci, html};
 use crate::scenario::Plan;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 /// Where the results go.
@@ -103,14 +102,7 @@ impl Destinations<'_> {
     /// Writes the reports. Returns the worst exit status of the scenarios, or `None` if a report cannot be written.
     pub fn finish(&self, summaries: &[Summary], plans: &[Plan], json: &dyn Fn() -> String) -> Option<u8> {
         let written = self.write(json, &|| ci::junit(summaries), &|| html(summaries, plans));
-        if let Some(path) =
-            std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| github::is_active() && !path.is_empty())
-        {
-            let file = std::fs::File::options().create(true).append(true).open(&path);
-            if let Err(error) = file.and_then(|mut file| file.write_all(ci::github_summary(summaries).as_bytes())) {
-                errln!("warning: the step summary {} {}", path.display(), write_error(error));
-            }
-        }
+        github::summarise(&|| ci::github_summary(summaries));
         let statuses = summaries.iter().map(Summary::exit_status);
         // A failure (1) outranks an inconclusive result (3).
         written.then(|| statuses.filter(|status| *status != 0).min().unwrap_or(0))

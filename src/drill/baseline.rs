@@ -1,22 +1,24 @@
 //! Deploys the stack without faults, to learn how long its services take to start and which ports answer requests.
 
-use super::cause;
 use super::cluster::Cluster;
 use super::experiment::{self, Experiment};
 use super::findings::Finding;
 use super::images;
 use super::measure::ServiceResult;
 use super::ports;
-use super::routes::{self, Route, RouteCheck, Verdict, running_container};
+use super::routes::{self, RouteCheck, Verdict, running_container};
 use super::stack::{Service, Stack};
 use super::stand_in::{self, Part, StandIn};
 use super::untested::{self, Reason, Untested};
+use super::{cause, diagnoses, proxies, traffic};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::{View, WorldView};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::image::tag;
+use crate::swarm::proxy::Proxy;
+use crate::swarm::requests::programs::Url;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The stack must be stable throughout the second half of one of these periods.
@@ -36,17 +38,12 @@ pub(super) struct Profile {
     /// The time from the start of its server until it opens its ports.
     listens_after: Duration,
     pub tasks: usize,
+    /// It is a proxy that finds only the backends on its node.
+    sees_own_node: bool,
     pub checks: Vec<RouteCheck>,
-    /// The one that gets traffic.
-    pub route: Option<Route>,
 }
 
 impl Profile {
-    pub fn send_traffic(&mut self, check: Option<RouteCheck>) {
-        self.service.port = check.as_ref().map(|check| check.port);
-        self.route = check.and_then(|check| check.traffic);
-    }
-
     /// The time until it answers. Without a health check, a task is ready before that.
     pub fn time_to_answer(&self) -> Duration {
         if self.service.has_health_check() {
@@ -122,8 +119,10 @@ impl Baseline {
                 continue;
             };
             findings.extend(ports::closed_port(stack, service, container));
+            findings.extend(proxies::missing_certificate(service, container, session.world()));
             findings.extend(old_api_client(&session, service, container));
-            if ports::are_guessed(container) && cluster.catalogue.contents(&service.image).stated_ports.is_none() {
+            let has_guessed_ports = ports::are_guessed(container) || images::borrows_ports(service, &stack.services);
+            if has_guessed_ports && cluster.catalogue.contents(&service.image).stated_ports.is_none() {
                 guessed.insert(name.clone());
             }
             if service.is_single_writer() {
@@ -134,6 +133,7 @@ impl Baseline {
             }
             let service = Service {
                 forwards: !container.proxy_routes().is_empty() || container.runtime.database.is_some(),
+                needs: called_services(stack, service, container),
                 port: ports::overlay_port(service, container),
                 speaks_http: container.contents.speaks_http(),
                 runs_server: container.program.own,
@@ -144,8 +144,8 @@ impl Baseline {
                 startup: result.recovery.unwrap_or(period),
                 listens_after: container.contents.server.listens_after,
                 tasks: result.hosts.len(),
+                sees_own_node: container.proxy().is_some_and(Proxy::watches_containers),
                 checks: Vec::new(),
-                route: None,
             });
         }
         let leader = WorldView(session.world()).raft().leader.to_string();
@@ -168,6 +168,13 @@ impl Baseline {
         baseline.choose_traffic(cluster, &checks);
         baseline.add_failures(stack, cluster, &checks);
         baseline.untested = untested::of_deployment(&baseline.profiles, &checks, &guessed);
+        for profile in &baseline.profiles {
+            let unfollowed = proxies::unfollowed(profile, session.world(), &baseline.untested);
+            baseline.untested.extend(unfollowed);
+        }
+        if baseline.is_deployed && baseline.stand_ins.is_empty() {
+            diagnoses::add(&mut baseline, stack, session.world());
+        }
         Ok(baseline)
     }
 
@@ -202,14 +209,11 @@ impl Baseline {
             profile.checks = checks.iter().filter(|check| check.service == name).cloned().collect();
             profile.service.backends = profile.checks.iter().flat_map(|check| check.backends.clone()).collect();
             profile.service.fails_from_start = profile.checks.iter().any(RouteCheck::fails);
-            // One broken route does not make a proxy unavailable, and only a forwarded request tests a backend.
-            let usable = profile.checks.iter().filter(|check| check.traffic.is_some());
-            let best = usable.min_by_key(|check| (check.is_internal, check.fails(), check.backends.is_empty()));
-            profile.send_traffic(best.cloned());
-            if profile.route.is_none() && profile.service.has_clients() {
+            profile.service.send_traffic(&traffic::rank(&profile.checks));
+            if profile.service.streams.is_empty() && profile.service.has_clients() {
                 self.assumptions.push(format!("service {name} gets no traffic, because no port is known to answer"));
             }
-            if profile.route.is_some() && images::starts_late(cluster, &profile.service) {
+            if !profile.service.streams.is_empty() && images::starts_late(cluster, &profile.service) {
                 let time = profile.listens_after;
                 self.assumptions.push(format!(
                     "service {name} has no health check in its image, and listens {time} after it starts"
@@ -242,9 +246,23 @@ impl Baseline {
                 finding.always_fails = Some(false);
                 finding.declaration = Some("if your swarm has no workers, set their number to 0".into());
             }
+            let sees_own_node = self.profiles.iter().any(|it| it.service.name == service.name && it.sees_own_node);
+            if sees_own_node && cluster.is_generated && cluster.hosts.len() > 1 {
+                finding.always_fails = Some(false);
+                finding.declaration =
+                    Some("if your swarm is a single host, set the managers to 1 and the workers to 0".into());
+            }
             self.findings.push(finding);
         }
     }
+}
+
+/// The other services of the stack that a container calls for each request.
+fn called_services(stack: &Stack, caller: &Service, container: &Container) -> BTreeSet<String> {
+    let hosts: Vec<String> = container.behaviour.calls.iter().map(|url| Url::parse(url).host).collect();
+    let called =
+        stack.services.iter().filter(|it| it.name != caller.name && hosts.iter().any(|host| it.is_called(host)));
+    called.map(|service| service.name.clone()).collect()
 }
 
 /// Whether a service that could run on a manager runs on a worker, which the real swarm may not have.

@@ -14,8 +14,7 @@ const MAX_QUOTED_CHARS: usize = 240;
 /// A shorter word is masked only if an argument has it as a whole word.
 const MIN_FRAGMENT_CHARS: usize = 6;
 /// The arguments of the messages of `why` that name an object or an address, and so quote no command.
-const PUBLIC_ARGUMENTS: &str =
-    "client host image location name network networks node path proxy router server service similar url";
+const PUBLIC_ARGUMENTS: &str = "client first host image location name network networks node path proxy router second server service similar url variable";
 
 /// A sentence of `why`, without the words of the stack's commands that it may quote.
 pub(super) fn redacted(mut text: Text, stack: &[Service]) -> String {

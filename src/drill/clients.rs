@@ -50,7 +50,7 @@ fn word(piece: &str) -> &str {
     piece.trim_end_matches(|c| !is_name_character(c))
 }
 
-fn port(text: &str) -> Option<u16> {
+pub(super) fn port(text: &str) -> Option<u16> {
     text.trim_end_matches("/tcp").parse().ok().filter(|port| *port != 0)
 }
 
@@ -93,6 +93,13 @@ fn routing(service: &Map<String, Value>) -> Clients {
     clients
 }
 
+/// The DNS names of a service.
+pub(super) fn names(stack: &str, name: &str, service: &Map<String, Value>) -> Vec<String> {
+    let networks = service.get("networks").and_then(Value::as_object).into_iter().flat_map(Map::values);
+    let aliases = networks.filter_map(|network| network["aliases"].as_array()).flatten().map(flatten);
+    aliases.chain([name.to_owned(), convert::scoped(stack, name)]).collect()
+}
+
 /// The clients of every service. `configs` are the texts of the stack's configuration files.
 pub(super) fn of_project<'a>(
     stack: &str,
@@ -107,9 +114,7 @@ pub(super) fn of_project<'a>(
         own.exist |= !own.named.is_empty();
         clients.insert(name.clone(), own);
 
-        let networks = service.get("networks").and_then(Value::as_object).into_iter().flat_map(Map::values);
-        let aliases = networks.filter_map(|network| network["aliases"].as_array()).flatten().map(flatten);
-        owners.extend(aliases.chain([name.clone(), convert::scoped(stack, name)]).map(|alias| (alias, name)));
+        owners.extend(names(stack, name, service).into_iter().map(|alias| (alias, name)));
 
         texts.extend(ADDRESS_KEYS.iter().filter_map(|key| Some((name.as_str(), flatten(service.get(*key)?)))));
         // DB_HOST and DB_PORT are one address.

@@ -3,11 +3,11 @@
 use super::baseline::{Baseline, Profile, SEED};
 use super::clients::addresses;
 use super::cluster::{Cluster, quoted};
-use super::images;
 use super::measure::{Measurement, ServiceResult};
 use super::routes::{PROXY_DISCOVERY, Route};
 use super::run::Deployment;
 use super::stack::{Service, Stack};
+use super::{images, labels, traffic};
 use crate::engine::Duration;
 use crate::report::shell_word;
 use crate::scenario::Plan;
@@ -32,17 +32,20 @@ const MAX_WINDOW: Duration = Duration::from_hours(6);
 const REQUESTS_PER_SECOND: u32 = 5;
 /// At the rate of its proxy, the two loads would take turns at a round robin, and each would always reach the same task.
 const BACKEND_REQUESTS_PER_SECOND: u32 = 7;
+/// The routes of one proxy would do the same at its published port. A load at this rate, which is not measured, shifts their turns.
+const ROTATING_REQUESTS_PER_SECOND: u32 = 3;
 
 const CLIENT_IMAGE: &str = "drill/client:1";
 pub(super) const BROKEN_IMAGE: &str = "drill/broken:1";
 /// The entrypoint is set too, because the service's own command would replace the image's.
 const BROKEN_ENTRYPOINT: &str = "sh -c 'sleep 0.2; exit 1'";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// In the order of the results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     Deploy,
-    NodeLoss,
     LeaderLoss,
+    NodeLoss,
     Drain,
     EngineRestart,
     HostReboot,
@@ -152,11 +155,6 @@ impl Experiment {
     }
 }
 
-/// The name of the step that sends traffic to a service.
-pub(super) fn traffic_step(service: &Service) -> String {
-    format!("traffic-{}", service.name)
-}
-
 fn whole_seconds(duration: Duration) -> Duration {
     Duration::from_secs(duration.as_secs())
 }
@@ -180,11 +178,22 @@ fn rollout_time(profile: &Profile, config: Option<&UpdateConfig>) -> Duration {
         + Duration::from_nanos(monitor.max(delay))
 }
 
-/// An upper estimate of the time to update the proxies that have backends in the stack.
-fn proxies_update_time(baseline: &Baseline) -> Duration {
-    let proxies = baseline.profiles.iter().filter(|profile| !profile.service.backends.is_empty());
-    let longest = proxies.map(|profile| rollout_time(profile, profile.service.update_config())).max();
-    whole_seconds(longest.unwrap_or(Duration::ZERO)).min(MAX_WINDOW / 2)
+/// The services in the order of the `update` experiment: proxies, applications, and what those call.
+///
+/// nginx does not start while a backend has no task, and a proxy that restarts last would forget stale addresses. A
+/// database's downtime would hide the requests that its callers fail by themselves.
+fn update_stages(baseline: &Baseline) -> Vec<Vec<&Profile>> {
+    let all = baseline.profiles.iter();
+    let (others, proxies): (Vec<_>, Vec<_>) = all.clone().partition(|it| it.service.backends.is_empty());
+    let (called, callers): (Vec<_>, Vec<_>) =
+        others.into_iter().partition(|it| all.clone().any(|caller| caller.service.needs.contains(&it.service.name)));
+    [proxies, callers, called].into_iter().filter(|stage| !stage.is_empty()).collect()
+}
+
+/// An upper estimate of the time that one of those stages takes.
+fn stage_time(stage: &[&Profile]) -> Duration {
+    let longest = stage.iter().map(|profile| rollout_time(profile, profile.service.update_config())).max();
+    whole_seconds(longest.unwrap_or(Duration::ZERO)).min(MAX_WINDOW / 3)
 }
 
 /// The time that the slowest service gets to recover.
@@ -204,7 +213,8 @@ fn window(baseline: &Baseline, kind: Kind) -> Duration {
             }
         }
     };
-    let delay = if kind == Kind::Update { proxies_update_time(baseline) } else { Duration::ZERO };
+    let stages = if kind == Kind::Update { update_stages(baseline) } else { Vec::new() };
+    let delay = stages.iter().rev().skip(1).fold(Duration::ZERO, |sum, stage| sum + stage_time(stage));
     whole_seconds(delay + baseline.profiles.iter().map(needed).max().unwrap_or(Duration::ZERO) + MARGIN).min(MAX_WINDOW)
 }
 
@@ -228,6 +238,15 @@ fn expect_running(service: &Service, at: Duration) -> String {
     );
     let (name, check) = (quoted(&format!("{} converges", service.name)), quoted(&check));
     format!("\n[[expect]]\nname = {name}\nat = \"{at}\"\ncheck = {check}\n")
+}
+
+/// How long before the disruption a service's traffic starts.
+fn lead_time(service: &Service) -> Duration {
+    match service.streams.len() {
+        1.. if service.has_host_port() => WARM_UP,
+        2.. => Duration::from_secs(1),
+        _ => Duration::ZERO,
+    }
 }
 
 /// The name of the container that sends requests on the overlay networks from a host.
@@ -293,11 +312,12 @@ impl<'a> Setup<'a> {
         let commands: Vec<_> = prerequisites.into_iter().chain([stacks[0].deploy_command.clone()]).collect();
         head += &step("deploy", Duration::ZERO, manager, commands.join(" &&\n")).to_toml(true);
 
-        let network = |profile: &Profile| match &profile.route {
-            Some(Route::Overlay { network, .. }) => Some(format!(" --network {}", shell_word(network))),
+        let network = |stream: &traffic::Stream| match &stream.route {
+            Route::Overlay { network, .. } => Some(format!(" --network {}", shell_word(network))),
             _ => None,
         };
-        let networks: String = profiles.iter().filter_map(network).collect::<BTreeSet<_>>().into_iter().collect();
+        let streams = profiles.iter().flat_map(|profile| &profile.service.streams);
+        let networks: String = streams.filter_map(network).collect::<BTreeSet<_>>().into_iter().collect();
         let mut ready = settled;
         if !networks.is_empty() {
             for host in entry_hosts(cluster) {
@@ -306,8 +326,7 @@ impl<'a> Setup<'a> {
             }
             ready += CLIENT_START;
         }
-        let needs_warm_up = profiles.iter().any(|it| it.route.is_some() && it.service.has_host_port());
-        let start = if needs_warm_up { ready + WARM_UP } else { ready };
+        let start = ready + profiles.iter().map(|it| lead_time(&it.service)).max().unwrap_or(Duration::ZERO);
 
         let deployed: Arc<[Service]> = stacks.iter().rev().flat_map(|stack| stack.services.clone()).collect();
         let tail = format!("{}\n{}", cluster.toml, images::tables(cluster, &deployed));
@@ -323,7 +342,7 @@ impl<'a> Setup<'a> {
     }
 
     /// Requests to a service until `end`. They enter at a node that is not `affected`, if there is one.
-    fn traffic(&self, profile: &Profile, all: &[Profile], affected: &[&str], end: Duration) -> Option<Step> {
+    fn traffic(&self, profile: &Profile, all: &[Profile], affected: &[&str], end: Duration) -> Vec<Step> {
         let service = &profile.service;
         let entry = entry_hosts(self.cluster).into_iter().find(|host| !affected.contains(host));
         let published = |port: &u16| match entry {
@@ -333,16 +352,30 @@ impl<'a> Setup<'a> {
                 format!("{}:{port}/", hosts.join(","))
             }
         };
-        let target = match profile.route.as_ref()? {
-            Route::Published(port) => published(port),
-            Route::Proxy { port, request } => published(port) + request,
-            Route::Overlay { port, .. } => format!("{}:{port}/ from={}", service.spec.name, client(entry?)),
-        };
-        let at = if service.has_host_port() { self.start - WARM_UP } else { self.start };
         let is_backend = all.iter().any(|proxy| proxy.service.backends.contains(&service.name));
         let rate = if is_backend { BACKEND_REQUESTS_PER_SECOND } else { REQUESTS_PER_SECOND };
-        let load = format!("load http://{target} rate={rate}/s for={}", end - at);
-        Some(self.step(traffic_step(service), at, load))
+        // Simultaneous requests would reach the load balancer in a random order.
+        let spacing = Duration::from_millis(1_000 / i64::from(rate) / service.streams.len().max(1) as i64);
+        let mut steps = Vec::new();
+        for (index, stream) in (0..).zip(&service.streams) {
+            let target = match (&stream.route, entry) {
+                (Route::Published(port), _) => published(port),
+                (Route::Proxy { port, request }, _) => published(port) + request,
+                (Route::Overlay { port, .. }, Some(host)) => {
+                    format!("{}:{port}/ from={}", service.spec.name, client(host))
+                }
+                (Route::Overlay { .. }, None) => continue,
+            };
+            let at = self.start - lead_time(service) + spacing * index;
+            let mut loads = vec![(stream.step.clone(), rate)];
+            if index == 1 && profile.tasks > 1 {
+                loads.push((format!("rotation-{}", service.name), ROTATING_REQUESTS_PER_SECOND));
+            }
+            for (name, rate) in loads {
+                steps.push(self.step(name, at, format!("load http://{target} rate={rate}/s for={}", end - at)));
+            }
+        }
+        steps
     }
 
     fn experiment(
@@ -354,7 +387,7 @@ impl<'a> Setup<'a> {
         window: Duration,
     ) -> Experiment {
         let end = self.start + window;
-        let mut steps: Vec<Step> = profiles.iter().filter_map(|it| self.traffic(it, profiles, affected, end)).collect();
+        let mut steps: Vec<Step> = profiles.iter().flat_map(|it| self.traffic(it, profiles, affected, end)).collect();
         steps.sort_by_key(|step| step.at);
         let mut tables = String::new();
         for step in &steps {
@@ -426,18 +459,15 @@ pub(super) fn change(
     old: &Stack,
     before: &Baseline,
 ) -> Result<Experiment, String> {
-    // Only the clients that the old version had are there during the change.
-    let old_checks = before.profiles.iter().flat_map(|profile| &profile.checks);
-    let used: Vec<_> = old_checks.filter(|old| old.traffic.is_some() && !old.fails()).collect();
+    let old_checks: Vec<_> = before.profiles.iter().flat_map(|profile| &profile.checks).collect();
     let mut profiles = baseline.profiles.clone();
     for profile in &mut profiles {
-        let kept = profile.checks.iter().filter(|new| used.iter().any(|old| old.has_clients_of(new)));
-        let best = kept.min_by_key(|check| (check.is_internal, !check.fails(), check.backends.is_empty()));
-        profile.send_traffic(best.cloned());
+        profile.service.send_traffic(&traffic::rank_for_change(&profile.checks, &old_checks));
     }
     let setup = Setup::new(&[old, stack], cluster, settled(before), &profiles)?;
     let window = window(baseline, Kind::Change).max(window(before, Kind::Change));
-    Ok(setup.experiment(Kind::Change, &[], stack.deploy_command.clone(), &profiles, window))
+    let labelling: String = labels::new_pins(stack, old, cluster).iter().map(|pin| pin.commands(cluster)).collect();
+    Ok(setup.experiment(Kind::Change, &[], labelling + &stack.deploy_command, &profiles, window))
 }
 
 /// The experiments of an ordinary drill, and [`Drill::tour`](super::Drill::tour).
@@ -476,13 +506,12 @@ pub(super) fn all(
     let lost = &managers[managers.len() / 2..];
     add(Kind::QuorumLoss, lost, format!("{}; wait {QUORUM_OUTAGE}; {}", each("kill", lost), each("boot", lost)));
     let services: Vec<Service> = baseline.profiles.iter().map(|profile| profile.service.clone()).collect();
-    // nginx does not start while a backend has no task, and a proxy that restarts last would forget stale addresses.
-    let (others, proxies): (Vec<_>, Vec<_>) = services.iter().partition(|service| service.backends.is_empty());
-    let mut updates: Vec<_> = proxies.iter().map(|service| update_command(service, "--force")).collect();
-    if !proxies.is_empty() {
-        updates.push(format!("sleep {}", proxies_update_time(baseline).as_secs()));
+    let mut updates = Vec::new();
+    for stage in update_stages(baseline) {
+        updates.extend(stage.iter().map(|profile| update_command(&profile.service, "--force")));
+        updates.push(format!("sleep {}", stage_time(&stage).as_secs()));
     }
-    updates.extend(others.iter().map(|service| update_command(service, "--force")));
+    updates.pop();
     if !updates.is_empty() {
         add(Kind::Update, &[], updates.join(" &&\n"));
     }
@@ -509,12 +538,9 @@ fn broken_update(setup: &Setup, baseline: &Baseline, service: &Service, services
     let kind = Kind::BrokenUpdate;
     let affected = service.with_dependents(services);
     let mut profiles = baseline.profiles.clone();
-    for profile in &mut profiles {
-        let forwarded = profile.checks.iter().find(|it| it.traffic.is_some() && it.backends.contains(&service.name));
-        if !affected.contains(&*profile.service.name) {
-            profile.route = None;
-        } else if forwarded.is_some() {
-            profile.send_traffic(forwarded.cloned());
+    for Profile { service: own, .. } in &mut profiles {
+        if !affected.contains(&*own.name) {
+            own.streams.clear();
         }
     }
     let mut experiment = setup.experiment(kind, &[], break_command(service), &profiles, window(baseline, kind));

@@ -1,5 +1,6 @@
 //! Reads the `x-swarmlab` keys of a stack file: the facts that it declares, and the findings that it accepts.
 
+use super::clients::{flatten, port};
 use super::findings::RULES;
 use super::source::{File, Source};
 use crate::docker::compose::syntax::ROOT;
@@ -14,7 +15,7 @@ pub(super) const PLACEMENT: &str =
     "x-swarmlab belongs directly in a service, from file version 3.7, or at the top level, from 3.4";
 
 const TOP_LEVEL_KEYS: [&str; 5] = ["ignore", "ignore_all", "services", "shared_paths", "shared_volumes"];
-const SERVICE_KEYS: [&str; 4] = ["ignore", "clustered", "data", "may_run_twice"];
+const SERVICE_KEYS: [&str; 5] = ["ignore", "clustered", "data", "listen", "may_run_twice"];
 
 const EXPECTED_IGNORES: &str =
     "expected a mapping with a reason for each finding, such as `max-outage: Runs only at night.`";
@@ -43,6 +44,8 @@ pub(super) struct Facts {
     pub may_run_twice: Option<bool>,
     /// All the paths in its containers that hold data.
     pub data: Option<Vec<String>>,
+    /// All the ports on which its server listens.
+    pub listen: Option<Vec<u16>>,
 }
 
 /// The declarations of all files. A later file replaces a reason or a fact of an earlier one, and adds to the lists.
@@ -181,6 +184,13 @@ impl Reader<'_> {
         Ok(())
     }
 
+    fn ports(&self, path: &str, value: &Value) -> Result<Vec<u16>, String> {
+        let items = value.as_array().map(|items| items.iter().map(|item| port(&flatten(item))));
+        items
+            .and_then(Iterator::collect)
+            .ok_or_else(|| self.error(path, "expected a list of ports from 1 to 65535, such as [8080]"))
+    }
+
     /// A list of names or paths, with its variables substituted.
     fn strings(&self, path: &str, value: &Value) -> Result<Vec<String>, String> {
         let substituted = interpolate(&Map::from_iter([(String::new(), value.clone())]), self.variables)
@@ -203,6 +213,7 @@ impl Reader<'_> {
             match key.as_str() {
                 "clustered" => facts.clustered = switch?,
                 "may_run_twice" => facts.may_run_twice = Some(switch?),
+                "listen" => facts.listen = Some(self.ports(&path, value)?),
                 "data" => {
                     let paths = self.strings(&path, value)?;
                     if paths.iter().any(|path| !path.starts_with('/')) {

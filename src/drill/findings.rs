@@ -14,6 +14,7 @@ use super::measure::{Measurement, ServiceResult};
 use super::routes;
 use super::stack::Service;
 use crate::engine::Duration;
+use std::collections::BTreeSet;
 
 /// The most unset variables that the advice for a failed deployment lists.
 const MAX_VARIABLES_NAMED: usize = 4;
@@ -132,7 +133,8 @@ pub(super) fn of_run(
 }
 
 fn exceeded(experiment: &Experiment, service: &Service, result: &ServiceResult, limits: Limits) -> Vec<Finding> {
-    let (mut findings, name) = (Vec::new(), &experiment.name);
+    let mut findings = Vec::new();
+    let name = experiment.name.clone() + &because(service, result);
     if let Some(limit) = limits.max_outage.filter(|limit| result.down || result.outage > *limit) {
         let length = if result.down { "stays down".into() } else { format!("is down for {}", seconds(result.outage)) };
         findings.push(Finding::new("max-outage", service, format!("{length} in {name}; the limit is {limit}")));
@@ -143,6 +145,11 @@ fn exceeded(experiment: &Experiment, service: &Service, result: &ServiceResult, 
         findings.push(Finding::new("max-failed-requests", service, message).with_hint("deploy", fix));
     }
     findings
+}
+
+/// A clause that names the service behind this one which made its requests fail, or nothing.
+fn because(service: &Service, result: &ServiceResult) -> String {
+    result.culprit(service).map(|name| format!(", because of {name}")).unwrap_or_default()
 }
 
 fn failures(result: &ServiceResult) -> String {
@@ -217,7 +224,7 @@ fn reason(result: &ServiceResult) -> &str {
 }
 
 /// Whether a short outage matters, can be prevented, and can be told from the failures that it has anyway.
-pub(super) fn should_stay_up(service: &Service) -> bool {
+fn should_stay_up(service: &Service) -> bool {
     !service.fails_from_start && !service.is_single_writer() && !service.role.auxiliary
 }
 
@@ -234,7 +241,13 @@ fn update(service: &Service, result: &ServiceResult) -> Option<Finding> {
     if result.failed_requests == 0 || service.fails_from_start || service.role.auxiliary || service.has_host_port() {
         return None;
     }
-    let during = format!("{} during an update", failures(result));
+    if !result.harms.contains_key(&service.name) {
+        return None;
+    }
+    let mut during = format!("{} during an update", failures(result));
+    if let Some(other) = result.harms.keys().find(|name| **name != service.name) {
+        during += &format!(" (some of them because of {other})");
+    }
     let (message, key, fix) = match (result.ready_too_early, service.has_health_check()) {
         (true, false) => (
             format!(
@@ -282,8 +295,22 @@ fn is_bound_to_node(drill: &Drill, service: &Service) -> bool {
         other.placement().constraints.iter().any(|it| it.contains(".labels.") && constraints.contains(it))
     };
     service.stateful
+        || !service.read_mounts.is_empty()
         || service.spec.task_template.container_spec.mounts.iter().any(super::data::is_custom_bind)
         || (drill.cluster.is_generated && drill.stack.services.iter().any(|it| it.has_local_data() && shares_label(it)))
+}
+
+/// Whether every request to a service goes on to the one with this name.
+fn always_needs(service: &Service, name: &str, all: &[Service]) -> bool {
+    let mut dependent = BTreeSet::from([name.to_owned()]);
+    while let Some(next) = all
+        .iter()
+        .filter(|it| !dependent.contains(&it.name))
+        .find(|it| !it.needs.is_disjoint(&dependent) || (!it.backends.is_empty() && it.backends.is_subset(&dependent)))
+    {
+        dependent.insert(next.name.clone());
+    }
+    dependent.contains(&service.name)
 }
 
 fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, result: &ServiceResult) -> Option<Finding> {
@@ -291,14 +318,16 @@ fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, resul
     let found = |id, message| Some(Finding::new(id, service, message));
     let running = format!("runs {} of {} tasks after {event}", result.hosts.len(), result.hosts_before.len());
     let is_node_gone = experiment.node.is_some() && !experiment.kind.is_restart();
-    let has_no_node = result.pending || (service.is_global() && result.down && is_node_gone);
     // The scheduler tests resources first, so its message also blames nodes that the constraints exclude.
     let has_other_nodes = drill.cluster.hosts.iter().filter(|host| super::fix::is_eligible(host, service)).count() > 1;
+    let has_no_node = result.pending || (service.is_global() && result.down && is_node_gone && !has_other_nodes);
     let lacks_room = (has_other_nodes || !is_node_gone)
         && ["insufficient resources", "max replicas", "host-mode port"].iter().any(|it| result.problem.contains(it));
     let policy = service.restart_policy();
     let gives_up = !matches!(policy.condition.as_str(), "" | "any") || policy.max_attempts > Some(0);
     match result.recovery {
+        // None of its requests could succeed without that service, which is judged in its own right.
+        None if result.awaited.as_ref().is_some_and(|name| always_needs(service, name, &experiment.services)) => None,
         // It rightly waits for its node.
         None if has_no_node && !lacks_room && (service.role.auxiliary || is_bound_to_node(drill, service)) => None,
         // The members of a cluster are kept apart on purpose.
@@ -312,10 +341,14 @@ fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, resul
             found("not-restarted", format!("{running}: {why}"))
         }
         None if gives_up => found("not-restarted", format!("{running}, and Swarm starts no more")),
-        None => found("not-recovered", format!("{running}: {}", reason(result))),
-        Some(_) if result.interrupted && is_node_gone && should_stay_up(service) => {
-            found("single-point-of-failure", format!("is down for {} after {event}", seconds(result.outage)))
+        None => {
+            let cause = result.awaited.as_ref().map(|name| format!(", while {name} is down")).unwrap_or_default();
+            found("not-recovered", format!("{running}{cause}: {}", reason(result)))
         }
+        Some(_) if result.interrupted && is_node_gone && should_stay_up(service) => found(
+            "single-point-of-failure",
+            format!("is down for {} after {event}{}", seconds(result.outage), because(service, result)),
+        ),
         Some(_) => None,
     }
 }

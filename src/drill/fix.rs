@@ -46,6 +46,12 @@ impl Edit {
         self.path.get(2..).unwrap_or_default().join(".")
     }
 
+    /// Whether deploying it replaces the service's tasks. Swarm keeps a task whose node satisfies a new placement.
+    pub fn restarts_tasks(&self) -> bool {
+        let key = self.key();
+        !is_for_updates(&key) && key != "deploy.replicas" && !key.starts_with("deploy.placement.")
+    }
+
     fn get<'a>(&self, config: &'a Value) -> &'a Value {
         self.path.iter().fold(config, |value, key| &value[key])
     }
@@ -85,6 +91,11 @@ impl Edit {
     fn conflicts_with(&self, other: &Self) -> bool {
         self.path == other.path && self.change != other.change && matches!(self.change, Change::Set(_))
     }
+}
+
+/// Whether a setting affects only later updates, so that changing it starts no task.
+fn is_for_updates(key: &str) -> bool {
+    key.starts_with("deploy.update_config.") || key.starts_with("deploy.rollback_config.")
 }
 
 /// Edits that together remove a finding.

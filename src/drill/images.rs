@@ -1,5 +1,6 @@
 //! Describes the stack's own images, which the catalogue cannot know, in the `[images]` tables of a scenario.
 
+use super::clients::probed_port;
 use super::cluster::Cluster;
 use super::stack::Service;
 use super::stand_in::Part;
@@ -38,6 +39,21 @@ pub(super) fn starts_late(cluster: &Cluster, service: &Service) -> bool {
         && cluster.catalogue.behaviour(image(service)).healthcheck.is_none()
 }
 
+/// Whether its ports are still a guess, although another service with its image declares its own.
+pub(super) fn borrows_ports(service: &Service, all: &[Service]) -> bool {
+    service.facts.listen.is_none() && all.iter().any(|it| image(it) == image(service) && it.facts.listen.is_some())
+}
+
+/// The declared ports of a service, or else all to which the stack sends its requests.
+fn listening_ports(service: &Service) -> Vec<u16> {
+    if let Some(declared) = &service.facts.listen {
+        return declared.clone();
+    }
+    let published = service.ports().filter_map(|port| u16::try_from(port.target_port).ok());
+    let probed = service.health_check().and_then(|check| probed_port(&check.test));
+    service.clients.routed.iter().chain(&service.clients.named).copied().chain(published).chain(probed).collect()
+}
+
 /// The user's tables, with a time to listen and the ports that the stack relies on for each unknown image.
 pub(super) fn tables(cluster: &Cluster, services: &[Service]) -> Table {
     let mut users: BTreeMap<String, Vec<&Service>> = BTreeMap::new();
@@ -61,7 +77,10 @@ pub(super) fn tables(cluster: &Cluster, services: &[Service]) -> Table {
                 ports.extend(cluster.catalogue.behaviour(&service.image).listen.iter().copied());
             }
         }
-        if !ports.is_empty() && cluster.catalogue.behaviour(&name).guesses_ports {
+        if services.iter().any(|service| service.facts.listen.is_some()) {
+            let all: BTreeSet<u16> = services.iter().flat_map(|service| listening_ports(service)).collect();
+            table.insert("listen".into(), Vec::from_iter(all.into_iter().map(i64::from)).into());
+        } else if !ports.is_empty() && cluster.catalogue.behaviour(&name).guesses_ports {
             table
                 .entry("expose")
                 .or_insert_with(|| ports.into_iter().map(|port: u16| i64::from(port)).collect::<Vec<_>>().into());

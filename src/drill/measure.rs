@@ -1,7 +1,8 @@
 //! Measures each service by its requests and by its actual containers, which the managers may not know about.
 
+use super::blame::{Blame, History};
 use super::data::DataMount;
-use super::experiment::{BROKEN_IMAGE, Experiment, Kind, traffic_step};
+use super::experiment::{BROKEN_IMAGE, Experiment, Kind};
 use super::routes::RouteCheck;
 use super::stack::Service;
 use crate::engine::{Duration, Time};
@@ -43,10 +44,14 @@ pub(super) struct ServiceResult {
     pub converged: bool,
     /// Its tasks are meant to exit.
     pub one_shot: bool,
-    /// Total time in which every request failed. Without traffic, that without a task that would accept one.
+    /// Total time in which every request on its worst route failed. Without traffic, that without a task that would accept one.
     pub outage: Duration,
     /// The part of it that is not due to the backends of a proxy.
     pub own_outage: Duration,
+    /// What its clients suffered, by the name of the service that caused it.
+    pub harms: BTreeMap<String, Harm>,
+    /// The service that is down, and for which its new tasks wait.
+    pub awaited: Option<String>,
     /// The outage has not ended.
     pub down: bool,
     /// It had an outage, and for some time no ready task but those that were being stopped.
@@ -69,6 +74,37 @@ pub(super) struct ServiceResult {
     pub hosts: Vec<String>,
     /// Tasks that were ready before the disruption and still are.
     pub survivors: usize,
+}
+
+impl ServiceResult {
+    /// The other service that has done the most harm to the clients of `own`, if it has done more than `own` itself.
+    pub fn culprit(&self, own: &Service) -> Option<&str> {
+        let (name, _) = self.harms.iter().max_by_key(|(name, harm)| (**harm, **name == own.name))?;
+        (*name != own.name).then_some(name)
+    }
+}
+
+/// What the clients of a service get, the least harmful first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Harm {
+    SomeFail,
+    Down(Duration),
+    StaysDown,
+}
+
+/// What the requests on the routes of a service got.
+#[derive(Default)]
+struct Experience {
+    outage: Duration,
+    is_down: bool,
+    harms: BTreeMap<String, Harm>,
+}
+
+impl Experience {
+    fn add(&mut self, culprit: &Service, harm: Harm) {
+        let worst = self.harms.entry(culprit.name.clone()).or_insert(harm);
+        *worst = harm.max(*worst);
+    }
 }
 
 /// A container and one of its data mounts.
@@ -110,6 +146,8 @@ struct Tracker {
     interrupted: bool,
     ready_too_early: bool,
     requests_before: (u64, u64),
+    /// Up to `changed`.
+    history: History,
 }
 
 impl Tracker {
@@ -125,6 +163,10 @@ impl Tracker {
         if (&new.ready, new.serving, new.stopping) != (&self.current.ready, self.current.serving, self.current.stopping)
         {
             self.interrupted |= self.current.ready.len() == self.current.stopping && elapsed > self.changed;
+            if self.is_down() {
+                self.history.downtimes.push((self.changed, elapsed));
+            }
+            self.history.changes.push(elapsed);
             (self.outage, self.changed) = (self.outage_until(elapsed), elapsed);
             self.ready_too_early |= new.serving < new.ready.len();
         }
@@ -152,7 +194,8 @@ fn has_unhealthy_container(world: &World, service: &Service) -> bool {
 
 /// Total and failed requests so far.
 fn requests(world: &World, service: &Service) -> (u64, u64) {
-    WorldView(world).requests(Some(&traffic_step(service))).map_or((0, 0), |stats| (stats.total, stats.failed))
+    let all = service.streams.iter().filter_map(|stream| world.env.requests().traffic.of_step(&stream.step));
+    all.fold((0, 0), |(total, failed), stats| (total + stats.total, failed + stats.failed))
 }
 
 /// Follows a run from the start of its disruption.
@@ -330,28 +373,68 @@ impl<'a> Meter<'a> {
         running.iter().zip(&self.trackers).all(|(count, it)| count.is_none_or(|count| count == it.current.ready.len()))
     }
 
-    /// A service's outage and whether it lasts, as its clients saw it. `None` if it got no traffic.
-    fn outage_of_clients(&self, service: &Service, tracker: &Tracker, world: &World) -> Option<(Duration, bool)> {
-        let stats = world.env.requests().traffic.of_step(&traffic_step(service))?;
-        let start = Time::ZERO + self.experiment.start;
-        let is_alone = tracker.before.len() == 1 && !service.forwards && !service.has_host_port();
-        let mut outage = Duration::ZERO;
-        let mut lasts = false;
-        for (from, to) in stats.streaks.iter().flatten().filter(|(_, to)| *to > start) {
-            let length = *to - start.max(*from);
-            if is_alone || length >= MIN_SHARED_OUTAGE {
-                outage += length;
-                lasts = stats.last_served < Some(*from);
+    fn history(&self, index: usize, world: &World, tasks: &[Task]) -> History {
+        let service = &self.experiment.services[index];
+        let tracker = &self.trackers[index];
+        let mut history = History { is_down: tracker.is_down(), ..tracker.history.clone() };
+        if history.is_down {
+            history.downtimes.push((tracker.changed, self.elapsed(world)));
+        }
+        let wanted =
+            tasks.iter().filter(|it| *it.service == service.spec.name && matches!(&*it.desired, "running" | "ready"));
+        let placed = wanted.filter(|task| &*task.state != "pending").count();
+        history.is_retrying =
+            placed > tracker.current.ready.len() && self.experiment.broken.as_ref() != Some(&service.name);
+        history
+    }
+
+    /// Without traffic, a service is judged by its tasks.
+    fn experience(&self, index: usize, blame: &Blame, world: &World) -> Experience {
+        let service = &blame.services[index];
+        let tracker = &self.trackers[index];
+        let mut experience = Experience::default();
+        if requests(world, service).0 == 0 {
+            experience.outage = tracker.outage_until(self.elapsed(world));
+            experience.is_down = tracker.is_down();
+            if experience.is_down {
+                experience.add(&blame.services[blame.awaited_by(index).unwrap_or(index)], Harm::StaysDown);
+            } else if experience.outage > Duration::ZERO {
+                experience.add(service, Harm::Down(experience.outage));
             }
         }
-        Some((outage, lasts))
+        let start = Time::ZERO + self.experiment.start;
+        let is_alone = tracker.before.len() == 1 && !service.forwards && !service.has_host_port();
+        for stream in &service.streams {
+            let Some(stats) = world.env.requests().traffic.of_step(&stream.step) else { continue };
+            let path = blame.path(index, stream);
+            let mut outages: BTreeMap<usize, Duration> = BTreeMap::new();
+            for (from, to) in stats.streaks.iter().flatten().filter(|(_, to)| *to > start) {
+                let period = (start.max(*from) - start, *to - start);
+                let is_outage = is_alone || period.1 - period.0 >= MIN_SHARED_OUTAGE;
+                let lasts = is_outage && stats.last_served < Some(*from);
+                let culprit = blame.culprit(&path, period, lasts);
+                let mut harm = Harm::SomeFail;
+                if is_outage {
+                    let total = outages.entry(culprit).or_default();
+                    *total += period.1 - period.0;
+                    harm = if lasts { Harm::StaysDown } else { Harm::Down(*total) };
+                }
+                experience.add(&blame.services[culprit], harm);
+                experience.is_down |= lasts;
+            }
+            experience.outage = experience.outage.max(outages.values().fold(Duration::ZERO, |sum, it| sum + *it));
+        }
+        experience
     }
 
     pub fn finish(self, seed: u64, world: &World, error: Option<String>) -> Measurement {
         let (tasks, reported) = (WorldView(world).tasks().unwrap_or_default(), WorldView(world).services());
-        let results = self.experiment.services.iter().zip(&self.trackers).map(|(service, tracker)| {
+        let histories: Vec<History> =
+            (0..self.trackers.len()).map(|index| self.history(index, world, &tasks)).collect();
+        let blame = Blame { services: &self.experiment.services, histories: &histories };
+        let results = self.experiment.services.iter().enumerate().map(|(index, service)| {
             let reported = reported.iter().flat_map(|all| all.iter()).find(|it| *it.name == service.spec.name);
-            self.result(service, tracker, world, &reported.cloned().unwrap_or_default(), &tasks)
+            self.result(index, &blame, world, &reported.cloned().unwrap_or_default(), &tasks)
         });
         let (services, holders) = (results.collect(), self.holders(world));
         Measurement {
@@ -367,12 +450,14 @@ impl<'a> Meter<'a> {
 
     fn result(
         &self,
-        service: &Service,
-        tracker: &Tracker,
+        index: usize,
+        blame: &Blame,
         world: &World,
         reported: &observe::Service,
         tasks: &[Task],
     ) -> ServiceResult {
+        let service = &self.experiment.services[index];
+        let tracker = &self.trackers[index];
         let (kind, elapsed, ready) = (self.experiment.kind, self.elapsed(world), &tracker.current.ready);
         let tasks = || tasks.iter().filter(|task| *task.service == service.spec.name);
         let pending = tasks().find(|task| &*task.state == "pending" && !task.error.is_empty());
@@ -397,8 +482,8 @@ impl<'a> Meter<'a> {
         let is_stuck = kind != Kind::BrokenUpdate && &*reported.update.state == "updating";
         let recovery = (ready.len() >= desired && !is_stuck).then_some(tracker.changed);
         let (total, failures) = requests(world, service);
-        let of_tasks = (tracker.outage_until(elapsed), tracker.is_down());
-        let (outage, down) = self.outage_of_clients(service, tracker, world).unwrap_or(of_tasks);
+        let Experience { outage, is_down: down, harms } = self.experience(index, blame, world);
+        let calls_others = service.forwards || !service.needs.is_empty();
         ServiceResult {
             converged: match kind {
                 Kind::Deploy => one_shot || recovery.is_some_and(|took| took <= elapsed / 2),
@@ -407,7 +492,9 @@ impl<'a> Meter<'a> {
             },
             one_shot,
             outage,
-            own_outage: if service.forwards { outage.min(of_tasks.0) } else { outage },
+            own_outage: if calls_others { outage.min(tracker.outage_until(elapsed)) } else { outage },
+            harms,
+            awaited: blame.awaited_by(index).map(|other| blame.services[other].name.clone()),
             down,
             interrupted: outage > Duration::ZERO
                 && !tracker.before.is_empty()

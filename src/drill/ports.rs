@@ -3,11 +3,13 @@
 use super::clients::probed_port;
 use super::data::is_config;
 use super::findings::Finding;
+use super::proxies::has_unread_settings;
 use super::stack::{Service, Stack};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::Gap;
 use crate::swarm::daemon::image::{familiar, without_registry};
 use crate::swarm::object::Protocol;
+use crate::swarm::proxy::Proxy;
 
 const NEEDS_WEB_SERVER: &str = "put a web server in front of it, or publish it on the port of its own protocol";
 
@@ -42,6 +44,12 @@ pub(super) fn may_open(service: &Service, container: &Container, port: u16) -> b
     if !container.program.own {
         // A program that its script started in the background is not simulated.
         return container.runtime.gaps.iter().any(|(_, gap)| matches!(gap, Gap::Assumed(_)));
+    }
+    if let Some(declared) = &service.facts.listen {
+        return declared.contains(&port);
+    }
+    if container.proxy().is_some_and(Proxy::is_nginx) && !service.is_built && !has_unread_settings(service) {
+        return false;
     }
     let spec = container.spec();
     let contents = &container.contents;
@@ -87,6 +95,7 @@ pub(super) fn closed_port(stack: &Stack, service: &Service, container: &Containe
     let open = container.server_ports().first()?;
     let fix = match all_closed {
         true if port == 80 && !container.contents.speaks_http() => NEEDS_WEB_SERVER.into(),
+        true if key != "ports" => format!("change the port in the label from {port} to {open}"),
         true => format!("change the container port from {port} to {open}"),
         false => format!("configure the server to listen on port {port}, or remove that port"),
     };

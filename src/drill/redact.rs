@@ -2,7 +2,9 @@
 
 use super::extension;
 use super::source::File;
+use crate::observe::host_variable;
 use crate::swarm::daemon::image::record::{is_database_choice, is_database_variable, scheme_and_address};
+use crate::swarm::world::is_host_name;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A variable whose name contains one of these is replaced whatever its value.
@@ -10,6 +12,9 @@ const SENSITIVE_NAMES: &[&str] = &["CODE", "CRED", "KEY", "PASS", "PIN", "PW", "
 
 /// Further uses of variables are interpolated, but not reported.
 const MAX_REFERENCES: usize = 10_000;
+
+/// Takes the place of a host name that only a service could have, although none has it.
+pub(super) const UNKNOWN_HOST: &str = "placeholder-host";
 
 const SWITCHES: &[&str] = &["true", "false", "yes", "no", "on", "off", "trust", "root"];
 const LOCAL_HOSTS: &[&str] = &["", "+", "*", "localhost", "0.0.0.0", "127.0.0.1"];
@@ -47,6 +52,33 @@ impl Redactor {
         format!("value-{}-of-{name}", index + 1)
     }
 
+    /// Like [`Self::variable`], but `why` can still tell which service an address names. With `marks_unknown`, it can also
+    /// tell that it names none.
+    pub fn environment(&mut self, name: &str, value: &str, marks_unknown: bool) -> String {
+        let redacted = self.variable(name, value);
+        if redacted == value || is_database_variable(name) || is_sensitive(name) {
+            return redacted;
+        }
+        let (scheme, address) = scheme_and_address(value).unwrap_or(("", value));
+        let (host, port) = address.split_at(address.find(':').unwrap_or(address.len()));
+        let is_address = host_variable(&format!("{name}={value}")).is_some_and(|(_, found)| found == host)
+            && scheme.chars().all(|c| c.is_ascii_alphanumeric() || "+:".contains(c))
+            && (port.is_empty() || port[1..].parse::<u16>().is_ok());
+        if !is_address {
+            return redacted;
+        }
+        let prefix = if scheme.is_empty() { String::new() } else { format!("{scheme}://") };
+        let is_internal =
+            is_host_name(host) && !host.contains('.') && !LOCAL_HOSTS.contains(&host) && !host.contains("value-");
+        if self.service_names.contains(host) {
+            format!("{prefix}{address}/{redacted}")
+        } else if marks_unknown && is_internal && self.service_names.iter().all(|own| !own.eq_ignore_ascii_case(host)) {
+            format!("{prefix}{UNKNOWN_HOST}/{redacted}")
+        } else {
+            redacted
+        }
+    }
+
     /// Keeps switches, small numbers and addresses within the stack, on which ports and health checks depend.
     pub fn variable(&mut self, name: &str, value: &str) -> String {
         if is_database_variable(name)
@@ -70,14 +102,16 @@ impl Redactor {
             || is_database_choice(name, value)
             || value.starts_with("/run/secrets/")
             || (name.ends_with("_FILE") && value.starts_with('/'));
-        let is_sensitive =
-            !name.ends_with("_FILE") && SENSITIVE_NAMES.iter().any(|word| name.to_uppercase().contains(word));
-        if value.is_empty() || (is_harmless && !is_sensitive) {
+        if value.is_empty() || (is_harmless && !is_sensitive(name)) {
             value.to_owned()
         } else {
             self.placeholder(name, value)
         }
     }
+}
+
+fn is_sensitive(name: &str) -> bool {
+    !name.ends_with("_FILE") && SENSITIVE_NAMES.iter().any(|word| name.to_uppercase().contains(word))
 }
 
 /// Whether the value below these keys goes to the application or to a driver.

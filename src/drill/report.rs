@@ -7,6 +7,8 @@ mod documents;
 mod github;
 pub(super) mod outline;
 mod patch;
+mod results;
+mod summary;
 mod text;
 mod verification;
 
@@ -118,7 +120,10 @@ pub struct Report<'a> {
     pub strict: bool,
     /// A finding with one of these impacts fails the drill.
     pub(crate) fail_on: Vec<Impact>,
+    /// The caller writes the patch, so the report does not suggest that.
+    pub(crate) is_patch_requested: bool,
     drill: &'a Drill,
+    results: results::Results,
     runs: usize,
     seeds: BTreeSet<u64>,
     experiments: BTreeMap<String, Kind>,
@@ -152,7 +157,9 @@ impl<'a> Report<'a> {
             max_failed_requests: None,
             strict: false,
             fail_on: Vec::new(),
+            is_patch_requested: false,
             drill,
+            results: results::Results::default(),
             runs: 0,
             seeds: BTreeSet::new(),
             experiments: BTreeMap::new(),
@@ -163,7 +170,14 @@ impl<'a> Report<'a> {
             revealed: Vec::new(),
             guessed_stops: BTreeSet::new(),
         };
-        findings::of_stack(drill).into_iter().for_each(|finding| report.record(finding, None));
+        let kind = if drill.previous.is_some() { Kind::Change } else { Kind::Deploy };
+        for finding in findings::of_stack(drill) {
+            // Without a run, this finding is about settings, and nothing has happened yet.
+            if finding.id != "concurrent-writers" {
+                report.results.add_finding(kind, &finding);
+            }
+            report.record(finding, None);
+        }
         report
     }
 
@@ -190,6 +204,7 @@ impl<'a> Report<'a> {
                 first: (name.clone(), kind, seed),
                 kinds: vec![kind],
             };
+            self.results.add_finding(kind, &finding);
             self.record(finding, Some(evidence));
         }
         if measurement.error.is_some() {
@@ -198,6 +213,8 @@ impl<'a> Report<'a> {
         if kind == Kind::Deploy {
             return;
         }
+        let unpersisted = self.entries.iter().map(|entry| &entry.finding).filter(|it| it.id == "data-not-persisted");
+        self.results.add_run(experiment, measurement, &Vec::from_iter(unpersisted.map(|it| it.service.as_str())));
         for (service, result) in experiment.results(measurement) {
             if let Some(change) =
                 self.changes.get_mut(&service.name).filter(|it| *it != "created" && *it != "restarted")
@@ -278,9 +295,13 @@ impl<'a> Report<'a> {
         findings
     }
 
-    /// The reported findings, grouped by id, the most harmful first.
+    /// The reported findings, grouped by id, the most harmful first. Data stores lead their groups.
     fn groups(&self) -> Vec<Vec<&Entry>> {
-        self.ranked().chunk_by(|a, b| a.finding.id == b.finding.id).map(<[_]>::to_vec).collect()
+        let stores = self.drill.stack.services.iter().filter(|service| service.role.exclusive);
+        let stores: BTreeSet<&String> = stores.map(|service| &service.name).collect();
+        let mut ranked = self.ranked();
+        ranked.sort_by_key(|entry| (entry.finding.rank(), !stores.contains(&entry.finding.service)));
+        ranked.chunk_by(|a, b| a.finding.id == b.finding.id).map(<[_]>::to_vec).collect()
     }
 
     fn ignored(&self) -> Vec<(&Entry, &Ignore)> {

@@ -12,6 +12,7 @@ use crate::observe::serving::{External, Failure, RouteResult, RouteStatus, Surve
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::proxy::Proxy;
+use crate::swarm::requests::programs::Url;
 use crate::swarm::world::swarms::Swarm;
 use crate::swarm::world::{Obstacle, World};
 
@@ -64,12 +65,18 @@ pub(super) struct RouteCheck {
     /// How to send it traffic, if the results would mean anything.
     pub traffic: Option<Route>,
     pub is_refused: bool,
+    /// The proxy answers by itself, as with a redirect.
+    pub is_bypassed: bool,
     pub verdict: Verdict,
 }
 
 impl RouteCheck {
     pub fn fails(&self) -> bool {
         matches!(self.verdict, Verdict::Failed { .. })
+    }
+
+    pub fn reaches_backend(&self) -> bool {
+        !self.backends.is_empty() && !self.is_bypassed
     }
 
     /// Whether the same requests lead to it and to `other`. A published port may pass to another service.
@@ -88,7 +95,7 @@ pub(super) fn finding(id: &'static str, service: &Service, failing: &[&RouteChec
         _ => format!(" and on {} other routes", others.len()),
     };
     let message = format!("fails requests on {}{others}{when}: {}", first.label, cause.trim_end_matches('.'));
-    let advice = advice.clone().unwrap_or_else(|| "deploy the stack in a lab, and ask `why` for the details".into());
+    let advice = advice.clone().unwrap_or_else(|| "correct that setting; in a lab, `why` shows the evidence".into());
     let key = if first.is_internal || !first.backends.is_empty() { "" } else { "ports" };
     Some(Finding::new(id, service, message).with_hint(key, advice))
 }
@@ -191,6 +198,7 @@ impl Case<'_> {
             backends: self.backends.iter().map(|backend| backend.name.clone()).collect(),
             traffic: if is_meaningful { self.traffic() } else { None },
             is_refused: replies.failed.iter().any(|it| matches!(it.obstacle, Some(Obstacle::Refused(_)))),
+            is_bypassed: self.route.is_bypassed(),
             verdict,
         }
     }
@@ -214,6 +222,8 @@ impl Case<'_> {
         match self.route.result() {
             RouteResult::Served => Verdict::Served,
             RouteResult::External(external) => Verdict::Untested(match external {
+                External::Backend if self.relies_on_provider("docker") => Reason::DockerProvider,
+                External::Backend if self.relies_on_provider("file") => Reason::Configuration,
                 External::Name | External::Backend => Reason::ExternalBackend,
                 External::OtherStacks => Reason::NoRoutes,
                 External::Tls => Reason::Tls,
@@ -233,6 +243,11 @@ impl Case<'_> {
                 self.doubt(failure).map_or_else(|| self.explain(failure), Verdict::Untested)
             }
         }
+    }
+
+    fn relies_on_provider(&self, name: &str) -> bool {
+        let proxy = running_container(self.world, self.service).and_then(Container::proxy);
+        self.backends.is_empty() && proxy.is_some_and(|proxy| proxy.has_other_provider(name))
     }
 
     /// Whether it is scaled to zero beside others that have clients, as a standby is.
@@ -265,10 +280,17 @@ impl Case<'_> {
         }
     }
 
+    fn calls_port(&self, service: &Service, port: u16) -> bool {
+        let mut urls = running_container(self.world, service).into_iter().flat_map(|it| &it.behaviour.calls);
+        urls.any(|url| Url::parse(url).port == Some(port))
+    }
+
     /// Whether the real server may accept the connection that was refused on a port.
     fn may_be_open(&self, refused: u16) -> bool {
         let mut servers = vec![(self.service, self.route.target.port)];
-        servers.extend(self.backends.iter().map(|backend| (*backend, refused)));
+        // A backend that calls this port itself has accepted the connection.
+        let suspects = self.backends.iter().filter(|backend| !self.calls_port(backend, refused));
+        servers.extend(suspects.map(|backend| (*backend, refused)));
         servers.into_iter().any(|(service, port)| {
             let container = running_container(self.world, service);
             container.is_some_and(|it| !it.listens(port.into()) && ports::may_open(service, it, port))
@@ -287,8 +309,9 @@ fn has_traefik_labels(service: &Service) -> bool {
 }
 
 /// Whether a setting of Traefik comes from a variable that is unset here, or whose value is a placeholder.
-fn routes_by_unknown_value(service: &Service) -> bool {
-    let labels = service.spec.labels.iter().filter(|(key, _)| key.starts_with("traefik."));
+pub(super) fn routes_by_unknown_value(service: &Service) -> bool {
+    let labels = service.spec.labels.iter().chain(&service.spec.task_template.container_spec.labels);
+    let labels = labels.filter(|(key, _)| key.starts_with("traefik."));
     let flags = service.spec.task_template.container_spec.args.iter().filter_map(|flag| flag.split_once('='));
     labels.map(|(key, value)| (key.as_str(), value.as_str())).chain(flags).any(|(key, value)| {
         let key = key.to_lowercase();

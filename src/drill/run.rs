@@ -140,7 +140,7 @@ impl Experiment {
             short.flat_map(|(service, _)| service.with_dependents(&self.services)).collect();
         let mut suspects = Vec::new();
         for (service, result) in self.services.iter().zip(&measurement.services) {
-            // Traffic takes only one of a proxy's routes, and none that a change adds.
+            // Traffic takes only one route to each backend, and none that a change adds.
             let is_suspect = result.down || service.forwards || self.kind == Kind::Change;
             if is_suspect && !service.fails_from_start && !explained.contains(&*service.name) {
                 suspects.push(service);

@@ -5,6 +5,7 @@ use super::data::{DataMount, last_name};
 use super::extension::Facts;
 use super::role::Role;
 use super::stand_in::Part;
+use super::traffic::Stream;
 use crate::swarm::api::{Placement, PortConfig, RestartPolicy, ServiceMode, ServiceSpec, UpdateConfig};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::health::HealthCheck;
@@ -41,6 +42,8 @@ pub(super) struct Service {
     /// Paths in its containers whose real content the drill does not have.
     pub unknown_paths: Vec<String>,
     pub has_configs: bool,
+    /// The targets of the bind mounts whose files the drill supplies as configs.
+    pub read_mounts: Vec<String>,
     /// The stack file has a `build` section for it.
     pub is_built: bool,
     /// Its command calls `chown` or `chmod`.
@@ -52,11 +55,14 @@ pub(super) struct Service {
     pub joins_external_network: bool,
     /// The container port that gets traffic. This and the fields below are known once the stack has converged.
     pub port: Option<u16>,
+    pub streams: Vec<Stream>,
     pub speaks_http: bool,
     /// It is a reverse proxy or calls a database, so its requests also fail when other services do.
     pub forwards: bool,
     /// The services to which it forwards requests.
     pub backends: BTreeSet<String>,
+    /// The services that it calls for every request, such as its database.
+    pub needs: BTreeSet<String>,
     /// Some of its requests fail even without a disruption.
     pub fails_from_start: bool,
     /// Its command starts a server, rather than being a script throughout.
@@ -72,7 +78,10 @@ impl Service {
 
     /// Whether a DNS name refers to it.
     pub fn is_called(&self, name: &str) -> bool {
-        [&self.name, &self.spec.name].iter().any(|own| own.eq_ignore_ascii_case(name.trim_start_matches("tasks.")))
+        let aliases = self.spec.task_template.networks.iter().flat_map(|network| &network.aliases);
+        aliases
+            .chain([&self.name, &self.spec.name])
+            .any(|own| own.eq_ignore_ascii_case(name.trim_start_matches("tasks.")))
     }
 
     /// Its own name, and those of the services that forward to it or name it, directly or through others.
@@ -81,13 +90,18 @@ impl Service {
         let mut pending = vec![self];
         while let Some(used) = pending.pop() {
             if names.insert(used.name.as_str()) {
-                let users = services
-                    .iter()
-                    .filter(|it| it.backends.contains(&used.name) || used.clients.services.contains(&it.name));
+                let users = services.iter().filter(|it| it.may_use(used));
                 pending.extend(users);
             }
         }
         names
+    }
+
+    /// Whether it forwards to another service, calls it, or names it in its settings.
+    pub fn may_use(&self, other: &Self) -> bool {
+        self.backends.contains(&other.name)
+            || self.needs.contains(&other.name)
+            || other.clients.services.contains(&self.name)
     }
 
     pub fn is_traefik(&self) -> bool {
@@ -173,7 +187,7 @@ impl Service {
         self.spec.task_template.container_spec.healthcheck.as_ref().is_some_and(|check| check.test != ["NONE"])
     }
 
-    fn ports(&self) -> impl Iterator<Item = &PortConfig> {
+    pub fn ports(&self) -> impl Iterator<Item = &PortConfig> {
         self.spec.endpoint_spec.iter().flat_map(|endpoint| &endpoint.ports)
     }
 

@@ -50,7 +50,7 @@ pub(super) struct Loader<'a> {
 }
 
 /// A report is often public, so even the mention of a key is enough to replace a config.
-fn may_hold_key(path: &str, content: &[u8]) -> bool {
+pub(super) fn may_hold_key(path: &str, content: &[u8]) -> bool {
     kinds::holds_private_key(path, content) || kinds::decode(content).contains("PRIVATE KEY")
 }
 
@@ -71,7 +71,7 @@ fn text<'a>(object: &'a Map<String, Value>, key: &str) -> &'a str {
 }
 
 /// Moves a host path from the stack's `directory` to the project folder, so that no output depends on the former.
-fn simulated_path(path: &str, directory: &str) -> String {
+pub(super) fn simulated_path(path: &str, directory: &str) -> String {
     let inside = path.strip_prefix(directory).filter(|rest| rest.is_empty() || rest.starts_with('/'));
     inside.map_or_else(|| path.to_owned(), |rest| format!("{PROJECT_FOLDER}{rest}"))
 }
@@ -107,6 +107,13 @@ impl<'a> Loader<'a> {
             return Err(in_files("the stack has no services".into()));
         }
         let mut surroundings = self.replace_networks(&mut project, &mut stack);
+        if self.options.from.is_empty() || self.options.from == paths {
+            for (name, service) in &project.services {
+                self.redactor.service_names.extend(clients::names(&stack.name, name, service));
+                self.redactor.service_names.extend(service.get("hostname").map(flatten));
+            }
+        }
+        let mut read_mounts = self.read_proxy_mounts(&mut project, &stack.source);
         self.replace_files(label, &mut project, &mut stack).map_err(in_files)?;
         let extension = &stack.source.extension;
         surroundings.volumes = self.replace_volumes(&mut project, extension);
@@ -126,7 +133,11 @@ impl<'a> Loader<'a> {
             let facts = stack.source.extension.facts.get(name).cloned().unwrap_or_default();
             let service = self.describe(name, original, &project, (clients, facts), &surroundings);
             let service = service.map_err(|problem| format!("{file}:{line}: service {name}: {problem}"))?;
-            stack.services.push(Service { replaced, ..service });
+            stack.services.push(Service {
+                replaced,
+                read_mounts: read_mounts.remove(name).unwrap_or_default(),
+                ..service
+            });
         }
         self.follow_mounts(&mut stack);
         project.extras.clear();
@@ -229,9 +240,11 @@ impl<'a> Loader<'a> {
                 if is_custom_bind(mount) {
                     let place = if is_shared { "is a network mount" } else { "exists" };
                     let source = &mount.source;
-                    self.assume(format!(
-                        "bind mount source {source} {place} on every node; its content is not simulated"
-                    ));
+                    if !service.read_mounts.contains(&normalize_path(&mount.target)) {
+                        self.assume(format!(
+                            "bind mount source {source} {place} on every node; its content is not simulated"
+                        ));
+                    }
                     stack.folders.insert(source.clone());
                 } else if mount.kind == "volume" && !mount.read_only && !mount.source.is_empty() {
                     written.push((service.name.clone(), mount.source.clone()));
@@ -366,7 +379,7 @@ impl<'a> Loader<'a> {
         service.retain(|key, _| !key.starts_with("x-") && !["env_file", "build"].contains(&key.as_str()));
         for (variable, value) in service.get_mut("environment").and_then(Value::as_object_mut).into_iter().flatten() {
             if let Value::String(value) = value {
-                *value = self.redactor.variable(variable, value);
+                *value = self.redactor.environment(variable, value, self.options.from.is_empty());
                 self.assume(
                     "environment values are placeholders, except switches, numbers and service addresses".into(),
                 );

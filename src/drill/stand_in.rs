@@ -163,6 +163,12 @@ impl Case<'_> {
         (!is_missing || matches!(launcher.as_str(), "chroot" | "flock")).then_some(launcher)
     }
 
+    /// Whether nginx rejects a line of a mounted file that the drill has read, and not for lack of another file.
+    fn is_in_read_file(&self, error: &str) -> bool {
+        let Some((problem, position)) = error.rsplit_once(" in ") else { return false };
+        !self.names_unknown_file(problem) && self.service.read_mounts.iter().any(|mount| is_within(position, mount))
+    }
+
     /// Why nginx rejects its configuration here, but may accept it on a real swarm.
     fn rejected_configuration(&self, error: &str) -> Option<String> {
         match error.split_once("host not found in ").and_then(|(_, rest)| rest.split('"').nth(1)) {
@@ -170,7 +176,7 @@ impl Case<'_> {
                 let name = address.split(':').next().filter(|name| !self.is_in_stack(name))?;
                 self.unknown_name(name)
             }
-            None => (self.names_unknown_file(error) || is_placeholder(error))
+            None => ((self.names_unknown_file(error) && !self.is_in_read_file(error)) || is_placeholder(error))
                 .then(|| "it runs with files whose content is unknown".into()),
         }
     }

@@ -10,9 +10,11 @@ pub(super) enum Reason {
     NoRoutes,
     ExternalBackend,
     Configuration,
+    DockerProvider,
     Rule,
     Tls,
     UnknownValue,
+    Unpublished,
     Removed,
     NoProxy,
     NoReplicas,
@@ -31,15 +33,40 @@ impl Reason {
         }
     }
 
+    pub fn is_about_routes(self) -> bool {
+        self < Self::NoProxy
+    }
+
+    /// How to supply what is missing, or to test it otherwise.
+    pub fn remedy(self) -> Option<&'static str> {
+        Some(match self {
+            Self::NoRoutes | Self::ExternalBackend => "Give the drill the backends' stack file too.",
+            Self::Configuration => {
+                "Use the official nginx or Traefik image, with its settings in a config or in a relative bind mount whose source exists. For \
+                 another proxy or Traefik's file provider, list the backends in the image key `calls` of --cluster."
+            }
+            Self::Rule | Self::Tls | Self::Unpublished => "Deploy the stack in a lab, and try the route with `curl`.",
+            Self::DockerProvider => "It finds only tasks on its own node; use the Swarm provider and `deploy.labels`.",
+            Self::UnknownValue => "Export the variable, or write its value into the file.",
+            Self::NoProxy => "If the proxy is in another stack, give the drill that file too.",
+            Self::UnknownPorts => "Declare `x-swarmlab: { listen: [PORT] }` in the service.",
+            Self::Removed | Self::NoReplicas | Self::UnknownFolder => return None,
+        })
+    }
+
     /// Completes "Not tested, because ...".
     pub fn explanation(self) -> &'static str {
         match self {
             Self::NoRoutes => "no service of this stack has a route in the proxy",
             Self::ExternalBackend => "requests go on to something outside the stack",
             Self::Configuration => "the proxy or its configuration is not simulated",
+            Self::DockerProvider => {
+                "the Docker provider of Traefik is simulated only with a local socket and port labels"
+            }
             Self::Tls => "the proxy uses HTTPS to its backend, which is only assumed to support that",
             Self::Rule => "the rule needs more than a host and a path",
             Self::UnknownValue => "the route depends on a variable that is unset or confidential",
+            Self::Unpublished => "the proxy publishes no port",
             Self::Removed => "the change removes the port or the route",
             Self::NoProxy => "no route of a published port leads to the service, despite its proxy labels",
             Self::NoReplicas => "the service has no replicas",

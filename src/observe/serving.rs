@@ -132,6 +132,11 @@ impl RouteStatus {
         failed.is_empty() && !answering.is_empty() && *bypassed != Some(Obstacle::NoRouter)
     }
 
+    /// Whether the proxy answers in place of the route's backend, as with a redirect.
+    pub(crate) fn is_bypassed(&self) -> bool {
+        self.replies.bypassed.as_ref().is_some_and(|obstacle| *obstacle != Obstacle::AssumedTls)
+    }
+
     pub(crate) fn result(&self) -> RouteResult<'_> {
         if let Some(misdirection) = &self.misdirection {
             return RouteResult::Misdirected(misdirection);

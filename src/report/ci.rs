@@ -78,7 +78,7 @@ fn list_section(summary: &Summary, title: &str, items: &[impl AsRef<str>]) -> St
 }
 
 /// Escapes text for one line of Markdown.
-fn markdown(text: &str) -> String {
+pub(crate) fn markdown(text: &str) -> String {
     let line = escaped(text).replace('\n', " ");
     line.chars().flat_map(|c| r"\`*_[]<>|&~#$".contains(c).then_some('\\').into_iter().chain([c])).collect()
 }

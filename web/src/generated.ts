@@ -209,6 +209,15 @@ cursor: [number, number] | null, };
 export type Goal = { text: Array<Span>, met: boolean, };
 
 /**
+ * The results with a column for each kind of disruption, and a row for each service.
+ */
+export type Grid = { columns: Array<string>, rows: Array<[string, Array<GridCell>]>, };
+
+export type GridCell = { tone: GridTone, lines: Array<string>, };
+
+export type GridTone = "good" | "warn" | "bad" | "muted";
+
+/**
  * The hosts of one swarm, or of none, on one side of a partition.
  */
 export type Group = { side: number, swarm: number | null,
@@ -339,7 +348,7 @@ export type OpenedLesson = { id: string, student: string | null, next: string | 
 /**
  * What the web page shows.
  */
-export type Outline = { passed: boolean, verdict: string, scope: string, caveats: Array<string>, groups: Array<FindingGroup>, revealed: string | null, ignored: Array<IgnoredFinding>,
+export type Outline = { passed: boolean, verdict: string, meaning: string | null, grid: Grid, scope: string, caveats: Array<string>, groups: Array<FindingGroup>, revealed: string | null, ignored: Array<IgnoredFinding>,
 /**
  * Each title with its rows. The first row is the header.
  */

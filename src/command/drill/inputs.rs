@@ -10,6 +10,9 @@ use std::path::PathBuf;
 /// Large enough for the `docker node inspect` of a big cluster. Stack files have a lower limit of their own.
 const MAX_FILE_BYTES: u64 = 4 << 20;
 
+/// A larger folder is no configuration. The limit also ends a cycle of links.
+const MAX_LISTED: usize = 2_000;
+
 const STDIN: &str = "-";
 
 pub struct Inputs {
@@ -30,10 +33,8 @@ impl Inputs {
     }
 
     pub fn read(&self, path: &str) -> Result<Vec<u8>, String> {
-        // The compose reader makes Unix paths, so a Windows drive ends up in the middle: `/C:/app/stack.yml`.
-        let drive = path.rfind(":/").filter(|_| cfg!(windows)).and_then(|colon| path.get(colon.checked_sub(1)?..));
         let read = |file: &PathBuf| if path == STDIN { read_stdin() } else { input::read(file, MAX_FILE_BYTES) };
-        self.contents.borrow_mut().entry(drive.unwrap_or(path).into()).or_insert_with_key(read).clone()
+        self.contents.borrow_mut().entry(local_path(path)).or_insert_with_key(read).clone()
     }
 
     /// The files that were read, which no output may replace.
@@ -41,6 +42,35 @@ impl Inputs {
         let path = |path: &PathBuf| if path.as_os_str() == STDIN { "/dev/stdin".into() } else { path.clone() };
         self.contents.borrow().keys().map(path).collect()
     }
+}
+
+/// The compose reader makes Unix paths, so a Windows drive ends up in the middle: `/C:/app/stack.yml`.
+fn local_path(path: &str) -> PathBuf {
+    let colon = if cfg!(windows) { path.rfind(":/") } else { None };
+    colon.and_then(|colon| path.get(colon.checked_sub(1)?..)).unwrap_or(path).into()
+}
+
+/// The sorted paths of the files below a folder, relative to it. There are none if it is too large, or no folder.
+pub fn files_below(folder: &str) -> Vec<String> {
+    let mut files = Vec::new();
+    let mut pending = vec![String::new()];
+    let mut count = 0;
+    while let Some(prefix) = pending.pop() {
+        for entry in std::fs::read_dir(local_path(folder).join(&prefix)).into_iter().flatten().flatten() {
+            count += 1;
+            if count > MAX_LISTED {
+                return Vec::new();
+            }
+            let name = format!("{prefix}{}", entry.file_name().display());
+            if entry.path().is_dir() {
+                pending.push(name + "/");
+            } else {
+                files.push(name);
+            }
+        }
+    }
+    files.sort();
+    files
 }
 
 fn read_stdin() -> Result<Vec<u8>, String> {

@@ -68,6 +68,8 @@ pub(in crate::drill) const RULES: &[Rule] = &[
         "Swarm does not move volumes. Pin the service to its node, or use shared storage."),
     warning("database-changed", Data, "A change needs a step inside an existing database.",
         "Migrate the data before a new major version, and change a password in the database itself."),
+    warning("misconfigured", Outage, "A setting will fail when the application uses it.",
+        "Check the networks, host names, secrets and proxy labels that the finding names."),
     warning("unescaped-dollar", Outage, "Docker drops the text after a $ in a value.",
         "Write each literal $ as $$."),
     warning("closed-port", Outage, "Nothing listens on a port that clients are sent to.",

@@ -445,6 +445,18 @@ impl Advisor<'_> {
             _ if cause.contains("/run/secrets/") && cause.contains("no such file") => {
                 Advice::without_fix("secrets", "list that secret under the service's `secrets`, or correct the path")
             }
+            _ if cause.contains("share no network") => {
+                Advice::without_fix("networks", "attach both services to one network")
+            }
+            _ if cause.contains("nginx: [emerg]")
+                && !cause.contains("read-only file system")
+                && !cause.contains("permi") =>
+            {
+                Advice::without_fix(
+                    "",
+                    "correct nginx's configuration or where it is mounted; each upstream must be a running service",
+                )
+            }
             _ if cause.contains("resource temporarily unavailable") => {
                 Advice::without_fix("volumes", "run one replica, or give each server its own volume")
             }

@@ -35,6 +35,8 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
         let mut mounts = members.iter().flat_map(|it| &it.data);
         let manual = if group.iter().any(has_copies) {
             Some("each node has its own copy of the data; merge them first".into())
+        } else if may_abandon_copy(&group, members) {
+            Some("services on different nodes each have their own copy of the data; merge them first".into())
         } else {
             let is_host_path = mounts.any(|mount| !mount.shared && mount.key.starts_with('/'));
             is_host_path.then(|| "it is not needed if the host path is a network mount".into())
@@ -63,8 +65,15 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
     vec![Fix { manual, ..fix(&[constraint], &group, "; if another node has the data, name that one") }]
 }
 
+/// Whether pinning the `moved` members of a group can take a writer away from its files. A lone writer stays if the
+/// whole group gets a label, because that goes to its node.
+fn may_abandon_copy(group: &[&Service], moved: &[&Service]) -> bool {
+    let writers = moved.iter().filter(|service| service.has_local_data()).count();
+    writers > usize::from(moved.len() == group.len())
+}
+
 /// The services that must run on one node to see the same files, in the order of the stack.
-fn sharing_data<'a>(drill: &'a Drill, service: &'a Service) -> Vec<&'a Service> {
+pub(super) fn sharing_data<'a>(drill: &'a Drill, service: &'a Service) -> Vec<&'a Service> {
     let services = || drill.stack.services.iter().filter(|it| !it.is_global());
     let is_written = |key: &str| services().flat_map(|it| &it.data).any(|it| it.key == key && it.is_local_writer());
     let shares = |a: &Service, b: &Service| {

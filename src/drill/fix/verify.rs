@@ -4,7 +4,7 @@
 //! experiment. A candidate that fails gives way to the next one.
 
 use super::advice::Advice;
-use super::{Draft, Fix, rewrite};
+use super::{Draft, Fix, is_for_updates, pin, rewrite};
 use crate::drill::cluster::Cluster;
 use crate::drill::experiment::Kind;
 use crate::drill::findings::{self, Finding, Limits};
@@ -146,7 +146,7 @@ impl Verifier<'_> {
                 continue;
             }
             if let Some(remaining) = self.trial("verifying the patch", subjects, &patch, true, |_| true)? {
-                if exclude_data_loss(subjects, &patch, &remaining) {
+                if exclude_data_loss(self.drill, subjects, &patch, &remaining) {
                     continue;
                 }
                 subjects.iter_mut().for_each(|subject| subject.advice.fixes.truncate(1));
@@ -341,25 +341,29 @@ impl Verifier<'_> {
 
 /// Takes the fixes out of the patch whose deployment would replace a task that can still lose its data. Returns whether
 /// there was any.
-fn exclude_data_loss(subjects: &mut [Subject], patch: &[usize], remaining: &[Finding]) -> bool {
-    let risks =
-        remaining.iter().filter(|it| matches!(it.id, "data-not-persisted" | "data-split" | "volume-left-behind"));
+fn exclude_data_loss(drill: &Drill, subjects: &mut [Subject], patch: &[usize], remaining: &[Finding]) -> bool {
+    let mut risks = BTreeMap::new();
+    for finding in remaining {
+        let Some(service) = drill.stack.services.iter().find(|it| it.name == finding.service) else { continue };
+        let affected = match finding.id {
+            "data-not-persisted" => vec![service],
+            "data-split" | "volume-left-behind" => pin::sharing_data(drill, service),
+            _ => continue,
+        };
+        for service in affected {
+            risks.entry(&service.name).or_insert(finding.id);
+        }
+    }
     let mut has_excluded = false;
     for index in patch {
         let fix = &mut subjects[*index].advice.fixes[0];
-        let edits = fix.edits.iter().filter(|edit| !is_for_updates(&edit.key()));
-        if let Some(risk) = risks.clone().find(|risk| edits.clone().any(|edit| edit.path[1] == risk.service)) {
-            fix.manual =
-                Some(format!("a new task of {} could start without its data; fix {} first", risk.service, risk.id));
+        let mut edits = fix.edits.iter().filter(|edit| !is_for_updates(&edit.key()));
+        if let Some((service, id)) = edits.find_map(|edit| risks.get_key_value(&edit.path[1])) {
+            fix.manual = Some(format!("a new task of {service} could start without its data; fix {id} first"));
             has_excluded = true;
         }
     }
     has_excluded
-}
-
-/// Whether a setting affects only later updates, so that changing it starts no task.
-fn is_for_updates(key: &str) -> bool {
-    key.starts_with("deploy.update_config.") || key.starts_with("deploy.rollback_config.")
 }
 
 fn less_harmful_half(subjects: &[usize]) -> &[usize] {

@@ -17,13 +17,23 @@ pub(crate) struct Bundle<'a> {
     results: Vec<Value>,
     diff: String,
     prerequisites: Vec<String>,
+    restarts: Vec<String>,
 }
 
 impl<'a> Bundle<'a> {
     /// The paths in SARIF and in annotations are relative to `root`, given that the drills ran in `directory`.
     pub(crate) fn new(directory: &'a str, root: &'a str) -> Self {
         let (stacks, outlines, suites, results, diff, prerequisites) = Default::default();
-        Self { repository: Repository { directory, root }, stacks, outlines, suites, results, diff, prerequisites }
+        Self {
+            repository: Repository { directory, root },
+            stacks,
+            outlines,
+            suites,
+            results,
+            diff,
+            prerequisites,
+            restarts: Vec::new(),
+        }
     }
 
     /// `name` is that of [`Report::to_patch`].
@@ -34,6 +44,7 @@ impl<'a> Bundle<'a> {
         self.outlines.push(outline);
         self.suites.push((format!("drill {file}"), report.test_cases()));
         self.results.extend(report.sarif_results(self.repository));
+        self.restarts.extend(report.patch_restarts().iter().map(|service| format!("{service} ({file})")));
         self.diff += &report.diff(name);
         self.prerequisites.extend(report.patch_prerequisites().iter().map(|command| format!("{command}  # {file}")));
     }
@@ -73,7 +84,7 @@ impl<'a> Bundle<'a> {
     }
 
     pub(crate) fn to_patch(&self) -> String {
-        patch(&self.diff, &self.prerequisites)
+        patch(&self.diff, &self.prerequisites, &self.restarts)
     }
 
     pub(crate) fn has_prerequisites(&self) -> bool {

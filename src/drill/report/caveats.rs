@@ -2,11 +2,9 @@
 
 use super::Report;
 use super::text::{MAX_LIST_CHARS, some_of};
-use crate::drill::experiment::Kind;
-use crate::drill::findings;
 use crate::drill::fix::is_eligible;
 use crate::drill::service::Service;
-use crate::engine::Duration;
+use crate::drill::{findings, labels};
 use crate::swarm::daemon::image::facts::tags::has_no_registry;
 use std::collections::BTreeSet;
 
@@ -29,6 +27,7 @@ impl Report<'_> {
             true => listing("No failure or update was rehearsed for what does not converge:", drill.failed.keys(), ""),
             false => Some("No failure or update was rehearsed, because the stack does not start.".into()),
         };
+        let callers = drill.stack.services.iter().filter(|service| !service.needs.is_empty());
         let notes = [
             listing("A stand-in replaces the program or the health check of", drill.stand_ins(), ""),
             listing("Variables that are not set, and so are empty:", &source.unset, ""),
@@ -39,15 +38,18 @@ impl Report<'_> {
             ),
             untested,
             self.guessed_cluster(),
+            self.guessed_labels(),
+            self.unsimulated_calls(),
+            listing("Not checked: the passwords in the calls of", callers.map(|it| &it.name), ""),
             self.local_images(),
         ];
         let ignores = listing("Ignored, but not found:", unused, "");
         notes.into_iter().chain(self.guessed_data()).chain([ignores]).flatten().collect()
     }
 
-    /// The lines below the verdict: the caveats, and what JSON has under `not_tested` and `services`.
+    /// The lines below the verdict: the caveats, and what JSON has under `not_tested`.
     pub(super) fn remarks(&self) -> Vec<String> {
-        self.untested_notes().into_iter().chain(self.caveats()).chain(self.other_outages()).collect()
+        self.untested_notes().into_iter().chain(self.caveats()).collect()
     }
 
     /// The sentence that follows the verdict, with a space before it. It is empty if everything was tested.
@@ -70,38 +72,33 @@ impl Report<'_> {
         let mut notes = Vec::new();
         for group in all.chunk_by(|a, b| a.reason == b.reason) {
             let lead = format!("Not tested, because {}:", group[0].reason.explanation());
-            notes.extend(listing(&lead, group.iter().map(|it| it.label()), ""));
+            let remedy = group[0].reason.remedy().map(|text| format!(" {text}")).unwrap_or_default();
+            notes.extend(listing(&lead, group.iter().map(|it| it.label()), &remedy));
         }
         notes
     }
 
-    /// Clients can have an outage while tasks run throughout, as when Traefik has yet to find the new ones.
-    fn other_outages(&self) -> Option<String> {
-        let mut outages = Vec::new();
-        for service in self.drill.stack.services.iter().filter(|it| !it.fails_from_start) {
-            if !service.forwards && !findings::should_stay_up(service) {
-                continue;
-            }
-            let entries = self
-                .entries
+    /// The code of an unknown application does not run, so it serves here while its database is down.
+    fn unsimulated_calls(&self) -> Option<String> {
+        let services = &self.drill.stack.services;
+        let mut calls = Vec::new();
+        for caller in services.iter().filter(|it| it.runs_server && !it.role.exclusive && it.backends.is_empty()) {
+            let stores = services
                 .iter()
-                .filter(|it| it.finding.service == service.name || service.backends.contains(&it.finding.service));
-            let reported: Vec<&Kind> =
-                entries.flat_map(|it| &it.evidence).flat_map(|evidence| &evidence.kinds).collect();
-            let rows = self
-                .rows
-                .iter()
-                .filter(|row| row.service == service.name && row.outage > Duration::ZERO && row.requests.0 > 0);
-            // A short outage in a restart is a finding for no service.
-            let rows = rows
-                .filter(|row| !reported.contains(&&row.kind) && !row.kind.is_restart() && !row.kind.stops_managers());
-            if let Some(row) = rows.max_by_key(|row| row.outage) {
-                let length =
-                    if row.outage == Duration::MAX { "to the end".into() } else { findings::seconds(row.outage) };
-                outages.push(format!("{} ({}, {length})", service.name, row.kind.name()));
-            }
+                .filter(|it| it.role.exclusive && caller.may_use(it) && !caller.needs.contains(&it.name));
+            calls.extend(stores.map(|store| format!("{} to {}", caller.name, store.name)));
         }
-        listing("For a time, every request failed at", outages, " --max-outage makes that a finding.")
+        listing("Not simulated: calls from", calls, " A real caller may fail whenever its data store is down.")
+    }
+
+    fn guessed_labels(&self) -> Option<String> {
+        let pins = labels::new_pins(&self.drill.stack, self.drill.previous.as_ref()?, &self.drill.cluster);
+        let labels = pins.iter().map(|pin| format!("{} where {} runs now", pin.key, pin.service.name));
+        listing(
+            "The drill assumes that you first set the node label",
+            labels,
+            " On another node, the service starts without its data.",
+        )
     }
 
     fn local_images(&self) -> Option<String> {

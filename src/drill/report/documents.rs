@@ -16,7 +16,7 @@ fn ignore_json(ignore: &Ignore) -> Value {
 }
 
 fn untested_json(untested: &Untested) -> Value {
-    json!({ "service": untested.service, "route": untested.route, "reason": untested.reason.explanation() })
+    json!({ "service": untested.service, "route": untested.route, "reason": untested.reason.explanation(), "remedy": untested.reason.remedy() })
 }
 
 fn setting_json(Setting { key, change, values }: Setting) -> Value {
@@ -75,6 +75,7 @@ impl Report<'_> {
             "also_in_patch": follow_ups.collect::<Value>(),
             "not_tested": self.drill.untested.iter().map(untested_json).collect::<Value>(),
             "caveats": self.caveats(),
+            "results": self.results_json(),
         })
     }
 
@@ -106,7 +107,7 @@ impl Report<'_> {
         cases
     }
 
-    /// A self-contained page, in the order of the text report.
+    /// A self-contained page that opens with the results.
     pub fn to_html(&self) -> String {
         let title = format!("Drill of {}", self.drill.stack.name);
         page(&title, Locale::ENGLISH, include_str!("page.html"), &json!({ "reports": [self.to_outline()] }))
@@ -124,6 +125,8 @@ impl Report<'_> {
         let head = ["SERVICE", "EFFECT", "CHANGED SETTINGS"].map(String::from).to_vec();
         let mut context = self.to_json();
         context["caveats"] = self.remarks().into();
+        context["grid"] = json!(self.grid());
+        context["meaning"] = self.meaning().into();
         context["scope"] = self.scope().into();
         context["verdict"] = self.verdict().into();
         context["assumptions"] = json!(self.merged_assumptions());

@@ -45,7 +45,8 @@ fn uri(path: &str) -> String {
 }
 
 /// Rules that were added after SARIF output was released. They come last, so that each `ruleIndex` keeps its meaning.
-const LATER_RULES: [&str; 4] = ["engine-incompatible", "not-serving", "stops-serving", "database-changed"];
+const LATER_RULES: [&str; 5] =
+    ["engine-incompatible", "not-serving", "stops-serving", "database-changed", "misconfigured"];
 
 fn rules() -> impl Iterator<Item = &'static Rule> {
     let first = RULES.iter().filter(|rule| !LATER_RULES.contains(&rule.id));

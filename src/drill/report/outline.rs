@@ -1,6 +1,7 @@
 //! The report as typed data, for the JSON report, the HTML report and the web page.
 
 use super::caveats::GIVE_CLUSTER;
+use super::results::Grid;
 use super::text::by_advice;
 use super::{Entry, Report};
 use crate::drill::fix::{self, Fix};
@@ -8,8 +9,7 @@ use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// Advice that names a flag, and its wording for the page, which has fields instead.
-const PAGE_WORDING: [(&str, &str); 5] = [
-    (" --max-outage makes that a finding.", ""),
+const PAGE_WORDING: [(&str, &str); 4] = [
     (GIVE_CLUSTER, "Set the numbers of managers and workers under Options."),
     ("add --stand-in ", "add a stand-in under Options for "),
     ("use --stand-in", "add a stand-in under Options"),
@@ -22,6 +22,8 @@ const PAGE_WORDING: [(&str, &str); 5] = [
 pub(crate) struct Outline {
     passed: bool,
     verdict: String,
+    meaning: Option<String>,
+    grid: Grid,
     scope: String,
     caveats: Vec<String>,
     groups: Vec<FindingGroup>,
@@ -158,6 +160,8 @@ impl Report<'_> {
         Outline {
             passed: self.passed(),
             verdict: self.verdict(),
+            meaning: self.meaning(),
+            grid: self.grid(),
             scope: self.scope(),
             caveats: self.remarks().iter().map(|caveat| Outline::reword(caveat)).collect(),
             groups,

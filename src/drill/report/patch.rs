@@ -46,7 +46,13 @@ impl Report<'_> {
     ///
     /// `name` turns the path of a stack file into one that is relative to the folder where the patch is applied.
     pub fn to_patch(&self, name: &dyn Fn(&str) -> String) -> String {
-        patch(&self.diff(name), &self.patch_prerequisites())
+        patch(&self.diff(name), &self.patch_prerequisites(), &self.patch_restarts())
+    }
+
+    /// The services whose tasks are replaced when the patched files are deployed.
+    pub(super) fn patch_restarts(&self) -> Vec<String> {
+        let edits = self.patched().into_iter().flat_map(|fix| &fix.edits).filter(|edit| edit.restarts_tasks());
+        edits.map(|edit| edit.path[1].clone()).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     pub(super) fn diff(&self, name: &dyn Fn(&str) -> String) -> String {
@@ -61,10 +67,15 @@ impl Report<'_> {
 }
 
 /// A diff below its title and its prerequisites, or nothing if it is empty.
-pub(super) fn patch(diff: &str, prerequisites: &[String]) -> String {
+pub(super) fn patch(diff: &str, prerequisites: &[String], restarts: &[String]) -> String {
     let mut steps: String = prerequisites.iter().map(|command| format!("    {command}\n")).collect();
     if !steps.is_empty() {
         steps.insert_str(0, "Before you deploy, label the node that has the data, or the tasks stay Pending:\n");
+    }
+    if restarts.is_empty() {
+        steps += "Deploying it restarts no service.\n";
+    } else {
+        steps += &format!("Deploying it restarts {}. Files outside volumes are then lost.\n", restarts.join(", "));
     }
     if diff.is_empty() { String::new() } else { format!("{}\n{steps}\n{diff}", Report::PATCH_TITLE) }
 }

@@ -1,4 +1,4 @@
-//! The text reports: the verdict, then the findings by harm, then the details.
+//! The text reports: the verdict, the findings by harm, the details, and last the summary.
 
 use super::{Entry, Report, counted};
 use crate::drill::findings::{Finding, Impact};
@@ -6,8 +6,11 @@ use crate::drill::fix::Change;
 use crate::i18n::aligned;
 use std::collections::BTreeMap;
 
-/// The most lines of the brief report.
+/// The usual limit on the lines of the brief report.
 const MAX_LINES: usize = 60;
+/// Its findings get this many, even if the remarks and the summary leave fewer.
+const MIN_FINDING_LINES: usize = 25;
+pub(super) const COLUMNS: usize = 80;
 /// A list of services ends after about this many characters.
 pub(super) const MAX_LIST_CHARS: usize = 60;
 /// The most messages of one rule in the brief report.
@@ -60,8 +63,12 @@ fn join(lines: impl IntoIterator<Item = String>) -> String {
     lines.into_iter().map(|line| line.replace('\n', " ") + "\n").collect()
 }
 
+pub(super) fn wrapped(sentences: impl IntoIterator<Item = String>) -> Vec<String> {
+    sentences.into_iter().flat_map(|sentence| crate::wrap::fill(&sentence, COLUMNS, 2)).collect()
+}
+
 impl Entry {
-    fn headline(&self) -> String {
+    pub(super) fn headline(&self) -> String {
         format!("{}[{}]: {}", self.level(), self.finding.id, self.message())
     }
 
@@ -204,6 +211,12 @@ fn fit(blocks: &[Block], max_lines: usize) -> (Vec<String>, bool) {
 }
 
 impl Report<'_> {
+    /// Scripts read the verdict from the first line, so that is not wrapped.
+    fn opening_lines(&self) -> Vec<String> {
+        let scope = self.scope().split_inclusive(". ").map(String::from).collect::<Vec<_>>();
+        [vec![self.verdict()], wrapped(scope), wrapped(self.remarks())].concat()
+    }
+
     /// What the patch brings to light.
     pub(super) fn revealed_note(&self) -> Option<String> {
         let follow_ups = self.follow_ups.iter().map(|(finding, _)| finding);
@@ -236,26 +249,22 @@ impl Report<'_> {
         blocks
     }
 
-    /// The verdict and the findings by harm, with repeats grouped, in at most 60 lines. Hardening takes one line,
+    /// The verdict, the findings by harm with repeats grouped, and the results, in about 60 lines. Hardening is only listed,
     /// unless it fails the drill.
     ///
     /// Control characters are not escaped.
     pub fn to_brief_text(&self) -> String {
-        let mut lines = [vec![self.verdict(), self.scope()], self.remarks()].concat();
+        let mut lines = self.opening_lines();
         let is_folded = |entry: &&Entry| entry.impact() == Impact::Hardening && !self.fails(entry);
         let (folded, ranked): (Vec<&Entry>, Vec<&Entry>) = self.ranked().into_iter().partition(is_folded);
         let hardening = by_rule(folded.iter().map(|entry| &entry.finding)).map(|list| format!("Hardening: {list}."));
-        let mut footer: Vec<String> =
-            [String::new()].into_iter().chain(hardening).chain(self.revealed_note()).collect();
+        let mut footer: Vec<String> = wrapped([String::new()].into_iter().chain(hardening).chain(self.revealed_note()));
         if self.passed() && !ranked.is_empty() {
             footer.push("--fail-on data,outage would fail this drill.".into());
         }
-        let (patched, assumptions) = (self.patched().len(), counted(self.merged_assumptions().len(), "assumption"));
-        if patched > 0 {
-            footer
-                .push(format!("--patch FILE writes the verified fixes for {} as a diff.", counted(patched, "finding")));
-        }
-        let space = MAX_LINES - lines.len() - footer.len() - 1;
+        let assumptions = counted(self.merged_assumptions().len(), "assumption");
+        let summary = self.summary_lines(true);
+        let space = MAX_LINES.saturating_sub(lines.len() + footer.len() + summary.len() + 2).max(MIN_FINDING_LINES);
         let mut groups = self.groups();
         groups.retain(|group| !is_folded(&group[0]));
         groups.iter_mut().for_each(|group| group.retain(|entry| !ranked.iter().any(|it| it.accounts_for(entry))));
@@ -265,9 +274,9 @@ impl Report<'_> {
             fit(&findings.chain(self.change_blocks()).collect::<Vec<_>>(), space)
         };
         let (body, is_whole) = Some(body(Layout::Block)).filter(|it| it.1).unwrap_or_else(|| body(Layout::OneLine));
-        let omitted = if is_whole { "" } else { "Some details are omitted. " };
-        footer.push(format!("{omitted}--verbose shows every finding, the measurements and {assumptions}."));
-        lines.extend(body.into_iter().chain(footer));
+        let omitted = if is_whole { "every finding" } else { "the omitted details" };
+        footer.push(format!("--verbose shows {omitted}, the measurements and {assumptions}."));
+        lines.extend([body, footer, vec![String::new()], summary].concat());
         join(lines)
     }
 
@@ -289,7 +298,7 @@ impl Report<'_> {
 
     /// The full report. Control characters are not escaped.
     pub fn to_text(&self) -> String {
-        let mut text = join([vec![self.verdict(), self.scope()], self.remarks(), vec![String::new()]].concat());
+        let mut text = join(self.opening_lines()) + "\n";
         text += &self.findings_text();
         text.extend(self.revealed_note().map(|note| note + "\n\n"));
         let mut section = |title: &str, lines: Vec<String>| {
@@ -309,6 +318,6 @@ impl Report<'_> {
             section(&title, aligned(&cells).lines().map(String::from).collect());
         }
         section("Assumptions", self.merged_assumptions().iter().map(|assumption| format!("- {assumption}")).collect());
-        text.trim_end().to_owned() + "\n"
+        text + &join(self.summary_lines(false))
     }
 }

@@ -52,6 +52,7 @@ mod verdict;
 
 pub(crate) use answer::evidence_only;
 pub(crate) use context::Command;
+pub(crate) use names::host_variable;
 pub(crate) use trial::{Abort, Sandbox};
 
 use super::subject::Subject;

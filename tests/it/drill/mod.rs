@@ -6,6 +6,7 @@ mod facts;
 mod images;
 mod records;
 mod releases;
+mod results;
 mod stand_ins;
 mod traffic;
 

@@ -1,6 +1,8 @@
 //! Disrupts generated stacks under `curl`, and compares everything that judges their clients with its status codes.
 //!
-//! `SWARMLAB_SERVING_CASES=FIRST..LAST` sets the seeds. It uses only released items, so it also compiles against earlier releases.
+//! `SWARMLAB_SERVING_CASES=FIRST..LAST` sets the seeds.
+
+mod layouts;
 
 use super::stacks::{SITE, Stack, pick};
 use crate::support::full_run;
@@ -8,7 +10,7 @@ use crate::support::sandbox::Sandbox;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use swarmlab::drill::{self, Drill, Experiment, Report};
-use swarmlab::engine::{Duration, Seed, Time};
+use swarmlab::engine::{Duration, Seed, Stream, Time};
 use swarmlab::i18n::Locale;
 use swarmlab::observe::WorldView;
 use swarmlab::predicate::{Condition, Verdict};
@@ -48,12 +50,12 @@ fn start(session: &mut Session, host: &str, line: &str) -> TerminalId {
     terminal
 }
 
-fn curl(session: &mut Session, node: &str, timeout: Duration) -> TerminalId {
+fn curl(session: &mut Session, site: &str, node: &str, timeout: Duration) -> TerminalId {
     let seconds = timeout.as_millis() as f64 / 1e3;
     start(
         session,
         ENTRY,
-        &format!("curl -s -m {seconds} -H 'Host: {SITE}' -o /dev/null -w '%{{http_code}}' http://{node}/"),
+        &format!("curl -s -m {seconds} -H 'Host: {site}' -o /dev/null -w '%{{http_code}}' http://{node}/"),
     )
 }
 
@@ -66,7 +68,7 @@ fn succeeded(session: &mut Session, terminal: TerminalId) -> bool {
 fn burst(session: &Session, delay: Duration, nodes: &[&str], count: usize) -> Vec<bool> {
     let mut copy = session.clone();
     pass(&mut copy, delay);
-    let terminals: Vec<_> = nodes.repeat(count).iter().map(|node| curl(&mut copy, node, SHORT_TIMEOUT)).collect();
+    let terminals: Vec<_> = nodes.repeat(count).iter().map(|node| curl(&mut copy, SITE, node, SHORT_TIMEOUT)).collect();
     pass(&mut copy, SHORT_TIMEOUT + INTERVAL);
     terminals.into_iter().map(|terminal| succeeded(&mut copy, terminal)).collect()
 }
@@ -218,14 +220,21 @@ impl Case<'_> {
     }
 
     /// Sends requests through the disruption, and returns the interval of each that failed.
-    fn failures(&self, mut session: Session, count: u64, moments: [u64; 3], tally: &mut Tally) -> Vec<Period> {
+    fn failures(
+        &self,
+        mut session: Session,
+        site: &str,
+        count: u64,
+        moments: &[u64],
+        tally: &mut Tally,
+    ) -> Vec<Period> {
         start(&mut session, "m1", self.disruption());
         let mut sent = Vec::new();
         for index in 0..count {
             if moments.contains(&index) {
                 tally.check_moment(&session);
             }
-            sent.push((session.world().now(), curl(&mut session, ENTRY, TIMEOUT)));
+            sent.push((session.world().now(), curl(&mut session, site, ENTRY, TIMEOUT)));
             pass(&mut session, INTERVAL);
         }
         pass(&mut session, TIMEOUT);
@@ -287,11 +296,9 @@ fn check_drill(report: &Value, row: &Value, failures: &[Period], end: Time, tall
     let ids: Vec<&str> = report["findings"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
     let claims_outage = ids.iter().any(|id| id.ends_with("-serving"));
     let keeps_failing = failures.last().is_some_and(|(_, to)| end - *to < Duration::from_secs(15));
-    let is_mentioned = !ids.is_empty() || report["caveats"].to_string().contains("every request failed");
-    let is_restart = ["engine-restart", "host-reboot"].iter().any(|kind| report["services"].to_string().contains(kind));
-    let agrees = (!stays_down || !ids.is_empty())
-        && (!claims_outage || keeps_failing)
-        && (is_mentioned || is_restart || total <= TOLERANCE);
+    let is_mentioned = report["results"].to_string().contains("down");
+    let agrees =
+        (!stays_down || !ids.is_empty()) && (!claims_outage || keeps_failing) && (is_mentioned || total <= TOLERANCE);
     tally.add("drill's findings", agrees, format!("{ids:?}, but {outages:?}"));
 }
 
@@ -306,18 +313,22 @@ fn prepare(stack: &Stack, managers: usize) -> Drill {
     Drill::prepare(&options, &read).unwrap_or_else(|error| panic!("{error}\n{}", stack.yaml))
 }
 
-/// Returns a description of the case.
-fn check(seed: u64, tally: &mut Tally) -> String {
-    let random = &mut Seed(seed).stream("serving", &0u8);
-    let stack = &Stack::draw(random);
-    let drill = prepare(stack, pick(random, &[1, 1, 3]));
+fn pick_experiment<'a>(drill: &'a Drill, random: &mut Stream) -> &'a Experiment {
     let kind = pick(random, &DISRUPTIONS);
     let alike = drill
         .experiments
         .iter()
         .filter(|it| it.name.replace("leader", "node").starts_with(kind) && !it.name.ends_with(ENTRY));
     let experiment = drill.experiments.iter().find(|it| it.fixed_seed().is_some());
-    let experiment = experiment.unwrap_or_else(|| pick(random, &Vec::from_iter(alike)));
+    experiment.unwrap_or_else(|| pick(random, &Vec::from_iter(alike)))
+}
+
+/// Returns a description of the case.
+fn check(seed: u64, tally: &mut Tally) -> String {
+    let random = &mut Seed(seed).stream("serving", &0u8);
+    let stack = &Stack::draw(random);
+    let drill = prepare(stack, pick(random, &[1, 1, 3]));
+    let experiment = pick_experiment(&drill, random);
     let scenario = drill.files()[&format!("{}.toml", experiment.name)].parse().unwrap();
     let case = Case { seed, stack, experiment, scenario };
     let mut report = Report::new(&drill);
@@ -338,7 +349,7 @@ fn check(seed: u64, tally: &mut Tally) -> String {
         let count = row["requests"].as_u64().unwrap() + 100;
         let length = INTERVAL * count as i64;
         let moments = [1 + random.below(25), 25 + random.below(75), 1 + random.below(count)];
-        let failures = case.failures(session, count, moments, tally);
+        let failures = case.failures(session, SITE, count, &moments, tally);
         check_drill(&report, row, &failures, Time::ZERO + settled + length, tally);
         case.check_loads(&failures, length, tally);
     }
@@ -348,7 +359,10 @@ fn check(seed: u64, tally: &mut Tally) -> String {
 #[test]
 #[ignore = "slow"]
 fn every_judge_agrees_with_plain_requests() {
-    let usual = if full_run() { "1..100" } else { "1..16" };
+    check_seeds(if full_run() { "1..100" } else { "1..16" }, check);
+}
+
+fn check_seeds(usual: &str, check: fn(u64, &mut Tally) -> String) {
     let seeds = std::env::var_os("SWARMLAB_SERVING_CASES").unwrap_or_else(|| usual.into());
     let (first, last) = seeds.to_str().and_then(|seeds| seeds.split_once("..")).expect("FIRST..LAST");
     let mut tally = Tally::default();

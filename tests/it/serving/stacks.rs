@@ -5,6 +5,9 @@ use swarmlab::engine::Stream;
 /// The `Host` header of every request.
 pub const SITE: &str = "shop.example.org";
 
+/// That of a second site, whose service is called `admin`.
+pub const OTHER_SITE: &str = "admin.example.org";
+
 pub fn pick<T: Copy>(random: &mut Stream, items: &[T]) -> T {
     items[random.below(items.len() as u64) as usize]
 }
@@ -50,6 +53,23 @@ const TRAEFIK: &str = "
     networks: [edge]
     volumes: ['/var/run/docker.sock:/var/run/docker.sock']
     deploy: { replicas: PROXIES, placement: { constraints: [node.role == manager] } }";
+
+const ADMIN: &str = "
+  admin:
+    image: httpd:2.4
+    networks: [edge]
+    deploy:
+      replicas: 2
+      update_config: { order: start-first, failure_action: rollback }
+      labels: [traefik.enable=true, 'traefik.http.routers.admin.rule=Host(`admin.example.org`)', traefik.http.services.admin.loadbalancer.server.port=80]";
+const CALLER: &str = "image: wordpress:6\n    environment: [WORDPRESS_DB_HOST=db]";
+const DATABASE: &str = "
+  db:
+    image: mariadb:11
+    environment: [MARIADB_ROOT_PASSWORD=a]
+    networks: [edge]
+    volumes: ['data:/var/lib/mysql']
+    deploy: { placement: { constraints: [node.hostname == w1] } }";
 
 /// Each replaces the first occurrence of a text, in the stacks that have it.
 const MISTAKES: [(&str, &str); 18] = [
@@ -116,6 +136,27 @@ services:
             _ => {}
         }
         stack
+    }
+
+    /// May add a second site, a database behind the application, and a bind mount in place of nginx's config.
+    pub fn extend(&mut self, random: &mut Stream) {
+        if self.front == "proxy" && random.below(3) > 0 {
+            self.yaml = self.yaml.replace("\nservices:", &format!("\nservices:{ADMIN}"));
+            self.site += &format!("server {{ server_name {OTHER_SITE}; location / {{ proxy_pass http://admin; }} }}\n");
+        }
+        let server = SERVERS.iter().rfind(|server| self.yaml.contains(&format!("app:\n    {server}\n    networks")));
+        if let Some(server) = server
+            && random.below(2) == 0
+        {
+            self.yaml = self.yaml.replacen(server, CALLER, 1);
+            self.yaml = self.yaml.replace("\nservices:", &format!("\nvolumes: {{ data: {{}} }}\nservices:{DATABASE}"));
+        }
+        if random.below(2) == 0 {
+            self.yaml = self
+                .yaml
+                .replace("configs: [{ source: site, target: ", "volumes: [{ type: bind, source: ./site.conf, target: ");
+            self.yaml = self.yaml.replace("configs: { site: { file: site.conf } }", "");
+        }
     }
 
     pub fn redirects(&self) -> bool {

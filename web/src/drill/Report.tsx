@@ -6,6 +6,7 @@ import { download } from "../transfer";
 import { Button } from "../ui/Button";
 import { Icon } from "../ui/Icon";
 import { Prose } from "../ui/Prose";
+import { Results } from "./Results";
 
 interface Actions {
   onLine(line: number): void;
@@ -23,11 +24,13 @@ export function ReportView({ result: { report, json, patch }, onFix, ...actions 
   const tone = !report.passed ? "failure" : report.groups.length || report.caveats.length ? "hint" : "success";
   return (
     <>
+      <Results grid={report.grid} />
       <div class={`callout ${tone}`} role="status" lang="en">
         <h2 id="verdict">
           <Icon name={tone === "success" ? "check" : "alert"} />
           {report.verdict}
         </h2>
+        {report.meaning && <p>{report.meaning}</p>}
         {[report.scope, ...report.caveats].map((text) => (
           <p key={text}>
             <Prose text={text} />

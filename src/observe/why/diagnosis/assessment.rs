@@ -8,7 +8,8 @@ use super::replicas::Replicas;
 use super::status::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
 use super::{
-    Question, command, failure, link, membership, network, node, ports, proxy, quorum, replicas, request, service,
+    Question, command, configuration, failure, link, membership, network, node, ports, proxy, quorum, replicas,
+    request, service,
 };
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -136,12 +137,30 @@ impl Entry {
     }
 }
 
-/// Why a request fails. The texts may quote commands.
+/// Why a request or a service fails. The texts may quote commands.
 pub(crate) struct Cause {
+    /// The message that states it, and the DNS name that it is about, if any.
+    pub(crate) id: &'static str,
+    pub(crate) name: Option<String>,
+    /// It only passes on the problem of something else.
+    pub(crate) is_indirect: bool,
     pub(crate) summary: Text,
     pub(crate) advice: Option<Text>,
     /// The failure rests on a guess about an image.
     pub(crate) is_guess: bool,
+}
+
+impl Cause {
+    fn of(finding: Finding) -> Self {
+        Self {
+            id: message_id(&finding.cause),
+            name: argument(&finding.cause, "name").map(Text::to_string),
+            is_indirect: finding.lead.is_some(),
+            summary: finding.summary(),
+            is_guess: finding.is_guess(),
+            advice: finding.advice,
+        }
+    }
 }
 
 /// The state of one swarm.
@@ -191,7 +210,24 @@ impl Assessment {
         let mut traces =
             [Prober::patient(world), Prober::new(world)].into_iter().filter_map(|prober| prober.trace(probe));
         let finding = traces.find_map(|traced| diagnose_probe(cx, &traced))?;
-        Some(Cause { summary: finding.summary(), is_guess: finding.is_guess(), advice: finding.advice })
+        Some(Cause::of(finding))
+    }
+
+    /// The errors and warnings about the settings of each service and about tasks that do not start, with its name.
+    /// `world` must be [restricted](World::only) to the swarm.
+    pub(crate) fn faults_of_services(world: &World, swarm: &Swarm) -> Vec<(String, Cause)> {
+        let question = Question { world, here: HostId(0), commands: &[], ufw: &[], lab: None };
+        let cx = &Context::new(&question, world, swarm);
+        let mut faults = Vec::new();
+        for own in cx.services() {
+            let mut findings: Vec<Finding> = configuration::RULES.iter().filter_map(|rule| rule(cx, own)).collect();
+            if !service::is_healthy(cx, own) {
+                findings.extend(service::reason(cx, own));
+            }
+            findings.retain(|finding| finding.severity <= Severity::Warning);
+            faults.extend(findings.into_iter().map(|finding| (own.name().to_string(), Cause::of(finding))));
+        }
+        faults
     }
 
     pub(super) fn new(cx: &Context<'_>) -> Self {

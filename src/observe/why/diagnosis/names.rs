@@ -210,7 +210,7 @@ pub(super) fn two_owners(cx: &Context<'_>, service: &Service) -> Option<Finding>
 }
 
 /// The name of a `NAME=VALUE` variable that holds an address or a URL, and the host in it.
-pub(super) fn host_variable(variable: &str) -> Option<(&str, &str)> {
+pub(crate) fn host_variable(variable: &str) -> Option<(&str, &str)> {
     let (key, value) = variable.split_once('=')?;
     let is_address = ["HOST", "HOSTNAME", "SERVER", "ADDR"].iter().any(|suffix| key.ends_with(suffix));
     let authority = value.split_once("://").map(|(_, rest)| rest).or(is_address.then_some(value))?;
