@@ -65,7 +65,7 @@ class Hook(Repository):
         run = functools.partial(subprocess.run, command, cwd=self.repository, env=self.env, text=True)
         passed = run(capture_output=True)
         self.assertEqual(passed.returncode, 0, passed.stdout + passed.stderr)
-        self.assertEqual((passed.stdout.count("skipped, because"), passed.stdout.count("Passed with")), (4, 2))
+        self.assertEqual((passed.stdout.count("skipped, because"), passed.stdout.count(":\nPassed with")), (4, 2))
         self.create(self.repository, {"deploy/stacks/db.yml": LOSES_DATA})
         blocked = run(capture_output=True)
         self.assertEqual(blocked.returncode, 1, blocked.stdout + blocked.stderr)

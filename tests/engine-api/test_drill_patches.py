@@ -121,6 +121,8 @@ class Patches(unittest.TestCase):
         self.assertIn("order: start-first", web)
 
     def test_services_that_share_a_volume_get_the_same_constraint(self):
-        services = self.patch({"stack.yml": (CASES / "advice-shared-volume.yml").read_text()})
+        # Two writers would each have a copy to merge, which a patch leaves to the user.
+        stack = (CASES / "advice-shared-volume.yml").read_text().replace(":/uploads", ":/uploads:ro", 1)
+        services = self.patch({"stack.yml": stack})
         app, worker = (re.findall(r"node\.\S+ == \S+", services[name]) for name in ("app", "worker"))
         self.assertEqual((len(app), app), (1, worker))
