@@ -91,7 +91,9 @@ impl Loader<'_> {
                 // Traefik serves no files, so whatever it mounts may be its settings.
                 let is_used = contents.name == "traefik"
                     || (contents.name == "nginx" && (is_within(&target, "/etc/nginx") || command.contains(&target)));
-                if !is_used || !is_relative(source, name, &path) {
+                // The stack file looks like settings, and a copy of it would carry its passwords into exports.
+                let holds_stack = is_within(&source.directory, &path);
+                if !is_used || holds_stack || !is_relative(source, name, &path) {
                     continue;
                 }
                 let Some(found) = self.settings_in(&path, &target) else { continue };

@@ -207,3 +207,20 @@ fn a_patch_passes_as_a_change_and_names_what_it_restarts() {
     sandbox.edit("unpinned.yml", "node.labels.app-db-data == true", "node.hostname == w1");
     assert_eq!(sandbox.run("drill unpinned.yml --from old.yml --fail-on data", "").status, Some(1));
 }
+
+#[test]
+fn a_proxy_that_mounts_the_project_does_not_export_the_stack_file() {
+    let sandbox = cases("project-mount");
+    let proxy = "{ image: 'traefik:v3.6.2', command: --providers.swarm, volumes: ['.:/etc/traefik'] }";
+    let db = "{ image: 'postgres:17', environment: [POSTGRES_PASSWORD=hunter2] }";
+    sandbox.write("site/stack.yml", &format!("services:\n  proxy: {proxy}\n  db: {db}\n"));
+    sandbox.run("drill site/stack.yml --managers 1 --workers 1 --seeds 1..1 --out out", "");
+    let mut paths = vec![sandbox.0.join("out")];
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(std::fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));
+        } else {
+            assert!(!String::from_utf8_lossy(&std::fs::read(&path).unwrap()).contains("hunter2"), "{path:?}");
+        }
+    }
+}
