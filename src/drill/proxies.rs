@@ -11,6 +11,7 @@ use super::stand_in::Part;
 use super::untested::{Reason, Untested};
 use crate::docker::compose::{Project, absolute};
 use crate::i18n::Text;
+use crate::session::folder::kinds::Role;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::engine::proxy::{is_proxy_name, is_web_server_name};
@@ -25,7 +26,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_FILES: usize = 100;
 /// Docker's limit for a config is just above this.
 const MAX_FILE_BYTES: usize = 500_000;
-const EXTENSIONS: &str = "conf inc template tmpl toml types yaml yml";
+const NGINX_EXTENSIONS: &str = "conf inc template tmpl types";
+const TRAEFIK_FILES: &str = "traefik.toml traefik.yaml traefik.yml";
 /// Words in the paths of a web server's files that define no route.
 const NOT_ROUTING: &str =
     "acme cache cert certificates certs crt dhparam htdocs html htpasswd key letsencrypt log logs pem ssl tls www";
@@ -55,10 +57,36 @@ impl Listing {
     }
 }
 
-/// Whether a file in a proxy's container holds settings. Certificates and password files must not be copied.
-fn holds_settings(path: &str) -> bool {
-    let extension = last_name(path).rsplit_once('.').map_or("", |(_, extension)| extension);
-    is_listed(extension, EXTENSIONS) || path.ends_with("_params") || path.contains("/sites-")
+/// A proxy whose configuration is simulated, with its command.
+enum Proxy {
+    Nginx(String),
+    Traefik(String),
+}
+
+impl Proxy {
+    fn may_use_mount(&self, target: &str) -> bool {
+        match self {
+            Self::Nginx(command) => is_within(target, "/etc/nginx") || command.contains(target),
+            // It serves no files.
+            Self::Traefik(_) => true,
+        }
+    }
+
+    /// Whether the simulation may read a file of the container. No other is copied, because exports include the copies.
+    fn may_read(&self, path: &str) -> bool {
+        let name = last_name(path);
+        let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
+        match self {
+            Self::Nginx(_) if name.starts_with('.') => false,
+            Self::Nginx(_) => {
+                is_listed(extension, NGINX_EXTENSIONS) || path.ends_with("_params") || path.contains("/sites-")
+            }
+            Self::Traefik(command) => {
+                let mut words = command.split([' ', '=']).skip_while(|word| !word.eq_ignore_ascii_case("--configfile"));
+                words.nth(1).is_some_and(|file| absolute("/", file) == path) || is_listed(name, TRAEFIK_FILES)
+            }
+        }
+    }
 }
 
 /// Whether the source of a bind mount belongs to the project. An absolute path means a file of the nodes.
@@ -80,6 +108,11 @@ impl Loader<'_> {
             let contents = self.catalogue.contents(&service.get("image").map(flatten).unwrap_or_default());
             let command =
                 ["entrypoint", "command"].map(|key| service.get(key).map(flatten).unwrap_or_default()).join(" ");
+            let proxy = match &*contents.name {
+                "nginx" => Proxy::Nginx(command),
+                "traefik" => Proxy::Traefik(command),
+                _ => continue,
+            };
             let Some(Value::Array(mounts)) = service.get_mut("volumes") else { continue };
             let mut files = BTreeMap::new();
             // An inner mount hides the files of an outer one.
@@ -88,15 +121,10 @@ impl Loader<'_> {
             for mount in binds {
                 let path = normalize_path(&flatten(&mount["source"]));
                 let target = normalize_path(&flatten(&mount["target"]));
-                // Traefik serves no files, so whatever it mounts may be its settings.
-                let is_used = contents.name == "traefik"
-                    || (contents.name == "nginx" && (is_within(&target, "/etc/nginx") || command.contains(&target)));
-                // The stack file looks like settings, and a copy of it would carry its passwords into exports.
-                let holds_stack = is_within(&source.directory, &path);
-                if !is_used || holds_stack || !is_relative(source, name, &path) {
+                if !proxy.may_use_mount(&target) || !is_relative(source, name, &path) {
                     continue;
                 }
-                let Some(found) = self.settings_in(&path, &target) else { continue };
+                let Some(found) = self.settings_in(&proxy, &path, &target) else { continue };
                 let shown = simulated_path(&path, &source.directory);
                 self.assume(format!("bind mount source {shown} is on every node, with the content that it has here"));
                 if found.contains_key(&target) {
@@ -123,14 +151,14 @@ impl Loader<'_> {
 
     /// A name and the real path for each file of settings in a mount, by its path in the container. `None` if there is none
     /// or one cannot be copied, because a part of a configuration would be judged wrongly.
-    fn settings_in(&mut self, source: &str, target: &str) -> Option<BTreeMap<String, (String, String)>> {
+    fn settings_in(&mut self, proxy: &Proxy, source: &str, target: &str) -> Option<BTreeMap<String, (String, String)>> {
         let inside = self.options.listing.files_in(source);
         let mut paths: Vec<_> =
             inside.iter().map(|name| (format!("{target}/{name}"), format!("{source}/{name}"))).collect();
         if paths.is_empty() {
             paths.push((target.to_owned(), source.to_owned()));
         }
-        paths.retain(|(target, _)| holds_settings(target));
+        paths.retain(|(target, _)| proxy.may_read(target));
         if paths.is_empty() || paths.len() > MAX_FILES {
             return None;
         }
@@ -138,6 +166,10 @@ impl Loader<'_> {
         for (target, path) in paths {
             let content =
                 (self.read)(&path).ok().filter(|it| it.len() <= MAX_FILE_BYTES && !may_hold_key(&path, it))?;
+            // A stack file may be called `traefik.yml`, and only its redacted form may be exported.
+            if Role::of(&path, &content) == Some(Role::Stack) {
+                return None;
+            }
             // Docker rejects an empty config, and a change to the content of a config.
             if !content.is_empty() {
                 files.insert(

@@ -13,6 +13,7 @@ pub(super) enum Reason {
     DockerProvider,
     Rule,
     Tls,
+    Spelling,
     UnknownValue,
     Unpublished,
     Removed,
@@ -43,9 +44,11 @@ impl Reason {
             Self::NoRoutes | Self::ExternalBackend => "Give the drill the backends' stack file too.",
             Self::Configuration => {
                 "Use the official nginx or Traefik image, with its settings in a config or in a relative bind mount whose source exists. For \
-                 another proxy or Traefik's file provider, list the backends in the image key `calls` of --cluster."
+                 another proxy or Traefik's file provider, list the backends in the image key `calls` of `swarmlab drill --cluster`."
             }
-            Self::Rule | Self::Tls | Self::Unpublished => "Deploy the stack in a lab, and try the route with `curl`.",
+            Self::Rule | Self::Tls | Self::Spelling | Self::Unpublished => {
+                "Deploy the stack in a lab, and try the route with `curl`."
+            }
             Self::DockerProvider => "It finds only tasks on its own node; use the Swarm provider and `deploy.labels`.",
             Self::UnknownValue => "Export the variable, or write its value into the file.",
             Self::NoProxy => "If the proxy is in another stack, give the drill that file too.",
@@ -64,6 +67,7 @@ impl Reason {
                 "the Docker provider of Traefik is simulated only with a local socket and port labels"
             }
             Self::Tls => "the proxy uses HTTPS to its backend, which is only assumed to support that",
+            Self::Spelling => "a host or a path with special characters gets no requests during disruptions",
             Self::Rule => "the rule needs more than a host and a path",
             Self::UnknownValue => "the route depends on a variable that is unset or confidential",
             Self::Unpublished => "the proxy publishes no port",
@@ -107,6 +111,9 @@ pub(super) fn of_deployment(
     for check in checks {
         if let Verdict::Untested(reason) = check.verdict {
             untested.insert(Untested::route(reason, check));
+        }
+        if matches!(check.verdict, Verdict::Served) && !check.is_internal && check.traffic.is_none() {
+            untested.insert(Untested::route(Reason::Spelling, check));
         }
     }
     for service in profiles.iter().map(|profile| &profile.service) {

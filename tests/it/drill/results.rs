@@ -224,3 +224,41 @@ fn a_proxy_that_mounts_the_project_does_not_export_the_stack_file() {
         }
     }
 }
+
+#[test]
+fn an_export_has_only_the_mounted_files_that_the_proxy_reads() {
+    for (index, mount) in [".:/etc/traefik", "./conf:/etc/traefik"].into_iter().enumerate() {
+        let sandbox = Sandbox::empty(&format!("drill-results-export-{index}"));
+        let stack = format!(
+            "services:
+  proxy: {{ image: 'traefik:v3.6.2', ports: ['80:80'], volumes: ['{mount}'] }}
+  db: {{ image: 'postgres:17', environment: [POSTGRES_PASSWORD=hunter2] }}"
+        );
+        sandbox.write("traefik.yml", &stack);
+        sandbox.write("conf/traefik.yml", "entryPoints: { marker: { address: ':80' } }");
+        sandbox.write("conf/other.yml", &stack);
+        sandbox.write("conf/app.toml", "login = 'hunter2'");
+        sandbox.run(&format!("drill traefik.yml {ONE_HOST} --seeds 1..1 --out out"), "");
+        let exported = text_below(&sandbox.0.join("out"));
+        assert!(exported.contains("postgres") && !exported.contains("hunter2"), "{exported}");
+        assert_eq!(exported.contains("marker"), index == 1);
+    }
+}
+
+fn text_below(path: &std::path::Path) -> String {
+    match std::fs::read_dir(path) {
+        Ok(entries) => entries.map(|entry| text_below(&entry.unwrap().path())).collect(),
+        Err(_) => std::fs::read_to_string(path).unwrap(),
+    }
+}
+
+#[test]
+fn a_route_that_gets_no_traffic_is_not_tested() {
+    let stack = "services:
+  proxy: { image: nginx, ports: ['80:80'], configs: [{ source: site, target: /etc/nginx/conf.d/default.conf }] }
+  app: { image: httpd }
+configs: { site: { file: site.conf } }";
+    let site = "server { listen 80; location /a+b/ { proxy_pass http://app/; } }";
+    let report = run(&prepare(&[("stack.yml", stack), ("site.conf", site)]), "none");
+    assert_eq!(report["not_tested"][0]["route"], "port 80 for /a+b/", "{report:#}");
+}
