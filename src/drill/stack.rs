@@ -189,8 +189,9 @@ impl<'a> Loader<'a> {
             is_guessed && classifier.may_hold_data(mount, volumes.get(&mount.source))
         };
         let other_mounts = mounts.iter().filter(is_excluded).map(|mount| mount.target.clone()).collect();
-        let in_memory =
-            mounts.iter().filter(|it| volumes.get(&it.source).is_some_and(|it| it.storage == Storage::Memory));
+        let in_memory = mounts
+            .iter()
+            .filter(|it| it.kind == "tmpfs" || volumes.get(&it.source).is_some_and(|it| it.storage == Storage::Memory));
         let is_store = role.exclusive || (contents.server.replicable && !settings.names_backend());
 
         let list = |key: &str| original.get(key).and_then(Value::as_array).into_iter().flatten();

@@ -82,11 +82,22 @@ fn unused_volume(service: &Service, store: &Store) -> Option<Finding> {
     Some(Finding { declaration: Some(KEEPS_ELSEWHERE.into()), ..finding })
 }
 
+/// The target of the innermost mount around a path, if that is a tmpfs.
+fn memory_mount(service: &Service, path: &str) -> Option<String> {
+    let targets = service.spec.task_template.container_spec.mounts.iter().map(|mount| normalize_path(&mount.target));
+    let innermost = targets.filter(|target| is_within(path, target)).max_by_key(String::len)?;
+    service.memory_volumes.contains(&innermost).then_some(innermost)
+}
+
 fn unmounted_sqlite(service: &Service, SqliteFile { variable, path }: &SqliteFile) -> Option<Finding> {
     let mut mounts = service.spec.task_template.container_spec.mounts.iter().filter(|mount| !is_anonymous(mount));
     let may_be_mounted = match path {
-        Some(path) => mounts.any(|mount| is_within(path, &normalize_path(&mount.target))),
-        None => mounts.any(|mount| !mount.read_only),
+        Some(path) => {
+            memory_mount(service, path).is_none() && mounts.any(|mount| is_within(path, &normalize_path(&mount.target)))
+        }
+        None => {
+            mounts.any(|mount| !mount.read_only && !service.memory_volumes.contains(&normalize_path(&mount.target)))
+        }
     };
     if may_be_mounted {
         return None;
@@ -143,14 +154,13 @@ fn not_persisted(service: &Service, contents: &Contents, store: &Store) -> Optio
 
 fn unmounted_folder(service: &Service, contents: &Contents, folder: &DataFolder) -> Option<Finding> {
     let DataFolder { path, place } = folder;
-    if let Some(target) = service.memory_volumes.iter().find(|target| is_within(path, target)) {
-        let message = format!("loses its data whenever its task is replaced: the volume at {target} is a tmpfs");
+    if let Some(target) = memory_mount(service, path) {
+        let message = format!("loses its data whenever its task is replaced: the mount at {target} is a tmpfs");
         let fix = "back up the data, and use a volume on disk".into();
         return Some(Finding::new("data-not-persisted", service, message).with_hint("volumes", fix));
     }
     let mounts = service.spec.task_template.container_spec.mounts.iter();
-    let targets: Vec<String> =
-        mounts.filter(|it| !it.source.is_empty() || it.kind == "tmpfs").map(|it| normalize_path(&it.target)).collect();
+    let targets: Vec<String> = mounts.filter(|it| !it.source.is_empty()).map(|it| normalize_path(&it.target)).collect();
     // The image's anonymous volume hides a part of any mount above it.
     let anonymous = contents.volumes.iter().find(|volume| is_within(path, volume));
     let is_hidden = |target: &String| anonymous.is_some_and(|volume| !is_within(target, volume));

@@ -170,7 +170,10 @@ impl Report<'_> {
             _ => format!("no error and no {} finding", impacts.join(" or ")),
         };
         let allowed = match (self.max_outage, self.strict || self.fail_on.contains(&Impact::Data)) {
-            (Some(limit), _) => format!("outages of up to {limit}"),
+            (Some(limit), true) => format!("outages of up to {limit}, and longer ones when the quorum is lost"),
+            (Some(limit), false) => {
+                format!("lost data, outages of up to {limit}, and longer ones when the quorum is lost")
+            }
             (None, true) => "some outages".into(),
             (None, false) => "outages and lost data".into(),
         };

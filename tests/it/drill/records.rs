@@ -160,6 +160,34 @@ volumes: { one: {}, two: {}, memory: { driver_opts: { type: tmpfs, device: tmpfs
 }
 
 #[test]
+#[ignore = "slow"]
+fn the_table_and_why_agree_on_lost_data_for_each_pair_of_mounts() {
+    let mounts = [
+        "",
+        "{ type: tmpfs, target: PATH },",
+        "'memory:PATH',",
+        "'PATH',",
+        "{ type: volume, source: DISK, target: PATH },",
+    ];
+    for (outer, inner) in mounts.iter().flat_map(|outer| mounts.map(|inner| (outer, inner))) {
+        let outer = outer.replace("PATH", "/data").replace("DISK", "one");
+        let inner = inner.replace("PATH", "/data/db").replace("DISK", "two");
+        let stack = format!(
+            "services:
+  right: {{ image: mongo, volumes: [{outer} {inner}], deploy: {{ placement: {{ constraints: [node.role == manager] }} }} }}
+  wrong: {{ image: nginx }}
+  none: {{ image: nginx }}
+volumes: {{ one: {{}}, two: {{}}, memory: {{ driver_opts: {{ type: tmpfs, device: tmpfs }} }} }}"
+        );
+        let is_lost = !inner.contains("two");
+        assert_eq!(report(&stack, "update")["results"].to_string().contains("data-lost"), is_lost, "{stack}");
+        let lab = lab_after_replacement(&stack, "/tmp");
+        let facts = format!("{:?}", lab.session().diagnose("app_right").unwrap().facts());
+        assert_eq!(facts.contains("cause_data_lost"), is_lost, "{stack}");
+    }
+}
+
+#[test]
 fn a_derived_image_gets_the_findings_of_its_base() {
     assert_findings(case!("wrong-folder.yml"), "none", &["db data-not-persisted"]);
     let refused =
