@@ -91,6 +91,7 @@ cause_health_no_program = The health check of { $name } runs { $program }, which
 cause_health_timeout = The health check of { $name } takes longer than its timeout of { $timeout }, so Swarm stops each task as unhealthy.
 cause_health_too_early = { $name } needs { $needed } to start, but its health check gives up sooner, so Swarm stops each task as unhealthy. The start period is too short.
 cause_health_wrong_port = The health check of { $name } connects to port { $port }, but inside the container the server listens on { $ports }, so Swarm stops each task as unhealthy.
+cause_unhealthy_without_callee = Swarm stopped a task of { $name } because its health check failed while { $callee }, which it calls, was not running.
 cause_unhealthy_output = Swarm stops the tasks of { $name } because their health check fails: { $output }
 cause_unhealthy = Swarm stops the tasks of { $name } as unhealthy because their health check keeps failing (retries: { $count }).
 next_secret_owner = Set `uid` or `mode` where the service lists the secret or config.

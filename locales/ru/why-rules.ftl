@@ -91,6 +91,7 @@ cause_health_no_program = Health check { $name } вызывает { $program }, 
 cause_health_timeout = Health check { $name } не укладывается в тайм-аут { $timeout }, поэтому Swarm останавливает задачи как unhealthy.
 cause_health_too_early = { $name } запускается за { $needed }, но health check сдаётся раньше, и Swarm останавливает задачи как unhealthy. Start period слишком короткий.
 cause_health_wrong_port = Health check { $name } подключается к порту { $port }, а в контейнере сервер слушает { $ports }, поэтому Swarm останавливает задачи как unhealthy.
+cause_unhealthy_without_callee = Swarm остановил задачу { $name }: health check не проходил, пока не работал нужный ей сервис { $callee }.
 cause_unhealthy_output = Swarm останавливает задачи { $name }, потому что не проходит health check: { $output }
 cause_unhealthy = Swarm останавливает задачи { $name } как unhealthy: health check раз за разом не проходит (попыток: { $count }).
 next_secret_owner = Задайте `uid` или `mode` там, где сервис подключает секрет или конфигурацию.

@@ -10,6 +10,7 @@ use crate::observe::reach::readable;
 use crate::observe::words::docker_name_of;
 use crate::swarm::daemon::engine::{Container, ContainerState, Gap, Refusal};
 use crate::swarm::object::{RestartCondition, Service};
+use crate::swarm::requests::programs::Url;
 
 /// Number of log lines that are quoted.
 const LOG_LINES: usize = 5;
@@ -18,6 +19,7 @@ const AT_ONCE: Duration = Duration::from_secs(2);
 
 const RULES: &[Rule] = &[
     out_of_memory,
+    unhealthy_without_callee,
     unhealthy,
     required_variable,
     refused_start,
@@ -119,6 +121,31 @@ pub(super) fn with_probe(finding: Finding, container: &Container) -> Finding {
     let test = container.health.as_ref().map(|health| health.check().test.get(1..).unwrap_or_default().join(" "));
     let output = probe_output(container).unwrap_or_default().lines().take(LOG_LINES);
     finding.quote(t!(evidence_health_check), test).quote(t!(evidence_health_output), output)
+}
+
+/// The service whose absence made a container fail its health check: the container calls it, answered with a server error or
+/// not at all, and none of that service's containers has been running since before those checks.
+pub(super) fn absent_callee<'a>(cx: &Context<'a>, container: &Container) -> Option<&'a Service> {
+    let health = container.health.as_ref().filter(|_| failure::is_unhealthy(container))?;
+    let output = probe_output(container)?;
+    let is_server_error = output.split_whitespace().any(|word| matches!(word, "500" | "502" | "503" | "504"));
+    if !is_server_error && !health.log().last()?.timed_out {
+        return None;
+    }
+    let last_check = container.started_at? + failure::lifetime(container)? - health.check().interval;
+    let hosts = Vec::from_iter(container.behaviour.calls.iter().map(|url| Url::parse(url).host));
+    let caller =
+        cx.services().find(|service| container.task().is_some_and(|task| task.service_name == *service.name()))?;
+    let mut callees =
+        cx.services().filter(|service| hosts.iter().any(|host| names::is_visible(cx, caller, service, host)));
+    callees.find(|service| cx.running(service).iter().all(|(_, other)| other.started_at > Some(last_check)))
+}
+
+fn unhealthy_without_callee(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
+    let container = failure.container?;
+    let callee = absent_callee(cx, container)?.name();
+    let finding = Finding::error(t!(cause_unhealthy_without_callee, name = failure.name, callee));
+    Some(with_probe(finding, container).run(format!("why {callee}")))
 }
 
 fn unhealthy(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

@@ -53,6 +53,10 @@ pub(super) fn restart_loop(cx: &Context<'_>, service: &Service, task: &Task, old
     if old.behaviour != new.behaviour || (failure::is_unhealthy(old) && !has_passed(cx, previous, old)) {
         return None;
     }
+    // The new task has passed its check, so that outage is over.
+    if exit::absent_callee(cx, old).is_some() {
+        return None;
+    }
     let earlier = ended.filter_map(|(_, old)| failure::lifetime(old)).max();
     let lifetime = failure::lifetime(old)?;
     // Lifetimes vary, for example with the phase of a health check.

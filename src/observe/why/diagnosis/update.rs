@@ -52,6 +52,7 @@ pub(super) fn after_monitor(cx: &Context<'_>, service: &Service, task: &Task, fi
     let is_old_failure = |old: &Task| rollout::is_outdated(old, service) && old.status.state == TaskState::Failed;
     let applies = is_complete
         && has_changed
+        && !finding.is("cause_unhealthy_without_callee")
         && finding.severity == Severity::Error
         && config.max_failure_ratio_bits == 0
         && !rollout::is_outdated(task, service)
