@@ -88,7 +88,7 @@ pub(super) fn read(
                         if described == (Contents { has_stated_stop: true, ..Contents::default() }) => {}
                     (Some(_), None) => file.problem(
                         Problem::new(at, "a lesson can describe an image's behaviour, but not its contents")
-                            .help("use a built-in image, or `docker build`; see `swarmlab docs images`"),
+                            .help("use a built-in image, `docker build`, or `image` in the prelude; see `swarmlab docs images`"),
                     ),
                     (None, _) => {}
                 }

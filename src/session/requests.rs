@@ -96,11 +96,16 @@ impl Session {
         self.world.env.asking.describe(number, request.clone(), details.clone());
     }
 
-    /// Applies the CPU keys of an `image` command, which the parser has validated.
-    pub(super) fn set_cpu_keys(&mut self, verb: &Verb, keys: &[(String, String)]) {
+    /// Applies the CPU keys and `listens_after` of an `image` command, which the parser has validated.
+    pub(super) fn set_server_keys(&mut self, verb: &Verb, keys: &[(String, String)]) {
         if let Verb::Image { image, .. } = verb {
             let catalogue = Arc::make_mut(&mut self.world.env.catalogue);
-            catalogue.edit_cpu(image, |profile| keys.iter().for_each(|(key, value)| _ = profile.set(key, value)));
+            for (key, value) in keys {
+                catalogue.edit_server(image, |server| match key.as_str() {
+                    "listens_after" => server.listens_after = value.parse().unwrap_or_default(),
+                    _ => _ = server.cpu.set(key, value),
+                });
+            }
         }
     }
 

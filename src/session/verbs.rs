@@ -39,7 +39,7 @@ impl Session {
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
             Ok(LabCommand::Image(verb, keys)) => {
-                self.verb(id, &verb, text).inspect(|_| self.set_cpu_keys(&verb, &keys))
+                self.verb(id, &verb, text).inspect(|_| self.set_server_keys(&verb, &keys))
             }
             Ok(LabCommand::Background(command)) => return self.run_background(id, &command),
             Ok(LabCommand::Ssh(destination)) => return ssh::run(&mut Context::new(self, id), &[&destination], None),

@@ -324,11 +324,11 @@ impl Catalogue {
         })
     }
 
-    /// Changes the CPU keys of an image's future containers.
-    pub(crate) fn edit_cpu(&mut self, reference: &str, edit: impl FnOnce(&mut CpuProfile)) {
+    /// Changes the server of an image's future containers.
+    pub(crate) fn edit_server(&mut self, reference: &str, edit: impl FnOnce(&mut contents::ServerTraits)) {
         let described = self.described_contents(reference);
         let mut contents = described.map(|[written, _]| Contents::clone(written)).unwrap_or_default();
-        edit(&mut contents.server.cpu);
+        edit(&mut contents.server);
         self.add_contents(familiar(without_digest(reference)), contents);
     }
 

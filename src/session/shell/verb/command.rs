@@ -15,7 +15,7 @@ pub(crate) enum LabCommand {
     Request(Verb, RequestOptions),
     /// `load ... &`, `load` or `load stop`.
     Background(BackgroundCommand),
-    /// `image` with CPU keys and their valid values, which [`super::ImageChange`] lacks.
+    /// `image` with CPU keys or `listens_after`, and their valid values, which [`super::ImageChange`] lacks.
     Image(Verb, Vec<(String, String)>),
     /// `ssh HOST` without options or a command.
     Ssh(String),

@@ -190,7 +190,7 @@ const FLAGS: [(&str, ImageChange); 7] = [
 impl Reader<'_> {
     pub(super) fn image(&mut self) -> ParseResult<LabCommand> {
         let image = self.task("an image")?;
-        let (mut changes, mut cpu_keys) = (Vec::new(), Vec::new());
+        let (mut changes, mut server_keys) = (Vec::new(), Vec::new());
         let (mut exits, mut after): (Option<Option<u8>>, Option<Duration>) = (None, None);
         let mut keys = KEYS.to_vec();
         keys.extend(Definition::default().fields().iter().map(|(key, _)| *key));
@@ -207,13 +207,17 @@ impl Reader<'_> {
                     let help = "write it like `cpu=10ms`, `cpu=uniform(5ms,15ms)`, `cpu_idle=0.5` or `concurrency=8`";
                     self.error(span, format!("invalid `{key}`: {reason}")).help(help)
                 })?;
-                cpu_keys.push((key, value));
+                server_keys.push((key, value));
                 continue;
             }
             match key.as_str() {
                 "exits" if value == "never" => exits = Some(None),
                 "exits" => exits = Some(Some(self.status(&value, span)?)),
                 "after" | "crash_after" => after = Some(self.duration(&value, span, true)?),
+                "listens_after" => {
+                    let delay = self.duration(&value, span, true)?;
+                    server_keys.push((key, delay.to_string()));
+                }
                 "lacks" => changes.extend(value.split(',').map(|program| ImageChange::Lacks(program.to_owned()))),
                 "slow" => changes.push(self.image_change("pull", &value, span)?),
                 _ => changes.push(self.image_change(&key, &value, span)?),
@@ -231,7 +235,7 @@ impl Reader<'_> {
             (None, None) => {}
         }
         let verb = Verb::Image { image, changes };
-        Ok(if cpu_keys.is_empty() { LabCommand::Verb(verb) } else { LabCommand::Image(verb, cpu_keys) })
+        Ok(if server_keys.is_empty() { LabCommand::Verb(verb) } else { LabCommand::Image(verb, server_keys) })
     }
 
     /// Parses a value according to its type in the schema.

@@ -83,6 +83,12 @@ impl Engine {
         if let Some(profile) = catalogue.cpu_profile(reference).filter(|profile| **profile != contents.server.cpu) {
             Arc::make_mut(&mut contents).server.cpu = profile.clone();
         }
+        if let Some([written, _]) = catalogue.described_contents(reference)
+            && self.rules.image_facts_apply
+            && written.server.listens_after > contents.server.listens_after
+        {
+            Arc::make_mut(&mut contents).server.listens_after = written.server.listens_after;
+        }
         if catalogue.has_stated_stop(reference) {
             Arc::make_mut(&mut contents).has_stated_stop = true;
         }
