@@ -75,6 +75,27 @@ impl<'a> Difference<'a> {
         self.keys.len() + usize::from(self.host.is_some())
     }
 
+    /// Whether the typed command has done the job of the expected one in another way, or a part of it. `now` is the present.
+    pub(super) fn is_progress(&self, now: &Player) -> bool {
+        let Some(step) = now.guide.flow.step().filter(|_| self.typed.succeeded()) else {
+            return false;
+        };
+        let mut texts = step.solution.iter().map(|line| now.guide.text(&now.timeline, line));
+        let Some(index) = texts.position(|text| text.contains(&self.expected.text)) else { return false };
+        let mut player = Player::branch(&now.guide, &now.timeline);
+        player.play(&step.solution[index + 1..]);
+        player.phase() == Phase::Done || (self.is_partial_update() && now.find_route().is_some())
+    }
+
+    /// Whether it has some of the flags of an update and no other, so that a further update can add the rest.
+    fn is_partial_update(&self) -> bool {
+        let mut wanted = self.expected.arguments.iter().flat_map(Arguments::keys);
+        self.expected.name.ends_with(" update")
+            && self.keys.iter().all(|key| !self.given.contains_key(key))
+            && wanted
+                .any(|key| !matches!(key.as_str(), OPERANDS | "--quiet" | "--detach") && self.given.contains_key(key))
+    }
+
     /// Describes the differences with which the step's solution fails. `restart` gives the step at its start.
     pub(super) fn reasons(&self, restart: impl FnOnce() -> Option<Player>) -> Vec<Text> {
         let host = self.typed.host.to_string();

@@ -50,7 +50,10 @@ impl LessonPresenter {
             } else if !step.challenge
                 && let Some(difference) = difference
             {
-                differences.extend(difference.reasons(|| self.restarted(timeline)));
+                let reasons = difference.reasons(|| self.restarted(timeline));
+                if !reasons.is_empty() && !difference.is_progress(&Player::branch(&self.guide, timeline)) {
+                    differences.extend(reasons);
+                }
             }
         }
         differences.dedup_by_key(|text| text.render(self.locale));
