@@ -1,4 +1,5 @@
-# Builds the web site for the Pages and Release workflows.
+# Builds the web site for the Pages and Release workflows. A fork may have its own course, so the browser tests, which
+# need the built-in one, run in the Checks workflow instead.
 name: Site
 
 on:
@@ -15,15 +16,12 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 22
-      - name: Build and test
-        env:
-          CHROMIUM: google-chrome
+      - name: Check the course and build
         run: |
           rustup toolchain install stable --target wasm32-unknown-unknown --no-self-update
           cargo install --locked mdbook@0.5.2
-          cargo build --locked
+          cargo run --locked --release -- check lessons
           web/build
-          SWARMLAB=$PWD/target/debug/swarmlab npm test --prefix web
       - name: Package
         run: |
           mv web/dist swarmlab-web

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, extname, join, relative, resolve } from "node:path";
+import { buildSync } from "esbuild";
 
 const CONTENTS = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs", "images"];
 const LINK = /\[([^\]]+)\]\(([^):# ]+)(#[^) ]+)?\)/g;
@@ -36,6 +37,18 @@ function withSiteLinks(root: string, page: string): string {
     if (!existsSync(join("..", path))) return link;
     return label.includes(basename(path)) ? label : `${label} (\`${path}\`)`;
   });
+}
+
+/** These guides begin with a command of the binary, so the site first offers its own way to start. */
+const STARTS: Record<string, [label: string, address: string]> = {
+  "docs/getting-started.md": ["Open the sandbox", "#sandbox"],
+  "docs/learning.md": ["Open lesson 1", "#lesson=1"],
+};
+
+function withStart(page: string, text: string): string {
+  const [label, address] = STARTS[page] ?? [];
+  if (!label) return text;
+  return text.replace("\n\n", `\n\n> [${label}](../../index.html${address}) to follow this page in your browser.\n\n`);
 }
 
 /** Leads from a page to the site's start page. */
@@ -87,9 +100,11 @@ export function buildManual(): [name: string, path: string][] {
   const root = join(book, "src");
   try {
     cpSync("book.toml", join(book, "book.toml"));
+    buildSync({ entryPoints: ["src/copyCommands.ts"], outfile: join(book, "copy-commands.js"), bundle: true });
     for (const name of CONTENTS) cpSync(join("..", name), join(root, name), { recursive: true });
     writeFileSync(join(root, SCENARIO_PAGE), `# Scenario keys\n\n~~~toml\n${read(join(root, SCENARIO_KEYS))}~~~\n`);
-    for (const page of pagesIn(root, "")) writeFileSync(join(root, page), withSiteLinks(root, page) + footer(page));
+    for (const page of pagesIn(root, ""))
+      writeFileSync(join(root, page), withStart(page, withSiteLinks(root, page)) + footer(page));
     packExample(root);
     writeFileSync(join(root, "SUMMARY.md"), tableOfContents(root));
     execFileSync("mdbook", ["build", book, "--dest-dir", resolve("dist/manual")], { stdio: "inherit" });

@@ -16,9 +16,8 @@ export interface Reference {
   href: string;
 }
 
-/** Without a name, this is the first page. An unknown name is searched for. */
-export function manualPage(name?: string): string {
-  if (!name) return CONTENTS;
+/** An unknown name is searched for. */
+export function manualPage(name = "browser"): string {
   return PAGES.get(name) ?? `${CONTENTS}?search=${encodeURIComponent(name)}`;
 }
 

@@ -30,7 +30,8 @@ test("the site has every page of the manual, and no broken link", () => {
       if (url.protocol !== "file:") continue;
       const path = fileURLToPath(url);
       const exists = path.startsWith(SITE) && existsSync(path);
-      const anchor = url.hash && `id="${decodeURIComponent(url.hash.slice(1))}"`;
+      // The lab reads its own addresses.
+      const anchor = path === `${SITE}/index.html` ? "" : url.hash && `id="${decodeURIComponent(url.hash.slice(1))}"`;
       if (!exists || !readFileSync(path, "utf8").includes(anchor)) broken.push(`${page}: ${link}`);
     }
   }
@@ -50,12 +51,26 @@ test("the start page leads to the manual without downloading it, and the manual 
 
   const manual = await follow(page.getByRole("link", { name: "Manual" }));
   await manual.waitForLoadState();
+  await expect(manual.locator("main h1")).toHaveText(titleOf("browser"));
   await manual.getByRole("button", { name: /search/i }).click();
   await manual.getByRole("searchbox").pressSequentially("recover quorum loss");
   await manual.locator("a[href*='recovery.html?highlight']").first().click();
   await expect(manual.locator("main h1")).toHaveText(titleOf("recovery"));
   await manual.getByRole("link", { name: "Open the lab" }).click();
   await expect(manual.locator(".hero-start")).toBeVisible();
+});
+
+test("the tutorial leads to a sandbox, and its copy button copies only commands", async ({ page }) => {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.goto("manual/docs/getting-started.html");
+  const block = page.locator("main pre").first();
+  const lines = (await block.locator("code").innerText()).split("\n");
+  await block.hover();
+  await block.locator(".clip-button").click();
+  const commands = lines.filter((line) => line.startsWith("$ ")).map((line) => line.slice(2));
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(commands.join("\n"));
+  await page.getByRole("link", { name: "Open the sandbox" }).click();
+  await expect(page.locator("#prompt")).toBeVisible();
 });
 
 test("the example project can be downloaded from the manual", async ({ page }) => {
