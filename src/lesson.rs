@@ -62,7 +62,7 @@ pub use input::other_layout;
 pub use line::Line;
 pub use notice::Notice;
 pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, is_error_output, letter, outcomes, wrap};
-pub(crate) use presenter::{PANEL_WIDTH, Panel, field_labels, is_hidden_output};
+pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, field_labels, is_hidden_output};
 #[cfg(feature = "native")]
 pub(crate) use read::has_fading_guidance;
 pub use replay::{Claim, Follower};

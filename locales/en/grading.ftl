@@ -86,3 +86,13 @@ grade_unaided = Challenges solved unaided
 grade_unaided_short = { $unaided }/{ $total } unaided
 grade_export_unaided = Only the challenges that were solved unaided count, with one point each.
 grade_export_no_challenges = it has no challenges
+
+## Trials
+
+grade_trial = Trial
+grade_trial_failed = failed
+grade_trials_passed = Trials passed: { $passed } of { $total }.
+grade_trials_not_run = The trials did not run, because the step's other conditions did not hold at the end, or not for long enough.
+grade_deploy_failed = The last deployment failed: { $error }
+grade_file_deployed = `{ $name }`, as it was last deployed
+grade_file_rejected = `{ $name }`, whose deployment failed

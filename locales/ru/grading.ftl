@@ -86,3 +86,13 @@ grade_unaided = Заданий решено самостоятельно
 grade_unaided_short = самостоятельно { $unaided }/{ $total }
 grade_export_unaided = Учитываются только задания, решённые самостоятельно, по одному баллу за каждое.
 grade_export_no_challenges = в работе нет заданий
+
+## Trials
+
+grade_trial = Испытание
+grade_trial_failed = не пройдено
+grade_trials_passed = Пройдено испытаний: { $passed } из { $total }.
+grade_trials_not_run = Испытания не запускались: остальные условия шага в конце не выполнялись или выполнялись слишком недолго.
+grade_deploy_failed = Последнее развёртывание не удалось: { $error }
+grade_file_deployed = `{ $name }` при последнем развёртывании
+grade_file_rejected = `{ $name }`, развернуть который не удалось

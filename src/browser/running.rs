@@ -134,6 +134,7 @@ impl Running {
             }
             Input::Upload(_) if lab.timeline().is_past() => return Err(Problem::new("upload_in_past", "")),
             Input::Upload(files) => {
+                lab.leave_trial();
                 lab.forget_word();
                 for (path, content) in files {
                     let content =

@@ -14,7 +14,7 @@ use super::{locale, project, read_text, stdout};
 use crate::args::ShellArgs;
 use crate::docker::{DETACH_KEYS, PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
-use crate::lesson::LessonPresenter;
+use crate::lesson::{LessonPresenter, OpenTrial};
 use crate::session::shell::{MAX_SHELL_BYTES, check_syntax, is_complete, steps};
 use crate::session::{EnterOutcome, Pace, Session, Stop, TerminalId, Timeline, TravelError, greeting};
 use clock::Clock;
@@ -108,6 +108,8 @@ struct ShellFrontend<'a> {
     cancelled: bool,
     /// The lesson in progress, if any.
     lesson: Option<LessonPresenter>,
+    /// While it is open, it gets the typed lines.
+    trial: Option<OpenTrial>,
 }
 
 impl<'a> ShellFrontend<'a> {
@@ -144,6 +146,7 @@ impl<'a> ShellFrontend<'a> {
             status: None,
             cancelled: false,
             lesson: None,
+            trial: None,
         }
     }
 
@@ -180,10 +183,11 @@ impl<'a> ShellFrontend<'a> {
         let mut leaving = false;
         loop {
             self.repeat_save_warning();
-            let prompt = self.timeline.prompt(self.terminal);
+            let (timeline, terminal) = lesson::viewed(self.trial.as_ref(), &self.timeline, self.terminal);
+            let prompt = timeline.prompt(terminal);
             let typing = Clock::new();
             let Some(tty) = &mut self.tty else { break };
-            let (session, host) = self.timeline.looked_at(self.terminal);
+            let (session, host) = timeline.looked_at(terminal);
             match tty.read_line(&prompt, session, host) {
                 PromptInput::Line(text) => {
                     leaving = false;
@@ -257,8 +261,8 @@ impl<'a> ShellFrontend<'a> {
         loop {
             if self.interactive {
                 self.repeat_save_warning();
-                let prompt_text =
-                    if pending.is_empty() { self.timeline.prompt_text(self.terminal) } else { "> ".to_owned() };
+                let (timeline, terminal) = lesson::viewed(self.trial.as_ref(), &self.timeline, self.terminal);
+                let prompt_text = if pending.is_empty() { timeline.prompt_text(terminal) } else { "> ".to_owned() };
                 out!("{prompt_text}");
                 stdout::flush();
             }
@@ -378,7 +382,8 @@ impl<'a> ShellFrontend<'a> {
                 self.status = Some(2);
             }
             Err(error) => {
-                let message = self.timeline.error_message(&error, self.timeline.locale());
+                let (timeline, _) = lesson::viewed(self.trial.as_ref(), &self.timeline, self.terminal);
+                let message = timeline.error_message(&error, timeline.locale());
                 self.notice_stderr(&format!("swarmlab: {message}\n"));
                 self.status = Some(1);
             }
@@ -586,7 +591,10 @@ impl<'a> ShellFrontend<'a> {
                 Stop::Reached => {}
             }
         }
-        self.timeline.finish_aside(self.terminal, &session, terminal);
+        match &mut self.trial {
+            Some(trial) => trial.timeline.finish_aside(trial.terminal, &session, terminal),
+            None => self.timeline.finish_aside(self.terminal, &session, terminal),
+        }
         self.autosave();
         self.status = Some(if has_failed_to_save { 1 } else { session.terminal(terminal).status });
     }

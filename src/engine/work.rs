@@ -46,6 +46,14 @@ pub(crate) fn charge(units: u64) {
     }
 }
 
+/// Runs something that only explains a result, without adding to this thread's total.
+pub(crate) fn uncounted<T>(run: impl FnOnce() -> T) -> T {
+    let before = SPENT.replace(0);
+    let result = run();
+    SPENT.set(before);
+    result
+}
+
 /// The work of this thread so far.
 #[inline]
 pub(crate) fn spent() -> u64 {

@@ -1,8 +1,13 @@
 //! Evaluates the trials of a check: the parts that call `after`, which run commands on copies of the cluster.
 
+mod account;
+
+pub(super) use account::task_problems;
+
+use super::Step;
 use super::evaluation::StepView;
 use super::own_swarm::OwnSwarms;
-use super::{Line, Step};
+use crate::engine::work;
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::diagnosis::{Abort, Sandbox};
@@ -37,75 +42,107 @@ pub(super) struct FailedTrials {
     start: Arc<Session>,
     own: Arc<OwnSwarms>,
     origin: Arc<Session>,
-    /// The places of the trials that passed before it.
-    passed: Vec<usize>,
-    first: Failure,
-    all: OnceLock<Vec<Failure>>,
+    /// The results that the verdict needed.
+    known: Vec<TrialResult>,
+    all: OnceLock<Vec<TrialResult>>,
 }
 
 impl FailedTrials {
-    fn find_all(&self) -> Vec<Failure> {
+    fn run_all(&self) -> Vec<TrialResult> {
         let copies = Copies::of(self.origin.clone());
-        let mut failures = Vec::new();
-        for (place, trial) in self.step.check.trials(self.step.challenge) {
-            if place == self.first.place {
-                failures.push(self.first.clone());
-            } else if !self.passed.contains(&place) {
-                failures.extend(copies.judge(place, &trial, &self.start, &self.own));
-            }
+        let mut results = Vec::new();
+        for trial in Trial::all(&self.step) {
+            let known = self.known.iter().find(|known| known.number == trial.number).cloned();
+            results.push(known.unwrap_or_else(|| copies.judge(&trial, &self.start, &self.own)));
         }
-        failures
+        results
     }
+}
+
+impl Step {
+    /// Whether its author has left out the solution, so that the course can be handed to a class.
+    pub(crate) fn withholds_solution(&self) -> bool {
+        self.challenge && self.solution.is_empty() && !self.check.trials(true).is_empty()
+    }
+}
+
+struct Trial {
+    number: usize,
+    place: usize,
+    condition: Condition,
+}
+
+impl Trial {
+    fn all(step: &Step) -> Vec<Self> {
+        let numbered = (1..).zip(step.check.trials(step.challenge));
+        numbered.map(|(number, (place, condition))| Self { number, place, condition }).collect()
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct TrialResult {
+    /// Its position among the trials of the check, from 1.
+    pub number: usize,
+    /// The commands of each copy that it has read.
+    pub commands: Vec<String>,
+    pub failure: Option<Failure>,
 }
 
 /// A trial that did not hold.
 #[derive(Clone, Debug)]
 pub(super) struct Failure {
+    pub number: usize,
     /// The index of its entry in `missing`.
     pub place: usize,
     /// For the author.
     pub explanation: String,
+    /// Those of the copy that decided it.
+    commands: String,
     origin: Arc<Session>,
-    /// The copy that decided it, unless that one's commands did not finish.
+    /// That copy, unless its commands did not finish.
     copy: Option<Arc<Session>>,
-}
-
-impl Failure {
-    /// Fills in a text with what happened on the copy.
-    pub(super) fn describe(&self, text: &Line, own: &OwnSwarms) -> Option<String> {
-        Some(text.filled(&StepView::new(self.copy.as_ref()?, &self.origin, own)))
-    }
 }
 
 /// The copies of one state. Trials with the same commands share one.
 pub(super) struct Copies {
     pub origin: Arc<Session>,
     by_commands: RefCell<BTreeMap<String, Result<Arc<Session>, String>>>,
-    last_read: RefCell<Option<Arc<Session>>>,
+    /// The commands of the copies that the current trial has read.
+    read: RefCell<Vec<String>>,
 }
 
 impl Copies {
     fn of(origin: Arc<Session>) -> Self {
-        Self { origin, by_commands: RefCell::default(), last_read: RefCell::default() }
+        Self { origin, by_commands: RefCell::default(), read: RefCell::default() }
     }
 
-    /// Runs a trial, and returns its failure unless it holds.
-    fn judge(&self, place: usize, trial: &Condition, start: &Session, own: &OwnSwarms) -> Option<Failure> {
-        self.last_read.replace(Some(self.origin.clone()));
-        let verdict = trial.judge(&StepView::new(&self.origin, start, own).with_copies(self));
+    fn judge(&self, trial: &Trial, start: &Session, own: &OwnSwarms) -> TrialResult {
+        let Trial { number, place, .. } = *trial;
+        let verdict = trial.condition.judge(&StepView::new(&self.origin, start, own).with_copies(self));
+        let commands = self.read.take();
         if verdict == Verdict::True {
-            return None;
+            return TrialResult { number, commands, failure: None };
         }
-        let explanation = format!("the trial for entry {} of `missing` is {verdict}", place + 1);
-        Some(Failure { place, explanation, origin: self.origin.clone(), copy: self.last_read.take() })
+        let copy = match commands.last() {
+            Some(last) => self.by_commands.borrow()[last].clone().ok(),
+            None => Some(self.origin.clone()),
+        };
+        let failure = Failure {
+            number,
+            place,
+            explanation: format!("the trial for entry {} of `missing` is {verdict}", place + 1),
+            commands: commands.last().cloned().unwrap_or_default(),
+            origin: self.origin.clone(),
+            copy,
+        };
+        TrialResult { number, commands, failure: Some(failure) }
     }
 
     /// The copy that has run these commands on the leader.
     pub(super) fn after(&self, commands: &str) -> Result<Arc<Session>, String> {
+        self.read.borrow_mut().push(commands.to_owned());
         let mut known = self.by_commands.borrow_mut();
-        let copy = known.entry(commands.to_owned()).or_insert_with(|| run(&self.origin, commands)).clone();
-        self.last_read.replace(copy.clone().ok());
-        copy
+        known.entry(commands.to_owned()).or_insert_with(|| run(&self.origin, commands)).clone()
     }
 }
 
@@ -140,36 +177,41 @@ impl Trials {
         let mut origin = state.unattended_copy(false);
         origin.run(state.world().now() + step.stable, |_| true);
         let copies = Copies::of(Arc::new(origin));
-        let mut trials = step.check.trials(step.challenge);
-        trials.sort_by_key(|(place, _)| Reverse(suspects.iter().position(|suspect| suspect == place)));
-        let mut passed = Vec::new();
-        for (place, trial) in trials {
-            if let Some(first) = copies.judge(place, &trial, start, own) {
-                suspects.retain(|suspect| *suspect != place);
-                suspects.push(place);
+        let mut trials = Trial::all(step);
+        trials.sort_by_key(|trial| Reverse(suspects.iter().position(|suspect| *suspect == trial.place)));
+        let mut known = Vec::new();
+        for trial in trials {
+            let result = copies.judge(&trial, start, own);
+            let has_failed = result.failure.is_some();
+            known.push(result);
+            if has_failed {
+                suspects.retain(|suspect| *suspect != trial.place);
+                suspects.push(trial.place);
                 *self = Self::Failed(Arc::new(FailedTrials {
                     step: step.clone(),
                     start: start.clone(),
                     own: own.clone(),
                     origin: copies.origin,
-                    passed,
-                    first,
+                    known,
                     all: OnceLock::new(),
                 }));
                 return false;
             }
-            passed.push(place);
         }
         *self = Self::Passed;
         true
     }
 
-    /// Every trial that fails, in the order of the check. The first call runs those that the verdict did not need.
-    pub(super) fn failures(&self) -> &[Failure] {
+    /// If a trial has failed, all of them in the order of the check. The first call runs those that the verdict did not need.
+    pub(super) fn results(&self) -> &[TrialResult] {
         match self {
-            Self::Failed(trials) => trials.all.get_or_init(|| trials.find_all()),
+            Self::Failed(trials) => trials.all.get_or_init(|| work::uncounted(|| trials.run_all())),
             _ => &[],
         }
+    }
+
+    pub(super) fn failures(&self) -> impl Iterator<Item = &Failure> {
+        self.results().iter().filter_map(|result| result.failure.as_ref())
     }
 }
 

@@ -445,7 +445,11 @@ impl StepEvaluator {
 
     /// The failure of the trial that has this entry of `missing`.
     pub(super) fn failed_trial(&self, place: usize) -> Option<&Failure> {
-        self.trials.failures().iter().find(|failure| failure.place == place)
+        self.trials.failures().find(|failure| failure.place == place)
+    }
+
+    pub(super) fn trials(&self) -> &Trials {
+        &self.trials
     }
 
     pub(super) fn awaits_trials(&self) -> bool {
@@ -478,7 +482,7 @@ impl StepEvaluator {
 
     /// Explains why the check does not hold, with the observed values.
     pub fn missing(&self, session: &Session) -> String {
-        match self.trials.failures().first() {
+        match self.trials.failures().next() {
             Some(failure) => failure.explanation.clone(),
             None => self.step.check.explain(&self.view(session)),
         }

@@ -20,6 +20,7 @@ mod roster;
 mod submission;
 #[cfg(feature = "native")]
 mod table;
+mod trials;
 
 use super::progress::is_right;
 use super::{Answer, Course, Flow, Lesson, Phase, Points, Sources};

@@ -26,11 +26,13 @@ mod restart;
 mod results;
 mod setbacks;
 mod submission;
+mod trials;
 mod waiting;
 
 pub(crate) use goals::field_labels;
 pub(super) use incident::Dialogue;
 pub(crate) use panel::{PANEL_WIDTH, Panel};
+pub(crate) use trials::{OpenTrial, TrialInput};
 
 /// Default text width, in columns.
 const DEFAULT_WIDTH: usize = 78;
@@ -359,6 +361,7 @@ impl LessonPresenter {
                 format!("{}\n{}", self.solution(timeline), self.completion_text(timeline))
             }
             "hint" | "h" => self.hint(timeline),
+            "goal" | "g" if self.has_panel() => self.show_goals(),
             "goal" | "g" => self.goal(timeline),
             "task" | "t" if self.guidance().is_some() => self.render_step(timeline) + &self.rules_paragraph(),
             "task" | "t" => self.render_step(timeline),

@@ -41,6 +41,8 @@ pub struct CompletedCommand {
     messages: Vec<Arc<Text>>,
     /// Set in a lesson that matches parsed commands.
     pub(super) context: Option<Box<Context>>,
+    /// The stack files that `docker stack deploy` has read, by the names in its arguments.
+    pub(crate) stack_files: Vec<(String, Arc<[u8]>)>,
 }
 
 impl CompletedCommand {
@@ -55,6 +57,14 @@ impl CompletedCommand {
 
     pub(crate) fn started(&self) -> Time {
         self.started
+    }
+
+    /// Keeps a file that the command has read, if it is a stack file. Those of secrets and configs are not among the arguments.
+    pub(super) fn note_file(&mut self, path: &str, content: &Arc<[u8]>) {
+        let mut names = self.words.iter().flat_map(|word| word.strip_prefix("-c").unwrap_or(word).split(['=', ',']));
+        if names.any(|name| name == path) && self.is("docker stack deploy") {
+            self.stack_files.push((path.to_owned(), content.clone()));
+        }
     }
 
     /// Appends output.

@@ -23,7 +23,11 @@ impl Timeline {
     /// A terminal's prompt at the viewed time.
     pub fn prompt(&self, id: TerminalId) -> Prompt {
         let (session, host) = self.looked_at(id);
-        Prompt { past: self.is_past(), ..Prompt::of(session.world(), host) }
+        let prompt = Prompt::of(session.world(), host);
+        match self.excerpt_name() {
+            Some(name) => Prompt { at: format!("{} ({name})", prompt.at), ..prompt },
+            None => Prompt { past: self.is_past(), ..prompt },
+        }
     }
 
     /// The prompt at which the user types. It also says if its host is powered off.

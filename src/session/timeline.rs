@@ -7,6 +7,7 @@
 mod aside;
 mod branch_limit;
 mod editing;
+mod excerpt;
 mod journal;
 mod resume;
 mod travel;
@@ -70,6 +71,7 @@ pub struct Timeline {
     /// See [`Self::suggest_put`].
     is_real_file: fn(&str) -> bool,
     journal: Vec<journal::Entry>,
+    excerpt: Option<Arc<excerpt::Excerpt>>,
 }
 
 /// A future that was abandoned by a fork or an undo.
@@ -204,6 +206,7 @@ impl Timeline {
             branches: Vec::new(),
             branches_created: 0,
             journal: Vec::new(),
+            excerpt: None,
         }
     }
 
@@ -344,7 +347,7 @@ impl Timeline {
     /// Fails on a syntax error or an invalid timeline command, leaving the timeline unchanged.
     pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<EnterOutcome, TravelError> {
         let list = parse_script(text)?;
-        if !self.is_past() {
+        if !self.is_read_only() {
             self.past_shell = None;
         }
         // A restricted session refuses these commands like any other.
@@ -352,7 +355,7 @@ impl Timeline {
             return self.travel(id, &verb).map(|text| EnterOutcome::Told(text.line().render(self.locale)));
         }
         self.prepare_why(&list);
-        let Some(view) = &self.view else {
+        if !self.is_read_only() {
             let prompt = self.prompt(id);
             self.head.editing.available = self.has_editor;
             if self.head.should_require_settings(id, text) {
@@ -362,7 +365,8 @@ impl Timeline {
             }
             self.record_input(id, prompt, text);
             return Ok(EnterOutcome::Begun);
-        };
+        }
+        let view = self.session();
         if !is_read_only_script(&list) {
             let may_fork = self.fork_refusal().is_none();
             return if may_fork { Ok(EnterOutcome::Asks) } else { Err(TravelError::Past(view.world().now())) };
@@ -403,6 +407,9 @@ impl Timeline {
                 Ok(()) => Stop::Reached,
                 Err(error) => Stop::Broken(error.to_string()),
             };
+        }
+        if self.excerpt.is_some() {
+            return Stop::Reached;
         }
         let (checkpoints, due, spacing) = (&mut self.checkpoints, &mut self.next_checkpoint, self.spacing);
         self.head.run(until, |session| {

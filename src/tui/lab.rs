@@ -14,6 +14,7 @@ mod screen;
 pub(super) mod teaching;
 mod traffic;
 mod travel;
+mod trial;
 mod typing;
 mod word;
 
@@ -70,6 +71,7 @@ pub struct Lab {
     pub(super) views: ViewPane,
     pub(super) console: Console,
     pub(super) lesson: Option<LessonPane>,
+    suspended: Option<Box<trial::SuspendedLab>>,
     narration: Narration,
     footer: Footer,
     /// The open editor, which receives all keys.
@@ -124,6 +126,7 @@ impl Lab {
             copied: None,
             size: Rect::default(),
             lesson: None,
+            suspended: None,
             editor: None,
             narration: Narration::default(),
             changed: true,
@@ -136,7 +139,7 @@ impl Lab {
 
     /// Prints the greeting of a sandbox in which nothing has been typed yet.
     pub(super) fn greet(&mut self) {
-        if self.lesson.is_none()
+        if self.lesson().is_none()
             && !self.is_restricted()
             && !self.timeline.is_past()
             && self.timeline.journal().next().is_none()
@@ -147,12 +150,12 @@ impl Lab {
 
     /// The timeline.
     pub fn timeline(&self) -> &Timeline {
-        &self.timeline
+        self.suspended.as_ref().map_or(&self.timeline, |own| &own.timeline)
     }
 
     /// The timeline, for a front end that does file I/O.
     pub fn timeline_mut(&mut self) -> &mut Timeline {
-        &mut self.timeline
+        self.suspended.as_mut().map_or(&mut self.timeline, |own| &mut own.timeline)
     }
 
     /// Takes the command history entries that have not been saved.
@@ -246,7 +249,7 @@ impl Lab {
             self.clock.running = false;
             self.say(text);
         }
-        if past && !self.timeline.is_past() {
+        if (past || self.suspended.is_some()) && !self.timeline.is_past() {
             // Playback has caught up with the present.
             self.seek_present();
         }

@@ -39,7 +39,7 @@ pub(super) fn series(history: &EventHistory, world: &World, ruler: &Ruler) -> Ve
         Sample { at: time, running, desired, served: 0, failed: 0, latency: None }
     };
     let mut samples: Vec<Sample> = (0..=ruler.column(world.now())).map(sample).collect();
-    for period in outcomes(world) {
+    for period in outcomes(world).into_iter().filter(|period| period.to >= ruler.start) {
         let columns = usize::from(ruler.column(period.from))..=ruler.column(period.to).into();
         for sample in samples.get_mut(columns).into_iter().flatten() {
             (sample.served, sample.failed) = (sample.served + period.served, sample.failed + period.failed);

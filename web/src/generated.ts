@@ -5,7 +5,7 @@
  */
 export type Action = { kind: string, line: string, primary: boolean, };
 
-export type Block = { "paragraph": Array<Span> } | { "lead": Array<Span> } | { "remark": Array<Span> } | { "list": Array<Array<Span>> } | { "listing": Array<string> } | { "commands": Array<Command> } | { "options": Array<Choice> } | { "groups": Array<[string, Array<Choice>]> } | "confidence" | { "goals": Array<Goal> } | { "note": { tone: Tone, title: string, blocks: Array<Block>, } };
+export type Block = { "paragraph": Array<Span> } | { "lead": Array<Span> } | { "remark": Array<Span> } | { "list": Array<Array<Span>> } | { "listing": Array<string> } | { "commands": Array<Command> } | { "options": Array<Choice> } | { "groups": Array<[string, Array<Choice>]> } | "confidence" | { "goals": Array<Goal> } | { "trials": { heading: string, failed: Array<FailedTrial>, } } | { "note": { tone: Tone, title: string, blocks: Array<Block>, } };
 
 /**
  * What the start page lists.
@@ -147,6 +147,8 @@ export type Entry = { kind: EntryKind, text: string, command: string, };
 
 export type EntryKind = "explain" | "manage" | "repair" | "fault";
 
+export type FailedTrial = { number: number, text: Array<Span>, account: Array<Array<Span>>, };
+
 /**
  * A link that is cut or degraded.
  */
@@ -261,6 +263,10 @@ export type Input = { "key": string } | { "text": string } | { "paste": string }
 export type LaneSpan<T> = { from: number, to: number, label: T, };
 
 export type Lanes = { now: number, present: number,
+/**
+ * The start of the axis. Only a lesson's trial has a later one than 0.
+ */
+start: number,
 /**
  * The end of the axis.
  */
@@ -417,7 +423,11 @@ export type Panel = { position: string, title: string,
 /**
  * Completed and total steps.
  */
-progress: [number, number], phase: string, past: boolean, blocks: Array<Block>, actions: Array<Action>, };
+progress: [number, number], phase: string, past: boolean,
+/**
+ * How often `goal` was typed. Each time brings the goals into view.
+ */
+goalRequests: number, blocks: Array<Block>, actions: Array<Action>, };
 
 export type Picture = { cluster: Diagram,
 /**

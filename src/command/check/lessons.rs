@@ -58,6 +58,10 @@ impl Loaded<'_> {
 
     fn play_one(&self, entry: &Entry) -> Played {
         let Some(lesson) = &entry.lesson else { return Ok(Default::default()) };
+        if lesson.steps.iter().any(|step| step.withholds_solution()) {
+            Guide::open(lesson, None, None).map_err(|error| vec![Problem::new((0, 0), error)])?;
+            return Ok(Default::default());
+        }
         let (problems, failures) = validate_and_watch(lesson, self.source(entry));
         if !problems.is_empty() {
             return Err(problems);
@@ -123,6 +127,9 @@ impl Loaded<'_> {
         if let Some(lesson) = entry.lesson.as_ref().filter(|_| !is_invalid) {
             let predictions: usize = lesson.steps.iter().map(|step| step.predictions.len()).sum();
             let detours = match detours.findings.len() {
+                _ if lesson.steps.iter().any(|step| step.withholds_solution()) => {
+                    "but not played, because a solution is withheld".to_owned()
+                }
                 0 => format!("{} detours passed", detours.played),
                 failed => format!("{failed} of {} detours gave warnings", detours.played),
             };

@@ -3,8 +3,9 @@
 
 use super::{Saver, ShellFrontend, Terminal};
 use crate::engine::Time;
-use crate::lesson::{InputResult, LessonPresenter};
-use crate::session::{EnterOutcome, Stop, Timeline, TravelError};
+use crate::i18n::t;
+use crate::lesson::{InputResult, LessonPresenter, OpenTrial, TrialInput};
+use crate::session::{EnterOutcome, Stop, TerminalId, Timeline, TravelError};
 use std::io::IsTerminal;
 
 /// Runs a lesson on a terminal or on piped input. Returns the exit status and the lesson's final state.
@@ -30,6 +31,15 @@ pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, saver: &mut
     (status, presenter)
 }
 
+/// The timeline and the terminal that the prompt belongs to.
+pub(super) fn viewed<'a>(
+    trial: Option<&'a OpenTrial>,
+    own: &'a Timeline,
+    terminal: TerminalId,
+) -> (&'a Timeline, TerminalId) {
+    trial.map_or((own, terminal), |trial| (&trial.timeline, trial.terminal))
+}
+
 impl ShellFrontend<'_> {
     /// Whether the student has finished the lesson and asked for the next one.
     pub(super) fn next_lesson_requested(&self) -> bool {
@@ -47,6 +57,27 @@ impl ShellFrontend<'_> {
     /// Offers a line to the lesson. Returns true if the lesson handled it and printed a response.
     pub(super) fn handle_lesson_input(&mut self, text: &str) -> bool {
         let Some(lesson) = &mut self.lesson else { return false };
+        if let Some(opened) = lesson.open_trial(text) {
+            match opened {
+                Ok(trial) => {
+                    out!("\n{}\n", lesson.trial_text(trial.number, &trial.timeline, None));
+                    self.trial = Some(trial);
+                }
+                Err(reason) => out!("\n{}\n\n", reason.render(lesson.locale())),
+            }
+            return true;
+        }
+        if self.trial.is_some() {
+            let input = TrialInput::of(text);
+            if input == TrialInput::Lab {
+                return false;
+            }
+            self.trial = None;
+            outln!("{}", t!(lesson_trial_left).render(lesson.locale()));
+            if input == TrialInput::Leave {
+                return true;
+            }
+        }
         self.saver.autosave.inherit_marks(&mut self.timeline, lesson);
         match lesson.handle_line(&mut self.timeline, text) {
             InputResult::Told(message) => {
@@ -77,6 +108,9 @@ impl ShellFrontend<'_> {
 
     /// Enters a line into the lab.
     pub(super) fn type_line(&mut self, text: &str) -> Result<EnterOutcome, TravelError> {
+        if let Some(trial) = &mut self.trial {
+            return trial.timeline.enter(trial.terminal, text);
+        }
         match &mut self.lesson {
             Some(lesson) => lesson.guide.enter(&mut self.timeline, self.terminal, text),
             None => self.timeline.enter(self.terminal, text),

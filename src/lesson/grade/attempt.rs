@@ -1,9 +1,12 @@
 //! A graded recording with its student, its replay warnings, and the commands typed in each step.
 
 use super::activity::{Activity, activity};
+use super::trials::StepTrials;
 use super::{Challenges, Grade, Outcome, score};
 use crate::i18n::{Locale, t};
+use crate::lesson::attempt::archived_texts;
 use crate::lesson::incident::Request;
+use crate::lesson::translated::closest;
 use crate::lesson::{Claim, Course, Restored, Sources, revision, student};
 use crate::session::Recording;
 use serde::{Deserialize, Serialize};
@@ -44,6 +47,8 @@ pub struct Attempt {
     pub(super) activity: Vec<Activity>,
     /// `None` unless it is a graded recording of a lesson.
     pub(super) challenges: Option<Challenges>,
+    #[serde(default)]
+    pub(super) trials: Vec<StepTrials>,
 }
 
 impl From<Grade> for Attempt {
@@ -65,6 +70,7 @@ impl From<Grade> for Attempt {
             is_missing: false,
             activity: Vec::new(),
             challenges: None,
+            trials: Vec::new(),
         }
     }
 }
@@ -168,6 +174,16 @@ impl<'a> Grader<'a> {
         Ok((restored, grade))
     }
 
+    fn trials(&self, restored: &Restored) -> Vec<StepTrials> {
+        let lesson = &restored.flow.lesson;
+        let Some((_, entry)) = self.course.find(&lesson.id) else { return Vec::new() };
+        let mut texts = archived_texts(entry, self.sources, lesson);
+        if texts.is_empty() {
+            texts.extend(entry.words.iter().map(|(language, text)| ((*language).into(), text.clone())));
+        }
+        StepTrials::all(restored, closest(&texts, self.locale).map(AsRef::as_ref), self.locale)
+    }
+
     fn replay(&self, file: &str, recording: &Recording, claim: &Claim) -> Result<Attempt, Outcome> {
         let (mut restored, mut grade) = match Request::of(recording) {
             Some(_) => super::incident::replay(self.sources, recording)?,
@@ -190,7 +206,9 @@ impl<'a> Grader<'a> {
             grade.outcome = Outcome::Open;
             restored.remarks.push(t!(grade_below_pass_mark, percent = self.pass_mark));
         }
-        let (remarks, activity) = (restored.remarks(self.locale), activity(&restored));
+        let trials = self.trials(&restored);
+        let mut remarks = restored.remarks(self.locale);
+        remarks.extend(trials.iter().filter_map(|step| step.remark(self.locale)));
         Ok(Attempt {
             file: file.to_owned(),
             remarks,
@@ -198,7 +216,8 @@ impl<'a> Grader<'a> {
             challenges: Request::of(recording).is_none().then(|| Challenges::of(&restored.flow)),
             author,
             owner,
-            activity,
+            activity: activity(&restored),
+            trials,
             ..grade.into()
         })
     }

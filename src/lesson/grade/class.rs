@@ -2,6 +2,7 @@
 
 use super::activity::{LineStatus, TypedLine};
 use super::gradebook::{Gradebook, Submission};
+use super::trials::StepTrials;
 use super::{Attempt, Challenges, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Course, Language, LessonText, TranslatedCourse};
@@ -260,6 +261,7 @@ impl<'a> Report<'a> {
         if let Some(Challenges { unaided, total: total @ 1.. }) = attempt.challenges {
             sections.insert(1, json!({"text": self.text(&t!(lesson_unaided, unaided, total))}));
         }
+        sections.extend(attempt.trials.iter().map(|trials| self.trials(&grade.lesson, trials)));
         for (heading, key, items) in [
             (t!(grade_predictions), "predictions", self.predictions(grade)),
             (t!(grade_history), "history", self.history(attempt)),
@@ -269,6 +271,27 @@ impl<'a> Report<'a> {
             }
         }
         self.document(&grade.student, &sections)
+    }
+
+    fn trials(&self, lesson: &str, trials: &StepTrials) -> Value {
+        let rows = trials.results.iter().map(|row| {
+            let state = if row.passed { t!(grade_passed) } else { t!(grade_trial_failed) };
+            let commands = Vec::from_iter(row.commands.iter().map(|line| format!("`{}`", line.replace('\n', "; "))));
+            json!([row.number, self.text(&state), {"prose": commands.join(", ")}, {"prose": row.account.join(" ")}])
+        });
+        let head = [t!(grade_trial), t!(grade_state), t!(grade_commands), t!(grade_remarks)];
+        let files = trials.files.iter().map(|file| {
+            let name = file.name.as_str();
+            let title =
+                if file.error.is_some() { t!(grade_file_rejected, name) } else { t!(grade_file_deployed, name) };
+            json!({"title": self.text(&title), "lines": file.content})
+        });
+        json!({
+            "heading": self.step_title(lesson, &trials.step),
+            "text": self.text(&trials.summary()),
+            "table": (!trials.results.is_empty()).then(|| self.table(&head, rows)),
+            "history": Vec::from_iter(files),
+        })
     }
 
     fn predictions(&self, grade: &Grade) -> Vec<Value> {

@@ -126,7 +126,7 @@ pub(crate) fn class_json(attempts: &[Attempt], skipped: Value) -> String {
                 "file": attempt.file, "attempt": attempt.number, "best": attempt.best, "remarks": attempt.remarks,
                 "revision": attempt.revision, "duplicate_of": attempt.duplicate_of, "same_history": attempt.same_history,
                 "path": attempt.path, "submitter": attempt.submitter,
-                "unaided": attempt.unaided(), "challenges": attempt.challenge_count(),
+                "unaided": attempt.unaided(), "challenges": attempt.challenge_count(), "trials": attempt.trials,
             })
         })
         .collect();

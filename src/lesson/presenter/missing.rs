@@ -4,7 +4,7 @@ use super::LessonPresenter;
 use super::goals::{current_value, sentence, value_goal};
 use crate::docker::command_named;
 use crate::i18n::{ToText, t};
-use crate::lesson::{Line, Phase, StepEvaluator};
+use crate::lesson::{Phase, StepEvaluator};
 use crate::predicate::UnmetCondition;
 use crate::session::Timeline;
 
@@ -42,6 +42,9 @@ impl LessonPresenter {
         if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
             return format!("{}\n", self.message(t!(lesson_todo_detach)));
         }
+        if let Some(text) = self.trials_text() {
+            return text;
+        }
         let items: String = self.todo_items(timeline).iter().map(|item| self.item("- ", item)).collect();
         if items.is_empty() {
             return items;
@@ -49,9 +52,7 @@ impl LessonPresenter {
         let waiting = self.waiting_for(timeline).join(" ");
         let waiting = if waiting.is_empty() { waiting } else { format!("\n{}\n", self.wrapped(&waiting)) };
         let swarm = self.second_swarm(timeline).map(|text| format!("{}\n\n", self.wrapped(&text))).unwrap_or_default();
-        let has_failed_trials = self.guide.flow.evaluator().and_then(StepEvaluator::failed_trials_at).is_some();
-        let heading = if has_failed_trials { t!(lesson_trials_failed) } else { t!(lesson_todo) };
-        format!("{swarm}{}\n{items}{waiting}", self.message(heading))
+        format!("{swarm}{}\n{items}{waiting}", self.message(t!(lesson_todo)))
     }
 
     /// Describes each unmet condition.
@@ -64,7 +65,8 @@ impl LessonPresenter {
         items
     }
 
-    /// Describes what was unmet when the step began and what is unmet now, each with whether it is met now.
+    /// Describes what was unmet when the step began and what is unmet now, each with whether it is met now. Open goals
+    /// come first.
     pub(super) fn checklist(&self, timeline: &Timeline) -> Vec<(String, bool)> {
         let Some(evaluator) = self.guide.flow.evaluator() else {
             return Vec::new();
@@ -79,6 +81,7 @@ impl LessonPresenter {
         }
         list.extend(unmet.iter().map(|condition| (self.describe_unmet(timeline, condition), false)));
         list.dedup();
+        list.sort_by_key(|(_, is_met)| *is_met);
         list
     }
 
@@ -121,22 +124,18 @@ impl LessonPresenter {
                 }
             }
             UnmetCondition::Time { passed, wanted } => t!(lesson_todo_wait, passed, wanted),
-            UnmetCondition::Other { place, shown } => match self.step().and_then(|step| step.missing.get(*place)) {
-                Some(description) => self.describe_part(timeline, *place, description).to_text(),
-                None => shown.to_text(),
-            },
+            UnmetCondition::Other { place, shown } => {
+                self.describe_part(timeline, *place).unwrap_or(shown.clone()).to_text()
+            }
         };
         sentence(&text.render(self.locale))
     }
 
     /// Fills in an entry of `missing`. That of a trial tells what happened on its copy.
-    fn describe_part(&self, timeline: &Timeline, place: usize, text: &Line) -> String {
-        let flow = &self.guide.flow;
-        match flow.evaluator().and_then(|evaluator| evaluator.failed_trial(place)) {
-            Some(failure) => {
-                failure.describe(text, flow.own_swarms()).unwrap_or_else(|| self.text(t!(lesson_trial_unfinished)))
-            }
-            None => self.interpolate(timeline, text),
+    fn describe_part(&self, timeline: &Timeline, place: usize) -> Option<String> {
+        match self.guide.flow.evaluator()?.failed_trial(place) {
+            Some(failure) => Some(self.headline(failure)),
+            None => Some(self.interpolate(timeline, self.step()?.missing.get(place)?)),
         }
     }
 

@@ -9,8 +9,8 @@ use crate::lesson::suggestions::Suggestions;
 use crate::lesson::{OptionText, Phase, PredictionText};
 use crate::session::Timeline;
 use crate::session::shell::steps;
-use blocks::Command;
 pub(super) use blocks::{Block, Choice, Goal, Tone, parse, spans};
+use blocks::{Command, FailedTrial};
 use serde::Serialize;
 
 /// A text width at which nothing wraps.
@@ -20,6 +20,7 @@ pub(crate) const PANEL_WIDTH: usize = usize::MAX / 2;
 #[derive(Clone, Debug, Default)]
 pub(super) struct PanelState {
     solution: Option<Solution>,
+    goal_requests: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -32,6 +33,7 @@ struct Solution {
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct Panel {
     pub(super) position: String,
     pub(super) title: String,
@@ -39,6 +41,8 @@ pub(crate) struct Panel {
     pub(super) progress: (usize, usize),
     pub(super) phase: &'static str,
     pub(super) past: bool,
+    /// How often `goal` was typed. Each time brings the goals into view.
+    pub(super) goal_requests: usize,
     pub(super) blocks: Vec<Block>,
     pub(super) actions: Vec<Action>,
 }
@@ -93,7 +97,12 @@ impl LessonPresenter {
         let Some((introduction, listing)) = text.split_once('\n') else { return text };
         let commands = steps(listing).into_iter().map(|command| command.trim().to_owned()).collect();
         let solution = Solution { shown_at: self.solution_key(), introduction: introduction.to_owned(), commands };
-        self.panel = Some(PanelState { solution: Some(solution) });
+        self.panel.get_or_insert_default().solution = Some(solution);
+        String::new()
+    }
+
+    pub(super) fn show_goals(&mut self) -> String {
+        self.panel.get_or_insert_default().goal_requests += 1;
         String::new()
     }
 
@@ -111,6 +120,7 @@ impl LessonPresenter {
         let solution = self.panel.as_ref().and_then(|panel| panel.solution.as_ref());
         let solution = solution.filter(|solution| solution.shown_at == self.solution_key());
         let mut panel = Self { panel: None, ..self.clone() }.full_panel(timeline, solution);
+        panel.goal_requests = self.panel.as_ref().map_or(0, |panel| panel.goal_requests);
         if !response.trim().is_empty() {
             panel.blocks.push(Block::note(Tone::Info, String::new(), parse(response)));
         }
@@ -170,7 +180,16 @@ impl LessonPresenter {
         };
         let done = flow.step_index().map_or(count, |at| at + usize::from(flow.phase() == Phase::Done));
         let position = self.text(Text::join([lesson, detail], " · "));
-        Panel { position, title: title.clone(), progress: (done, count), phase, past: false, blocks, actions }
+        Panel {
+            position,
+            title: title.clone(),
+            progress: (done, count),
+            phase,
+            past: false,
+            goal_requests: 0,
+            blocks,
+            actions,
+        }
     }
 
     pub(super) fn text(&self, text: Text) -> String {
@@ -232,9 +251,16 @@ impl LessonPresenter {
             blocks.push(Block::Commands(commands.collect()));
         }
         let goals = self.checklist(timeline).into_iter().map(|(text, met)| Goal { text: spans(&text), met });
-        let goals: Vec<Goal> = goals.collect();
-        if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.failed_trials_at().is_some()) {
-            blocks.extend(self.prose(&self.text(t!(lesson_trials_failed))));
+        let mut goals: Vec<Goal> = goals.collect();
+        if let Some(heading) = self.trials_heading() {
+            let failed = self.failures().map(|failure| FailedTrial {
+                number: failure.number,
+                text: spans(&self.headline(failure)),
+                account: self.account(failure).iter().map(|fact| spans(fact)).collect(),
+            });
+            blocks.push(Block::Trials { heading: self.text(heading), failed: failed.collect() });
+            // The trials have run, so they are the only open goals.
+            goals.retain(|goal| goal.met);
         }
         blocks.extend((!goals.is_empty()).then_some(Block::Goals(goals)));
         let mut remarks: Vec<String> =

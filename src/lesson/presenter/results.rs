@@ -17,6 +17,9 @@ impl LessonPresenter {
 
     /// Says that the current step is a challenge, if it is one.
     pub(super) fn challenge_notice(&self) -> Option<Text> {
+        if self.guide.flow.step()?.withholds_solution() {
+            return Some(t!(lesson_solution_withheld));
+        }
         let notice = if self.is_demonstration() { t!(lesson_challenge_presented) } else { t!(lesson_challenge) };
         self.guide.flow.step()?.challenge.then_some(notice)
     }
@@ -65,6 +68,9 @@ impl LessonPresenter {
                     None => text,
                 }
             }
+            None if self.guide.flow.step().is_some_and(|step| step.withholds_solution()) => {
+                self.message(t!(lesson_no_more_help))
+            }
             None if self.guide.flow.is_in_challenge() => self.message(t!(lesson_no_hint_in_challenge)),
             None => self.message(t!(lesson_no_hint)),
         };
@@ -78,6 +84,9 @@ impl LessonPresenter {
     /// Shows the commands that complete the step from the current state, or says how far the student must go back.
     pub(super) fn solution(&mut self, timeline: &mut Timeline) -> String {
         let Some(step) = self.guide.flow.step().cloned() else { return String::new() };
+        if step.withholds_solution() {
+            return format!("{}\n", self.message(t!(lesson_solution_withheld)));
+        }
         let (head, commands) = match self.guide.flow.phase() {
             // After the step is done, the solution is shown as an alternative.
             Phase::Done => (t!(lesson_solution), self.commands(timeline, &step.solution)),

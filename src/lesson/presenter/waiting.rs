@@ -4,6 +4,7 @@ use super::LessonPresenter;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::lesson::Phase;
+use crate::lesson::copies::{Trials, task_problems};
 use crate::lesson::rehearsal::Player;
 use crate::observe::{View, WorldView};
 use crate::predicate::Subject;
@@ -62,6 +63,10 @@ impl LessonPresenter {
                 texts.push(t!(lesson_waiting_update, name));
             } else if count > 0 {
                 texts.push(t!(lesson_waiting_tasks, name, count));
+            } else if &*service.update.state == "rollback_completed" && matches!(evaluator.trials(), Trials::NotDue) {
+                let image = service.image.split('@').next().unwrap_or_default();
+                texts.push(t!(lesson_rolled_back, name, image));
+                texts.extend(task_problems(evaluator.start(), timeline.present(), &service.name));
             }
         }
         texts.iter().map(|text| text.render(self.locale)).collect()

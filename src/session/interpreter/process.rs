@@ -173,11 +173,15 @@ impl Session {
                 Action::ReadFile { path } if path == TERMINAL => {}
                 Action::ReadFile { path } => {
                     let file = self.read_for_client(self.terminals[id.0].host, &self.path_at(id, &path));
-                    if let Some(Process::Docker { machine, stdin, .. }) = self.terminals[id.0].process.as_mut() {
+                    let terminal = &mut self.terminals[id.0];
+                    if let Some(Process::Docker { machine, stdin, .. }) = terminal.process.as_mut() {
                         let content = match path.as_str() {
                             "-" | "/dev/stdin" => Ok(stdin.clone()),
                             _ => file,
                         };
+                        if let (Some(command), Ok(content)) = (&mut terminal.running, &content) {
+                            command.note_file(&path, content);
+                        }
                         queue.extend(machine.handle(ClientInput::File { path, content }, now));
                     }
                 }

@@ -10,7 +10,7 @@ use crate::shell::quote;
 impl Timeline {
     /// The shell state produced by lines entered at `id` while viewing the past.
     pub(super) fn past_shell(&self, id: TerminalId) -> Option<&Terminal> {
-        self.past_shell.as_ref().filter(|shell| self.is_past() && shell.id == id)
+        self.past_shell.as_ref().filter(|shell| self.is_read_only() && shell.id == id)
     }
 
     /// The prompt `id` at the viewed moment, ready for a line.

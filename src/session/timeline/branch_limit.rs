@@ -36,6 +36,9 @@ impl Timeline {
 
     /// Why no branch can start at the viewed moment of the past, if none can.
     pub(crate) fn fork_refusal(&self) -> Option<Text> {
+        if let Some(excerpt) = &self.excerpt {
+            return Some(excerpt.refusal.clone());
+        }
         self.refusal_at(self.view.as_ref()?.position())
     }
 
@@ -43,6 +46,7 @@ impl Timeline {
     pub(crate) fn error_message(&self, error: &TravelError, locale: Locale) -> String {
         match (error, self.fork_refusal()) {
             (TravelError::Past(_), Some(refusal)) => refusal.render(locale),
+            (TravelError::Waits { .. }, Some(refusal)) if !self.is_past() => refusal.render(locale),
             (TravelError::Waits { at, hint }, Some(_)) => t!(travel_wait_without_fork, at, hint).render(locale),
             _ => error.render(locale),
         }

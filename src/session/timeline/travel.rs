@@ -60,7 +60,7 @@ impl Timeline {
             }
             Verb::Seek { to: SeekTarget::Time(since) } => {
                 let (to, present) = (Time::ZERO + *since, self.head.world().now());
-                if to > present {
+                if to > present && self.excerpt.is_none() {
                     return Err(TravelError::Future { to, present });
                 }
                 self.seek(to)?;
@@ -76,6 +76,9 @@ impl Timeline {
 
     fn position_message(&self) -> Text {
         let (at, present) = (self.now(), self.head.world().now());
+        if self.excerpt.is_some() {
+            return t!(travel_in_excerpt, at, start = self.start_time(), end = present);
+        }
         if self.is_past() { t!(travel_past, at, present) } else { t!(travel_present, at) }
     }
 
@@ -96,7 +99,7 @@ impl Timeline {
         }
         let script = self.script();
         let nearest = self.checkpoints.nearest_time(time).cloned();
-        let mut session = nearest.unwrap_or_else(|| Session::new(&self.head.start));
+        let mut session = nearest.unwrap_or_else(|| self.earliest());
         self.replay_until(&script, &mut session, time)?;
         session.marks = self.head.marks.clone();
         self.view = Some(session);
@@ -182,6 +185,9 @@ impl Timeline {
     /// Fails if replay diverges, which indicates a bug in the model.
     pub fn step_on(&mut self) -> Result<(), TravelError> {
         let Some(mut session) = self.view.take() else {
+            if self.excerpt.is_some() {
+                return Ok(());
+            }
             let next = self.head.world.next_time().unwrap_or(Time::MAX);
             if !step_to_skipped(&mut self.head, next) {
                 self.head.step();
@@ -215,7 +221,7 @@ impl Timeline {
         let viewed = self.view.as_ref().filter(|view| view.world.now() < at);
         let candidates = self.checkpoints.nearest_time(at - Duration::from_nanos(1)).into_iter().chain(viewed);
         let nearest = candidates.max_by_key(|session| session.position()).cloned();
-        let mut session = nearest.unwrap_or_else(|| Session::new(&self.head.start));
+        let mut session = nearest.unwrap_or_else(|| self.earliest());
         let mut pushed = session.world.env.trace.pushed();
         while script.next_at(&mut session).is_some_and(|next| next <= at) && script.step(&mut session)? {
             checkpoint_if_due(&mut self.checkpoints, &session);
@@ -278,7 +284,7 @@ impl Timeline {
         let checkpoint = self.checkpoints.nearest(position);
         let near = self.nearby_snapshot.as_ref().filter(|near| near.position() <= position);
         let nearest = checkpoint.into_iter().chain(near).max_by_key(|session| session.position());
-        nearest.cloned().unwrap_or_else(|| Session::new(&self.head.start))
+        nearest.cloned().unwrap_or_else(|| self.earliest())
     }
 
     /// Takes checkpoints and snapshots while replaying to `target`, so that later seeks nearby are fast.
@@ -349,8 +355,8 @@ impl Timeline {
     ///
     /// Fails if there is nothing to undo, or while viewing the past.
     pub fn undo(&mut self) -> Result<(String, String), TravelError> {
-        if let Some(view) = &self.view {
-            return Err(TravelError::Past(view.world().now()));
+        if self.is_read_only() {
+            return Err(TravelError::Past(self.now()));
         }
         let last_write = self.head.last_write();
         let changes = |(number, entry): (usize, &Entry)| match &entry.input {

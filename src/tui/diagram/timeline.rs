@@ -35,6 +35,8 @@ const EVENT_SHOWN: Duration = Duration::from_secs(20);
 pub(super) struct Lanes {
     now: i64,
     present: i64,
+    /// The start of the axis. Only a lesson's trial has a later one than 0.
+    start: i64,
     /// The end of the axis.
     end: i64,
     past: bool,
@@ -136,7 +138,7 @@ fn merged(mut periods: Vec<(Time, Time)>, gap: i64, label: bool) -> Vec<LaneSpan
 /// The lanes of the whole run.
 pub(super) fn lanes(cx: &ViewContext<'_>) -> Lanes {
     let present = cx.timeline.present();
-    lanes_of(cx, present, axis_end(present.world().now()))
+    lanes_of(cx, present, axis_end(cx.timeline.start_time(), present.world().now()))
 }
 
 /// The lanes of a slide end at the viewed time, so they fill their width and do not reveal the next stops.
@@ -148,7 +150,8 @@ pub(super) fn slide_lanes(cx: &ViewContext<'_>) -> Lanes {
 fn lanes_of(cx: &ViewContext<'_>, session: &Session, axis: Time) -> Lanes {
     let until = session.world().now();
     let end = millis(axis);
-    let gap = end / RESOLUTION;
+    let start = millis(cx.timeline.start_time());
+    let gap = (end - start) / RESOLUTION;
     let updates = |wanted: Rollout| {
         let periods = periods(&cx.chronicle.rollouts, until).filter(|(.., rollout)| **rollout == wanted);
         merged(periods.map(|(from, to, _)| (from, to)).collect(), gap, wanted == Rollout::Halted)
@@ -156,6 +159,7 @@ fn lanes_of(cx: &ViewContext<'_>, session: &Session, axis: Time) -> Lanes {
     Lanes {
         now: millis(cx.timeline.now()),
         present: millis(until),
+        start,
         end,
         past: cx.timeline.is_past(),
         markers: markers(cx, session, gap.max(1)),
@@ -168,7 +172,7 @@ fn lanes_of(cx: &ViewContext<'_>, session: &Session, axis: Time) -> Lanes {
 }
 
 fn charts(cx: &ViewContext<'_>, world: &World, end: Time) -> Vec<ChartPoint> {
-    let ruler = Ruler { area: Rect::new(0, 0, CHART_POINTS, 1), start: Time::ZERO, end };
+    let ruler = Ruler { area: Rect::new(0, 0, CHART_POINTS, 1), start: cx.timeline.start_time(), end };
     let point = |sample: &Sample| ChartPoint {
         at: millis(sample.at),
         running: sample.running,

@@ -145,6 +145,7 @@ impl Lab {
 
     /// Switches the language of the UI and of the scrollback. A lesson also needs [`Lab::translate_lesson`].
     pub fn set_locale(&mut self, locale: Locale) {
+        self.leave_trial();
         self.forget_word();
         self.labels = Messages::for_locale(locale);
         self.footer.message = None;

@@ -3,9 +3,13 @@
 use super::{Focus, Lab};
 use crate::i18n::t;
 use crate::session::HostFiles;
-use crate::tui::input::{KeyEvent, without_altgr};
+use crate::tui::input::{KeyCode, KeyEvent, without_altgr};
 use crate::tui::pane::editor::{Editor, Request};
 use crate::tui::pane::popup::{Popup, TextDialog};
+
+/// The columns that the frame and the margins of a dialog take.
+const DIALOG_MARGINS: u16 = 10;
+const MAX_TASK_COLUMNS: usize = 70;
 
 impl Lab {
     /// Whether the editor holds text that has not been saved.
@@ -31,7 +35,10 @@ impl Lab {
         self.focus = Focus::Prompt;
         self.changed = true;
         match Editor::open(file, self.timeline.present()) {
-            Ok(editor) => self.editor = Some(Box::new(editor)),
+            Ok(mut editor) => {
+                editor.has_task = self.lesson.is_some();
+                self.editor = Some(Box::new(editor));
+            }
             Err(reason) => self.timeline.supply_input(self.terminal, Err(self.labels.render(&reason))),
         }
     }
@@ -46,6 +53,11 @@ impl Lab {
         let Some(editor) = &mut self.editor else { return };
         let mut request = None;
         for key in keys {
+            // Keys that arrive together are a paste, which brings its own indentation.
+            if keys.len() > 1 && key.code == KeyCode::Enter && editor.is_text(key) {
+                editor.insert("\n");
+                continue;
+            }
             request = editor.key(&without_altgr(key), self.size.height);
         }
         editor.update(self.timeline.present());
@@ -60,10 +72,12 @@ impl Lab {
             None => false,
             Some(Request::Exit) => true,
             Some(Request::Help) => {
-                let task = self.lesson_text().map(|task| format!("{task}\n\n")).unwrap_or_default();
-                let title = self.labels.render(&t!(editor_help_title));
+                let width = usize::from(self.size.width.saturating_sub(DIALOG_MARGINS)).min(MAX_TASK_COLUMNS);
+                let task = self.lesson().map(|presenter| presenter.task_text(&self.timeline, width) + "\n");
+                let title =
+                    self.labels.render(&if task.is_some() { t!(editor_task_title) } else { t!(editor_help_title) });
                 let keys = self.labels.render(&t!(editor_help));
-                self.popup = Some(Popup::Text(TextDialog::new(title, task + &keys, None)));
+                self.popup = Some(Popup::Text(TextDialog::new(title, task.unwrap_or_default() + &keys, None)));
                 false
             }
             Some(Request::Save { then_exit }) => {

@@ -135,6 +135,8 @@ impl Lab {
         self.is_graphical = on;
         if let Some(lesson) = &mut self.lesson {
             lesson.use_panel(on, &self.timeline);
+        } else if let Some(own) = &mut self.suspended {
+            own.lesson.use_panel(on, &own.timeline);
         }
         self.update_lesson();
         self.changed = true;
@@ -169,7 +171,10 @@ impl Lab {
             let is_evidence = marks.iter().any(|mark| mark.line == index);
             OutputLine(&line.text, line.is_table, console.prompt_of(&line.text), clipped, is_evidence)
         });
-        let lesson = self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline));
+        let lesson = match &self.suspended {
+            Some(own) => own.lesson.presenter.trial_panel(own.trial, &self.timeline),
+            None => self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline)),
+        };
         Panes { output: output.collect(), prompt, lesson, editor }
     }
 

@@ -15,6 +15,7 @@ impl Lab {
             Some(lesson) if lesson.is_waiting(&self.timeline) => {
                 vec![(self.labels.render(&t!(footer_waiting)), StyleRole::Busy)]
             }
+            None if self.suspended.is_some() => vec![(self.labels.render(&t!(lesson_trial_footer)), StyleRole::Past)],
             None if !self.is_restricted() && !self.shows_slide() => {
                 cluster_details(&cx, &self.views.snapshot.raft.leader)
             }
@@ -40,6 +41,7 @@ impl Lab {
             }
             _ if is_typing => self.console.hints(),
             _ if self.is_command_running() && !self.wants_line() => Vec::new(),
+            _ if self.suspended.is_some() => vec![Hint::new("exit", t!(lesson_trial_key_exit))],
             (_, Some(lesson)) if !lesson.presenter.is_incident() => lesson.hints(&self.timeline, layout.instruction),
             _ => self.console.hints(),
         };

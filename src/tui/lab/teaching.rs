@@ -39,11 +39,15 @@ impl Lab {
 
     /// The current lesson, if any.
     pub fn lesson(&self) -> Option<&LessonPresenter> {
-        self.lesson.as_ref().map(|lesson| &lesson.presenter)
+        let suspended = self.suspended.as_ref().map(|own| &own.lesson);
+        self.lesson.as_ref().or(suspended).map(|lesson| &lesson.presenter)
     }
 
     /// The lesson with its timeline, for notes that the store adds.
     pub(crate) fn attempt_mut(&mut self) -> Option<(&mut Timeline, &mut LessonPresenter)> {
+        if let Some(own) = &mut self.suspended {
+            return Some((&mut own.timeline, &mut own.lesson.presenter));
+        }
         Some((&mut self.timeline, &mut self.lesson.as_mut()?.presenter))
     }
 
@@ -79,6 +83,7 @@ impl Lab {
 
     /// Removes and returns the lesson.
     pub fn take_lesson(&mut self) -> Option<LessonPresenter> {
+        self.leave_trial();
         self.lesson.take().map(|lesson| lesson.presenter)
     }
 
@@ -136,7 +141,7 @@ impl Lab {
 
     /// Passes a line to the lesson. Returns whether it was consumed.
     pub(super) fn handle_lesson_input(&mut self, text: &str) -> bool {
-        if text.trim().is_empty() && self.turn_page() {
+        if self.handle_trial_input(text) || (text.trim().is_empty() && self.turn_page()) {
             return true;
         }
         let Some(lesson) = &mut self.lesson else { return false };

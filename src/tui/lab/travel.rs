@@ -111,7 +111,7 @@ impl Lab {
     pub(in crate::tui) fn seek_present(&mut self) {
         self.timeline.seek_present();
         self.after_seek(Ok(()));
-        self.footer.message = Some(self.labels.the_present.to_owned());
+        self.footer.message = self.suspended.is_none().then(|| self.labels.the_present.to_owned());
     }
 
     pub(in crate::tui) fn undo(&mut self) {

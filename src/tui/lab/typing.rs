@@ -29,6 +29,7 @@ impl Lab {
         self.timeline.take_output(self.terminal);
         self.console.rewind_journal(&self.timeline);
         self.print_journal();
+        self.print_trial_result();
     }
 
     /// Prints a notice above the prompt.
@@ -178,7 +179,7 @@ impl Lab {
     fn run_in_past(&mut self, mut session: Session, terminal: TerminalId, text: &str) {
         let until = session.world().now() + PAST_COMMAND_TIMEOUT;
         while session.run_terminal(terminal, until) == Stop::Wants {
-            self.timeline.keep_saves(&mut session);
+            self.timeline_mut().keep_saves(&mut session);
             session.refuse_file_requests(&self.labels.render(&t!(ui_no_input_in_past)));
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);

@@ -67,6 +67,8 @@ pub(in crate::tui) struct Editor {
     collecting: bool,
     /// Its command no longer runs, as after a restarted step.
     is_detached: bool,
+    /// Its help begins with a lesson's task.
+    pub has_task: bool,
 }
 
 fn text_area(file: &EditRequest, lines: Vec<String>) -> TextArea<'static> {
@@ -113,6 +115,7 @@ impl Editor {
             clipboard: String::new(),
             collecting: false,
             is_detached: false,
+            has_task: false,
             file,
         })
     }
@@ -251,12 +254,20 @@ impl Editor {
             (KeyCode::Backspace, ..) | (KeyCode::Char('h'), true, _) => _ = self.area().delete_char(),
             (KeyCode::Delete, ..) | (KeyCode::Char('d'), true, _) => _ = self.area().delete_next_char(),
             // A paste that the terminal does not mark sends line feeds, which are Ctrl-J.
-            (KeyCode::Enter, ..) | (KeyCode::Char('j'), true, _) => self.insert("\n"),
+            (KeyCode::Char('j'), true, _) => self.insert("\n"),
+            (KeyCode::Enter, ..) => self.insert(&format!("\n{}", self.indentation())),
             (KeyCode::Tab, ..) => self.insert(if self.file.is_yaml() { "  " } else { "\t" }),
             (KeyCode::Char(letter), false, false) => self.insert(letter.encode_utf8(&mut [0; 4])),
             _ => {}
         }
         None
+    }
+
+    /// That of the cursor's line, up to the cursor.
+    fn indentation(&self) -> String {
+        let area = self.area();
+        let before_cursor = area.lines()[area.cursor().0].chars().take(area.cursor().1);
+        before_cursor.take_while(|letter| matches!(letter, ' ' | '\t')).collect()
     }
 
     fn go_to_column(&self, column: usize) {

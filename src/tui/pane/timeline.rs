@@ -100,14 +100,14 @@ fn extra_lanes(history: &EventHistory) -> u16 {
 }
 
 /// The end of the time axis. It is rounded up, so that the axis does not rescale continuously.
-pub(in crate::tui) fn axis_end(end: Time) -> Time {
-    let seconds = (end - Time::ZERO).as_secs().max(9) + 1;
+pub(in crate::tui) fn axis_end(start: Time, end: Time) -> Time {
+    let seconds = (end - start).as_secs().max(9) + 1;
     let step = TICK_INTERVALS.iter().copied().find(|step| step * 6 >= seconds).unwrap_or(seconds / 6 + 1);
-    Time::ZERO + Duration::from_secs((seconds + step - 1) / step * step)
+    start + Duration::from_secs((seconds + step - 1) / step * step)
 }
 
-fn ruler(end: Time, area: Rect) -> Ruler {
-    Ruler { area, start: Time::ZERO, end: axis_end(end) }
+fn ruler(start: Time, end: Time, area: Rect) -> Ruler {
+    Ruler { area, start, end: axis_end(start, end) }
 }
 
 /// Formats seconds compactly.
@@ -140,7 +140,7 @@ fn draw_lanes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, lanes: 
     if right.width < 10 || area.height < axis_rows.max(1) {
         return;
     }
-    let ruler = ruler(end, right);
+    let ruler = ruler(cx.timeline.start_time(), end, right);
     canvas.set_ruler(ruler);
     if axis_rows > 0 {
         draw_axis(cx, canvas, &ruler, area);
@@ -225,7 +225,7 @@ fn draw_axis(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, ruler: &Ruler, area:
         let at = ruler.start + Duration::from_secs(number * step);
         if at < ruler.end {
             let x = rect.x + ruler.column(at);
-            canvas.text(x, rect.y, rect.right(), &format_seconds(number * step), StyleRole::Quiet);
+            canvas.text(x, rect.y, rect.right(), &format_seconds((at - Time::ZERO).as_secs()), StyleRole::Quiet);
             canvas.text(x, line, x + 1, glyphs.tick, StyleRole::Line);
         }
     }
@@ -255,7 +255,7 @@ fn draw_faults(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Eve
     for wanted in [Kind::Repair, Kind::Fault] {
         let (glyph, role) =
             if wanted == Kind::Fault { (glyphs.down, StyleRole::Bad) } else { (glyphs.mended, StyleRole::Good) };
-        for (at, ..) in history.faults.iter().filter(|(_, _, kind)| *kind == wanted) {
+        for (at, ..) in history.faults.iter().filter(|(at, _, kind)| *kind == wanted && *at >= ruler.start) {
             let x = rect.x + ruler.column(*at);
             canvas.text(x, rect.y, x + 1, glyph, role);
         }
@@ -267,7 +267,7 @@ fn draw_leaders(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, reigns: &[(T
     let glyphs = canvas.theme.glyphs;
     for (number, (from, reign)) in reigns.iter().enumerate() {
         let until = reigns.get(number + 1).map_or(end, |(next, _)| *next);
-        if until < Time::ZERO {
+        if until < ruler.start {
             continue;
         }
         let (first, last) = (rect.x + ruler.column(*from), rect.x + ruler.column(until));
@@ -342,7 +342,9 @@ fn draw_updates(canvas: &mut Canvas<'_>, ruler: &Ruler, rect: Rect, history: &Ev
         paused = rollout == Some(&Rollout::Halted);
         canvas.text(x, rect.y, x + 1, glyph, role);
     }
-    for (completed_at, _) in history.rollouts.iter().filter(|(_, rollout)| *rollout == Rollout::Over) {
+    for (completed_at, _) in
+        history.rollouts.iter().filter(|(at, rollout)| *rollout == Rollout::Over && *at >= ruler.start)
+    {
         let x = rect.x + ruler.column(*completed_at);
         canvas.text(x, rect.y, x + 1, glyphs.done, StyleRole::Good);
     }
@@ -381,9 +383,10 @@ mod tests {
     #[test]
     fn axis_end_is_rounded_up() {
         let area = Rect { x: 9, y: 0, width: 70, height: 1 };
-        let end = |seconds| (ruler(Time::ZERO + Duration::from_secs(seconds), area).end - Time::ZERO).as_secs();
+        let end =
+            |seconds| (ruler(Time::ZERO, Time::ZERO + Duration::from_secs(seconds), area).end - Time::ZERO).as_secs();
         assert_eq!([0, 9, 25, 65, 599, 600].map(end), [10, 10, 30, 75, 600, 720]);
-        let ruler = ruler(Time::ZERO + Duration::from_secs(65), area);
+        let ruler = ruler(Time::ZERO, Time::ZERO + Duration::from_secs(65), area);
         for column in [0, 1, 35, 69] {
             assert_eq!(ruler.column(ruler.moment(column)), column, "a column holds its own moment");
         }

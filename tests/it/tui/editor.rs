@@ -17,6 +17,20 @@ use swarmlab::tui::{Lab, export};
 
 const STACK: &str = "services:\n  web:\n    image: nginx:1.25\n    deploy:\n      replicas: 2\n";
 
+#[test]
+fn enter_keeps_the_indentation_and_a_paste_brings_its_own() {
+    let mut lab = swarm();
+    lab.enter("nano a.yml");
+    type_text(&mut lab, "a:\n  b:\n  c: 1\n\x08\x08d:");
+    lab.paste("\n    e: 2\nf: 3\n");
+    press(&mut lab, "ctrl-s ctrl-x");
+    let saved = lab.timeline().present().inputs().iter().find_map(|entry| match &entry.input {
+        Input::HandIn { content: Ok(content), .. } => Some(String::from_utf8_lossy(content).into_owned()),
+        _ => None,
+    });
+    assert!(saved.unwrap().ends_with("a:\n  b:\n    c: 1\n  d:\n    e: 2\nf: 3\n"));
+}
+
 fn type_text(lab: &mut Lab, text: &str) {
     for letter in text.chars() {
         let code = match letter {

@@ -113,7 +113,7 @@ fn goals_are_ticked_only_while_they_hold_and_help_stays_in_view() {
     answer(&mut lab, "hint");
     answer(&mut lab, "solution");
     let panel = send(&mut lab, json!({ "run": create }))["lesson"].take();
-    assert_eq!(all(&panel, "met"), [true, false]);
+    assert_eq!(all(&panel, "met"), [false, true]);
     assert_eq!(all(&panel, "tone"), ["hint", "hint"], "the hint and the solution, and no repetition of either");
     let panel = send(&mut lab, json!({ "run": "docker service scale web=0" }))["lesson"].take();
     assert_eq!(all(&panel, "met"), [false, false]);
@@ -197,4 +197,57 @@ fn no_rewrite_of_the_history_closes_a_modified_editor() {
         let file = replayed.world().hosts()[0].engine.paths.written().file("/home/lab/notes").unwrap();
         assert_eq!(&*file.content, b"typed\n");
     }
+}
+
+/// A lesson whose only trial has failed.
+fn with_failed_trial() -> Lab {
+    let check = r#"after("docker service update -d --image nothing:1 web; wait 20s", services["web"].live == 1)"#;
+    let lesson = LESSON.replace(r#"ran("docker service ls")"#, check);
+    let mut lab = lesson_of(&lesson, &TEXT.replace("done =", "missing = [\"It went down.\"]\ndone ="), None);
+    for line in ["", "a", "2", "docker service create -d --name web nginx; wait 30s"] {
+        answer(&mut lab, line);
+    }
+    lab.pass(swarmlab::engine::Duration::from_secs(40));
+    lab
+}
+
+#[test]
+fn a_trial_opens_in_the_views_and_no_input_there_reaches_the_students_lab() {
+    use rand::{SeedableRng, seq::IndexedRandom};
+    let mut lab = with_failed_trial();
+    super::render(&mut lab, (80, 24));
+    let panel = answer(&mut lab, "goal").to_string();
+    assert!(panel.contains("web.1 (rejected)"), "{panel}");
+    let recording = lab.timeline().recording().to_text();
+    assert_eq!(answer(&mut lab, "trial 1")["phase"], "trial");
+    for (time, replicas) in [("0s", "1/1"), ("now", "0/1")] {
+        answer(&mut lab, &format!("seek {time}"));
+        let output = send(&mut lab, json!({ "run": "docker service ls" }))["output"].to_string();
+        assert!(output.contains(replicas), "{output}");
+    }
+    let lines = ["fork", "undo", "again", "", "kill m1", "nano a", "wait 1m", "why", "why web.1", "trial", "mark a"];
+    let actions = [
+        Action::Undo,
+        Action::Fork,
+        Action::StepOn,
+        Action::StepBack,
+        Action::TurnBack,
+        Action::TurnOn,
+        Action::Earlier,
+        Action::Later,
+        Action::Pause,
+        Action::Mark,
+        Action::View(2),
+        Action::View(4),
+    ];
+    let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(1);
+    for _ in 0..100 {
+        lab.act(*actions.choose(&mut random).unwrap());
+        lab.pass(swarmlab::engine::Duration::from_secs(1));
+        super::render(&mut lab, (80, 24));
+        assert_eq!(answer(&mut lab, lines.choose(&mut random).unwrap())["phase"], "trial");
+        assert_eq!(lab.timeline().recording().to_text(), recording);
+    }
+    assert_eq!(answer(&mut lab, "back")["phase"], "task");
+    assert_eq!(lab.timeline().recording().to_text(), recording);
 }

@@ -13,6 +13,21 @@ import type { Lab } from "./lab";
 
 const ICONS: Record<Tone, IconName> = { info: "info", hint: "hint", success: "check", failure: "alert" };
 
+/** Changes when a goal is met or a trial has a new result, but not with a countdown. */
+function openGoals(block: Block): string {
+  if (block === "confidence") return "";
+  if ("trials" in block) return JSON.stringify(block.trials);
+  return "goals" in block ? String(block.goals.filter(({ met }) => !met).length) : "";
+}
+
+/** Open goals come first, so the start of a long list matters most. Only the panel scrolls, so the prompt stays in view. */
+function showGoals(body: HTMLElement | null): void {
+  const list = body?.querySelector(".lesson-trials, .lesson-goals")?.getBoundingClientRect();
+  if (!body || !list) return;
+  const visible = body.getBoundingClientRect();
+  body.scrollBy(0, Math.min(list.top - visible.top, Math.max(list.bottom - visible.bottom, 0)));
+}
+
 export function Lesson({ lab }: { lab: Lab }) {
   const view = lab.lessonView.value;
   const body = useRef<HTMLDivElement>(null);
@@ -20,17 +35,23 @@ export function Lesson({ lab }: { lab: Lab }) {
   // Hints, the solution, responses and the confidence question are added at the end.
   const last = view?.blocks.at(-1);
   const addition = JSON.stringify(last === "confidence" || (last && "note" in last) ? last : null);
-  const shown = useRef({ page, addition });
+  const goals = `${view?.goalRequests} ${view?.blocks.map(openGoals).join("")}`;
+  const shown = useRef({ page, addition, goals });
   useLayoutEffect(() => {
+    const hasTrials = Boolean(body.current?.querySelector(".lesson-trials"));
     if (shown.current.page !== page) {
       body.current?.scrollTo(0, 0);
       // In the stacked layout the whole page scrolls.
       body.current?.previousElementSibling?.scrollIntoView({ block: "nearest" });
+      // The student is back from a trial, or has reopened the lesson.
+      if (hasTrials) showGoals(body.current);
+    } else if (shown.current.goals !== goals && (shown.current.addition === addition || hasTrials)) {
+      showGoals(body.current);
     } else if (shown.current.addition !== addition && addition !== "null") {
       body.current?.lastElementChild?.scrollIntoView({ block: "nearest" });
     }
-    shown.current = { page, addition };
-  }, [page, addition]);
+    shown.current = { page, addition, goals };
+  }, [page, addition, goals]);
   if (!view) return null;
 
   const [done, total] = view.progress;
@@ -160,6 +181,35 @@ function BlockView({ block, lab, disabled }: { block: Block } & Context) {
             </summary>
             <BlockView block={{ options }} lab={lab} disabled={disabled} />
           </details>
+        ))}
+      </div>
+    );
+  }
+  if ("trials" in block) {
+    return (
+      <div class="lesson-trials">
+        <p class="lesson-lead">{block.trials.heading}</p>
+        {block.trials.failed.map((trial, _, all) => (
+          <div key={trial.number} class="callout failure">
+            <details open={all.length === 1}>
+              <summary>
+                <Spans spans={trial.text} />
+              </summary>
+              <ul>
+                {trial.account.map((fact, index) => (
+                  <li key={index}>
+                    <Spans spans={fact} />
+                  </li>
+                ))}
+              </ul>
+            </details>
+            {!disabled && (
+              <Button
+                label={t("open_trial", { number: trial.number })}
+                onClick={() => answer(`trial ${trial.number}`)}
+              />
+            )}
+          </div>
         ))}
       </div>
     );

@@ -39,7 +39,7 @@ export function Timeline({ lab, picture, isSlide, children }: Props) {
   // A lesson and a comparison need the room, so their lanes wait until they are asked for or have something to teach.
   const [choice, setChoice] = useState<boolean>();
   const isOptional = !isSlide && (lab.lesson !== null || picture.comparison !== null);
-  const showsLanes = !isOptional || (choice ?? (timeline.past || isSlow(timeline)));
+  const showsLanes = !isOptional || (choice ?? (timeline.past || timeline.start > 0 || isSlow(timeline)));
   const send = (input: DiagramInput) => lab.send({ picture: input });
   const control = (sign: GlyphName, label: string, onClick: () => void) => (
     <button type="button" class="button compact quiet" aria-label={t(label)} title={t(label)} onClick={onClick}>
@@ -107,12 +107,13 @@ interface ScrubberProps {
 }
 
 function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
-  const { present, end } = lanes;
+  const { present, start, end } = lanes;
+  const length = end - start;
   // A seek can take longer than a move of the pointer. The cursor follows at once, and only the latest wish is sent.
   const [wanted, setWanted] = useState<number>();
   const queue = useRef<{ next?: number; isBusy: boolean }>({ isBusy: false }).current;
   const seek = async (time: number) => {
-    queue.next = Math.round(Math.max(0, Math.min(time, present)));
+    queue.next = Math.round(Math.max(start, Math.min(time, present)));
     setWanted(queue.next);
     if (queue.isBusy) return;
     queue.isBusy = true;
@@ -135,7 +136,7 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
     const marker = event.target instanceof Element ? event.target.closest<HTMLElement>("[data-at]") : null;
     // A slide's axis follows the viewed time, so it would shrink under a drag.
     if (marker || isSlide) track.releasePointerCapture(event.pointerId);
-    seek(marker ? Number(marker.dataset.at) : ((event.clientX - left) / width) * end);
+    seek(marker ? Number(marker.dataset.at) : start + ((event.clientX - left) / width) * length);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const step = KEY_STEPS[event.key];
@@ -145,18 +146,23 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
     seek(time);
   };
 
-  const percent = (time: number) => `${((100 * time) / end).toFixed(2)}%`;
+  const share = (duration: number) => `${((100 * duration) / length).toFixed(2)}%`;
+  const percent = (time: number) => share(Math.max(time - start, 0));
+  const extent = (from: number, to: number) => ({ left: percent(from), width: share(to - Math.max(from, start)) });
+  const markers = lanes.markers.filter(({ at }) => at >= start);
+  const requests = lanes.requests.filter(({ to }) => to >= start);
   const spans = <Label,>(
     list: LaneSpan<Label>[],
     describe: (label: Label) => [kind: string, text: string, shown?: string],
   ) =>
     list.map(({ from, to, label }) => {
+      if (to < start) return null;
       const [kind, text, shown] = describe(label);
       return (
         <span
           key={`${kind} ${from}`}
           class={`span span-${kind}`}
-          style={{ left: percent(from), width: percent(to - from) }}
+          style={extent(from, to)}
           title={`${text}: ${clock(from)}–${clock(to)}`}
         >
           <span>{shown}</span>
@@ -166,13 +172,13 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
   const ticks = isSlide ? 4 : 6;
   /** Whether a tick's time stays clear of the markers and of the end of the axis. */
   const hasRoom = (time: number) => {
-    const right = time + (0.65 * end) / ticks;
-    return right <= end && !lanes.markers.some(({ at }) => at > time - end / 30 && at < right);
+    const right = time + (0.65 * length) / ticks;
+    return right <= end && !markers.some(({ at }) => at > time - length / 30 && at < right);
   };
   const interval =
-    1000 * (INTERVALS.find((seconds) => end / (seconds * 1000) <= ticks) ?? Math.ceil(end / ticks / 1000));
+    1000 * (INTERVALS.find((seconds) => length / (seconds * 1000) <= ticks) ?? Math.ceil(length / ticks / 1000));
   const leaderLanes = leaderLanesOf(lanes, cluster);
-  const hasRequests = lanes.requests.length > 0 || lanes.charts.length > 0;
+  const hasRequests = requests.length > 0 || lanes.charts.length > 0;
   const charted = lanes.charts.length > 0 && readings(lanes, now, cluster.traffic);
   return (
     <div class="timeline-lanes">
@@ -195,7 +201,7 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
         role="slider"
         tabIndex={0}
         aria-label={t("timeline_time")}
-        aria-valuemin={0}
+        aria-valuemin={Math.floor(start / 1000)}
         aria-valuemax={Math.floor(present / 1000)}
         aria-valuenow={Math.floor(now / 1000)}
         aria-valuetext={clock(now)}
@@ -205,12 +211,12 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
         onKeyDown={onKeyDown}
       >
         <div class="lane lane-axis">
-          {Array.from({ length: Math.ceil(end / interval) }, (_, index) => index * interval).map((time) => (
+          {Array.from({ length: Math.ceil(length / interval) }, (_, index) => start + index * interval).map((time) => (
             <span key={time} class="tick" style={{ left: percent(time) }}>
               {hasRoom(time) && clock(time)}
             </span>
           ))}
-          {lanes.markers.map(({ at, kind, text }) => (
+          {markers.map(({ at, kind, text }) => (
             <span
               key={`${kind} ${at} ${text}`}
               class={`marker marker-${kind}`}
@@ -241,11 +247,11 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
         {charted && <ReplicasChart lanes={lanes} />}
         {hasRequests && (
           <div class={charted ? "lane chart" : "lane"}>
-            {lanes.requests.map(({ from, to, served, failed }) => (
+            {requests.map(({ from, to, served, failed }) => (
               <span
                 key={from}
                 class={failed ? "span span-requests" : "span span-served"}
-                style={{ left: percent(from), width: percent(to - from), "--failed": failed / (served + failed) }}
+                style={{ ...extent(from, to), "--failed": failed / (served + failed) }}
                 title={`${t("lane_requests", { served, failed })}: ${clock(from)}–${clock(to)}`}
               />
             ))}
@@ -253,7 +259,7 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
           </div>
         )}
         {isSlow(lanes) && <LatencyChart lanes={lanes} />}
-        {lanes.past && <div class="timeline-later" style={{ left: percent(now), width: percent(present - now) }} />}
+        {lanes.past && <div class="timeline-later" style={extent(now, present)} />}
         <div class="timeline-cursor" style={{ left: percent(now) }} />
       </div>
     </div>

@@ -70,7 +70,11 @@ function Chart({
   const highest = Math.max(...lanes.charts.flatMap((point) => [line(point) ?? 0, area?.(point) ?? 0]), 1);
   return (
     <div class={`lane chart chart-${name}`} title={t(`chart_${name}_about`, { top: top(highest) })}>
-      <svg viewBox={`0 ${-highest * 1.1} ${lanes.end} ${highest * 1.15}`} preserveAspectRatio="none" aria-hidden="true">
+      <svg
+        viewBox={`${lanes.start} ${-highest * 1.1} ${lanes.end - lanes.start} ${highest * 1.15}`}
+        preserveAspectRatio="none"
+        aria-hidden="true"
+      >
         {area && <path class="chart-area" d={steps(lanes.charts, area, true)} />}
         <path class="chart-line" d={steps(lanes.charts, line, false)} />
       </svg>

@@ -26,7 +26,7 @@ impl LessonPresenter {
         };
         let level = dialogue.tracker.incident.causes.len();
         let (position, title) = (self.text(t!(panel_incident)), self.text(t!(panel_incident_title, level)));
-        Panel { position, title, progress: (0, 0), phase, past: false, blocks, actions }
+        Panel { position, title, progress: (0, 0), phase, past: false, goal_requests: 0, blocks, actions }
     }
 
     fn incident_blocks(&self, dialogue: &Dialogue) -> Vec<Block> {

@@ -38,6 +38,10 @@ pub(in crate::lesson) enum Block {
     /// Asks for a confidence level from 1 to 3.
     Confidence,
     Goals(Vec<Goal>),
+    Trials {
+        heading: String,
+        failed: Vec<FailedTrial>,
+    },
     Note {
         tone: Tone,
         title: String,
@@ -68,6 +72,14 @@ pub(in crate::lesson) struct Choice {
 pub(in crate::lesson) struct Goal {
     pub text: Vec<Span>,
     pub met: bool,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(in crate::lesson) struct FailedTrial {
+    pub number: usize,
+    pub text: Vec<Span>,
+    pub account: Vec<Vec<Span>>,
 }
 
 #[derive(Serialize)]

@@ -90,7 +90,8 @@ fn draw_keys(editor: &Editor, is_lab_saved: bool, canvas: &mut Canvas<'_>, line:
         canvas.row(line, 0, &[(&message.render(canvas.locale), StyleRole::Strong)]);
         return;
     }
-    let mut keys = vec![("^X", t!(editor_key_exit)), ("^O", t!(editor_key_save)), ("^G", t!(editor_key_help))];
+    let help = if editor.has_task { t!(editor_key_task) } else { t!(editor_key_help) };
+    let mut keys = vec![("^X", t!(editor_key_exit)), ("^O", t!(editor_key_save)), ("^G", help)];
     if matches!(editor.check, FileCheck::Failed { line: Some(_), .. }) {
         keys.push(("^T", t!(editor_key_error)));
     }

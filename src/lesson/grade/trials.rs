@@ -1,0 +1,110 @@
+//! The trials of a graded recording, with the stack files that they tested, as the basis for partial credit.
+
+use crate::i18n::{Locale, Text, t};
+use crate::lesson::copies::TrialResult;
+use crate::lesson::{LessonText, Phase, Restored, StepText};
+use crate::session::CompletedCommand;
+use serde::{Deserialize, Serialize};
+
+/// A step with trials that the student has reached.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct StepTrials {
+    pub step: String,
+    /// `None` if the trials did not run on the final state.
+    pub passed: Option<usize>,
+    pub total: usize,
+    /// Empty unless a trial has failed.
+    pub results: Vec<TrialRow>,
+    /// Those of the last deployment before the step ended.
+    pub files: Vec<StackFile>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct TrialRow {
+    pub number: usize,
+    pub passed: bool,
+    pub commands: Vec<String>,
+    /// The lesson's sentence, followed by what happened on the copy.
+    pub account: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct StackFile {
+    pub name: String,
+    pub content: String,
+    /// Set if `docker stack deploy` failed.
+    pub error: Option<String>,
+}
+
+impl StepTrials {
+    pub(super) fn all(restored: &Restored, text: Option<&LessonText>, locale: Locale) -> Vec<Self> {
+        let flow = &restored.flow;
+        let mut all = Vec::new();
+        for (index, (step, record)) in flow.lesson.steps.iter().zip(&flow.records).enumerate() {
+            let total = step.check.trials(step.challenge).len();
+            let is_current = flow.step_index() == Some(index) && flow.phase() != Phase::Intro;
+            if total == 0 || (record.done.is_none() && !is_current) {
+                continue;
+            }
+            let evaluator = flow.evaluator().filter(|_| is_current && flow.phase() == Phase::Works);
+            let results = evaluator.into_iter().flat_map(|evaluator| evaluator.trials().results());
+            let text = text.and_then(|text| text.steps.get(&step.id));
+            let results = Vec::from_iter(results.map(|result| row(result, restored, text, locale)));
+            let passed = match record.done {
+                Some(_) => Some(total),
+                None => (!results.is_empty()).then(|| results.iter().filter(|row| row.passed).count()),
+            };
+            let commands = restored.session.done_since(0).iter().map(|command| &**command);
+            let in_time = commands.filter(|it| record.done.is_none_or(|done| it.started() < done));
+            let files = last_files(in_time.filter(|it| it.terminal != flow.teacher()));
+            all.push(Self { step: step.id.clone(), passed, total, results, files });
+        }
+        all
+    }
+
+    pub(super) fn summary(&self) -> Text {
+        match self.passed {
+            Some(passed) => t!(grade_trials_passed, passed, total = self.total),
+            None => t!(grade_trials_not_run),
+        }
+    }
+
+    /// Why the step is open, if it is.
+    pub(super) fn remark(&self, locale: Locale) -> Option<String> {
+        let mut sentences = vec![self.summary().render(locale)];
+        sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));
+        let error = self.files.last().and_then(|file| file.error.as_deref());
+        sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
+        (self.passed != Some(self.total)).then(|| sentences.join(" "))
+    }
+}
+
+fn row(result: &TrialResult, restored: &Restored, text: Option<&StepText>, locale: Locale) -> TrialRow {
+    let mut account = Vec::new();
+    if let Some(failure) = &result.failure {
+        account.push(failure.headline(text, restored.flow.own_swarms()));
+        account.extend(failure.facts());
+    }
+    TrialRow {
+        number: result.number,
+        passed: result.failure.is_none(),
+        commands: result.commands.clone(),
+        account: account.iter().map(|fact| fact.render(locale)).collect(),
+    }
+}
+
+/// The files of the last successful deployment, followed by those of the very last one if that has failed.
+fn last_files<'a>(commands: impl Iterator<Item = &'a CompletedCommand>) -> Vec<StackFile> {
+    let deployments = Vec::from_iter(commands.filter(|command| !command.stack_files.is_empty()));
+    let successful = deployments.iter().rfind(|command| command.succeeded());
+    let failed = deployments.last().filter(|command| !command.succeeded());
+    let mut files = Vec::new();
+    for command in successful.into_iter().chain(failed) {
+        let error = command.text.lines().last().filter(|_| !command.succeeded());
+        for (name, content) in &command.stack_files {
+            let content = String::from_utf8_lossy(content).into_owned();
+            files.push(StackFile { name: name.clone(), content, error: error.map(str::to_owned) });
+        }
+    }
+    files
+}

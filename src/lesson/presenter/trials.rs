@@ -1,0 +1,161 @@
+//! Reports failed trials, and opens one for the student to look at. Nothing here is recorded.
+
+use super::goals::sentence;
+use super::panel::{Action, Block, Panel, Tone, spans};
+use super::{LessonPresenter, command_alias};
+use crate::engine::{Duration, Time};
+use crate::i18n::{Text, t};
+use crate::lesson::Phase;
+use crate::lesson::copies::Failure;
+use crate::session::{TerminalId, Timeline};
+
+/// A failed trial that the student is looking at. Their own lab stands still meanwhile.
+pub(crate) struct OpenTrial {
+    pub number: usize,
+    pub timeline: Timeline,
+    pub terminal: TerminalId,
+}
+
+/// What a line means while a trial is open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TrialInput {
+    /// It is for the trial's timeline.
+    Lab,
+    Leave,
+    /// The trial closes, and the lesson gets the line.
+    Lesson,
+}
+
+impl TrialInput {
+    pub(crate) fn of(line: &str) -> Self {
+        let typed = line.trim().to_lowercase();
+        match command_alias(&typed).unwrap_or(&typed) {
+            // In the lesson, `back` would discard the step.
+            "exit" | "logout" | "quit" | "q" | "back" => Self::Leave,
+            "goal" | "g" | "task" | "t" | "hint" | "h" | "solution" => Self::Lesson,
+            _ => Self::Lab,
+        }
+    }
+}
+
+/// What follows the command `trial`.
+fn trial_argument(line: &str) -> Option<&str> {
+    let line = line.trim();
+    let (command, argument) = line.split_once(' ').unwrap_or((line, ""));
+    command.eq_ignore_ascii_case("trial").then(|| argument.trim())
+}
+
+impl LessonPresenter {
+    pub(super) fn failures(&self) -> impl Iterator<Item = &Failure> {
+        let evaluator = self.guide.flow.evaluator().filter(|_| self.guide.flow.phase() == Phase::Works);
+        evaluator.into_iter().flat_map(|evaluator| evaluator.trials().failures())
+    }
+
+    /// The first failed trial, unless a later one has more to watch.
+    fn default_trial(&self) -> Option<usize> {
+        Some(self.failures().min_by_key(|failure| failure.only_inspects())?.number)
+    }
+
+    /// The trial that a line asks for, or why it cannot be opened. `None` if the line is not the command `trial`.
+    pub(crate) fn open_trial(&self, line: &str) -> Option<Result<OpenTrial, Text>> {
+        let argument = trial_argument(line)?;
+        if self.guide.flow.lesson.steps.iter().all(|step| step.check.trials(step.challenge).is_empty()) {
+            return None;
+        }
+        let number = if argument.is_empty() { self.default_trial() } else { argument.parse().ok() };
+        let Some(failure) = self.failures().find(|it| Some(it.number) == number) else {
+            let numbers = Vec::from_iter(self.failures().map(|failure| failure.number.to_string())).join(", ");
+            return Some(Err(if numbers.is_empty() {
+                t!(lesson_trial_none)
+            } else {
+                t!(lesson_trial_choose, numbers)
+            }));
+        };
+        Some(failure.timeline().map(|(mut timeline, terminal)| {
+            timeline.set_locale(self.locale);
+            timeline.set_in_lesson(true);
+            OpenTrial { number: failure.number, timeline, terminal }
+        }))
+    }
+
+    pub(super) fn headline(&self, failure: &Failure) -> String {
+        let result = sentence(&self.text(failure.headline(self.step(), self.guide.flow.own_swarms())));
+        self.text(t!(lesson_trial_headline, number = failure.number, result))
+    }
+
+    pub(super) fn account(&self, failure: &Failure) -> Vec<String> {
+        failure.account().into_iter().map(|fact| self.text(fact)).collect()
+    }
+
+    pub(super) fn trials_heading(&self) -> Option<Text> {
+        let total = self.guide.flow.evaluator()?.trials().results().len();
+        Some(t!(lesson_trials_failed, count = self.failures().count(), total)).filter(|_| total > 0)
+    }
+
+    /// The failed trials with their accounts. `None` unless a trial has failed.
+    pub(super) fn trials_text(&self) -> Option<String> {
+        let invitation = self.message(t!(lesson_trial_invitation, number = self.default_trial()?));
+        let heading = self.message(self.trials_heading()?);
+        let mut list = String::new();
+        let mut accounts = String::new();
+        for failure in self.failures() {
+            list += &self.item("- ", &self.headline(failure));
+            if self.live {
+                accounts += &format!("\n{}\n", self.message(t!(lesson_trial_title, number = failure.number)));
+                accounts.extend(self.account(failure).iter().map(|fact| self.item("- ", fact)));
+            } else {
+                list.extend(self.account(failure).iter().map(|fact| self.item("    ", fact)));
+            }
+        }
+        // The pane is read from its first page, and plain text from its end.
+        Some(if self.live {
+            format!("{heading}\n{invitation}\n{list}{accounts}")
+        } else {
+            format!("{heading}\n{list}\n{invitation}\n")
+        })
+    }
+
+    /// What an open trial shows at its end, in a console of this width.
+    pub(crate) fn trial_text(&self, number: usize, trial: &Timeline, width: Option<usize>) -> String {
+        let Some(failure) = self.failures().find(|failure| failure.number == number) else { return String::new() };
+        let presenter = Self { width: width.unwrap_or(self.width), ..self.clone() };
+        // The console of the terminal UI has the commands above it.
+        let facts = if self.live { failure.facts() } else { failure.account() };
+        let facts: String = facts.into_iter().map(|fact| presenter.item("- ", &self.text(fact))).collect();
+        format!("{}\n{facts}{}\n", presenter.wrapped(&self.headline(failure)), presenter.message(directions(trial)))
+    }
+
+    pub(crate) fn trial_panel(&self, number: usize, trial: &Timeline) -> Option<Panel> {
+        let failure = self.failures().find(|failure| failure.number == number)?;
+        let blocks = vec![
+            Block::note(Tone::Failure, String::new(), self.prose(&self.headline(failure))),
+            Block::List(self.account(failure).iter().map(|fact| spans(fact)).collect()),
+            Block::Remark(spans(&self.text(directions(trial)))),
+        ];
+        Some(Panel {
+            position: self.text(t!(lesson_trial_position)),
+            title: self.text(t!(lesson_trial_title, number)),
+            progress: (0, 0),
+            phase: "trial",
+            past: false,
+            goal_requests: 0,
+            blocks,
+            actions: vec![Action::command("exit").primary(true)],
+        })
+    }
+
+    /// The task and what is left to do, for a reader who cannot see the pane.
+    pub(crate) fn task_text(&self, timeline: &Timeline, width: usize) -> String {
+        let mut presenter = Self { width, live: false, ..self.clone() };
+        let step = presenter.render_step(timeline);
+        if self.is_incident() || self.guide.flow.phase() != Phase::Works {
+            return step;
+        }
+        format!("{step}\n{}", presenter.todo_list(timeline))
+    }
+}
+
+fn directions(trial: &Timeline) -> Text {
+    let start = Duration::from_secs((trial.start_time() - Time::ZERO).as_secs());
+    t!(lesson_trial_directions, start = start.to_string())
+}

@@ -1,0 +1,102 @@
+//! Shows a failed trial in place of the student's lab.
+//!
+//! The lesson is set aside with its timeline, so nothing that happens in the trial can reach them. The public accessors of
+//! [`Lab`] still return those two, because front ends save them.
+
+use super::controls::Clock;
+use super::{Focus, Lab};
+use crate::i18n::t;
+use crate::lesson::{OpenTrial, TrialInput};
+use crate::session::{TerminalId, Timeline};
+use crate::tui::pane::editor;
+use crate::tui::pane::lesson::LessonPane;
+use crate::tui::pane::views::ViewPane;
+use std::mem::replace;
+
+/// The student's lab while a trial is open.
+pub(super) struct SuspendedLab {
+    /// The number of that trial.
+    pub trial: usize,
+    pub timeline: Timeline,
+    pub lesson: LessonPane,
+    terminal: TerminalId,
+    views: ViewPane,
+    clock: Clock,
+    type_ahead: Vec<String>,
+}
+
+impl Lab {
+    /// Handles a line that opens or leaves a trial. Returns whether it was consumed.
+    pub(super) fn handle_trial_input(&mut self, text: &str) -> bool {
+        if let Some(opened) = self.lesson().and_then(|presenter| presenter.open_trial(text)) {
+            match opened {
+                Ok(trial) => self.show_trial(trial),
+                Err(reason) => self.print_notice(&reason),
+            }
+            return true;
+        }
+        if self.suspended.is_none() {
+            return false;
+        }
+        let input = TrialInput::of(text);
+        if input != TrialInput::Lab {
+            self.leave_trial();
+        }
+        input == TrialInput::Leave || text.trim().is_empty()
+    }
+
+    fn show_trial(&mut self, OpenTrial { number, mut timeline, terminal }: OpenTrial) {
+        // The page can ask for a trial while the editor is open.
+        if self.has_unsaved_text() {
+            return self.editor.iter_mut().for_each(|editor| editor.warn_of_unsaved_text());
+        }
+        if self.editor.is_some() {
+            self.serve_editor(Some(editor::Request::Exit));
+        }
+        self.leave_trial();
+        let Some(lesson) = self.lesson.take() else { return };
+        timeline.resize(terminal, self.timeline.present().terminal(self.terminal).width);
+        self.suspended = Some(Box::new(SuspendedLab {
+            trial: number,
+            lesson,
+            views: replace(&mut self.views, ViewPane::new(&timeline)),
+            timeline: replace(&mut self.timeline, timeline),
+            terminal: replace(&mut self.terminal, terminal),
+            clock: self.clock,
+            type_ahead: std::mem::take(&mut self.console.type_ahead),
+        }));
+        self.footer.message = None;
+        self.console.close_pager();
+        self.console.set_evidence(Vec::new());
+        self.after_rewrite();
+    }
+
+    /// Returns to the student's lab, if a trial is open.
+    pub(crate) fn leave_trial(&mut self) {
+        let Some(own) = self.suspended.take() else { return };
+        let width = self.timeline.present().terminal(self.terminal).width;
+        self.timeline = own.timeline;
+        self.terminal = own.terminal;
+        self.timeline.resize(self.terminal, width);
+        self.lesson = Some(own.lesson);
+        self.views = own.views;
+        self.clock = own.clock;
+        self.console.type_ahead = own.type_ahead;
+        self.focus = Focus::Prompt;
+        self.zoomed = false;
+        self.console.close_pager();
+        self.refresh();
+        self.reprint_journal();
+        self.say(self.labels.render(&t!(lesson_trial_left)));
+    }
+
+    /// Ends the transcript of a trial with its result. A graphical front end has that in the lesson's panel.
+    pub(super) fn print_trial_result(&mut self) {
+        let Some(own) = self.suspended.as_ref().filter(|_| !self.is_graphical && !self.timeline.is_past()) else {
+            return;
+        };
+        let text = own.lesson.presenter.trial_text(own.trial, &self.timeline, Some(self.console.width().into()));
+        self.console.open_pager("trial");
+        self.console.print(&text);
+    }
+}
