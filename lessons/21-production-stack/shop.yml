@@ -1,4 +1,4 @@
-# shop/app listens on port 80, needs db, and includes curl.
+# shop/app listens on port 80 after 3 s, needs db, and includes curl.
 # It reads DB_PASSWORD, or the file that DB_PASSWORD_FILE names.
 # postgres reads POSTGRES_PASSWORD or POSTGRES_PASSWORD_FILE,
 # and keeps its data in /var/lib/postgresql/data.

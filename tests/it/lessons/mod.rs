@@ -15,6 +15,7 @@ mod recorded;
 mod roster;
 mod setbacks;
 mod straying;
+mod trials;
 mod unaided;
 mod verdicts;
 

@@ -1,0 +1,52 @@
+// The failed trials of lesson 21.
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
+import { panel } from "./student";
+import {
+  click,
+  drop,
+  expect,
+  expectNoViolations,
+  inRepository,
+  keepScreenshot,
+  LAPTOP,
+  PROGRAM,
+  paused,
+  run,
+  shows,
+  test,
+} from "./support";
+
+test("failed trials come into view, and a click opens one", async ({ page }, info) => {
+  mkdirSync(info.outputDir, { recursive: true });
+  const recording = info.outputPath("s1.rec");
+  execFileSync(PROGRAM, ["learn", "21", "--student", "s1", "--record", recording], {
+    input: readFileSync(inRepository("tests/cases/trials/21-start.txt")),
+    env: { XDG_DATA_HOME: info.outputDir, XDG_STATE_HOME: info.outputDir },
+  });
+  await page.setViewportSize(LAPTOP);
+  await page.goto("");
+  await expect(page.locator(".hero-start")).toBeVisible();
+  await drop(page, recording);
+  await paused(page);
+  await run(page, "docker stack deploy -c shop.yml shop; wait 1m");
+  const first = panel(page).locator(".lesson-trials .callout").first();
+  await expect(first).toBeInViewport({ ratio: 1 });
+  await keepScreenshot(page, "failed-trials");
+  await expectNoViolations(page);
+  await page.locator(".lesson-body").evaluate((body) => body.scrollTo(0, body.scrollHeight));
+  await run(page, "goal");
+  await expect(first).toBeInViewport({ ratio: 1 });
+
+  const time = await page.locator(".timeline-clock").innerText();
+  await click(page, "Open trial 5");
+  await shows(page, /kill w\d; wait 1m/);
+  await keepScreenshot(page, "open-trial");
+  const slider = page.getByRole("slider");
+  await slider.press("Home");
+  await expect(slider).toHaveAttribute("aria-valuenow", String(await slider.getAttribute("aria-valuemin")));
+  await click(page, "Back to your lab");
+  await expect(first).toBeInViewport();
+  await expect(page.locator(".timeline-clock")).toHaveText(time);
+});
