@@ -169,7 +169,7 @@ impl<E> Kernel<E> {
     fn store(&mut self, at: Time, event: E) -> Entry {
         assert!(at >= self.now, "an event scheduled for {at}, which is past: it is {}", self.now);
         self.last_sequence += 1;
-        let landmark = if self.notable { self.current } else { self.landmark };
+        let landmark = self.next_landmark();
         let payload = Payload { event: Some(event), cause: self.current, landmark };
         let slot = if let Some(slot) = self.free.pop() {
             self.payloads[slot as usize] = payload;
@@ -179,6 +179,12 @@ impl<E> Kernel<E> {
             u32::try_from(self.payloads.len() - 1).expect("fewer than 2^32 events wait; Limits::pending is far below")
         };
         Entry { at, sequence: self.last_sequence, slot }
+    }
+
+    /// The landmark of an event that is scheduled now.
+    #[inline]
+    pub(crate) fn next_landmark(&self) -> EventId {
+        if self.notable { self.current } else { self.landmark }
     }
 
     /// Schedules `event` after a delay. A negative delay counts as zero, as in Go's timers.

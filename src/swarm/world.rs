@@ -85,8 +85,8 @@ use std::sync::Arc;
 
 /// One direction of a connection: source, destination, and whether it goes to the server's port.
 pub type StreamKey = (HostId, HostId, bool);
-/// The number of the next retransmission, and the segments that wait for it.
-type Segments = (u32, Arc<Vec<Arc<Packet>>>);
+/// The number of the next retransmission, and the segments that wait for it, each with its landmark in the trace.
+type Segments = (u32, Arc<Vec<(Arc<Packet>, EventId)>>);
 
 /// The complete state of a simulated data centre.
 #[derive(Clone, Debug)]

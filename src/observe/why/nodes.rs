@@ -3,7 +3,7 @@
 //! Source: control-plane.md §7.7 (heartbeats, what a new leader does).
 
 use super::explanation::{Explanation, Line};
-use super::faults::FaultTarget;
+use super::faults::{FaultTarget, between};
 use super::subject::Subject;
 use super::{History, RejectedNode, waits_for_node};
 use crate::engine::{Duration, Time};
@@ -77,6 +77,18 @@ impl History<'_> {
         left.or_else(|| self.swarm_ended(at, host).filter(|ended| ready.is_none_or(|ready| ready < *ended)))
             .or_else(|| self.heartbeat_fault(at, host, since))
             .or(unknown)
+            .or_else(|| self.failed_relay(at, host, since))
+    }
+
+    /// The fault behind the last packet that a node lost. It had a path to the leader, but tried other managers first.
+    fn failed_relay(&self, at: usize, host: HostId, since: Time) -> Option<usize> {
+        let mut recent = (0..at).rev().take_while(|index| self.records[*index].at >= since);
+        recent.find_map(|index| match *self.event_at(index) {
+            TraceEvent::Dropped { from, to } if from == host || to == host => {
+                self.active_fault(index, self.records[index].at, &between(from, to))
+            }
+            _ => None,
+        })
     }
 
     /// Why a running daemon has no active swarm: it left, or the swarm failed to start or stopped.

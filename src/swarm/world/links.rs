@@ -48,7 +48,7 @@ impl Env {
                 return self.connect(packet, 0);
             }
             // Preserve the stream's order.
-            Arc::make_mut(stalled).push(packet);
+            Arc::make_mut(stalled).push((packet, self.kernel.next_landmark()));
             return;
         }
         self.transmit(packet);
@@ -73,9 +73,10 @@ impl Env {
         let Packet { from, to, .. } = *packet;
         let stream = (from, CONNECTING, true);
         if !self.net.passable(from, to, self.swarm_port(to)) || !self.net.passable(to, from, EPHEMERAL) {
+            let landmark = self.kernel.next_landmark();
             self.record(TraceEvent::Dropped { from, to });
             if attempt < MAX_SYN_RETRANSMITS {
-                self.stalled.insert(stream, (attempt + 1, Arc::new(vec![packet])));
+                self.stalled.insert(stream, (attempt + 1, Arc::new(vec![(packet, landmark)])));
                 self.kernel
                     .schedule_in(Duration::from_secs(1 << attempt), Event::Resend { stream, attempt: attempt + 1 });
             }
@@ -132,6 +133,7 @@ impl Env {
 
     pub(super) fn on_packet_lost(&mut self, packet: Arc<Packet>) {
         let Packet { from, from_boot, to, .. } = *packet;
+        let landmark = self.kernel.next_landmark();
         self.record(TraceEvent::Dropped { from, to });
         if matches!(packet.body, Body::Raft(_)) {
             self.kernel.schedule_in(SEND_TIMEOUT, Event::SendFailed { host: from, boot: from_boot, peer: to });
@@ -139,9 +141,9 @@ impl Env {
         }
         let stream = (from, to, packet.body.is_request());
         if let Some((_, stalled)) = self.stalled.get_mut(&stream) {
-            Arc::make_mut(stalled).push(packet);
+            Arc::make_mut(stalled).push((packet, landmark));
         } else {
-            self.stalled.insert(stream, (1, Arc::new(vec![packet])));
+            self.stalled.insert(stream, (1, Arc::new(vec![(packet, landmark)])));
             self.kernel.schedule_in(INITIAL_RTO, Event::Resend { stream, attempt: 1 });
         }
     }
@@ -157,8 +159,8 @@ impl Env {
         let boot = self.boots[from.index()];
         let port = if to_server && to != CONNECTING { self.swarm_port(to) } else { EPHEMERAL };
         let Some((expected, stalled)) = self.stalled.get_mut(&stream) else { return };
-        if stalled.iter().any(|packet| packet.from_boot != boot) {
-            Arc::make_mut(stalled).retain(|packet| packet.from_boot == boot);
+        if stalled.iter().any(|(packet, _)| packet.from_boot != boot) {
+            Arc::make_mut(stalled).retain(|(packet, _)| packet.from_boot == boot);
         }
         let is_blocked = to != CONNECTING && !self.net.passable(from, to, port);
         if is_blocked && attempt < MAX_RETRANSMITS && !stalled.is_empty() {
@@ -167,12 +169,14 @@ impl Env {
             return;
         }
         let Some((_, stalled)) = self.stalled.remove(&stream).filter(|_| !is_blocked) else { return };
-        for packet in Arc::unwrap_or_clone(stalled) {
+        for (packet, landmark) in Arc::unwrap_or_clone(stalled) {
+            let timer = self.kernel.follow((landmark, false));
             match self.stalled.get_mut(&stream) {
                 _ if to == CONNECTING => self.connect(packet, attempt),
-                Some((_, stalled)) => Arc::make_mut(stalled).push(packet),
+                Some((_, stalled)) => Arc::make_mut(stalled).push((packet, landmark)),
                 None => self.transmit(packet),
             }
+            self.kernel.follow(timer);
         }
     }
 

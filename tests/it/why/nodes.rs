@@ -312,3 +312,24 @@ fn recovery_names_the_repair_and_the_fault() {
         ],
     );
 }
+
+#[test]
+fn a_retransmitted_request_keeps_its_own_command() {
+    let mut lab = WhyHarness::swarm(0, 3, 2);
+    lab.run("wait 10s; cut m2 -> m1");
+    for node in ["w1", "w2"] {
+        lab.spawn(&format!("on m2; docker node update --availability drain {node}"));
+        lab.run("wait 1500ms");
+    }
+    lab.run("heal; wait 30s");
+    for node in ["w1", "w2"] {
+        let chain = lab.run(&format!("why {node} --events"));
+        assert!(chain.contains(&format!("--availability drain {node}")), "{chain}");
+    }
+}
+
+#[test]
+fn a_node_that_tried_unreachable_managers_names_their_fault() {
+    let chain = WhyHarness::swarm(12, 3, 3).run("wait 10s; kill m3; partition w1 | m2; wait 1m; why w1 --events");
+    assert!(chain.contains("`kill m3`") || chain.contains("`partition w1 | m2`"), "{chain}");
+}
