@@ -9,9 +9,10 @@ change_image = The problem began when { $deploy ->
 change_spec = The problem began when { $deploy ->
     [true] a stack deploy
    *[false] an update
-} changed { $service }.
+} changed { $service }{ $settings }.
 change_scale = { $service } was scaled from { $from } to { $to }, and scaling it back ends the problem.
 cause_service_removed = The service { $service } was removed, but clients still need it.
+cause_peer_removed = The service { $name } was removed. swarmlab guesses that { $service } needs it, because its variable { $variable } names it.
 next_create_again = Swarm cannot undo a removal. If it was a mistake, create the service again, or deploy its stack.
 cause_vip_released = { $address } was the VIP of { $service } on network { $network }, until an update of { $service } released it.
 cause_under_way = { $rollback ->
@@ -22,6 +23,7 @@ cause_replacing_pending = It waits up to a minute for each Pending task of the e
 cause_file_removed = { $name } cannot start because its { $kind } { $file } was removed. A new one with that name would have another ID.
 cause_port_held = { $service } still publishes port { $port }.
 evidence_load = Of the { $total } requests of the load, { $failed } failed.
+evidence_tasks_overlap = The update order is start-first, so each old task runs until its replacement does.
 evidence_raise_monitor = A longer --update-monitor would cover such a failure.
 evidence_change = The change was made at { $time } by `{ $command }`.
 evidence_downgrade = The new image has opened the data of { $service }, so the old one may no longer read it. Back it up before any rollback.
@@ -46,6 +48,8 @@ cause_evicted_as_down = Swarm gave up the tasks on { $node } at { $time }, becau
 } marked Down.
 next_longer_heartbeat = To keep tasks through short network faults, raise the period with `docker swarm update --dispatcher-heartbeat`. Swarm then also takes longer to notice a dead node. To list the tasks:
 cause_managers_off = { $nodes } are powered off.
+cause_hosts_off = { $nodes } are powered off.
+answer_same_on_hosts = The same applies to { $nodes }.
 evidence_nothing_changes = Without a quorum, nothing is scheduled or changed.
 
 ## Guesses, private ports and repeated notes

@@ -40,8 +40,17 @@ next_partial = This helps only { $parts }:
 next_other_repair = This command repaired it:
 next_one_update = Make these changes in one update:
 next_only_wait = Give Swarm time:
-next_boot = Power the host on:
-next_start_daemon = Start the daemon:
-next_resume_daemon = Resume the daemon:
+next_boot = { $several ->
+    [true] Power the hosts on:
+   *[false] Power the host on:
+}
+next_start_daemon = { $several ->
+    [true] Start the daemons:
+   *[false] Start the daemon:
+}
+next_resume_daemon = { $several ->
+    [true] Resume the daemons:
+   *[false] Resume the daemon:
+}
 next_match_stack_file = Correct the stack file too if it differs, or the next deploy undoes this.
 next_other_cause = Repair another cause first:

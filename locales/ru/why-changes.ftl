@@ -4,12 +4,13 @@ change_image = Проблема началась, когда { $deploy ->
     [true] развёртывание стека
    *[false] обновление
 } заменило образ { $service } с { $old } на { $new }.
-change_spec = Проблема началась, когда { $deploy ->
-    [true] развёртывание стека
-   *[false] обновление
-} изменило { $service }.
+change_spec = Проблема началась { $deploy ->
+    [true] с развёртывания стека, изменившего
+   *[false] с обновления
+} { $service }{ $settings }.
 change_scale = Число реплик { $service } изменили с { $from } на { $to }, и возврат прежнего числа устраняет проблему.
 cause_service_removed = Сервис { $service } удалён, но клиенты всё ещё обращаются к нему.
+cause_peer_removed = Сервис { $name } удалён. swarmlab предполагает, что он нужен { $service }: на него указывает переменная { $variable }.
 next_create_again = Swarm не может отменить удаление. Если это ошибка, создайте сервис заново или разверните его стек.
 cause_vip_released = Адрес { $address } был VIP сервиса { $service } в сети { $network }, пока обновление { $service } не освободило его.
 cause_under_way = Идёт { $rollback ->
@@ -20,6 +21,7 @@ cause_replacing_pending = Каждую задачу прежней специф�
 cause_file_removed = { $name } не запускается, потому что объект { $kind } { $file } удалён. У нового объекта с тем же именем будет другой ID.
 cause_port_held = { $service } всё ещё публикует порт { $port }.
 evidence_load = Неудачных запросов нагрузки: { $failed } из { $total }.
+evidence_tasks_overlap = Порядок обновления — start-first, поэтому старая задача работает, пока не запустится её замена.
 evidence_raise_monitor = Более долгий --update-monitor охватил бы и такой сбой.
 evidence_change = Изменение внесено в момент { $time } командой `{ $command }`.
 evidence_downgrade = Новый образ уже открывал данные { $service }, и прежний может их не прочитать. Перед откатом сделайте резервную копию.
@@ -44,6 +46,8 @@ cause_evicted_as_down = Swarm снял задачи с { $node } в момент
 } помечен как Down.
 next_longer_heartbeat = Чтобы задачи переживали короткие сбои сети, увеличьте период командой `docker swarm update --dispatcher-heartbeat`. Тогда и отказ узла Swarm заметит позже. Список задач:
 cause_managers_off = { $nodes } выключены.
+cause_hosts_off = Хосты { $nodes } выключены.
+answer_same_on_hosts = То же относится к { $nodes }.
 evidence_nothing_changes = Без кворума ничего не планируется и не меняется.
 
 ## Guesses, private ports and repeated notes

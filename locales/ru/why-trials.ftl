@@ -35,8 +35,17 @@ next_partial = Это поможет только частично ({ $parts }):
 next_other_repair = Помогла эта команда:
 next_one_update = Внесите эти изменения одним обновлением:
 next_only_wait = Дайте Swarm время:
-next_boot = Включите хост:
-next_start_daemon = Запустите демон:
-next_resume_daemon = Возобновите работу демона:
+next_boot = { $several ->
+    [true] Включите хосты:
+   *[false] Включите хост:
+}
+next_start_daemon = { $several ->
+    [true] Запустите демоны:
+   *[false] Запустите демон:
+}
+next_resume_daemon = { $several ->
+    [true] Возобновите работу демонов:
+   *[false] Возобновите работу демона:
+}
 next_match_stack_file = Исправьте и файл стека, если он отличается, иначе deploy это отменит.
 next_other_cause = Сначала устраните другую причину:

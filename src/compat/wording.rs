@@ -11,7 +11,12 @@ use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 
 /// Newest first.
-const EARLIER: [Locale; 3] = [Locale::of_release("en-f45fd38"), Locale::of_release("en-dde44de"), Locale::LEGACY];
+const EARLIER: [Locale; 4] = [
+    Locale::of_release("en-2a8c478"),
+    Locale::of_release("en-f45fd38"),
+    Locale::of_release("en-dde44de"),
+    Locale::LEGACY,
+];
 
 /// The wordings that the checks and filters of a file may match.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

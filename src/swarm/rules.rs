@@ -110,6 +110,10 @@ pub(crate) struct Rules {
     pub checks_allow_for_skipped_run: bool,
     /// `why` reports lost data, stray containers and missing files, and `databases` covers every data store.
     pub lost_data_is_reported: bool,
+    /// `why` groups hosts, names changed settings and departed nodes, and advises until a node is back.
+    pub why_answers_in_full: bool,
+    /// In conditions, a container's `files` include its secrets and configs.
+    pub files_include_secrets: bool,
     /// Traefik's Docker provider routes to the labelled tasks on its node.
     pub traefik_watches_containers: bool,
 }
@@ -171,6 +175,8 @@ impl Rules {
         guesses_yield_to_facts: true,
         checks_allow_for_skipped_run: true,
         lost_data_is_reported: true,
+        why_answers_in_full: true,
+        files_include_secrets: true,
         traefik_watches_containers: true,
     };
 
@@ -179,6 +185,8 @@ impl Rules {
         guesses_yield_to_facts: false,
         checks_allow_for_skipped_run: false,
         lost_data_is_reported: false,
+        why_answers_in_full: false,
+        files_include_secrets: false,
         traefik_watches_containers: false,
         ..Self::CURRENT
     };

@@ -20,6 +20,7 @@ mod exit;
 mod failure;
 mod finding;
 mod flags;
+mod group;
 mod harm;
 mod image;
 mod link;

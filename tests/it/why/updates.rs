@@ -332,3 +332,12 @@ fn both_failure_actions_lead_to_the_update() {
         ],
     );
 }
+
+#[test]
+fn a_harmful_update_is_named_by_its_setting() {
+    let mut lab = WhyHarness::swarm(0, 1, 0);
+    let answer = lab.run(
+        "docker service create -q --name web nginx; docker service update -d --health-cmd false web; wait 1m; why",
+    );
+    assert!(answer.contains("an update changed web (--health-cmd)."), "{answer}");
+}

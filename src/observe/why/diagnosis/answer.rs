@@ -4,7 +4,7 @@ use super::assessment::{Assessment, Entry, Level};
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
 use super::harm::Part;
-use super::{caution, plan, repair, stack};
+use super::{caution, group, plan, repair, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::why::Explanation;
@@ -120,6 +120,9 @@ pub(super) fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation
     }
     let warnings_for = |command: &Option<String>| command.as_deref().map_or(Vec::new(), |line| caution::of(cx, line));
     let warnings = warnings_for(&finding.command);
+    if cx.world.env.rules.why_answers_in_full {
+        finding.command = finding.command.as_deref().map(group::with_boots_merged);
+    }
     let alternative = finding.alternative.take();
     let mut out = arranged(finding, warnings.clone());
     if let Some(Alternative { heading, advice, command }) = alternative {

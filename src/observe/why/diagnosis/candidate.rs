@@ -105,14 +105,17 @@ impl<'a> Candidate<'a> {
 }
 
 /// What a command that ends a fault of a host or a link does, for the rules that give no advice.
-fn purpose(command: &str) -> Option<Text> {
-    match command.split(' ').collect::<Vec<_>>()[..] {
-        ["boot", _] => Some(t!(next_boot)),
-        ["resume", _] => Some(t!(next_resume_daemon)),
-        [.., "start", "docker"] => Some(t!(next_start_daemon)),
+fn purpose(line: &str) -> Option<Text> {
+    let several = line.contains("; ");
+    let mut purposes = line.split("; ").map(|command| match command.split(' ').collect::<Vec<_>>()[..] {
+        ["boot", _] => Some(t!(next_boot, several)),
+        ["resume", _] => Some(t!(next_resume_daemon, several)),
+        [.., "start", "docker"] => Some(t!(next_start_daemon, several)),
         ["link", ..] | [.., "eth0", "up"] => Some(t!(next_heal)),
         _ => None,
-    }
+    });
+    let first = purposes.next()??;
+    purposes.all(|other| other.as_ref() == Some(&first)).then_some(first)
 }
 
 /// The candidates in the state of `cx`, which is the lab's or a copy's, the least disruptive first.

@@ -16,6 +16,8 @@ use crate::swarm::world::record::TraceEvent;
 
 /// Maximum length of a quoted command.
 const MAX_COMMAND: usize = 70;
+/// Maximum number of changed settings that are named.
+const MAX_SETTINGS: usize = 4;
 
 /// The command that undoes what is left of an edit, and keeps later changes of other settings.
 pub(super) fn reversal(cx: &Context<'_>, edit: &Edit) -> Option<String> {
@@ -145,7 +147,7 @@ pub(super) fn sentence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
         }
         Edited::Service { old, new } => match scaling(old, new) {
             Some((from, to)) => t!(change_scale, service = new.name(), from, to),
-            None => t!(change_spec, service = new.name(), deploy),
+            None => t!(change_spec, service = new.name(), deploy, settings = settings(cx, edit, [old, new])),
         },
         Edited::Node { old, new } if old.spec.labels != new.spec.labels => t!(change_labels, node = cx.name(new.host)),
         Edited::Node { new, .. } if new.spec.availability == Availability::Drain => {
@@ -153,6 +155,22 @@ pub(super) fn sentence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
         }
         Edited::Node { .. } | Edited::Removed(_) => return None,
     })
+}
+
+/// Names the settings that an update changed by their flags, in brackets after a space. Empty if they are unknown.
+fn settings(cx: &Context<'_>, edit: &Edit, versions: [&Service; 2]) -> String {
+    let [old, new] = versions.map(|service| flags::of_service(cx, &service.spec));
+    let mut names = flags::changed(&old, &new);
+    if names.is_empty() && !is_deploy(cx, edit) {
+        let words = typed_line(cx, edit).unwrap_or_default().split([' ', '=']);
+        names.extend(words.filter(|word| word.starts_with("--") && !matches!(*word, "--detach" | "--quiet")));
+    }
+    if names.is_empty() || !cx.world.env.rules.why_answers_in_full {
+        return String::new();
+    }
+    let rest = if names.len() > MAX_SETTINGS { ", …" } else { "" };
+    names.truncate(MAX_SETTINGS);
+    format!(" ({}{rest})", names.join(", "))
 }
 
 /// Whether a service has been removed since a time.

@@ -15,6 +15,7 @@ pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     proxy::traefik,
     names::two_owners,
     names::unreachable_peer,
+    dependency::removed_peer,
     dependency::unknown_database,
     stack::empty_variable,
     storage::secret_variable,

@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::failure::{self, Failure};
 use super::finding::{Finding, Severity, some_of};
-use super::{names, ports, request};
+use super::{change, names, ports, request};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::api::DnsConfig;
@@ -85,6 +85,25 @@ fn explain(cx: &Context<'_>, container: &Container, trace: &RequestTrace) -> Opt
     Some(finding)
 }
 
+/// A variable names a service that has been removed. Only that suggests a need, since the lab sends no such request.
+pub(super) fn removed_peer(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    if !cx.world.env.rules.why_answers_in_full || !change::has_removal_since(cx, service.meta.created_at) {
+        return None;
+    }
+    let (host, container) = cx.running(service).into_iter().next()?;
+    let env = &service.spec.task.api.container_spec.env;
+    env.iter().filter_map(|variable| names::host_variable(variable)).find_map(|(variable, name)| {
+        let removal = change::removal(cx, |old| names::is_visible(cx, service, old, name))?;
+        names::unresolved(cx, &names::Client::of(cx, host, container), name)?;
+        // A modelled request shows the need without a guess.
+        if container.behaviour.calls.iter().any(|url| Url::parse(url).host == name) {
+            return None;
+        }
+        let cause = t!(cause_peer_removed, service = service.name(), variable, name);
+        Some(Finding { cause, ..removal }.rated(Severity::Warning).fact(t!(evidence_application_not_run)))
+    })
+}
+
 /// A variable such as `DB_HOST` names no service, although a database runs on the service's networks. The lab does not run
 /// the application that would read it, so no request shows the mistake.
 pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Finding> {
@@ -108,7 +127,7 @@ pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     let neighbours = cx.services().filter(|other| names::is_visible(cx, service, other, other.name()));
     let stores = neighbours.filter(|other| cx.running(other).iter().any(|(_, container)| container.is_data_store()));
     let stores: Vec<_> = stores.map(Service::name).collect();
-    if stores.is_empty() {
+    if stores.is_empty() || removed_peer(cx, service).is_some() {
         return None;
     }
     let finding = Finding::warning(t!(cause_unknown_database, service = service.name(), variable, name))

@@ -32,6 +32,8 @@ pub(super) struct Finding {
     /// A short sentence that connects the cause to the subject.
     pub(super) lead: Option<Text>,
     pub(super) cause: Text,
+    /// The other hosts that have the same fault, each with its own cause.
+    pub(super) other_hosts: Vec<(String, Text)>,
     pub(super) evidence: Vec<Line>,
     pub(super) advice: Option<Text>,
     /// A line that works as it is on the user's host.
@@ -76,6 +78,7 @@ impl Finding {
             alternative: None,
             lead: None,
             cause,
+            other_hosts: Vec::new(),
             evidence: Vec::new(),
             advice: None,
             command: None,
@@ -151,7 +154,10 @@ impl Finding {
     pub(super) fn has_cause_of(&self, other: &Self) -> bool {
         let is_boot_of_several = self.is("cause_managers_off")
             && self.command.iter().flat_map(|line| line.split("; ")).any(|boot| Some(boot) == other.command.as_deref());
-        self.cause == other.cause || (self.is("cause_link_down") && other.is("cause_link_down")) || is_boot_of_several
+        self.cause == other.cause
+            || self.other_hosts.iter().any(|(_, cause)| *cause == other.cause)
+            || (self.is("cause_link_down") && other.is("cause_link_down"))
+            || is_boot_of_several
     }
 
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.
@@ -192,7 +198,7 @@ impl Finding {
 
     /// The lead and the cause.
     pub(super) fn summary(&self) -> Text {
-        Text::join(self.lead.iter().chain([&self.cause]), " ")
+        Text::join(self.lead.iter().chain([&super::group::sentence(self)]), " ")
     }
 }
 

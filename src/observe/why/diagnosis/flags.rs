@@ -139,7 +139,21 @@ pub(super) fn of_node(node: &Node) -> Flags {
 }
 
 /// The flags that restore the settings in which `after` differs from `before`. `None` if `now` has them already.
-pub(super) fn reversal(Flags(before): &Flags, Flags(after): &Flags, Flags(now): &Flags) -> Option<String> {
+pub(super) fn reversal(before: &Flags, after: &Flags, now: &Flags) -> Option<String> {
+    let flags = restoring(before, after, now);
+    (!flags.is_empty()).then(|| flags.join(" "))
+}
+
+/// The names of the flags that lead from one spec to another.
+pub(super) fn changed<'f>(old: &'f Flags, new: &'f Flags) -> Vec<&'f str> {
+    let mut names: Vec<&str> =
+        restoring(new, old, old).into_iter().filter_map(|flag| flag.split([' ', '=']).next()).collect();
+    names.sort_unstable();
+    names.dedup();
+    names
+}
+
+fn restoring<'f>(Flags(before): &'f Flags, Flags(after): &Flags, Flags(now): &'f Flags) -> Vec<&'f str> {
     let added = after.keys().filter(|key| !before.contains_key(*key));
     let mut flags: Vec<&str> = added.filter_map(|key| now.get(key)?.1.as_deref()).collect();
     for (key, setting) in before {
@@ -147,5 +161,5 @@ pub(super) fn reversal(Flags(before): &Flags, Flags(after): &Flags, Flags(now): 
             flags.push(&setting.0);
         }
     }
-    (!flags.is_empty()).then(|| flags.join(" "))
+    flags
 }

@@ -15,13 +15,17 @@ const CLOCK_TOLERANCE: Duration = Duration::from_hours(1);
 
 /// The line that makes a host a worker.
 pub(super) fn join_command(cx: &Context<'_>, host: &Host) -> Option<String> {
+    // A join that timed out continues in the background, and blocks a new one.
+    let is_free = host.disk.node.is_none() && host.calls.is_empty();
+    join_once_free(cx, host).filter(|_| is_free)
+}
+
+fn join_once_free(cx: &Context<'_>, host: &Host) -> Option<String> {
     let is_reachable =
         |manager: &&Host| cx.is_working_manager(manager) && network::obstacle(cx, host, manager, SWARM_PORT).is_none();
     let (manager, token) = (cx.hosts().find(is_reachable)?, cx.state?.cluster.as_ref()?.token(false));
     let port = cx.world.env.ports.get(&manager.id).map_or(SWARM_PORT, |(listen, _)| *listen);
-    // A join that timed out continues in the background, and blocks a new one.
-    let is_free = host.disk.node.is_none() && host.calls.is_empty();
-    cx.docker_on(host, &format!("docker swarm join --token {token} {}:{port}", manager.interface)).filter(|_| is_free)
+    cx.docker_on(host, &format!("docker swarm join --token {token} {}:{port}", manager.interface))
 }
 
 /// Extends the removal of a worker that has left, so that it joins again with its labels.
@@ -29,13 +33,31 @@ pub(super) fn with_rejoin(cx: &Context<'_>, host: &Host, finding: Finding) -> Fi
     if !finding.is("cause_left") {
         return finding;
     }
-    let Some((remove, join)) = finding.command.clone().zip(join_command(cx, host)) else { return finding };
-    let mut commands = vec![remove, join];
-    for (key, value) in cx.node_of(host).iter().flat_map(|node| node.spec.labels.iter()) {
+    match join_command(cx, host) {
+        Some(join) => finding.instead(t!(next_join_again), replacing_node(cx, host, join)),
+        None => finding,
+    }
+}
+
+/// The line that gives a host a new membership in place of one that the managers reject.
+pub(super) fn leave_and_join(cx: &Context<'_>, host: &Host) -> Option<String> {
+    let leave = cx.docker_on(host, "docker swarm leave --force")?;
+    Some(match join_once_free(cx, host).filter(|_| cx.world.env.rules.why_answers_in_full) {
+        Some(join) => format!("{leave}; {}", replacing_node(cx, host, join)),
+        None => leave,
+    })
+}
+
+/// Extends a join, so that the new node takes the place and the labels of the host's old one.
+fn replacing_node(cx: &Context<'_>, host: &Host, join: String) -> String {
+    let Some(old) = cx.node_of(host) else { return join };
+    let mut commands = Vec::from_iter(cx.manager(&format!("docker node rm --force {}", node::reference(cx, old))));
+    commands.push(join);
+    for (key, value) in old.spec.labels.iter() {
         let label = quote(&format!("{key}={value}"));
         commands.extend(cx.manager(&format!("docker node update --label-add {label} {}", host.name)));
     }
-    finding.instead(t!(next_join_again), commands.join("; "))
+    commands.join("; ")
 }
 
 pub(super) fn not_in_swarm(cx: &Context<'_>, host: &Host) -> Option<Finding> {
@@ -78,7 +100,7 @@ pub(super) fn removed(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let id = host.disk.node.as_ref()?.id;
     let applies = is_in_this_swarm(cx, host)? && cx.state?.gone_nodes.iter().any(|(_, gone)| *gone == id);
     let finding = Finding::warning(t!(cause_node_removed, node = host.name)).advise(t!(next_leave_and_join));
-    applies.then(|| finding.run(cx.docker_on(host, "docker swarm leave --force")))
+    applies.then(|| finding.run(leave_and_join(cx, host)))
 }
 
 pub(super) fn separate_swarm(cx: &Context<'_>, host: &Host) -> Option<Finding> {

@@ -161,7 +161,7 @@ fn expired_certificate(cx: &Context<'_>, host: &Host) -> Option<Finding> {
         return None;
     }
     let finding = Finding::error(t!(cause_certificate_expired, node = host.name));
-    let finding = finding.advise(t!(next_leave_and_join)).run(cx.docker_on(host, "docker swarm leave --force"));
+    let finding = finding.advise(t!(next_leave_and_join)).run(membership::leave_and_join(cx, host));
     Some(match cx.node_of(host).filter(|_| cx.leader.is_some()) {
         Some(node) if node.spec.role == Role::Manager && cx.votes(host) => finding
             .instead(t!(next_demote_and_rejoin), cx.manager(&format!("docker node demote {}", reference(cx, node)))),

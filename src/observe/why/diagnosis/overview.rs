@@ -3,14 +3,15 @@
 use super::answer::{list, prefixed, three_parts};
 use super::assessment::{self, Assessment, Entry, Level, Tone, Topic, Verdict};
 use super::context::Context;
-use super::finding::{Alternative, Finding, message_id};
+use super::finding::{Alternative, Finding, Severity, message_id};
 use super::harm::Part;
-use super::repair;
+use super::{group, repair};
 use crate::i18n::{Locale, Text, t};
 use crate::observe::why::Explanation;
 use crate::observe::why::explanation::Line;
 use crate::observe::why::layout::WIDTH;
 use crate::shell::quote;
+use crate::swarm::object::NodeState;
 use unicode_width::UnicodeWidthStr;
 
 /// The rows in which the answer for one cause should fit: half of a small terminal.
@@ -29,7 +30,8 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
     }
     match leading(cx, assessment) {
         first if !cx.world.env.rules.why_has_one_answer => out.append(unabridged(cx, assessment, first)),
-        Some(mut entry) => {
+        Some(entry) => {
+            let mut entry = group::with_other_hosts(cx, assessment, &entry);
             let mut finding = advised(cx, assessment, &entry);
             if let Some(repaired) = repaired_instead(cx, assessment, &entry, &finding) {
                 entry = repaired;
@@ -37,7 +39,7 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
                 finding = Finding { observations, remaining, ..entry.finding.clone() };
             }
             let loss = data_loss(assessment).filter(|loss| !loss.finding.has_cause_of(&entry.finding)).map(reference);
-            let mut causes = other_causes(assessment, &entry, &finding);
+            let mut causes = other_causes(cx, assessment, &entry, &finding);
             if let Some(loss) = loss {
                 causes.retain(|cause| *cause != loss);
                 out.note(loss);
@@ -49,7 +51,10 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
             out = with_finding(cx, assessment, &out, &entry, finding);
             list(&mut out, causes, MAX_OTHERS);
         }
-        None if is_healthy(assessment) => out.note(assessment.opening(None)),
+        None if is_healthy(assessment) => {
+            out.note(assessment.opening(None));
+            list(&mut out, down_nodes(cx, assessment), MAX_OTHERS);
+        }
         None => out.append(three_parts(cx, nothing_found())),
     }
     for other in others {
@@ -213,15 +218,33 @@ fn rows(answer: &Explanation) -> usize {
 }
 
 /// The faults that are neither the leading one nor its effects, each with the command that shows it in full.
-fn other_causes(assessment: &Assessment, first: &Entry, advised: &Finding) -> Vec<Text> {
-    let mut listed = vec![first];
+fn other_causes(cx: &Context<'_>, assessment: &Assessment, first: &Entry, advised: &Finding) -> Vec<Text> {
+    let mut listed = vec![first.clone()];
     for entry in assessment.ranked().into_iter().filter(|entry| entry.level >= Level::AtRisk) {
         let is_listed = listed.iter().any(|other| other.finding.has_cause_of(&entry.finding));
         if !is_listed && !entry.finding.is("cause_last_hop") && !is_effect(&entry.finding, advised) {
-            listed.push(entry);
+            listed.push(group::with_other_hosts(cx, assessment, entry));
         }
     }
-    listed[1..].iter().map(|entry| reference(entry)).collect()
+    listed[1..].iter().map(reference).collect()
+}
+
+/// Why `docker node ls` shows nodes as Down, although that does no harm.
+fn down_nodes(cx: &Context<'_>, assessment: &Assessment) -> Vec<Text> {
+    if !cx.world.env.rules.why_answers_in_full {
+        return Vec::new();
+    }
+    let mut listed: Vec<Entry> = Vec::new();
+    for node in cx.nodes().filter(|node| node.status.state == NodeState::Down) {
+        let mut own =
+            assessment.entries.iter().filter(|it| it.topic == Topic::Node && it.subject == cx.name(node.host));
+        if let Some(entry) = own.find(|entry| entry.finding.severity < Severity::Note)
+            && !listed.iter().any(|other| other.finding.has_cause_of(&entry.finding))
+        {
+            listed.push(group::with_other_hosts(cx, assessment, entry));
+        }
+    }
+    listed.iter().map(reference).collect()
 }
 
 /// Whether a finding ended on the copy, although the advised line has no separate command for it.

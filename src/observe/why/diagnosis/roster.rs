@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::finding::some_of;
-use super::node;
+use super::{membership, node};
 use crate::i18n::{Text, t};
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::Quorum;
@@ -30,7 +30,7 @@ impl Roster {
         let is_settling = is_electing || is_challenged || !cx.world.blocking_backoffs().is_empty();
         let mut roster = Self { quorum: cx.quorum, term, ready: BTreeSet::new(), absent: BTreeSet::new(), is_settling };
         for host in cx.members() {
-            if node::out_of_contact(cx, host).is_some() {
+            if node::out_of_contact(cx, host).is_some() || membership::removed(cx, host).is_some() {
                 roster.absent.insert(host.name.clone());
             } else if node::reported_down(cx, host).is_some() {
                 roster.absent.insert(host.name.clone());

@@ -7,7 +7,7 @@ use super::{change, failure};
 use crate::i18n::t;
 use crate::observe::why::rollout;
 use crate::swarm::api;
-use crate::swarm::object::{FailureAction, Service, Task, TaskState, UpdateState};
+use crate::swarm::object::{FailureAction, Service, Task, TaskState, UpdateOrder, UpdateState};
 use crate::swarm::world::record::TraceEvent;
 
 /// Whether two specs differ by no more than `--force`.
@@ -125,6 +125,9 @@ pub(super) fn status(cx: &Context<'_>, service: &Service) -> Option<Finding> {
         }
         _ => {
             let finding = Finding::note(rollout::update_wait_note(cx.world, service)?);
+            let overlaps =
+                status.state == UpdateState::Updating && service.spec.update.order == UpdateOrder::StartFirst;
+            let finding = finding.fact(overlaps.then(|| t!(evidence_tasks_overlap)));
             finding.harms(Level::Changing).run(cx.list_tasks(service))
         }
     })

@@ -1,0 +1,70 @@
+//! Makes one finding, with one command, of the same fault on several hosts.
+
+use super::assessment::{Assessment, Entry, Level, Topic};
+use super::context::Context;
+use super::finding::{Finding, argument, message_id, some_of};
+use crate::i18n::{Text, t};
+
+/// Extends an entry to the other hosts that have its fault.
+pub(super) fn with_other_hosts(cx: &Context<'_>, assessment: &Assessment, entry: &Entry) -> Entry {
+    let mut group = entry.clone();
+    if !cx.world.env.rules.why_answers_in_full {
+        return group;
+    }
+    let finding = &mut group.finding;
+    for other in assessment.entries.iter().filter(|other| is_alike(entry, other)) {
+        if cx.world.host_named(&other.subject).is_none() {
+            continue;
+        }
+        finding.other_hosts.push((other.subject.clone(), other.finding.cause.clone()));
+        if let (Some(line), Some(command)) = (&mut finding.command, &other.finding.command)
+            && !cx.lab.is_some_and(|lab| lab.is_query(command))
+            && !line.split("; ").any(|own| own == command)
+        {
+            *line += &format!("; {command}");
+        }
+    }
+    group
+}
+
+/// Whether `other` differs from `first` only in its host. A host that is off on purpose is not like one that has failed.
+fn is_alike(first: &Entry, other: &Entry) -> bool {
+    let (Text::Message(id, arguments), cause) = (&first.finding.cause, &other.finding.cause) else { return false };
+    let is_as_harmful = (first.level >= Level::AtRisk) == (other.level >= Level::AtRisk);
+    if other.topic != Topic::Node || !is_as_harmful || *cause == first.finding.cause {
+        return false;
+    }
+    if first.finding.is("cause_managers_off") {
+        return other.finding.is("cause_powered_off");
+    }
+    let key = if is_cut_off(&first.finding) && is_cut_off(&other.finding) { "from" } else { "node" };
+    // A rule may have named several hosts by itself.
+    let names_one_host = argument(&first.finding.cause, key).is_some_and(|hosts| !hosts.to_string().contains(' '));
+    *id == message_id(cause)
+        && names_one_host
+        && argument(cause, key).is_some_and(|host| host.to_string() == other.subject)
+        && arguments.iter().all(|(name, value)| *name == key || argument(cause, name) == Some(value))
+}
+
+fn is_cut_off(finding: &Finding) -> bool {
+    finding.is("cause_link_down") && finding.lead.as_ref().is_some_and(|lead| message_id(lead) == "cause_cut_off")
+}
+
+/// The cause of a finding, for all its hosts.
+pub(super) fn sentence(finding: &Finding) -> Text {
+    let others = finding.other_hosts.iter().map(|(name, _)| name.clone());
+    match argument(&finding.cause, "node") {
+        _ if finding.other_hosts.is_empty() => finding.cause.clone(),
+        Some(first) if finding.is("cause_powered_off") => {
+            t!(cause_hosts_off, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
+        }
+        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, nodes = some_of(others))], " "),
+    }
+}
+
+/// Writes `boot w1; boot w2` as `boot w1 w2`. Only an answer does, because the search compares single commands.
+pub(super) fn with_boots_merged(line: &str) -> String {
+    let commands: Vec<&str> = line.split("; ").collect();
+    let runs = commands.chunk_by(|a, b| a.starts_with("boot ") && b.starts_with("boot "));
+    runs.map(|run| run.join(";").replace(";boot ", " ")).collect::<Vec<_>>().join("; ")
+}
