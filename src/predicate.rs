@@ -18,6 +18,7 @@
 //! assert_eq!(error.help.as_deref(), Some("did you mean `running`?"));
 //! ```
 
+mod blind_spot;
 mod check;
 mod claims;
 mod comparison;
@@ -50,6 +51,7 @@ use syntax::Scope;
 
 #[doc(hidden)]
 pub use self::UnmetCondition as Lack;
+pub(crate) use blind_spot::{BlindSpot, BlindSpotKind};
 pub(crate) use claims::Claim;
 pub(crate) use comparison::{Comparator, Comparison, Loads, Operands};
 pub use lack::{Relation, UnmetCondition};

@@ -70,6 +70,7 @@ impl Audit {
             );
         }
         found.extend(doubts::unused_settings(&review.ledger, session).into_iter().map(|(_, doubt)| doubt));
+        found.extend(doubts::unforwarded_loads(session).map(|(_, doubt)| doubt));
         let score_errors = session.world().env.scheduling.score_errors.iter();
         found.extend(score_errors.map(|it| Doubt {
             kind: WarningKind::FailedScore,

@@ -109,7 +109,10 @@ impl Containers {
                     Some(old) => *old = (key, current.name.clone(), status),
                     None => seen.insert(at, (key, current.name.clone(), status)),
                 }
-                sink((id, key.0), Some(ObjectRef::Container(Arc::new(vec![container(host, current, self.files)]), 0)));
+                sink(
+                    (id, key.0),
+                    Some(ObjectRef::Container(Arc::new(vec![container(view.0, host, current, self.files)]), 0)),
+                );
             }
             for (key, ..) in seen.drain(host.engine.containers.len()..) {
                 sink((id, key.0), None);

@@ -125,7 +125,7 @@ const SERVICE: Object = Object {
         field(
             LIVE,
             Kind::Int,
-            "number of replicas whose container really runs and is not starting or unhealthy; known without a leader",
+            "number of replicas whose container really runs and is not starting or unhealthy; two containers of one replica count once; known without a leader",
         ),
         field("running", Kind::Int, "number of tasks reported as running, including those on hosts that are off"),
         field("desired", Kind::Int, "desired number of running tasks"),
@@ -237,7 +237,11 @@ const CONTAINER: Object = Object {
         field("state", Kind::Text, "`created`, `running`, `paused`, `exited`"),
         field("health", Kind::Text, "`starting`, `healthy` or `unhealthy`; empty without a health check"),
         field("oom_killed", Kind::Bool, "whether the container was OOM-killed"),
-        field("files", Kind::Labels, "contents of files written in the container and its mounts, by path"),
+        field(
+            "files",
+            Kind::Labels,
+            "contents of its secrets, its configs and the files written in it and its mounts, by path",
+        ),
     ],
 };
 
@@ -258,7 +262,7 @@ pub(crate) const REQUESTS: Object = Object {
         field(
             "longest_outage",
             Kind::Double,
-            "longest time from a failed request until requests succeed for 2 s, in seconds",
+            "longest time from a failed request until requests succeed for 2 s, in seconds; to see one failing backend, send at least one request a second for each backend",
         ),
     ],
 };

@@ -2,7 +2,7 @@
 
 use super::feed::{ElementId, Feed};
 use super::world::ContainerStatus;
-use super::{ObjectRef, Root, Service, Text, View, WorldView};
+use super::{Container, ObjectRef, Root, Service, Text, View, WorldView};
 use crate::swarm::object::TaskState;
 use crate::swarm::world::DaemonState;
 use std::collections::{BTreeMap, BTreeSet};
@@ -71,32 +71,53 @@ pub(crate) fn stored_services(view: &dyn View) -> Result<Arc<Vec<Service>>, Stri
     }
 }
 
+/// The running containers of one task name.
+#[derive(Clone, Debug, Default)]
+struct Slot {
+    /// Whether each is live.
+    containers: BTreeMap<ElementId, bool>,
+}
+
+impl Slot {
+    /// What it adds to `live`, and how many further containers run beside that one.
+    fn counts(&self) -> (u64, u64) {
+        if self.containers.values().any(|is_live| *is_live) { (1, self.containers.len() as u64 - 1) } else { (0, 0) }
+    }
+}
+
 /// The containers of one service.
 #[derive(Clone, Debug, Default)]
 struct Replicas {
     containers: usize,
-    /// The name of the task of each live container.
-    live_tasks: BTreeMap<ElementId, Text>,
-    /// The number of live containers of each task name that has any.
-    live_slots: BTreeMap<Text, usize>,
+    /// The name of the task of each running container.
+    running: BTreeMap<ElementId, Text>,
+    slots: BTreeMap<Text, Slot>,
+    /// These two are the sums of the slots' counts.
+    live: u64,
+    surplus: u64,
 }
 
 impl Replicas {
     /// `None` without containers.
     fn count(&self) -> Option<u64> {
-        (self.containers > 0).then_some(self.live_slots.len() as u64)
+        (self.containers > 0).then_some(self.live)
     }
 
-    fn set_live(&mut self, id: ElementId, task: Option<&Text>) {
-        if let Some(old) = self.live_tasks.remove(&id) {
-            match self.live_slots.get_mut(&old) {
-                Some(count) if *count > 1 => *count -= 1,
-                _ => _ = self.live_slots.remove(&old),
-            }
+    fn set_running(&mut self, id: ElementId, container: Option<&Container>) {
+        let old = self.running.remove(&id);
+        let Some(task) = old.or_else(|| Some(container?.task.clone())) else { return };
+        let mut slot = self.slots.remove(&task).unwrap_or_default();
+        let (old_live, old_surplus) = slot.counts();
+        slot.containers.remove(&id);
+        if let Some(container) = container {
+            slot.containers.insert(id, is_live(&container.state, &container.health));
+            self.running.insert(id, task.clone());
         }
-        if let Some(task) = task {
-            self.live_tasks.insert(id, task.clone());
-            *self.live_slots.entry(task.clone()).or_default() += 1;
+        let (live, surplus) = slot.counts();
+        self.live = self.live + live - old_live;
+        self.surplus = self.surplus + surplus - old_surplus;
+        if !slot.containers.is_empty() {
+            self.slots.insert(task, slot);
         }
     }
 }
@@ -108,6 +129,7 @@ pub(crate) struct LiveCounts {
     /// The service of each task's container.
     owners: BTreeMap<ElementId, Text>,
     services: BTreeMap<Text, Replicas>,
+    surplus: u64,
     revision: u64,
 }
 
@@ -117,6 +139,7 @@ impl LiveCounts {
             feed: Feed::new(Root::Containers, false),
             owners: BTreeMap::new(),
             services: BTreeMap::new(),
+            surplus: 0,
             revision: 0,
         }
     }
@@ -139,12 +162,22 @@ impl LiveCounts {
             let Some(service) = owner.as_ref().or(container.map(|container| &container.service)) else { return };
             let replicas = self.services.entry(service.clone()).or_default();
             let before = replicas.count();
+            let old_surplus = replicas.surplus;
             replicas.containers += usize::from(container.is_some());
             replicas.containers -= usize::from(owner.is_some());
-            let live = container.filter(|container| is_live(&container.state, &container.health));
-            replicas.set_live(id, live.map(|container| &container.task));
-            self.revision += u64::from(replicas.count() != before);
+            replicas.set_running(id, container.filter(|container| &*container.state == "running"));
+            self.surplus = self.surplus + replicas.surplus - old_surplus;
+            self.revision += u64::from(replicas.count() != before || replicas.surplus != old_surplus);
         });
+    }
+
+    /// The containers that `live` leaves out because they share a slot with one that it counts.
+    pub(crate) fn surplus(&self, service: &str) -> u64 {
+        self.services.get(service).map_or(0, |replicas| replicas.surplus)
+    }
+
+    pub(crate) fn has_surplus(&self) -> bool {
+        self.surplus > 0
     }
 
     pub(crate) fn replicas(&self, view: &dyn View, service: &str) -> Result<u64, String> {

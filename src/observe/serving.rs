@@ -2,6 +2,7 @@
 //! all ask here. The data path decides, so it needs no leader and no traffic.
 
 mod answer;
+mod backends;
 mod external;
 mod misdirection;
 pub(crate) mod overload;
@@ -204,7 +205,7 @@ impl<'a> Survey<'a> {
                 let mut probes = self.clients(service, port, containers, &target.request());
                 let published = probes.first().map_or(port.published, |probe| probe.to.1);
                 if index < MAX_FULL_ROUTES {
-                    probes = self.through_each_backend(&probes, containers);
+                    probes = probes::through_each_backend(self.world, &probes, containers);
                 } else {
                     probes.truncate(1);
                 }
@@ -247,6 +248,11 @@ impl<'a> Survey<'a> {
         for probe in probes {
             let reply = self.prober.send(&probe);
             replies.is_slow |= reply.result == ProbeResult::Slow;
+            // A load does not follow redirects, so one says nothing about the site.
+            let is_redirected = matches!(reply.obstacle, Some(Obstacle::Redirected(..)));
+            if is_redirected && target.is_none() && self.world.env.rules.why_answers_in_full {
+                continue;
+            }
             if reply.result != ProbeResult::Failed || target.is_some_and(|target| target.is_missed_by(&reply)) {
                 replies.answering.insert(probe.to.0);
                 replies.bypassed = replies.bypassed.or(reply.obstacle);

@@ -14,6 +14,7 @@ use crate::swarm::control;
 use crate::swarm::daemon::ContainerState;
 use crate::swarm::daemon::engine;
 use crate::swarm::daemon::official::DEFAULT_PAGE_MARKER;
+use crate::swarm::daemon::tree::normalize_path;
 use crate::swarm::manager::Manager;
 use crate::swarm::object::{self, Attachment, Mode};
 use crate::swarm::store::State;
@@ -302,7 +303,7 @@ impl View for WorldView<'_> {
         for host in hosts {
             let mut local: Vec<_> = host.engine.containers.values().collect();
             local.sort_by(|a, b| (a.created_at, &a.name).cmp(&(b.created_at, &b.name)));
-            containers.extend(local.into_iter().map(|local| container(host, local, true)));
+            containers.extend(local.into_iter().map(|local| container(self.0, host, local, true)));
         }
         work::charge(work::OBSERVED_OBJECT * containers.len() as u64);
         Arc::new(containers)
@@ -369,7 +370,12 @@ impl ContainerStatus {
     }
 }
 
-pub(super) fn container(host: &world::Host, container: &engine::Container, with_files: bool) -> Container {
+pub(super) fn container(
+    world: &World,
+    host: &world::Host,
+    container: &engine::Container,
+    with_files: bool,
+) -> Container {
     let ContainerStatus { running, exit_code, state, health, oom_killed } = ContainerStatus::of(container);
     Container {
         id: text(container.id.text()),
@@ -382,17 +388,20 @@ pub(super) fn container(host: &world::Host, container: &engine::Container, with_
         state: text(state),
         health: text(health),
         oom_killed,
-        files: if with_files { Arc::new(written_files(host, container)) } else { Arc::default() },
+        files: if with_files { Arc::new(files(world, host, container)) } else { Arc::default() },
     }
 }
 
-/// The files written in a container and its mounts.
-fn written_files(host: &world::Host, container: &engine::Container) -> BTreeMap<Text, Text> {
+/// The files written in a container and its mounts, and its secrets and configs.
+fn files(world: &World, host: &world::Host, container: &engine::Container) -> BTreeMap<Text, Text> {
     let found = container.written(&host.engine.paths);
     let contents = found.map(|(path, file)| (path, String::from_utf8_lossy(&file.content)));
+    let mounted = container.files.iter().filter(|_| world.env.rules.files_include_secrets);
+    let mounted = mounted.map(|file| (normalize_path(&file.path), String::from_utf8_lossy(&file.content)));
     // Exclude the image's own files.
     contents
         .filter(|(_, contents)| !contents.contains(DEFAULT_PAGE_MARKER))
+        .chain(mounted)
         .map(|(path, contents)| (text(path), text(contents)))
         .collect()
 }

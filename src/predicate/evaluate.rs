@@ -11,7 +11,7 @@ use super::comparison::{self, Comparison};
 use super::groups::{Index, operand};
 use super::query::Query;
 use super::select::{element_of, field_of};
-use super::syntax::{Function, Kind, Macro, Node, Operator};
+use super::syntax::{Function, Kind, Macro, Node, Operator, Range};
 use super::value::{Key, Value, absolute, arithmetic, double, elements, extreme, length, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, resources, traffic};
 use crate::engine::work;
@@ -47,7 +47,7 @@ pub(super) fn with_inputs(tree: &Node, inputs: Inputs<'_>) -> Result<Value> {
 #[derive(Default)]
 pub(super) struct Evaluator<'a> {
     view: Option<&'a dyn View>,
-    index: Option<&'a Index>,
+    pub(super) index: Option<&'a Index>,
     inputs: Option<Inputs<'a>>,
     root_cache: BTreeMap<Root, Result<Value>>,
     pub(super) locals: Vec<Value>,
@@ -55,6 +55,8 @@ pub(super) struct Evaluator<'a> {
     pub(super) comparisons: &'a mut [Comparison],
     /// The cache of a watched condition, and the world behind the view.
     pub(super) answers: Option<(&'a mut AnswerCache, &'a World)>,
+    /// The calls of `live` and `answer` that also look into their blind spot.
+    pub(super) thorough_calls: &'a [Range],
     steps: u64,
     /// The evaluator for the state at the start of the lesson step.
     step_start: Option<Box<Evaluator<'a>>>,
@@ -127,15 +129,6 @@ impl<'a> Evaluator<'a> {
             Some(services) => Ok(Value::ObjectList(ObjectList::Services(services))),
             None => Ok(Value::StoredServices(ObjectList::Services(live::stored_services(view)?))),
         }
-    }
-
-    fn answer(&mut self, host: &str, port: u16) -> Result<Arc<str>> {
-        if let Some((cache, world)) = &mut self.answers
-            && let Some(host) = world.host_named(host)
-        {
-            return Ok(cache.answer(world, host, port).into());
-        }
-        self.view()?.answer(host, port)
     }
 
     pub(super) fn bool(&mut self, node: &Node) -> Result<bool> {
@@ -511,13 +504,7 @@ impl<'a> Evaluator<'a> {
                 other => return Err(format!("cannot convert {} to a string", other.noun())),
             },
             Function::Spread => self.spread(node, text(0)?)?,
-            Function::Live => {
-                let count = match self.index.and_then(|index| index.live.as_ref()) {
-                    Some(counts) => counts.replicas(self.view()?, text(0)?)?,
-                    None => live::replicas(self.view()?, text(0)?)?,
-                };
-                Value::Int(i64::try_from(count).unwrap_or(i64::MAX))
-            }
+            Function::Live => Value::Int(i64::try_from(self.live(node, text(0)?)?).unwrap_or(i64::MAX)),
             Function::Answer => {
                 let port = match args.get(1) {
                     Some(Value::Int(port)) => u16::try_from(*port).ok(),
@@ -525,7 +512,7 @@ impl<'a> Evaluator<'a> {
                     _ => None,
                 };
                 let port = port.filter(|port| *port > 0).ok_or("the port must be a number from 1 to 65535")?;
-                Value::Text(self.answer(text(0)?, port)?)
+                Value::Text(self.answer(node, text(0)?, port)?)
             }
             Function::Resolve => Value::Text(self.view()?.resolve(text(0)?, text(1)?)?),
             Function::Usage => traffic::usage(self.view()?.usage(text(0)?)?),

@@ -13,7 +13,8 @@ pub(super) fn field_of(of: &Value, field: &Arc<str>) -> Result<Value> {
         Value::StoredService(service) => leaderless::field(service, field),
         Value::Labels(labels) => {
             let label = labels.get(field).cloned().map(Value::Text);
-            label.ok_or_else(|| format!("there is no label {field:?}"))
+            let noun = if field.starts_with('/') { "file" } else { "label" };
+            label.ok_or_else(|| format!("there is no {noun} {field:?}"))
         }
         Value::Map(map) => {
             map.get(&Key::Text(Arc::clone(field))).cloned().ok_or_else(|| format!("there is no key {field:?}"))

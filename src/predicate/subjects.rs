@@ -4,7 +4,7 @@ use super::evaluate::Evaluator;
 use super::query::Query;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
-use crate::observe::{FieldValue, ObjectRef, Root, View};
+use crate::observe::{FieldValue, ObjectRef, Root, Text, View};
 
 /// Something that `why` can explain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -12,7 +12,10 @@ pub(crate) enum Subject {
     /// A service, a task or a node.
     Named(String),
     Leader,
-    Requests,
+    /// The failed requests of one step, or of all.
+    Requests(Option<Text>),
+    /// The slow requests of one step, or of all.
+    Latency(Option<Text>),
     /// The cause may lie anywhere on the path of a request.
     Swarm,
 }
@@ -21,6 +24,13 @@ pub(super) fn subjects(tree: &Node, view: &dyn View) -> Vec<Subject> {
     let mut search = Search { evaluator: Evaluator::new(view), found: Vec::new() };
     search.visit_unmet(tree);
     search.found
+}
+
+/// The step in `load(STEP)`, if it is a literal.
+fn step_of(stats: &Node) -> Option<Text> {
+    let Kind::Call(Function::Requests, args) = &stats.kind else { return None };
+    let Kind::Literal(Value::Text(step)) = &args.first()?.kind else { return None };
+    Some(step.clone())
 }
 
 struct Search<'a> {
@@ -71,7 +81,10 @@ impl Search<'_> {
         let is_name = |node: &Node| matches!(&node.kind, Kind::Field(_, field) if ["name", "service", "node", "host", "task"].contains(&&**field));
         let name = match &node.kind {
             Kind::Root(Root::Raft) => return self.add(Subject::Leader),
-            Kind::Call(Function::Requests, _) => return self.add(Subject::Requests),
+            Kind::Field(stats, field) if field.starts_with("latency_") => {
+                return self.add(Subject::Latency(step_of(stats)));
+            }
+            Kind::Call(Function::Requests, _) => return self.add(Subject::Requests(step_of(node))),
             Kind::Call(Function::Answer, _) => return self.add(Subject::Swarm),
             Kind::Call(Function::Query(Query::Inspect), args) => args.get(1),
             Kind::Call(Function::Query(Query::Databases), args) => args.first(),

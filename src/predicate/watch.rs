@@ -7,7 +7,8 @@ use super::evaluate::Evaluator;
 use super::groups::{Index, contains};
 use super::syntax::{Function, Kind, Node};
 use super::vacuity::Vacuity;
-use super::{Claim, Condition, ConditionError, Verdict, check, claims, value};
+use super::{BlindSpot, BlindSpotKind, Claim, Condition, ConditionError, Verdict, check, claims, value};
+use crate::observe::live::LiveCounts;
 use crate::observe::serving::AnswerCache;
 use crate::observe::{Root, View, WorldView};
 use crate::swarm::world::World;
@@ -91,6 +92,19 @@ impl Watcher {
         let Condition { tree, source, .. } = &self.condition;
         let evaluator = Evaluator::indexed(view, &mut self.index);
         Vacuity { evaluator, source, flags_absence: absence }.reason(tree, true)
+    }
+
+    /// Whether the condition, which must currently be true, is false once its calls look into a blind spot.
+    pub(crate) fn overlooks(&mut self, spot: &BlindSpot, view: &dyn View) -> bool {
+        let mut evaluator = Evaluator::indexed(view, &mut self.index);
+        let counts = evaluator.index.and_then(|index| index.live.as_ref());
+        if spot.kind != BlindSpotKind::OtherBackend && !counts.is_some_and(LiveCounts::has_surplus) {
+            return false;
+        }
+        // This continues the last evaluation, so the cache must not forget which answers that has read.
+        evaluator.answers = whole_world(view).map(|world| (&mut self.answers, world));
+        evaluator.thorough_calls = &spot.calls;
+        evaluator.verdict(&self.condition.tree) == Verdict::False
     }
 
     /// Whether nothing but `time` has changed since the last evaluation.

@@ -281,7 +281,7 @@ impl Summary {
     /// The causes of a finding, where its check is written, and how to reproduce it.
     pub(super) fn directions(&self, seed: u64, finding: &Finding) -> String {
         let (source, replay) = (self.location(self.line_of(finding)), self.replay_command(seed));
-        let why = self.adapt_hints(seed, finding.inspect_at.unwrap_or(Time::ZERO), &finding.why);
+        let why = self.adapt_hints(seed, finding.why_at.or(finding.inspect_at).unwrap_or(Time::ZERO), &finding.why);
         format!(
             "{}{why}source:  {source}\nreplay:  {replay}\nopen UI: {}",
             finding.faults,

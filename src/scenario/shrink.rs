@@ -12,7 +12,7 @@ use super::run::Options;
 use super::sweep::{Ending, Trial};
 use crate::engine::Duration;
 use actions::Role;
-use draft::{Draft, Original};
+use draft::{Draft, Original, Target};
 use oracle::{Circumstances, Oracle, Symptom};
 use std::fmt;
 
@@ -148,11 +148,35 @@ impl Search<'_> {
         let same = symptom.has_reason_of(&self.symptom)
             && required.is_none_or(|required| {
                 self.oracle.circumstances(&candidate, &symptom).is_some_and(|found| found.preserves(required))
-            });
+            })
+            && self.keeps_cause(&candidate, &symptom);
         if same {
             (self.best, self.symptom) = (candidate, symptom);
         }
         same
+    }
+
+    /// Whether a candidate's failure is explained as the best one's is. A check can fail in the same way for another cause.
+    fn keeps_cause(&mut self, candidate: &Draft, symptom: &Symptom) -> bool {
+        let original = self.original;
+        if !matches!(original.target, Target::Expectation(_)) {
+            return true;
+        }
+        let removed = self.best.chosen.difference(&candidate.chosen).map(|index| &original.actions[*index]);
+        let mut earlier = removed.filter(|action| action.at <= self.symptom.at);
+        let has_faults = original.size(candidate).faults > 0;
+        // One random fault is as good as another, and the first explanation may name one that does not matter.
+        if has_faults
+            && earlier.clone().any(|action| action.is_random)
+            && earlier.clone().all(|action| action.is_random)
+        {
+            return true;
+        }
+        match self.oracle.cause(&self.best, &self.symptom) {
+            Some(cause) => self.oracle.cause(candidate, symptom) == Some(cause),
+            // Nothing shows that the author's last fault is beside the point.
+            None => has_faults || !earlier.any(|action| action.role == Role::Fault && !action.is_random),
+        }
     }
 
     /// Drops what starts after the failure, and ends the run soon after the last recovery.
@@ -203,7 +227,7 @@ impl Search<'_> {
         remove_chunks((0..groups.len()).collect(), &mut |chunk| {
             let mut candidate = self.best.clone();
             candidate.removed_hosts.extend(chunk.iter().flat_map(|index| groups[*index].clone()));
-            self.adopt(candidate, Some(required))
+            self.original.keeps_labels(&candidate) && self.adopt(candidate, Some(required))
         });
     }
 

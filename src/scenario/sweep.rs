@@ -7,7 +7,7 @@ mod trial;
 
 #[allow(deprecated)]
 pub use crate::compat::batch::BatchRunner;
-pub(crate) use diagnosis::diagnose;
+pub(crate) use diagnosis::{Replay, diagnose};
 pub use trial::Trial;
 pub(crate) use trial::{Finding, check_names};
 

@@ -29,6 +29,9 @@ pub(crate) enum WarningKind {
     TotalsRow,
     InterruptedStep,
     Unsettled,
+    UncountedContainers,
+    FailingBackend,
+    UnforwardedLoad,
 }
 
 impl WarningKind {
@@ -41,7 +44,13 @@ impl WarningKind {
     pub(super) fn can_follow_a_fault(self) -> bool {
         matches!(
             self,
-            Self::FailedStep | Self::UnfinishedStep | Self::RefusedArrival | Self::InterruptedStep | Self::Unsettled
+            Self::FailedStep
+                | Self::UnfinishedStep
+                | Self::RefusedArrival
+                | Self::InterruptedStep
+                | Self::Unsettled
+                | Self::UncountedContainers
+                | Self::FailingBackend
         )
     }
 
@@ -65,6 +74,9 @@ impl WarningKind {
             Self::TotalsRow => "a table has a row of totals",
             Self::InterruptedStep => "a random fault broke a step",
             Self::Unsettled => "the swarm did not settle",
+            Self::UncountedContainers => "a check left out running containers",
+            Self::FailingBackend => "a check left out a failing backend",
+            Self::UnforwardedLoad => "a load reached no backend",
         }
     }
 
@@ -81,6 +93,15 @@ impl WarningKind {
             }
             Self::Unsettled => {
                 "fix what keeps the swarm from recovering; if it only needs more time, increase `until` and `duration`"
+            }
+            Self::UncountedContainers => {
+                "to count containers, use truth.containers.filter(c, c.service == NAME && c.running).size()"
+            }
+            Self::FailingBackend => {
+                "`swarmlab why` explains that moment; to allow some failures, send a `load` and check requests.success_rate"
+            }
+            Self::UnforwardedLoad => {
+                "a load follows no redirect; if you test the proxy's own response, set accept = [\"unforwarded_load\"]"
             }
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",

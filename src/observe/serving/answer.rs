@@ -1,5 +1,6 @@
 //! The condition `answer`: what the next client would get at a host's port.
 
+use super::backends::Backends;
 use super::{Misdirection, Survey, Target, overload, probes};
 use crate::net::HostId;
 use crate::swarm::daemon::engine::Container;
@@ -69,7 +70,7 @@ fn predict(world: &World, host: HostId, port: u16, prober: &mut Prober<'_>) -> P
 }
 
 /// The container and the port that accepted a first packet, unless that packet decides the answer.
-fn server_to_probe(world: &World, packet: PacketOutcome) -> Option<((&Host, &Container), u16)> {
+pub(super) fn server_to_probe(world: &World, packet: PacketOutcome) -> Option<((&Host, &Container), u16)> {
     let PacketOutcome::Taken { by, port, .. } = packet else { return None };
     if !world.env.rules.requests_decide_serving {
         return None;
@@ -102,6 +103,7 @@ fn misdirection_in(
 pub(crate) struct AnswerCache {
     routes_revision: Option<u64>,
     ports: BTreeMap<(HostId, u16), Port>,
+    backends: Backends,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -111,6 +113,7 @@ struct Port {
     last_used: usize,
     /// The answer that the last evaluation got, if it asked.
     read: Option<&'static str>,
+    worst: Option<&'static str>,
 }
 
 impl Port {
@@ -152,6 +155,12 @@ impl AnswerCache {
         let answer = known.answer(world, host, port);
         known.read = Some(answer);
         answer
+    }
+
+    /// What the least lucky client would get at a port whose next client is served.
+    pub(crate) fn worst_answer(&mut self, world: &World, host: HostId, port: u16) -> &'static str {
+        let known = self.ports.entry((host, port)).or_default();
+        known.worst.get_or_insert_with(|| self.backends.first_failure(world, host, port).unwrap_or("ok"))
     }
 
     /// Whether the routes, or an answer that the last evaluation read, differ from what they were then.

@@ -9,7 +9,7 @@ use crate::swarm::object::{Mode, PortConfig, Protocol, Service};
 use crate::swarm::proxy::Proxy;
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::world::dataplane::follow;
-use crate::swarm::world::{Host, Probe};
+use crate::swarm::world::{Host, Probe, World};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -78,44 +78,45 @@ impl Survey<'_> {
                 probes.push(Probe { from, to: (address, port), entry: None, details: load.details.clone() });
             }
         }
-        self.through_each_backend(&probes, containers)
+        through_each_backend(self.world, &probes, containers)
     }
+}
 
-    /// Repeats each client's request for the backends that its load balancer could choose.
-    pub(super) fn through_each_backend(&self, clients: &[Probe], containers: &Containers<'_>) -> Vec<Probe> {
-        let world = self.world;
-        let mut probes = Vec::new();
-        for (index, client) in clients.iter().enumerate() {
-            let (_, walk) = follow(world.hosts(), &world.env, client.from, client.to, None, false);
-            let balancer = |entry: IpvsEntry| {
-                world.host(entry.host).network.network(entry.network)?.balancers().get(entry.indices.0)
-            };
-            let Some((entry, balancer)) = walk.entry.zip(walk.entry.and_then(balancer)) else {
-                probes.push(client.clone());
-                continue;
-            };
-            let backends = balancer.backends();
-            let stride = if clients.len() * backends.len() > MAX_PAIRS { clients.len() } else { 1 };
-            let share = backends.iter().skip(index % stride).step_by(stride).filter(|backend| backend.weight > 0);
-            let chosen: BTreeSet<_> = share.map(|backend| backend.endpoint).chain([entry.backend]).collect();
-            let through = |backend| Probe { entry: Some(IpvsEntry { backend, ..entry }), ..client.clone() };
-            probes.extend(chosen.into_iter().map(through));
-        }
-        // Consecutive probes of one task rotate through the tasks that it calls.
-        probes.sort_by_key(|probe| probe.entry.map(|entry| entry.backend));
-        let rounds = fan_out(containers).div_ceil(probes.len().max(1)).clamp(1, MAX_ROUNDS);
-        probes.into_iter().flat_map(|probe| std::iter::repeat_n(probe, rounds)).collect()
+/// Repeats each client's request for the backends that its load balancer could choose.
+pub(super) fn through_each_backend(world: &World, clients: &[Probe], containers: &Containers<'_>) -> Vec<Probe> {
+    let mut probes = Vec::new();
+    for (index, client) in clients.iter().enumerate() {
+        let (_, walk) = follow(world.hosts(), &world.env, client.from, client.to, None, false);
+        let balancer =
+            |entry: IpvsEntry| world.host(entry.host).network.network(entry.network)?.balancers().get(entry.indices.0);
+        let Some((entry, balancer)) = walk.entry.zip(walk.entry.and_then(balancer)) else {
+            probes.push(client.clone());
+            continue;
+        };
+        let backends = balancer.backends();
+        let stride = if clients.len() * backends.len() > MAX_PAIRS { clients.len() } else { 1 };
+        let share = backends.iter().skip(index % stride).step_by(stride).filter(|backend| backend.weight > 0);
+        let chosen: BTreeSet<_> = share.map(|backend| backend.endpoint).chain([entry.backend]).collect();
+        let through = |backend| Probe { entry: Some(IpvsEntry { backend, ..entry }), ..client.clone() };
+        probes.extend(chosen.into_iter().map(through));
     }
+    // Consecutive probes of one task rotate through the tasks that it calls.
+    probes.sort_by_key(|probe| probe.entry.map(|entry| entry.backend));
+    let rounds = fan_out(containers).div_ceil(probes.len().max(1)).clamp(1, MAX_ROUNDS);
+    probes.into_iter().flat_map(|probe| std::iter::repeat_n(probe, rounds)).collect()
+}
+
+fn calls_others(container: &Container) -> bool {
+    container.proxy().is_some() || container.behaviour.asks().next().is_some()
 }
 
 /// The number of requests with which each of these containers reaches every task of any service that it may call.
 fn fan_out(containers: &Containers<'_>) -> usize {
-    let calls = |container: &Container| container.proxy().is_some() || container.behaviour.asks().next().is_some();
     let widest = |host: &Host| {
         let balancers = host.network.networks().flat_map(|view| view.balancers());
         balancers.map(|balancer| balancer.backends().len()).max().unwrap_or(1)
     };
-    let callers = containers.iter().filter(|(_, container)| calls(container));
+    let callers = containers.iter().filter(|(_, container)| calls_others(container));
     callers
         .map(|(host, container)| widest(host).max(container.proxy().map_or(0, Proxy::largest_pool)))
         .sum::<usize>()

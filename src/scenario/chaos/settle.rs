@@ -39,17 +39,21 @@ pub(in crate::scenario) struct Wait {
     calm: Calm,
     /// What the last poll to find something amiss has found.
     obstacle: Option<String>,
+    /// How long the managers have been reconnecting or electing a leader.
+    election_time: Duration,
 }
 
 /// A wait that kept `[chaos]` from testing what the scenario asks for.
 pub(in crate::scenario) struct Stall {
     pub(in crate::scenario) at: Time,
     pub(in crate::scenario) reason: String,
+    /// The wait has ended, and was long only because of the managers. No change to the application would shorten it.
+    pub(in crate::scenario) is_slow_election: bool,
 }
 
 impl Wait {
     pub(in crate::scenario) fn starting_at(since: Time) -> Self {
-        Self { since, next_poll: since, calm: Calm::default(), obstacle: None }
+        Self { since, next_poll: since, calm: Calm::default(), obstacle: None, election_time: Duration::ZERO }
     }
 
     /// The wait before the first fault. It ends at `from` if nothing is amiss.
@@ -61,6 +65,9 @@ impl Wait {
     pub(in crate::scenario) fn poll(&mut self, world: &World, hit: &[&str], awaits_retry: bool) -> bool {
         self.next_poll = world.now() + POLL;
         let mut result = check_swarm(world, hit, self.since + CALM);
+        if result.is_err() && check_managers(world, hit).is_err() {
+            self.election_time += POLL;
+        }
         if result.is_ok() && awaits_retry {
             result = Err("an interrupted step has yet to end".to_owned());
         }
@@ -83,14 +90,21 @@ impl Wait {
         let since = self.since.max(Time::ZERO + chaos.from);
         let is_long = now - since >= PATIENCE;
         let is_dominant = now.min(Time::ZERO + chaos.until) - since > (chaos.until - chaos.from) / 2;
-        let reason = if has_settled && is_long && is_dominant {
+        let was_held_back = has_settled && is_long && is_dominant;
+        let is_slow_election = was_held_back && now - since - self.election_time < PATIENCE;
+        let reason = if is_slow_election {
+            format!(
+                "no fault could start from {since} to {now}, because the managers took {} to recover",
+                self.election_time
+            )
+        } else if was_held_back {
             format!("no fault could start from {since} until the swarm settled at {now}; the last obstacle: {obstacle}")
         } else if !has_settled && (is_long || is_dominant) {
             format!("no fault could start after {since}: {obstacle}")
         } else {
             return None;
         };
-        Some(Stall { at: now, reason })
+        Some(Stall { at: now, reason, is_slow_election })
     }
 }
 

@@ -252,6 +252,15 @@ impl<'a> Audit<'a> {
         }
     }
 
+    /// Warns about each load that a proxy has answered itself. `terminals` has that of each step.
+    pub(super) fn check_forwarding(&mut self, terminals: &[Option<TerminalId>], session: &Session) {
+        for (terminal, Doubt { kind, at, reason }) in doubts::unforwarded_loads(session) {
+            let step = terminal.and_then(|number| terminals.iter().position(|own| *own == Some(TerminalId(number))));
+            let line = step.and_then(|step| self.line_of(step));
+            self.warnings.add(kind, line, at, 1, reason);
+        }
+    }
+
     fn report_failures(&mut self, run: &StepAudit, step: &Step) {
         let own = run.failures.iter().find(|failure| self.plan.has_settled_chaos() && failure.fault.is_none());
         let Some(Failure { at, command: failure, fault }) = own.or(run.failures.first()) else { return };

@@ -3,7 +3,7 @@
 use super::ledger::{DETECTION_TIME, Disturbance, DisturbanceKind, Ledger, describes, first_fault};
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView, live};
-use crate::predicate::{Claim, Condition, NameKind, Verdict};
+use crate::predicate::{BlindSpotKind, Claim, Condition, NameKind, Verdict};
 use crate::scenario::warning::WarningKind;
 use crate::session::Session;
 
@@ -85,6 +85,29 @@ impl StaleCount {
             reason,
         })
     }
+}
+
+/// The doubt about a check that held at `at` only because of a blind spot. An exact count gets a note instead.
+pub(super) fn blind_spot(spot: BlindSpotKind, at: Time) -> Option<Doubt> {
+    let (kind, reason) = match spot {
+        BlindSpotKind::BoundedCount => (
+            WarningKind::UncountedContainers,
+            "more containers ran than the bound allows, but `live` counts the old and the new one of a replica as one",
+        ),
+        BlindSpotKind::OtherBackend => (
+            WarningKind::FailingBackend,
+            "the next client was served, but one sent to another backend would have failed",
+        ),
+        BlindSpotKind::ExactCount => return None,
+    };
+    Some(Doubt { kind, at, reason: reason.to_owned() })
+}
+
+/// The loads that a proxy answered in place of its backends, each with the number of its terminal.
+pub(crate) fn unforwarded_loads(session: &Session) -> impl Iterator<Item = (Option<usize>, Doubt)> {
+    session.world().env.requests().traffic.unforwarded.iter().map(|(terminal, (at, reason))| {
+        (*terminal, Doubt { kind: WarningKind::UnforwardedLoad, at: *at, reason: reason.to_string() })
+    })
 }
 
 /// Whether a claim bounds the failed requests.

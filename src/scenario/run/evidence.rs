@@ -5,7 +5,7 @@ use super::ledger::{Disturbance, Ledger};
 use super::notes::UnknownTime;
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView, live};
-use crate::predicate::{Claim, Condition, Verdict, Watcher};
+use crate::predicate::{BlindSpot, BlindSpotKind, Claim, Condition, Verdict, Watcher};
 use crate::scenario::warning::WarningKind;
 use crate::session::Session;
 
@@ -78,6 +78,8 @@ pub(crate) struct Evidence {
     traffic: Vec<(Claim, Option<Doubt>)>,
     pub(super) stale_count: Option<StaleCount>,
     was_stale: Option<Doubt>,
+    /// Each with the time at which the condition held only because of it.
+    blind_spots: Vec<(BlindSpot, Option<Time>)>,
     /// Set if the condition was awaited and held at once.
     pub(crate) relapse: Option<Relapse>,
 }
@@ -90,7 +92,14 @@ impl Evidence {
             .into_iter()
             .filter(|claim| matches!(claim, Claim::Traffic { .. }))
             .map(|claim| (claim, None));
-        Self { period, traffic: traffic.collect(), stale_count: StaleCount::of(condition), ..Self::default() }
+        let blind_spots = condition.blind_spots().into_iter().map(|spot| (spot, None)).collect();
+        Self {
+            period,
+            blind_spots,
+            traffic: traffic.collect(),
+            stale_count: StaleCount::of(condition),
+            ..Self::default()
+        }
     }
 
     /// Records a new verdict of `watcher`.
@@ -117,7 +126,22 @@ impl Evidence {
         if *verdict == Verdict::True {
             self.traffic.iter_mut().for_each(|(claim, hidden)| *hidden = doubts::hidden_failures(claim, *view));
             self.was_stale = self.was_stale.take().or_else(|| self.stale_count.as_ref()?.check(*view));
+            self.check_blind_spots(watcher, view);
         }
+    }
+
+    /// The condition must be true. An `always` keeps its first such instant, and the last state of an instant counts.
+    fn check_blind_spots(&mut self, watcher: &mut Watcher, view: &WorldView<'_>) {
+        for (spot, overlooked) in &mut self.blind_spots {
+            if self.period.is_none() || overlooked.is_none_or(|at| at == view.now()) {
+                *overlooked = watcher.overlooks(spot, view).then_some(view.now());
+            }
+        }
+    }
+
+    /// When the condition held only because of this blind spot.
+    pub(super) fn overlooked_at(&self, kind: BlindSpotKind) -> Option<Time> {
+        self.blind_spots.iter().find(|(spot, _)| spot.kind == kind)?.1
     }
 
     /// An election hides the state for a moment, and a period may begin before its service or its first request exists.
@@ -138,8 +162,12 @@ impl Evidence {
         Some((*since, format!("it was unknown from {since} to the end of its period ({reason})")))
     }
 
-    /// Goes on evaluating a condition that held at once, for as long as a relapse matters.
+    /// Goes on evaluating a condition that was awaited and has held, for as long as a relapse or a blind spot matters.
     pub(crate) fn follow_relapse(&mut self, watcher: &mut Watcher, view: &WorldView<'_>) {
+        let is_doubted = self.period.is_none() && self.blind_spots.iter().any(|(_, at)| at.is_some());
+        if is_doubted && watcher.judge(view) == (&Verdict::True, true) {
+            self.check_blind_spots(watcher, view);
+        }
         if let Some(relapse) = self.relapse.as_mut().filter(|relapse| view.now() <= relapse.deadline()) {
             relapse.observe(view.now(), watcher.judge(view).0);
         }
@@ -151,6 +179,7 @@ impl Evidence {
         let mut found = Vec::from_iter(gap);
         found.extend(self.relapse.as_ref().and_then(|relapse| relapse.doubt(&review.disturbances, review.jitter)));
         found.extend(self.was_stale.clone().filter(|_| !review.reads_application));
+        found.extend(self.blind_spots.iter().filter_map(|(spot, at)| doubts::blind_spot(spot.kind, (*at)?)));
         let hiding = self.traffic.iter().filter(|(claim, _)| review.hides_failures(claim));
         found.extend(hiding.filter_map(|(_, hidden)| hidden.clone()).take(1));
         if !self.traffic.is_empty() {

@@ -2,6 +2,7 @@
 
 use super::audit::Finished;
 use super::ledger::first_fault;
+use super::notes::Note;
 use super::runner::{Runner, TIME_RESOLUTION};
 use super::verdicts::VerdictLog;
 use super::{Observations, Options, Outcome, PlannedFaults, Run};
@@ -106,14 +107,17 @@ impl<'a> Execution<'a> {
     /// The outcome of a run that has ended.
     pub(crate) fn outcome(self) -> Outcome {
         let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken } = self;
-        let PlannedFaults { faults, stall } = planned;
+        let PlannedFaults { faults, mut stall } = planned;
         if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {
             verdicts.sample(&session);
         }
         let measured = runner.finish_measures();
         let held_at = runner.held_at();
         let mut judgements = runner.finish_expectations(&session);
-        let notes = runner.notes(plan, &session, &judgements);
+        let mut notes = runner.notes(plan, &session, &judgements);
+        if let Some(election) = stall.take_if(|stall| stall.is_slow_election) {
+            notes.push(Note::slow_election(plan.lines.chaos, election.reason));
+        }
         runner.withhold_unseen(plan, &mut judgements);
         let mut fired: BTreeMap<String, u64> =
             plan.chaos.iter().flat_map(|chaos| &chaos.faults).map(|kind| (kind.to_string(), 0)).collect();

@@ -50,9 +50,15 @@ fn successful<'a>(session: &'a Session, patterns: &[&str]) -> Vec<&'a CompletedC
     effective.filter(|command| patterns.iter().any(|pattern| command.is(pattern))).collect()
 }
 
-/// The latest faults up to a time, one to a line under a heading. Empty if there were none.
+/// The latest faults and drains up to a time, one to a line under a heading. Empty if there were none.
 pub(crate) fn listing(session: &Session, until: Time) -> String {
     let mut faults = of(session);
+    for command in successful(session, &["docker node update"]) {
+        if command.words.iter().any(|word| word.starts_with("--availability")) {
+            faults.push((command.started(), command.words.join(" ")));
+        }
+    }
+    faults.sort_by_key(|(at, _)| *at);
     faults.retain(|(at, _)| *at <= until);
     if faults.is_empty() {
         return String::new();

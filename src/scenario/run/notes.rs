@@ -1,6 +1,6 @@
 //! Notes: what a reader should know about how a check got its verdict. Unlike warnings, they never fail a run.
 
-use crate::engine::Duration;
+use crate::engine::{Duration, Time};
 use serde::{Deserialize, Serialize};
 
 /// The serialised names are the `kind` values of the JSON reports.
@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 pub(crate) enum NoteKind {
     PartlyUnknown,
     EarlierWording,
+    UncountedContainers,
+    SlowElection,
 }
 
 /// A note on one check, measure or step in one run.
@@ -47,6 +49,15 @@ impl Note {
     pub(super) fn partly_unknown(subject: &str, line: Option<usize>, time: &UnknownTime) -> Self {
         let unknown_for = Some(time.length.as_nanos());
         Self { kind: NoteKind::PartlyUnknown, line, subject: subject.into(), message: time.to_string(), unknown_for }
+    }
+
+    pub(super) fn uncounted_containers(subject: &str, line: Option<usize>, at: Time) -> Self {
+        let message = format!("at {at}, a replica had a second container, which `live` does not count");
+        Self { kind: NoteKind::UncountedContainers, line, subject: subject.into(), message, unknown_for: None }
+    }
+
+    pub(super) fn slow_election(line: Option<usize>, message: String) -> Self {
+        Self { kind: NoteKind::SlowElection, line, subject: "[chaos]".into(), message, unknown_for: None }
     }
 
     pub(super) fn earlier_wording(subject: String, line: Option<usize>) -> Self {

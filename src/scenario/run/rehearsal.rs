@@ -32,7 +32,7 @@ fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, conf
         Planner::new(chaos, &plan.chaos_options, config.seed, config.link, || survey(plan, chaos, config));
     let end = Time::ZERO + plan.duration;
     let mut wait = plan.has_settled_chaos().then(|| Wait::before(chaos));
-    let mut stall = None;
+    let mut stalls = Vec::new();
     loop {
         let now = rehearsal.session.world().now();
         let count = rehearsal.runner.retries.faults.len();
@@ -46,7 +46,7 @@ fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, conf
             break;
         }
         if let Some(ended) = wait.take_if(|wait| rehearsal.has_settled(wait)) {
-            stall = stall.or(ended.stall(chaos, rehearsal.session.world().now(), true));
+            stalls.extend(ended.stall(chaos, rehearsal.session.world().now(), true));
             planner.release_hosts();
         }
         if !may_inject {
@@ -63,7 +63,8 @@ fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, conf
             wait = rehearsal.runner.retries.faults.iter().map(Injection::undone_at).max().map(Wait::starting_at);
         }
     }
-    let stall = stall.or_else(|| wait?.stall(chaos, rehearsal.session.world().now(), false));
+    stalls.extend(wait.and_then(|wait| wait.stall(chaos, rehearsal.session.world().now(), false)));
+    let stall = stalls.into_iter().min_by_key(|stall| stall.is_slow_election);
     PlannedFaults { faults: rehearsal.runner.retries.faults.clone(), stall }
 }
 

@@ -441,6 +441,7 @@ impl<'a> Runner<'a> {
             let reason = "no request had completed".into();
             self.audit.doubt_measure(true, index, &Doubt { kind: WarningKind::NoData, at: sampler.period[1], reason });
         }
+        self.audit.check_forwarding(&self.terminals, run.session);
         self.audit.finish(run)
     }
 

@@ -244,6 +244,20 @@ impl<'a> Original<'a> {
         groups
     }
 
+    /// Whether a host remains for each value of the labels that the check, a command or a file names.
+    pub(super) fn keeps_labels(&self, draft: &Draft) -> bool {
+        let mut texts = vec![self.checked_text()];
+        texts.extend(self.included_actions(draft).into_iter().map(|action| action.text.as_str()));
+        texts.extend(self.plan.files.values().map(String::as_str));
+        let mut removed = BTreeSet::new();
+        let mut kept = BTreeSet::new();
+        for host in &self.plan.cluster.hosts {
+            let labels = if draft.removed_hosts.contains(&host.name) { &mut removed } else { &mut kept };
+            labels.extend(host.labels.iter().chain(&host.engine_labels));
+        }
+        removed.difference(&kept).all(|(key, _)| !texts.iter().any(|text| mentions(text, key)))
+    }
+
     /// The time before the first fault in which no step starts, unless cutting it would change the expectation.
     pub(super) fn idle_before_faults(&self, draft: &Draft) -> Option<Range<Duration>> {
         let actions = self.included_actions(draft);

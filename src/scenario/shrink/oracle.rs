@@ -4,7 +4,7 @@ use super::draft::{Draft, Original, Target, mentions};
 use crate::engine::{Duration, Time};
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::Options;
-use crate::scenario::sweep::{Trial, digest};
+use crate::scenario::sweep::{Replay, Trial, digest};
 use crate::scenario::{Expectation, ExpectationOutcome, Outcome, Plan, When};
 use crate::swarm::world::record::TraceEvent;
 use regex::Regex;
@@ -68,6 +68,7 @@ pub(super) struct Oracle<'a> {
     options: Options,
     /// Cached verdicts, keyed by the digest of a candidate's text.
     verdicts: BTreeMap<String, Verdict>,
+    causes: BTreeMap<String, Option<&'static str>>,
     pub(super) runs: usize,
 }
 
@@ -77,6 +78,7 @@ impl<'a> Oracle<'a> {
             original,
             options: Options { seed: Some(original.seed), ..options.clone() },
             verdicts: BTreeMap::new(),
+            causes: BTreeMap::new(),
             runs: 0,
         }
     }
@@ -120,6 +122,20 @@ impl<'a> Oracle<'a> {
             has_quorum: view.raft().quorum,
             has_pending_tasks: view.tasks().is_some_and(|tasks| tasks.iter().any(|task| &*task.state == "pending")),
         })
+    }
+
+    /// The cause that a report would name for the failure of an expectation.
+    pub(super) fn cause(&mut self, draft: &Draft, symptom: &Symptom) -> Option<&'static str> {
+        let text = self.original.render(draft);
+        let key = digest(&[&text]);
+        if let Some(cached) = self.causes.get(&key) {
+            return *cached;
+        }
+        let plan = self.load(&text)?;
+        let condition = &plan.expectations.first()?.condition;
+        self.runs += 1;
+        let cause = Replay::new(&plan, self.options.clone()).explain(condition, Time::ZERO + symptom.at).cause();
+        *self.causes.entry(key).or_insert(cause)
     }
 
     fn verdict(&mut self, draft: &Draft) -> Verdict {

@@ -92,7 +92,7 @@ pub struct Load {
     next_failure_trace: Time,
     pub(crate) client: ClientId,
     /// The number of the terminal that started it.
-    terminal: Option<usize>,
+    pub(crate) terminal: Option<usize>,
     /// Chooses the address instead of `parameters.to` if there are several targets.
     pub(crate) balancer: Option<Balancer>,
     pub(crate) stats: RequestStats,

@@ -1,6 +1,7 @@
 //! Matches output in the permitted wordings, and collects the notes of a finished run.
 
 use super::Runner;
+use crate::predicate::BlindSpotKind;
 use crate::scenario::run::notes::Note;
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{ExpectationOutcome, Judge, Plan, StepRun, When};
@@ -51,6 +52,14 @@ impl Runner<'_> {
     ) -> Vec<Note> {
         let mut notes = self.unknown_times(plan, session, outcomes);
         notes.extend(self.earlier_wordings(plan, session));
+        for (index, expectation) in plan.expectations.iter().enumerate() {
+            if outcomes[index] == ExpectationOutcome::Held
+                && let Some(at) = self.evidence[index].overlooked_at(BlindSpotKind::ExactCount)
+            {
+                let line = plan.lines.expectations.get(index).copied();
+                notes.push(Note::uncounted_containers(&expectation.name, line, at));
+            }
+        }
         notes
     }
 

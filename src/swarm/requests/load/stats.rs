@@ -26,6 +26,8 @@ pub struct RequestStats {
     pub retries: u64,
     /// When the last successful request was sent.
     pub(crate) last_served: Option<Time>,
+    /// The highest latency, and when that request was sent.
+    pub(crate) slowest: Option<(Duration, Time)>,
     /// The periods in which every request failed, in order, if they are [kept](Traffic::keep_streaks).
     pub(crate) streaks: Option<Vec<(Time, Time)>>,
     /// The sum of the latencies of successful requests, in nanoseconds.
@@ -51,6 +53,7 @@ impl RequestStats {
         match result {
             RequestResult::Served { sent, latency } => {
                 self.last_served = self.last_served.max(Some(sent));
+                self.slowest = self.slowest.max(Some((latency, sent)));
                 self.latency_sum += i128::from(latency.as_nanos());
                 let latencies =
                     self.latencies.get_or_insert_with(|| Arc::new(Histogram::new(2).expect("the precision is valid")));
@@ -113,6 +116,8 @@ pub(crate) struct Traffic {
     pub(crate) is_incomplete: bool,
     /// The latest requests of every kind, not only of loads.
     pub(crate) activity: Activity,
+    /// When and how a proxy first answered a load itself, by the number of the load's terminal.
+    pub(crate) unforwarded: BTreeMap<Option<usize>, (Time, Text)>,
     /// By terminal number.
     steps: BTreeMap<usize, (Arc<str>, RequestStats)>,
 }
@@ -133,6 +138,11 @@ impl Traffic {
     /// The totals of a step. There are none before its first request, so naming the wrong step cannot pass a check.
     pub(crate) fn of_step(&self, step: &str) -> Option<&RequestStats> {
         self.steps.values().find(|(name, stats)| &**name == step && stats.total > 0).map(|(_, stats)| stats)
+    }
+
+    /// The name of the step that a tracked terminal runs.
+    pub(crate) fn step_of(&self, terminal: Option<usize>) -> Option<&str> {
+        Some(&self.steps.get(&terminal?)?.0)
     }
 
     /// The totals that a terminal's requests count towards.

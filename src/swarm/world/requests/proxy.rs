@@ -218,9 +218,15 @@ impl World {
             Decision::Redirect(status, url) => Some(HttpPage::redirect(status, &url, at, client)),
         };
         // Such a load would pass although every backend is down.
-        if self.is_for_load(number) && page.as_ref().is_none_or(|page| !page.is_error()) {
+        if page.as_ref().is_none_or(|page| !page.is_error())
+            && let Some(load) = self.load_at_proxy(number)
+        {
             let status = page.as_ref().map_or(200, |page| page.status);
-            self.env.assume(t!(proxy_load_not_forwarded, image = familiar(without_digest(&image)), status));
+            let text = t!(proxy_load_not_forwarded, image = familiar(without_digest(&image)), status);
+            let terminal = self.env.asking.loads.get(&load).and_then(|load| load.terminal);
+            let now = self.now();
+            self.env.asking.traffic.unforwarded.entry(terminal).or_insert_with(|| (now, text.clone()));
+            self.env.assume(text);
         }
         match page {
             Some(page) => self.send_response(number, (at, client), Arc::new(page), Duration::ZERO, return_time),
@@ -228,12 +234,11 @@ impl World {
         }
     }
 
-    /// Whether a load's request has reached a proxy that has backends.
-    fn is_for_load(&self, number: u64) -> bool {
-        let from_load =
-            self.env.asking.open.get(&number).is_some_and(|open| matches!(open.origin, RequestOrigin::Load(_)));
-        let container = self.working(number).and_then(|(at, ..)| self.running_container(at));
-        from_load && container.is_some_and(|container| !container.proxy_routes().is_empty())
+    /// The load that sent a request, if that has reached a proxy that has backends.
+    fn load_at_proxy(&self, number: u64) -> Option<u32> {
+        let RequestOrigin::Load(load) = self.env.asking.open.get(&number)?.origin else { return None };
+        let (at, ..) = self.working(number)?;
+        (!self.running_container(at)?.proxy_routes().is_empty()).then_some(load)
     }
 
     /// Whether the lab knows what is behind an address that nginx is configured with.
