@@ -10,6 +10,7 @@ mod fast_paths;
 mod incremental;
 #[cfg(feature = "mutants")]
 mod mutants;
+mod properties;
 mod run_output;
 mod settled_chaos;
 mod shrinking;
