@@ -82,7 +82,10 @@ fn a_second_container_breaks_an_upper_bound_on_live() {
     assert_eq!(remarks(&sandbox, "one-writer.toml"), "0");
     sandbox.edit("one-writer.toml", "cron:1", "--constraint node.role==worker cron:1");
     sandbox.edit("one-writer.toml", "docker service update", "block w1 2377 out; wait 40s; docker service update");
-    assert_eq!(remarks(&sandbox, "one-writer.toml --set ties=natural"), "1 warnings:uncounted_containers");
+    assert_eq!(
+        remarks(&sandbox, "one-writer.toml --set ties=natural"),
+        "1 warnings:uncounted_containers notes:uncounted_containers"
+    );
 }
 
 #[test]
