@@ -25,6 +25,7 @@ pub(super) fn render(lines: &[Line], locale: Locale, width: usize) -> String {
         Line::Verdicts { verdicts, .. } => verdicts.iter().map(|text| paragraph("", text, locale, width)).collect(),
         Line::Detail(text) => paragraph("  ", text, locale, width),
         Line::Quote(text) => paragraph("    | ", text, locale, width),
+        Line::Command(line) if locale == BEFORE_MERGED_BOOTS => format!("    {}\n", with_boots_apart(line)),
         Line::Command(line) => format!("    {line}\n"),
         Line::Link { at, text } => timed(Some(*at), text),
         Line::Aside { at, text } => timed(*at, text),
@@ -34,6 +35,17 @@ pub(super) fn render(lines: &[Line], locale: Locale, width: usize) -> String {
         Line::Blank => "\n".to_owned(),
     });
     rendered.collect()
+}
+
+const BEFORE_MERGED_BOOTS: Locale = Locale::of_release("en-2a8c478");
+
+/// Writes `boot m2 m3` as `boot m2; boot m3`, which checks of that wording expect.
+fn with_boots_apart(line: &str) -> String {
+    let commands = line.split("; ").map(|command| match command.strip_prefix("boot ") {
+        Some(hosts) => format!("boot {}", hosts.replace(' ', "; boot ")),
+        None => command.to_owned(),
+    });
+    Vec::from_iter(commands).join("; ")
 }
 
 fn indented(text: &str) -> String {

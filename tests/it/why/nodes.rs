@@ -333,3 +333,20 @@ fn a_node_that_tried_unreachable_managers_names_their_fault() {
     let chain = WhyHarness::swarm(12, 3, 3).run("wait 10s; kill m3; partition w1 | m2; wait 1m; why w1 --events");
     assert!(chain.contains("`kill m3`") || chain.contains("`partition w1 | m2`"), "{chain}");
 }
+
+#[test]
+fn a_check_written_before_hosts_were_grouped_still_matches() {
+    for (hosts, phrase) in [("m2 m3", "boot m2; boot m3"), ("w1 w2 w3", "w2 is powered off")] {
+        let sandbox = crate::support::sandbox::Sandbox::empty("why-ungrouped");
+        let scenario = format!(
+            "format = 1
+name = 'old'
+duration = '2m'
+cluster = {{ managers = 3, workers = 3 }}
+step = [{{ name = 'ask', at = '0s', run = 'kill {hosts}; wait 1m; why' }}]
+output = [{{ step = 'ask', contains = '{phrase}' }}]"
+        );
+        sandbox.write("old.toml", &scenario);
+        sandbox.ok("run old.toml", "");
+    }
+}

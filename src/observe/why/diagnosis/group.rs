@@ -53,12 +53,14 @@ fn is_cut_off(finding: &Finding) -> bool {
 /// The cause of a finding, for all its hosts.
 pub(super) fn sentence(finding: &Finding) -> Text {
     let others = finding.other_hosts.iter().map(|(name, _)| name.clone());
+    let causes = finding.other_hosts.iter().map(|(_, cause)| cause);
+    let each = Text::join(std::iter::once(&finding.cause).chain(causes), "\n");
     match argument(&finding.cause, "node") {
         _ if finding.other_hosts.is_empty() => finding.cause.clone(),
         Some(first) if finding.is("cause_powered_off") => {
-            t!(cause_hosts_off, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
+            t!(cause_hosts_off, each, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
         }
-        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, nodes = some_of(others))], " "),
+        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, each, nodes = some_of(others))], " "),
     }
 }
 
