@@ -72,6 +72,7 @@ lesson_trial_ran = It ran: `{ $commands }`
 lesson_trial_race = The label { $label } forces a race that happens only sometimes on Docker: after a new task fails, the update begins to replace one more replica before it stops.
 lesson_trial_error = A command failed: { $error }
 lesson_trial_replicas = At the end, `{ $name }` was down to { $count }/{ $earlier } replicas.
+lesson_trial_unnoticed = `docker service ls` still showed more, because its count lags behind.
 lesson_trial_not_replaced = Its restart policy allows no replacement.
 lesson_trial_task_unhealthy = { $names } (complete): stopped for failing the health check, and exited with status 0.
 lesson_trial_task_exited = { $names } (complete): exited with status 0.

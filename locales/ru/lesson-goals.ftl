@@ -63,6 +63,7 @@ lesson_trial_ran = Команды: `{ $commands }`
 lesson_trial_race = Метка { $label } задаёт худший исход гонки, который в Docker бывает лишь иногда: после сбоя новой задачи обновление успевает начать замену ещё одной реплики.
 lesson_trial_error = Команда завершилась с ошибкой: { $error }
 lesson_trial_replicas = Работающих реплик `{ $name }` в конце: { $count } из { $earlier }.
+lesson_trial_unnoticed = `docker service ls` показывал больше: его счётчик отстаёт.
 lesson_trial_not_replaced = Политика перезапуска не разрешает заменить задачи.
 lesson_trial_task_unhealthy = { $names } (complete): остановка из-за health check, выход с кодом 0.
 lesson_trial_task_exited = { $names } (complete): выход с кодом 0.

@@ -103,6 +103,22 @@ impl Guide {
         })
     }
 
+    /// A guide that only describes the end of a replay.
+    pub(super) fn at_end(flow: Flow, session: &Session) -> Self {
+        let teacher = flow.teacher();
+        let position = session.position();
+        let inputs = session.inputs().into();
+        Self {
+            flow,
+            teacher,
+            learner: teacher,
+            snapshots: Vec::new(),
+            restart_position: position,
+            last_position: position,
+            inputs,
+        }
+    }
+
     /// Types a line at the student's or the lesson's terminal.
     ///
     /// # Errors

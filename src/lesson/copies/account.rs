@@ -53,6 +53,9 @@ impl Failure {
             let [earlier, count] = [before, after].map(|view| live::replicas(&view, &service.name).unwrap_or(0));
             if count < earlier {
                 facts.push(t!(lesson_trial_replicas, name = &*service.name, count, earlier));
+                let reported = after.services().unwrap_or_default();
+                let is_unnoticed = reported.iter().any(|it| it.name == service.name && it.running > count);
+                facts.extend(is_unnoticed.then(|| t!(lesson_trial_unnoticed)));
                 facts.extend(has_abandoned_slots(after, &service.name).then(|| t!(lesson_trial_not_replaced)));
             }
             facts.extend(task_problems(&self.origin, copy, &service.name));

@@ -181,7 +181,7 @@ impl<'a> Grader<'a> {
         if texts.is_empty() {
             texts.extend(entry.words.iter().map(|(language, text)| ((*language).into(), text.clone())));
         }
-        StepTrials::all(restored, closest(&texts, self.locale).map(AsRef::as_ref), self.locale)
+        StepTrials::all(restored, closest(&texts, self.locale), self.locale)
     }
 
     fn replay(&self, file: &str, recording: &Recording, claim: &Claim) -> Result<Attempt, Outcome> {

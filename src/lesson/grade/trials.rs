@@ -1,10 +1,12 @@
 //! The trials of a graded recording, with the stack files that they tested, as the basis for partial credit.
 
+use crate::engine::work;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::copies::TrialResult;
-use crate::lesson::{LessonText, Phase, Restored, StepText};
-use crate::session::CompletedCommand;
+use crate::lesson::{Guide, LessonPresenter, LessonText, Phase, Restored, StepText};
+use crate::session::{CompletedCommand, Timeline};
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 /// A step with trials that the student has reached.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -13,6 +15,8 @@ pub(super) struct StepTrials {
     /// `None` if the trials did not run on the final state.
     pub passed: Option<usize>,
     pub total: usize,
+    /// Why they did not run.
+    pub obstacles: String,
     /// Empty unless a trial has failed.
     pub results: Vec<TrialRow>,
     /// Those of the last deployment before the step ended.
@@ -37,7 +41,7 @@ pub(super) struct StackFile {
 }
 
 impl StepTrials {
-    pub(super) fn all(restored: &Restored, text: Option<&LessonText>, locale: Locale) -> Vec<Self> {
+    pub(super) fn all(restored: &Restored, text: Option<&Arc<LessonText>>, locale: Locale) -> Vec<Self> {
         let flow = &restored.flow;
         let mut all = Vec::new();
         for (index, (step, record)) in flow.lesson.steps.iter().zip(&flow.records).enumerate() {
@@ -48,8 +52,8 @@ impl StepTrials {
             }
             let evaluator = flow.evaluator().filter(|_| is_current && flow.phase() == Phase::Works);
             let results = evaluator.into_iter().flat_map(|evaluator| evaluator.trials().results());
-            let text = text.and_then(|text| text.steps.get(&step.id));
-            let results = Vec::from_iter(results.map(|result| row(result, restored, text, locale)));
+            let step_text = text.and_then(|text| text.steps.get(&step.id));
+            let results = Vec::from_iter(results.map(|result| row(result, restored, step_text, locale)));
             let passed = match record.done {
                 Some(_) => Some(total),
                 None => (!results.is_empty()).then(|| results.iter().filter(|row| row.passed).count()),
@@ -57,7 +61,9 @@ impl StepTrials {
             let commands = restored.session.done_since(0).iter().map(|command| &**command);
             let in_time = commands.filter(|it| record.done.is_none_or(|done| it.started() < done));
             let files = last_files(in_time.filter(|it| it.terminal != flow.teacher()));
-            all.push(Self { step: step.id.clone(), passed, total, results, files });
+            let obstacles =
+                text.filter(|_| passed.is_none()).map(|text| obstacles(restored, text, locale)).unwrap_or_default();
+            all.push(Self { step: step.id.clone(), passed, total, obstacles, results, files });
         }
         all
     }
@@ -65,7 +71,7 @@ impl StepTrials {
     pub(super) fn summary(&self) -> Text {
         match self.passed {
             Some(passed) => t!(grade_trials_passed, passed, total = self.total),
-            None => t!(grade_trials_not_run),
+            None => t!(grade_trials_not_run, obstacles = self.obstacles),
         }
     }
 
@@ -77,6 +83,11 @@ impl StepTrials {
         sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
         (self.passed != Some(self.total)).then(|| sentences.join(" "))
     }
+}
+
+fn obstacles(Restored { session, flow, .. }: &Restored, text: &Arc<LessonText>, locale: Locale) -> String {
+    let presenter = LessonPresenter::localized(Guide::at_end(flow.clone(), session), text.clone(), locale, 1);
+    work::uncounted(|| presenter.obstacles(&Timeline::new(session.clone()))).join(" ")
 }
 
 fn row(result: &TrialResult, restored: &Restored, text: Option<&StepText>, locale: Locale) -> TrialRow {

@@ -6,7 +6,8 @@ use super::{LessonPresenter, command_alias};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::lesson::Phase;
-use crate::lesson::copies::Failure;
+use crate::lesson::copies::{Failure, task_problems};
+use crate::observe::{View, WorldView};
 use crate::session::{TerminalId, Timeline};
 
 /// A failed trial that the student is looking at. Their own lab stands still meanwhile.
@@ -142,6 +143,24 @@ impl LessonPresenter {
             blocks,
             actions: vec![Action::command("exit").primary(true)],
         })
+    }
+
+    /// What keeps the trials from running: the open goals, and the errors of tasks.
+    pub(in crate::lesson) fn obstacles(&self, timeline: &Timeline) -> Vec<String> {
+        let Some(evaluator) = self.guide.flow.evaluator() else { return Vec::new() };
+        if self.guide.flow.phase() == Phase::Broken {
+            return vec![Vec::from_iter(self.violation_text(timeline).split_whitespace()).join(" ")];
+        }
+        let mut obstacles = self.todo_items(timeline);
+        if obstacles.is_empty() {
+            return vec![self.text(t!(grade_trials_too_early))];
+        }
+        obstacles.insert(0, self.text(t!(lesson_todo)));
+        for service in WorldView(timeline.present().world()).services().unwrap_or_default().iter() {
+            let problems = task_problems(evaluator.start(), timeline.present(), &service.name);
+            obstacles.extend(problems.into_iter().map(|problem| self.text(problem)));
+        }
+        obstacles
     }
 
     /// The task and what is left to do, for a reader who cannot see the pane.

@@ -142,6 +142,10 @@ impl Lab {
             | Action::Copy => self.route_to_views(action),
             Action::Faults => self.open_actions(),
             Action::Pause => {
+                // A trial cannot go on, so it plays again.
+                if self.suspended.is_some() && !self.timeline.is_past() {
+                    self.seek(self.timeline.start_time());
+                }
                 self.clock.toggle(self.is_waiting());
                 self.lesson.iter_mut().for_each(LessonPane::stop_waiting);
             }

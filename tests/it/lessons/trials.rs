@@ -78,6 +78,8 @@ fn the_example_assignment_reports_the_deployed_file_and_each_trial() {
         ("      placement:", "      restart_policy: { condition: on-failure }\n      placement:", json!(3), Some(3)),
         ("rollback", "pause", json!(3), Some(4)),
         ("services:", "service:", Value::Null, None),
+        ("    ports:", "    command: python -m http.server 3000\n    ports:", Value::Null, None),
+        ("node.hostname == w3", "node.labels.disk == ssd", Value::Null, None),
     ];
     for (index, (from, to, passed, failed)) in changes.into_iter().enumerate() {
         let (sandbox, screen) = hand_in(&index.to_string(), from, to, "");
@@ -87,6 +89,7 @@ fn the_example_assignment_reports_the_deployed_file_and_each_trial() {
         let first_failure = trials["results"].as_array().unwrap().iter().find(|row| row["passed"] == false);
         assert_eq!(first_failure.and_then(|row| row["number"].as_u64()), failed);
         assert_eq!(trials["files"][0]["content"], sandbox.read("solution.yml"));
+        assert_eq!(trials["obstacles"].to_string().contains("no suitable node"), to.contains("ssd"), "{trials}");
         let page = sandbox.read("report/student-s1-notes.html");
         assert!(page.contains("POSTGRES_PASSWORD: example") && !page.contains("# <b>"));
     }
@@ -101,6 +104,17 @@ fn looking_at_a_trial_or_asking_for_a_withheld_solution_leaves_no_trace() {
     assert!(screen.lines().any(|line| line.contains("replicated") && line.contains("school/notes:2")), "{screen}");
     assert_eq!(looking.read("s1.rec"), other.read("s1.rec"));
     other.ok("check lessons", "");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_service_that_only_an_earlier_file_had_does_not_count() {
+    let web = "{ image: 'school/notes:1', ports: ['8080:3000'], deploy: { replicas: 3, update_config: { failure_action: rollback } } }";
+    let lines = format!("echo \"services: {{ web: {web} }}\" | docker stack deploy -c - notes\nwait 2m\n");
+    let (sandbox, _) = hand_in("leftover", "rollback", "pause", &lines);
+    let grade = graded(&sandbox, "s1.rec");
+    assert!(grade["state"] == "open" && grade["trials"][0]["passed"].is_null(), "{grade}");
+    assert_eq!(grade["trials"][0]["files"][0]["name"], "-");
 }
 
 /// The solution of lesson 21 with one key deleted, changed or added.
