@@ -15,6 +15,7 @@ mod complete;
 mod decision;
 mod diagnosis;
 pub(crate) mod directive;
+mod expansion;
 mod failures;
 mod files;
 pub(crate) mod folder;
@@ -31,6 +32,7 @@ mod pace;
 pub mod path;
 mod prompt;
 mod read_only;
+mod reboot;
 mod recording;
 mod replay;
 mod requests;
@@ -70,6 +72,7 @@ pub use pace::Pace;
 pub use prompt::{Prompt, greeting, localized_greeting};
 pub(crate) use read_only::is_read_only_program;
 pub use read_only::{is_immediate, is_known_line, is_read_only_line};
+pub(crate) use reboot::REBOOT_OUTAGE;
 pub use recording::{
     Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
 };
@@ -137,6 +140,8 @@ pub struct Session {
     announced: Vec<usize>,
     /// The hosts on which `ufw` has been used.
     firewalls: BTreeMap<HostId, host::firewall::Firewall>,
+    /// The hosts that are off for a reboot, each with the timer that ends it.
+    reboots: BTreeMap<HostId, ClientId>,
     editing: interpreter::editor::Editing,
     restriction: Option<restriction::Restriction>,
     lesson_limits: lesson_limits::LessonLimits,
@@ -209,6 +214,7 @@ impl Session {
             earlier_policies: Vec::new(),
             announced: Vec::new(),
             firewalls: BTreeMap::new(),
+            reboots: BTreeMap::new(),
             editing: Default::default(),
             restriction: None,
             lesson_limits: lesson_limits::LessonLimits::default(),
@@ -500,7 +506,7 @@ impl Session {
         match self.clients.get(&client).copied() {
             Some(terminal) => self.deliver(terminal, client, event, reply),
             None => {
-                if !self.end_job(client.0) {
+                if !self.end_job(client.0) && !self.end_reboot(client) {
                     self.world.on_autoscaler_event(client, &event);
                 }
             }

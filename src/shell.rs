@@ -23,7 +23,7 @@ mod transcript;
 pub(crate) use environment::Environment;
 pub use error::{ShellError, Span, line_and_column};
 pub(crate) use interpreter::{DEFAULT_PATH, Shell, commands, provides, signal_number, sleep_duration};
-pub(crate) use parser::{Grammar, parse};
+pub(crate) use parser::{Grammar, RawExtent, parse, substitution_length};
 pub(crate) use system::{
     Account, Disposition, Effect, Exec, Failure, Flavor, Lookup, Metadata, NOT_FOUND, Pid, Stream, System,
 };

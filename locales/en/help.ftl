@@ -53,6 +53,8 @@ help_overview =
     Pipe filters: grep wc head tail sort uniq awk cut tr sed cat.
     Run `help COMMAND` for usage and an example.
 help_kill_details = Containers keep running if only the daemon is killed.
+help_leader = `leader` stands for the host of the current leader.
+help_partition_details = A single group is cut off from all other hosts.
 help_clock_details = The maximum offset is 876000h (100 years) and the maximum drift is 100000ppm.
 help_backup_details = A backup holds the node's identity, certificate, keys, Raft log and tasks.
 help_restore_details = Then run `boot HOST` and `docker swarm init --force-new-cluster`.

@@ -37,6 +37,14 @@ verb_why_empty = why: the argument expanded to nothing; name a task, node or ser
 verb_no_host = no such host: { $name }
 verb_client_is_outside = this client is outside the cluster, so name a host such as { $host }, or use `curl` on a host
 verb_ambiguous_container = { $name } matches several running containers; use a container ID from `docker ps`
+verb_known_hosts = ({ $list })
+verb_leader_is = the leader is { $host }
+verb_no_leader = there is no leader now; name a host, or first run `wait until raft.leader != ""`
+verb_partition_of_all = this group has every host, so there is none to cut it off from
+power_shuts_down = { $host } shuts down; `boot { $host }` powers it on
+power_reboots = { $host } shuts down, and boots in { $delay }
+power_takes_no_host = `{ $program }` acts on the host that runs it; use `ssh { $host } sudo { $command }`
+power_needs_now = a scheduled shutdown is not modelled; use `shutdown { $option } now`
 verb_no_task = no running task named { $name }; `docker service ps SERVICE` lists tasks and `hosts` lists hosts
 verb_mark_exists = mark { $name } already exists at { $at }; choose another name
 verb_mark_is_time = invalid mark name: `seek { $name }` would read it as a time

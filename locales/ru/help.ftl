@@ -53,6 +53,8 @@ help_overview =
     Фильтры для конвейеров: grep wc head tail sort uniq awk cut tr sed cat.
     `help COMMAND` покажет синтаксис и пример.
 help_kill_details = Если убит только демон, контейнеры продолжают работать.
+help_leader = `leader` означает хост текущего лидера.
+help_partition_details = Единственная группа отрезается от всех остальных хостов.
 help_clock_details = Максимальное смещение — 876000h (100 лет), максимальный дрейф — 100000ppm.
 help_backup_details = В копию входят идентификатор узла, сертификат, ключи, журнал Raft и задачи.
 help_restore_details = Затем выполните `boot HOST` и `docker swarm init --force-new-cluster`.

@@ -37,6 +37,14 @@ verb_why_empty = why: после подстановки аргумент пус�
 verb_no_host = нет такого хоста: { $name }
 verb_client_is_outside = этот клиент находится вне кластера, поэтому укажите хост, например { $host }, или выполните `curl` на хосте
 verb_ambiguous_container = имени { $name } соответствует несколько контейнеров; укажите ID из `docker ps`
+verb_known_hosts = ({ $list })
+verb_leader_is = лидер — { $host }
+verb_no_leader = сейчас лидера нет; укажите хост или сначала выполните `wait until raft.leader != ""`
+verb_partition_of_all = в этой группе все хосты, поэтому отрезать её не от кого
+power_shuts_down = { $host } выключается; включить его можно командой `boot { $host }`
+power_reboots = { $host } выключается и загрузится через { $delay }
+power_takes_no_host = `{ $program }` действует на хост, на котором запущена; используйте `ssh { $host } sudo { $command }`
+power_needs_now = отложенное выключение не моделируется; используйте `shutdown { $option } now`
 verb_no_task = нет работающей задачи { $name }; список задач: `docker service ps SERVICE`, список хостов: `hosts`
 verb_mark_exists = метка { $name } уже есть ({ $at }); выберите другое имя
 verb_mark_is_time = недопустимое имя метки: `seek { $name }` примет его за время

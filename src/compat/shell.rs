@@ -139,7 +139,7 @@ impl Outline<'_> {
             Kind::Raw => {
                 let text = join_lines(&command.text);
                 let Some(parsed) = lab_command(command) else {
-                    head.words.extend(text.split_whitespace().map(literal));
+                    head.words = text.split_whitespace().map(literal).collect();
                     return Command::Simple(head);
                 };
                 let mut verb = released_verb(parsed);

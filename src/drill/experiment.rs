@@ -11,6 +11,7 @@ use super::{images, labels, traffic};
 use crate::engine::Duration;
 use crate::report::shell_word;
 use crate::scenario::Plan;
+use crate::session::REBOOT_OUTAGE;
 use crate::swarm::api::UpdateConfig;
 use crate::swarm::filesystem::STAND_INS;
 use std::collections::BTreeSet;
@@ -24,7 +25,6 @@ const WARM_UP: Duration = Duration::from_secs(8);
 const DETECTION: Duration = Duration::from_secs(75);
 const QUORUM_OUTAGE: Duration = Duration::from_secs(60);
 const ENGINE_OUTAGE: Duration = Duration::from_secs(3);
-const REBOOT_OUTAGE: Duration = Duration::from_secs(30);
 /// How long Swarm waits for an old task to stop before it starts the new one anyway (swarmkit's `TaskTimeout`).
 const OLD_TASK_TIMEOUT: Duration = Duration::from_secs(60);
 const MARGIN: Duration = Duration::from_secs(20);

@@ -23,9 +23,9 @@ use crate::engine::Duration;
 use crate::engine::limits::{MAX_DURATION, MAX_REPLICAS, SCENARIO_FILE_BYTES, STEPS};
 use crate::observe::nearest;
 use crate::predicate::Condition;
-use crate::session::shell::verb::{KillTarget, variables};
+use crate::session::shell::verb::{KillTarget, LEADER, isolated_hosts, mask_substitutions, variables};
 use crate::session::shell::{self, LabCommand, Span, Verb};
-use crate::shell::syntax::{Command, List};
+use crate::shell::syntax::{Command, Kind, List};
 
 /// Returns the text of a file next to the scenario, or the reason why it cannot be read.
 pub(super) type ReadFile<'a> = &'a dyn Fn(&str) -> Result<String, String>;
@@ -406,11 +406,39 @@ impl CommandChecker<'_, '_> {
 
     fn check_list(&self, run: &SpannedText, list: &List) {
         for command in list.commands() {
-            match shell::lab_command(command) {
-                Some(parsed) => self.check_lab_command(run, &parsed, &command.text, command.span),
-                None if command.is_compound() => {}
-                None => self.check_simple(run, command),
+            if command.kind == Kind::Raw {
+                self.check_raw(run, command);
+            } else if !command.is_compound() {
+                self.check_simple(run, command);
             }
+        }
+    }
+
+    fn check_raw(&self, run: &SpannedText, command: &Command) {
+        command.substitutions().into_iter().for_each(|list| self.check_list(run, list));
+        let text = mask_substitutions(&shell::join_lines(&command.text));
+        for name in isolated_hosts(&text).unwrap_or_default() {
+            self.check_host_argument(run, &name, &text, command.span);
+        }
+        if let Some(parsed) = shell::lab_command(command) {
+            self.check_lab_command(run, &parsed, &text, command.span);
+        }
+    }
+
+    /// Checks a host of the lab command `text`. A name that comes from a variable is checked when the step runs.
+    fn check_host_argument(&self, run: &SpannedText, name: &str, text: &str, span: Span) {
+        let is_boundary = |c: Option<char>| c.is_none_or(|c| !c.is_ascii_alphanumeric() && !"-_.$".contains(c));
+        let literal = text.match_indices(name).map(|(at, _)| at).find(|at| {
+            *at > 0
+                && is_boundary(text[..*at].chars().next_back())
+                && is_boundary(text[at + name.len()..].chars().next())
+        });
+        match literal {
+            _ if variables(name).next().is_some() => {}
+            Some(at) if variables(text).any(|variable| variable.start == at) => {}
+            Some(at) => self.check_host(name, run.range(span.start + at, span.start + at + name.len())),
+            None if variables(text).next().is_some() => {}
+            None => self.check_host(name, run.range(span.start, span.end)),
         }
     }
 
@@ -428,30 +456,21 @@ impl CommandChecker<'_, '_> {
                 Problem::new(command_span, format!("the time-travel command `{word}` cannot be used in a scenario"));
             self.file.problem(problem.label("interactive use only"));
         }
-        let has_variables = |text: &str| variables(text).next().is_some();
-        let check_host = |name: &str| {
-            let is_boundary = |c: Option<char>| c.is_none_or(|c| !c.is_ascii_alphanumeric() && !"-_.$".contains(c));
-            let literal = text.match_indices(name).map(|(at, _)| at).find(|at| {
-                *at > 0
-                    && is_boundary(text[..*at].chars().next_back())
-                    && is_boundary(text[at + name.len()..].chars().next())
-            });
-            // A name that comes from a variable is checked when the step runs.
-            match literal {
-                _ if has_variables(name) => {}
-                Some(at) => self.check_host(name, run.range(span.start + at, span.start + at + name.len())),
-                None if has_variables(text) => {}
-                None => self.check_host(name, command_span),
-            }
-        };
-        command.hosts().into_iter().for_each(check_host);
+        if matches!(command, LabCommand::Ssh(host) if host == LEADER) {
+            return;
+        }
+        for name in command.hosts() {
+            self.check_host_argument(run, name, text, span);
+        }
         let LabCommand::Verb(verb) = command else { return };
         match verb {
-            Verb::Kill { target: KillTarget::Named(name) } if !is_task(name) => check_host(name),
+            Verb::Kill { target: KillTarget::Named(name) } if !is_task(name) => {
+                self.check_host_argument(run, name, text, span)
+            }
             Verb::WaitUntil { condition, at, .. } => {
                 // An error at a variable depends on its value, so it is reported when the step runs.
                 if let Err(error) = Condition::parse(condition)
-                    && !variables(condition).any(|(span, _)| span.start <= error.span.1 && error.span.0 <= span.end)
+                    && !variables(condition).any(|span| span.start <= error.span.1 && error.span.0 <= span.end)
                 {
                     let span = run.range(span.start + at.start + error.span.0, span.start + at.start + error.span.1);
                     let problem = Problem::new(span, error.message).label("in this condition");

@@ -10,6 +10,7 @@ mod install;
 mod ip;
 mod journal;
 mod machine;
+pub(super) mod power;
 mod scp;
 pub(super) mod ssh;
 mod users;
@@ -43,6 +44,9 @@ pub(super) fn run(context: &mut Context, exec: &Exec) -> bool {
         "sg" | "sshpass" | "su" if has_project_commands => users::run_as(context, exec),
         "newgrp" if has_project_commands && exec.stdin.is_some() => users::run_as(context, exec),
         program if admin::PROGRAMS.contains(&program) => admin::run(context, exec),
+        program if power::PROGRAMS.contains(&program) && context.rules().faults_have_plain_names => {
+            admin::run(context, exec)
+        }
         _ if install::installer_download(&exec.argv).is_some() => admin::run(context, exec),
         _ => return false,
     }

@@ -8,9 +8,9 @@ mod watch;
 
 pub(super) use system::{USER, host_system, login};
 
+use super::expansion;
 use super::hint::not_simulated_hint;
 use super::host::{self, Context};
-use super::shell::verb::expand_variables;
 use super::shell::{NETWORK_CLIENTS, join_lines};
 use super::terminal::Process;
 use super::{Session, TerminalId};
@@ -56,6 +56,7 @@ pub(crate) fn host_programs() -> impl Iterator<Item = &'static str> {
     ]
     .into_iter()
     .chain(host::ADMIN_PROGRAMS)
+    .chain(host::power::PROGRAMS)
     .chain(NETWORK_CLIENTS.iter().copied())
 }
 
@@ -221,13 +222,9 @@ impl Session {
         (terminal.host, terminal.dir) = (HostId(env.machine), env.dir.clone());
         match effect {
             Effect::Exec(exec) => self.run_program(id, *exec),
-            Effect::RawLine { text, .. } => {
-                let text = join_lines(&text);
-                let expanded = expand_variables(&text, |name| env.parameter(name).map(str::to_owned));
-                let text = expanded.unwrap_or(text);
-                if !self.refuse(id, &text) {
-                    self.run_verb(id, &text);
-                }
+            Effect::RawLine { text, outputs, .. } => {
+                let text = expansion::expand(&join_lines(&text), &outputs, env);
+                self.run_verb(id, &text);
             }
             _ => {}
         }

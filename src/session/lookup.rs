@@ -6,6 +6,9 @@ use crate::net::HostId;
 use crate::observe::nearest;
 use std::net::Ipv4Addr;
 
+/// The most hosts that an error lists.
+const MAX_LISTED: usize = 12;
+
 /// The result of looking for a host by name or address.
 pub(super) enum Destination {
     Host(HostId),
@@ -29,6 +32,16 @@ impl Session {
             let error = t!(verb_no_host, name);
             Text::join([error].into_iter().chain(nearest(name, names).map(|near| t!(session_did_you_mean, near))), "; ")
         })
+    }
+
+    /// Lists the hosts in parentheses, for the end of an error.
+    pub(super) fn known_hosts(&self) -> Text {
+        let hosts = self.world.hosts();
+        let list = Text::join(hosts.iter().take(MAX_LISTED).map(|host| host.name.to_string()), ", ");
+        match hosts.len().saturating_sub(MAX_LISTED) {
+            0 => t!(verb_known_hosts, list),
+            count => t!(verb_known_hosts, list = t!(event_and_more, list, count)),
+        }
     }
 
     /// Resolves a name or an address as a program on the host `from` would.

@@ -59,8 +59,13 @@ pub fn is_known_line(text: &str) -> bool {
 /// Whether these lines only inject faults or control the lab. They take no time, so they need not wait for a running
 /// command.
 pub fn is_immediate(text: &str) -> bool {
-    let immediate = |command: &Command| lab_command(command).map_or(command.kind == Kind::Raw, |it| it.is_immediate());
-    parse_script(text).is_ok_and(|list| list.commands().into_iter().all(immediate))
+    parse_script(text).is_ok_and(|list| list.commands().into_iter().all(is_immediate_command))
+}
+
+fn is_immediate_command(command: &Command) -> bool {
+    command.kind == Kind::Raw
+        && command.substitutions().is_empty()
+        && lab_command(command).is_none_or(|it| it.is_immediate())
 }
 
 fn writes_file(redirect: &Redirect) -> bool {

@@ -72,12 +72,9 @@ impl Session {
         Some(text.line())
     }
 
-    /// Fails a lab command if the restriction or the lesson forbids it. Returns whether it did.
-    pub(super) fn refuse(&mut self, id: TerminalId, text: &str) -> bool {
-        let Some(refusal) = self.refusal(id, text).or_else(|| self.lesson_limits.refusal(text)) else { return false };
-        self.log_start(id, text.split_whitespace().map(str::to_owned).collect());
-        self.terminals[id.0].reject(1, refusal);
-        true
+    /// Fails if the restriction or the lesson forbids a lab command.
+    pub(super) fn check_allowed(&self, id: TerminalId, text: &str) -> Result<(), Text> {
+        self.refusal(id, text).or_else(|| self.lesson_limits.refusal(text)).map_or(Ok(()), Err)
     }
 
     fn refusal(&self, id: TerminalId, text: &str) -> Option<Text> {

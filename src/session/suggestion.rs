@@ -17,10 +17,9 @@ const REWIND_WORDS: [&str; 3] = ["rewind", "back", "reset"];
 const DOCKER_GROUPS: [&str; 8] = ["service", "node", "stack", "swarm", "network", "volume", "secret", "config"];
 
 /// A likely guess, the command for it, and the placeholder that the guess's arguments replace.
-const SYNONYMS: [(&str, &str, &str); 21] = [
+const SYNONYMS: [(&str, &str, &str); 20] = [
     ("start", "boot HOST", "HOST"),
     ("revive", "boot HOST", "HOST"),
-    ("poweroff", "kill HOST", "HOST"),
     ("restart", "stop HOST; wait 30s; boot HOST", "HOST"),
     ("isolate", "partition HOST | OTHERS", "HOST"),
     ("disconnect", "partition HOST | OTHERS", "HOST"),

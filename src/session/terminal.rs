@@ -15,6 +15,7 @@ use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream}
 use crate::swarm::api::call::Reply;
 use crate::swarm::requests;
 use crate::swarm::requests::client::JournalEntry;
+use crate::swarm::rules::Rules;
 use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -315,6 +316,7 @@ impl Terminal {
         source: &str,
         lines: Arc<[(usize, EventId)]>,
         prepared: Option<PreparedLine>,
+        rules: &Rules,
     ) {
         self.failed = None;
         self.untrusted = std::mem::take(&mut self.next_untrusted) || (self.untrusted && !self.is_idle());
@@ -326,7 +328,11 @@ impl Terminal {
             // Every run of a sweep types the same lines.
             static PARSED: Memo<String, Result<Arc<List>, ShellError>> = const { Memo::new() };
         }
-        let parsed = PARSED.with(|memo| memo.parsed(source, || super::shell::parse_script(source)));
+        let parsed = if rules.faults_have_plain_names {
+            PARSED.with(|memo| memo.parsed(source, || super::shell::parse_script(source)))
+        } else {
+            super::shell::parse_earlier_script(source)
+        };
         let list = parsed.unwrap_or_else(|error| {
             self.announce(error.render(source).trim_end().into());
             Arc::default()

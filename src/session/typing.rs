@@ -34,7 +34,9 @@ impl Session {
     /// Types lines from a lesson's setup or a recording. They may start a restriction, and may not access real files.
     pub(crate) fn type_stored_lines(&mut self, id: TerminalId, text: &str) -> Result<(), ShellError> {
         self.distrust_next_line(id);
-        shell::check_syntax(text)?;
+        if let Err(error) = shell::check_syntax(text) {
+            shell::parse_earlier_script(text).map_err(|_| error)?;
+        }
         self.start_lines(id, text, None);
         Ok(())
     }
@@ -62,7 +64,7 @@ impl Session {
         }
         self.terminals[id.0].shell.set_grammar(shell::grammar(&self.world.env.rules));
         let lines = self.begin_lines(host, text);
-        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared);
+        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared, &self.world.env.rules);
         if let Err(index) = self.busy.binary_search(&id) {
             self.busy.insert(index, id);
         }

@@ -26,11 +26,15 @@ const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
 impl Session {
     /// Runs a lab command whose variables have been expanded.
     pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
-        self.log_start(id, text.split_whitespace().map(str::to_owned).collect());
-        self.execute_verb(id, text);
+        let named = self.name_hosts(id, text);
+        self.log_start(id, named.as_deref().unwrap_or(text).split_whitespace().map(str::to_owned).collect());
+        match named.and_then(|text| self.check_allowed(id, &text).map(|()| text)) {
+            Ok(text) => self.execute_verb(id, &text),
+            Err(error) => self.terminals[id.0].reject(1, error),
+        }
     }
 
-    /// Like [`Self::run_verb`], for a command whose start is already in the log.
+    /// Runs a command that names its hosts, and whose start is already in the log.
     pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
         let parse = if self.world.env.rules.faults_take_several_names { parse_command } else { parse_with_one_name };
         let result = match parse(text) {
@@ -70,7 +74,7 @@ impl Session {
             if let Verb::Kill { target: KillTarget::Named(name) } = verb
                 && self.world.host_named(name).is_none()
             {
-                self.container(name)?;
+                self.container_to_kill(name)?;
             }
         }
         let errors: Vec<Text> = verbs.iter().filter_map(|(verb, text)| self.verb(id, verb, text).err()).collect();
@@ -106,7 +110,7 @@ impl Session {
         self.terminals[id.0].status = status;
     }
 
-    fn hosts(&self, names: &[impl AsRef<str>]) -> Result<Vec<HostId>, Text> {
+    pub(super) fn hosts(&self, names: &[impl AsRef<str>]) -> Result<Vec<HostId>, Text> {
         names.iter().map(|name| self.host(name.as_ref())).collect()
     }
 
@@ -129,6 +133,16 @@ impl Session {
             (Some(_), Some(_)) => Err(t!(verb_ambiguous_container, name)),
             (None, _) => Err(t!(verb_no_task, name)),
         }
+    }
+
+    /// Like [`Self::container`], for a name that may have been meant as a host. The name of a task has a dot.
+    fn container_to_kill(&self, name: &str) -> Result<(HostId, ContainerId), Text> {
+        self.container(name).map_err(|error| {
+            if name.contains('.') || error != t!(verb_no_task, name) {
+                return error;
+            }
+            Text::join([error, self.known_hosts()], " ")
+        })
     }
 
     /// Rejects a mark name that is taken or that `seek` would read as a time.
@@ -156,6 +170,10 @@ impl Session {
     ) -> Result<Option<Text>, Text> {
         if self.pinned.fault_terminal.is_some_and(|only| only != id) {
             return Ok(None);
+        }
+        let fault = fault.into();
+        if let AnyFault::Released(Fault::Boot(host)) = &fault {
+            self.reboots.remove(host);
         }
         self.world.inject(fault, text)?;
         self.note_write(id);
@@ -209,7 +227,7 @@ impl Session {
             Verb::Kill { target: KillTarget::Named(name) } => match self.world.host_named(name) {
                 Some(host) => Fault::PowerCut(host),
                 None => {
-                    let (host, container) = self.container(name)?;
+                    let (host, container) = self.container_to_kill(name)?;
                     Fault::Crash { host, container, code: 137 }
                 }
             },

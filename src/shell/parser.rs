@@ -16,8 +16,16 @@ use super::syntax::{
 use super::{ShellError, Span};
 use std::sync::Arc;
 
-/// Given the remaining source, its first word and whether a `)` would end it, returns the length of a raw line.
-pub(crate) type RawLine = fn(&str, &str, bool) -> Result<Option<usize>, ShellError>;
+/// Given the remaining source, its first word and whether a `)` would end it, returns the extent of a raw line.
+pub(crate) type RawLine = fn(&str, &str, bool) -> Result<Option<RawExtent>, ShellError>;
+
+/// The part of a source that a raw line takes.
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct RawExtent {
+    pub length: usize,
+    /// The substitutions in it that the shell has to run first.
+    pub substitutions: Vec<Span>,
+}
 
 /// How an owner changes the grammar.
 #[derive(Clone, Copy, Debug, Default)]
@@ -81,17 +89,12 @@ pub(crate) fn parse(source: &str, grammar: Grammar) -> Parsed<Arc<List>> {
     if let Some(at) = source.find('\0') {
         return Err(ShellError::new(Span::new(at, at + 1), "a command cannot contain a NUL character"));
     }
-    Parser {
-        source,
-        pos: 0,
-        here_documents: None,
-        grammar,
-        depth: 0,
-        in_substitution: false,
-        has_extended_globs: source.contains("extglob"),
-        unsupported: None,
-    }
-    .list(End::Input, &[])
+    Parser::new(source, grammar).list(End::Input, &[])
+}
+
+/// The length of the substitution at the start of `source`, which is `$(` or a backtick.
+pub(crate) fn substitution_length(source: &str) -> Parsed<usize> {
+    Ok(Parser::new(source, Grammar::default()).substitution()?.span.end)
 }
 
 fn ends_with_ampersand(chain: &Chain) -> bool {
@@ -100,6 +103,19 @@ fn ends_with_ampersand(chain: &Chain) -> bool {
 }
 
 impl<'a> Parser<'a> {
+    fn new(source: &'a str, grammar: Grammar) -> Self {
+        Self {
+            source,
+            pos: 0,
+            here_documents: None,
+            grammar,
+            depth: 0,
+            in_substitution: false,
+            has_extended_globs: source.contains("extglob"),
+            unsupported: None,
+        }
+    }
+
     fn rest(&self) -> &'a str {
         &self.source[self.pos..]
     }
@@ -274,7 +290,7 @@ impl<'a> Parser<'a> {
     fn raw_line(&mut self, end: End) -> Parsed<Option<Command>> {
         let Some(claim) = self.grammar.raw_line else { return Ok(None) };
         let word = self.bare_word();
-        let Some(length) = claim(self.rest(), word, end == End::Paren).transpose() else { return Ok(None) };
+        let Some(extent) = claim(self.rest(), word, end == End::Paren).transpose() else { return Ok(None) };
         if self.in_substitution {
             let message = format!("the lab command `{word}` cannot be used in $(...)");
             return Err(ShellError::new(self.ahead(word.len()), message).help("put it on a line of its own"));
@@ -282,10 +298,17 @@ impl<'a> Parser<'a> {
         if self.at_function() {
             return Err(self.reserved_name(word));
         }
-        let span = self.ahead(length.map_err(|error| error.shifted(self.pos))?);
+        let extent = extent.map_err(|error| error.shifted(self.pos))?;
+        let span = self.ahead(extent.length);
+        let mut words = Vec::new();
+        for substitution in extent.substitutions {
+            self.pos = span.start + substitution.start;
+            words.push(Word { span: substitution.shifted(span.start), ..self.substitution()? });
+        }
         self.pos = span.end;
         Ok(Some(Command {
             kind: Kind::Raw,
+            words,
             text: self.source[span.start..span.end].into(),
             span,
             ..Command::default()

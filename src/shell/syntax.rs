@@ -64,7 +64,8 @@ pub(crate) struct Pipeline {
 pub(crate) struct Command {
     pub kind: Kind,
     pub assignments: Vec<Assignment>,
-    /// The arguments, the list of a `for`, the subject of a `case`, or the operands of `((..))` and `[[..]]`.
+    /// The arguments, the list of a `for`, the subject of a `case`, the operands of `((..))` and `[[..]]`, or the
+    /// substitutions of a raw line.
     pub words: Vec<Word>,
     /// The arguments of `declare` and its relatives that have the form `NAME=(..)`. `words` has only their names.
     pub declared_arrays: Vec<Assignment>,

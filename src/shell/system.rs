@@ -1,7 +1,7 @@
 //! The boundary of the shell: what it asks of the machine at once ([`System`]) and what takes time ([`Effect`]).
 
-use super::Transcript;
 use super::syntax::Pipeline;
+use super::{Span, Transcript};
 use crate::engine::Duration;
 use crate::i18n::Text;
 use std::collections::BTreeMap;
@@ -221,8 +221,9 @@ pub(crate) enum Effect {
     Sleep { pid: Pid, duration: Duration },
     /// Run a program, pass its output to `write`, then call `finish`.
     Exec(Box<Exec>),
-    /// Run a line that [`Grammar::raw_line`](super::Grammar::raw_line) claimed, like `Exec`.
-    RawLine { pid: Pid, text: Arc<str> },
+    /// Run a line that [`Grammar::raw_line`](super::Grammar::raw_line) claimed, like `Exec`. `outputs` has the place in
+    /// `text` and the result of each substitution.
+    RawLine { pid: Pid, text: Arc<str>, outputs: Vec<(Span, String)> },
     /// The process was killed: drop its pending `Sleep` or `Exec`, and do not call `finish`.
     Cancel(Pid),
     /// A command for which `catch_termination` was called got this signal. End it, and call `finish`.

@@ -116,6 +116,8 @@ pub(crate) struct Rules {
     pub files_include_secrets: bool,
     /// Traefik's Docker provider routes to the labelled tasks on its node.
     pub traefik_watches_containers: bool,
+    /// Lab commands take `leader`, command substitutions and a partition of one group. Hosts have `reboot` and its relatives.
+    pub faults_have_plain_names: bool,
 }
 
 impl Default for Rules {
@@ -178,6 +180,7 @@ impl Rules {
         why_answers_in_full: true,
         files_include_secrets: true,
         traefik_watches_containers: true,
+        faults_have_plain_names: true,
     };
 
     const MODEL_1_8: Self = Self {
@@ -188,6 +191,7 @@ impl Rules {
         why_answers_in_full: false,
         files_include_secrets: false,
         traefik_watches_containers: false,
+        faults_have_plain_names: false,
         ..Self::CURRENT
     };
 

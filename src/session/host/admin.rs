@@ -1,7 +1,7 @@
 //! Administration of a host: `systemctl` and `service` for the Docker daemon.
 
 use super::install::{self, installer_download};
-use super::{Context, firewall};
+use super::{Context, firewall, power};
 use crate::i18n::t;
 use crate::session::restriction::daemon_is_up;
 use crate::shell::Exec;
@@ -50,7 +50,7 @@ fn unit_not_found(action: &str, unit: &str) -> Option<(i32, String)> {
     })
 }
 
-/// Runs one of [`PROGRAMS`], or an [`installer_download`].
+/// Runs one of [`PROGRAMS`] or [`power::PROGRAMS`], or an [`installer_download`].
 pub(super) fn run(context: &mut Context, exec: &Exec) {
     let argv = &exec.argv;
     if context.refuse_if_off() {
@@ -60,6 +60,10 @@ pub(super) fn run(context: &mut Context, exec: &Exec) {
     let is_modelled = match words[..] {
         ["curl" | "wget", ..] => {
             installer_download(argv).is_some_and(|content| install::download(context, &words, content))
+        }
+        [program, ref args @ ..] if power::PROGRAMS.contains(&program) => return power::run(context, program, args),
+        ["systemctl", action @ ("halt" | "poweroff" | "reboot")] if context.rules().faults_have_plain_names => {
+            return power::run(context, action, &[]);
         }
         ["ufw", ref args @ ..] => firewall::ufw(context, args),
         ["service", unit, action] => systemctl(context, &[action, unit]),

@@ -86,6 +86,16 @@ impl<'a> Context<'a> {
         Ok(())
     }
 
+    /// Powers the program's host on after the time that a reboot takes.
+    pub(super) fn schedule_boot(&mut self) {
+        self.session.schedule_boot(self.host());
+    }
+
+    /// See [`Session::resolve_leader`].
+    pub(super) fn resolve_leader(&mut self) -> Result<Option<HostId>, Text> {
+        self.session.resolve_leader(self.terminal)
+    }
+
     /// Finds a host by its current or original name.
     pub(super) fn find_host(&self, name: &str) -> Result<HostId, Text> {
         self.session.host(name)

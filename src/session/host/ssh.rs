@@ -11,6 +11,7 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::interpreter::USER;
 use crate::session::lookup::Destination;
+use crate::session::shell::verb::LEADER;
 use crate::session::terminal::notice;
 use crate::shell::Exec;
 use crate::swarm::world::DaemonState;
@@ -123,7 +124,8 @@ fn connect(context: &mut Context, arguments: &Arguments<'_>) -> Result<HostId, T
         None => SSH_PORT,
     };
     let failed = |reason: &str| Err(format!("ssh: connect to host {name} port {port}: {reason}\n").into());
-    let host = match context.destination(name) {
+    let leader = if name == LEADER { context.resolve_leader().map_err(notice)? } else { None };
+    let host = match leader.map_or_else(|| context.destination(name), Destination::Host) {
         Destination::Host(host) if context.world().host(host).daemon != DaemonState::Off => host,
         Destination::Host(_) | Destination::UnknownAddress => return failed("No route to host"),
         Destination::UnknownName => {

@@ -272,6 +272,7 @@ impl System for HostSystem<'_> {
                 Lookup::External { reads_stdin: reads_key(&words) }
             }
             "date" if argv.len() == 1 => Lookup::External { reads_stdin: false },
+            "halt" | "poweroff" if !self.session.world.env.rules.faults_have_plain_names => Lookup::Default,
             name if shell::provides(name) => Lookup::Default,
             name if host_programs().any(|program| program == name) || not_simulated_hint(name, false).is_some() => {
                 Lookup::External { reads_stdin: false }

@@ -1,13 +1,13 @@
 //! The lab's grammar, which adds lab commands to the shell's.
 
-use super::verb::{self, LabCommand};
+use super::verb::{self, LabCommand, Substitutions};
 use crate::shell::syntax::{Command, Kind, List};
-use crate::shell::{self, Grammar, ShellError};
+use crate::shell::{self, Grammar, RawExtent, ShellError};
 use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 pub(crate) const LAB: Grammar = Grammar {
-    raw_line: Some(verb_length),
+    raw_line: Some(claim),
     no_background: Some(
         "separate commands with `;` or a newline; `docker service create --detach` returns immediately",
     ),
@@ -20,7 +20,9 @@ pub(crate) const LAB: Grammar = Grammar {
 pub(crate) fn grammar(rules: &Rules) -> Grammar {
     let mut grammar = Grammar { is_basic: !rules.start_up_scripts_run, ..LAB };
     if !rules.faults_take_several_names {
-        grammar.raw_line = Some(verb_length_with_one_name);
+        grammar.raw_line = Some(claim_of_model_1_7);
+    } else if !rules.faults_have_plain_names {
+        grammar.raw_line = Some(claim_of_model_1_8);
     }
     grammar
 }
@@ -28,6 +30,11 @@ pub(crate) fn grammar(rules: &Rules) -> Grammar {
 /// Parses one or more lines.
 pub(crate) fn parse_script(source: &str) -> Result<Arc<List>, ShellError> {
     shell::parse(source, LAB)
+}
+
+/// Like [`parse_script`], with the lab commands of the models up to 1.8, in which `$(` is ordinary text.
+pub(crate) fn parse_earlier_script(source: &str) -> Result<Arc<List>, ShellError> {
+    shell::parse(source, Grammar { raw_line: Some(claim_of_model_1_8), ..LAB })
 }
 
 /// Checks the syntax of one or more lines without running them.
@@ -59,30 +66,49 @@ pub(crate) fn may_define(source: &str, name: &str) -> bool {
         || parse_script(source).is_ok_and(|list| list.commands().iter().any(defines))
 }
 
-fn verb_length(source: &str, word: &str, in_parentheses: bool) -> Result<Option<usize>, ShellError> {
+type Claim = Result<Option<RawExtent>, ShellError>;
+
+/// The extent of the lab command at the start of `source`, whose arguments may be invalid.
+fn unchecked_claim(source: &str, word: &str, in_parentheses: bool, mode: Substitutions) -> Claim {
     if !verb::is_lab_command(source, word) {
         return Ok(None);
     }
-    let mut text = source[..raw_end(source, in_parentheses)].trim_end();
+    let mut extent = verb::extent(source, in_parentheses, mode)?;
+    let text = &source[..extent.length];
     if word == "load" {
-        text = &text[..background_end(text).unwrap_or(text.len())];
+        let text = if extent.substitutions.is_empty() { text.to_owned() } else { verb::mask_substitutions(text) };
+        extent.length = background_end(&text).unwrap_or(text.len());
+        extent.substitutions.retain(|span| span.end <= extent.length);
     }
     // `why` can take its subject from a substitution, and is then an ordinary command.
-    if text.starts_with("why") && text.contains(['$', '`']) {
+    if word == "why" && text.contains(['$', '`']) {
         return Ok(None);
     }
-    verb::parse_unexpanded(&join_lines(text)).map(|_| Some(text.len()))
+    Ok(Some(extent))
 }
 
-fn verb_length_with_one_name(source: &str, word: &str, in_parentheses: bool) -> Result<Option<usize>, ShellError> {
-    let Some(length) = verb_length(source, word, in_parentheses)? else { return Ok(None) };
-    let text = join_lines(&source[..length]);
+fn claim(source: &str, word: &str, in_parentheses: bool) -> Claim {
+    let mode = Substitutions::in_command(word);
+    let Some(extent) = unchecked_claim(source, word, in_parentheses, mode)? else { return Ok(None) };
+    verb::parse_unexpanded(&join_lines(&source[..extent.length]))?;
+    Ok(Some(extent))
+}
+
+fn claim_of_model_1_8(source: &str, word: &str, in_parentheses: bool) -> Claim {
+    let Some(extent) = unchecked_claim(source, word, in_parentheses, Substitutions::Literal)? else { return Ok(None) };
+    verb::parse_with_samples(&join_lines(&source[..extent.length]))?;
+    Ok(Some(extent))
+}
+
+fn claim_of_model_1_7(source: &str, word: &str, in_parentheses: bool) -> Claim {
+    let Some(extent) = claim_of_model_1_8(source, word, in_parentheses)? else { return Ok(None) };
+    let text = join_lines(&source[..extent.length]);
     // A variable in second place may hold `daemon`.
     let may_be_daemon = matches!(text.split_whitespace().collect::<Vec<_>>()[..], [_, _, last] if last.contains('$'));
-    if !may_be_daemon && matches!(verb::parse_unexpanded(&text), Ok(Some(LabCommand::Each(_)))) {
+    if !may_be_daemon && matches!(verb::parse_with_samples(&text), Ok(Some(LabCommand::Each(_)))) {
         verb::parse_with_one_name(&text)?;
     }
-    Ok(Some(length))
+    Ok(Some(extent))
 }
 
 /// The end of the `&` that sends a `load` to the background. Its URL may contain that character.
@@ -91,26 +117,4 @@ fn background_end(text: &str) -> Option<usize> {
     let settings = text.len() - url.len() + url.find(char::is_whitespace)?;
     let end = settings + text[settings..].find('&')? + 1;
     (!text[end..].starts_with(['&', '>']) && !text[..end].ends_with(">&")).then_some(end)
-}
-
-/// Where a lab command ends: at `;`, a comment or a newline outside quotes. A quote that is not closed on its line is an
-/// ordinary character, as in `note it's done`.
-fn raw_end(source: &str, in_parentheses: bool) -> usize {
-    let (bytes, mut at, mut depth) = (source.as_bytes(), 0, 0);
-    while let Some(&byte) = bytes.get(at) {
-        depth += i32::from(byte == b'(') - i32::from(byte == b')');
-        match byte {
-            b'\n' | b'\r' | b';' => break,
-            b')' if in_parentheses && depth < 0 => break,
-            b'#' if at > 0 && bytes[at - 1].is_ascii_whitespace() => break,
-            b'\\' if source[at + 1..].starts_with('\n') => at += 2,
-            b'\\' if source[at + 1..].starts_with("\r\n") => at += 3,
-            b'\'' | b'"' => {
-                let line = source[at + 1..].split('\n').next().unwrap_or("");
-                at += 1 + verb::quoted_length(line, byte).map_or(0, |length| length + 1);
-            }
-            _ => at += 1,
-        }
-    }
-    at
 }

@@ -4,9 +4,11 @@
 //! docs/internals/architecture.md §4.
 
 mod command;
+mod extent;
 mod help;
 mod image;
 mod read;
+mod shorthand;
 mod variables;
 mod words;
 
@@ -20,15 +22,17 @@ use crate::swarm::scheduler::QueueOrder;
 pub use self::expand_variables as filled_in;
 pub use crate::compat::shell::parse_verb as parse;
 pub(crate) use command::LabCommand;
+pub(crate) use extent::{Substitutions, extent, mask_substitutions};
 pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, lesson_commands, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
 pub(crate) use read::autoscale::AutoscaleCommand;
 pub(crate) use read::request::BackgroundCommand;
 pub(crate) use read::scheduling::SchedulingCommand;
+pub(crate) use shorthand::{LEADER, isolated_hosts, leader_mentions};
 use std::net::Ipv4Addr;
 pub use variables::expand_variables;
-pub(crate) use variables::{parse_unexpanded, variables};
+pub(crate) use variables::{parse_unexpanded, parse_with_samples, variables};
 
 /// Options of `open` and `load`.
 #[derive(Clone, Debug, Default, PartialEq)]

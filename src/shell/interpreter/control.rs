@@ -10,7 +10,7 @@ use crate::shell::expand::{Error, Expander, Journal};
 use crate::shell::limits::CALL_DEPTH;
 use crate::shell::socket::Target;
 use crate::shell::syntax::{Chain, Command, Kind, List, Pipeline};
-use crate::shell::{Effect, Pid, Stream, quote};
+use crate::shell::{Effect, Pid, Span, Stream, quote};
 use std::sync::Arc;
 
 /// Variables to put back, with their earlier values.
@@ -487,8 +487,13 @@ impl Machine<'_> {
         match &command.kind {
             Kind::Simple => return self.execute_simple(command, expansion),
             Kind::Raw => {
+                let mut outputs = Vec::new();
+                for word in &command.words {
+                    let place = Span::new(word.span.start - command.span.start, word.span.end - command.span.start);
+                    outputs.push((place, expander.string(word)?));
+                }
                 let pid = self.suspend();
-                self.effects.push_back(Effect::RawLine { pid, text: command.text.clone() });
+                self.effects.push_back(Effect::RawLine { pid, text: command.text.clone(), outputs });
             }
             Kind::Group(list) => self.push(Frame::list(list)),
             Kind::Subshell(list) => {

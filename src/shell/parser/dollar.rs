@@ -28,6 +28,18 @@ const OPERATORS: [&str; 21] = [
 const SEE_FORMS: &str = "see `swarmlab docs shell` for the supported forms";
 
 impl Parser<'_> {
+    /// Parses the `$(..)`, `$((..))` or backticks at the cursor as a word of their own.
+    pub(super) fn substitution(&mut self) -> Parsed<Word> {
+        let start = self.pos;
+        let mut pieces = Pieces::default();
+        if self.starts_with("`") {
+            self.backtick(&mut pieces, false)?;
+        } else {
+            self.dollar(&mut pieces, false)?;
+        }
+        Ok(Word { pieces: pieces.done, span: self.since(start) })
+    }
+
     pub(super) fn dollar(&mut self, pieces: &mut Pieces, quoted: bool) -> Parsed<()> {
         let start = self.pos;
         if self.starts_with("$[") {

@@ -25,6 +25,8 @@ fn lab_commands_are_refused_however_they_are_reached() {
         "w=why; $w quorum",
         "echo quorum | xargs why",
         "sudo why",
+        "partition m1",
+        "kill $(hostname)",
         "bash -c 'look raft'",
         "f() { heal; }; f",
         "eval 'unblock'",
@@ -70,6 +72,13 @@ fn files_do_not_spell_out_the_setup() {
     let journal = format!("{:?}", replayed.journal().collect::<Vec<_>>());
     assert!(replayed.is_restricted() && journal.contains("node ls") && !journal.contains("storage"), "{journal}");
     assert!(!student.grade().remarks.concat().contains("label"));
+}
+
+#[test]
+fn the_word_leader_names_no_host() {
+    let mut student = Student::with_cause("scaled-to-zero");
+    assert!(student.say("on leader").contains("no such host"));
+    assert!(student.say("ssh leader hostname").contains("Could not resolve"));
 }
 
 #[test]

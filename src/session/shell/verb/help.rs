@@ -48,7 +48,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
         doc("resume", &["HOST"], t!(help_resume), "resume m1"),
         doc("crash", &["TASK [exit STATUS]"], t!(help_crash), "crash web.1 exit 137"),
         doc("unhealthy", &["TASK"], t!(help_unhealthy), "unhealthy web.2"),
-        doc("partition", &["HOST.. | HOST.. [| HOST..]"], t!(help_partition), "partition m1 m2 | m3 w1"),
+        doc("partition", &["HOST..", "HOST.. | HOST.. [| HOST..]"], t!(help_partition), "partition m1 m2 | m3 w1"),
         doc("heal", &["[HOST..]"], t!(help_heal), "heal"),
         doc("cut", &["HOST -> HOST"], t!(help_cut), "cut m1 -> m2"),
         doc("block", &["HOST PORT [out]"], t!(help_block), "block w1 7946"),
@@ -238,7 +238,8 @@ pub(crate) fn overview(in_lesson: bool) -> Text {
 /// Details that do not fit in a verb's one-line summary.
 fn details(verb: &str) -> Option<Text> {
     Some(match verb {
-        "kill" => Text::join([t!(help_kill_details), t!(help_several, verb)], " "),
+        "kill" => Text::join([t!(help_kill_details), t!(help_several, verb), t!(help_leader)], " "),
+        "partition" => t!(help_partition_details),
         "boot" => t!(help_several, verb),
         "clock" => t!(help_clock_details),
         "backup" => t!(help_backup_details),

@@ -104,7 +104,6 @@ fn errors_show_the_expected_form() {
         "crash web.1 exit 300",
         "crash web.1 137",
         "partition",
-        "partition m1 m2",
         "partition m1 | m1",
         "partition m1 | | m2",
         "partition m1 |",

@@ -1,6 +1,7 @@
 //! Shell variables in lab commands: their expansion, and the syntax check of a command before their values are known.
 
-use super::{LabCommand, ShellError, Span, parse_command};
+use super::extent::substitutions;
+use super::{LabCommand, ShellError, Span, isolated_hosts, leader_mentions, mask_substitutions, parse_command};
 
 /// Values of each type that an argument can have, tried in place of a variable.
 const SAMPLES: [&str; 11] = ["1", "1s", "+1s", "1%", "1/s", "http://a/", "loss=1%", "ok", "up", "daemon", "out"];
@@ -11,8 +12,13 @@ const FIRST_NUMBER: usize = 1_001;
 /// Bounds the work for a command with very many variables.
 const MAX_ATTEMPTS: usize = 64;
 
+/// The position of each part of a command that gets its value at run time: a parameter, a substitution or `leader`.
+pub(crate) fn variables(line: &str) -> impl Iterator<Item = Span> {
+    parameters(line).map(|(span, _)| span).chain(substitutions(line)).chain(leader_mentions(line))
+}
+
 /// The position and name of each `$NAME` and `${NAME}`.
-pub(crate) fn variables(line: &str) -> impl Iterator<Item = (Span, &str)> {
+fn parameters(line: &str) -> impl Iterator<Item = (Span, &str)> {
     line.match_indices('$').filter_map(|(start, _)| {
         let braces = usize::from(line[start + 1..].starts_with('{'));
         let rest = &line[start + 1 + braces..];
@@ -25,7 +31,7 @@ pub(crate) fn variables(line: &str) -> impl Iterator<Item = (Span, &str)> {
 /// Expands each `$NAME` and `${NAME}` that has a value. Returns `None` if there is none.
 pub fn expand_variables(line: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
     let (mut expanded, mut copied) = (String::new(), 0);
-    for (span, text) in variables(line).filter_map(|(span, name)| Some((span, value(name)?))) {
+    for (span, text) in parameters(line).filter_map(|(span, name)| Some((span, value(name)?))) {
         expanded += &line[copied..span.start];
         expanded += &text;
         copied = span.end;
@@ -35,10 +41,19 @@ pub fn expand_variables(line: &str, value: impl Fn(&str) -> Option<String>) -> O
 
 /// Parses a lab command before it runs. Only an error in its literal text is reported.
 ///
+/// The result is that of [`parse_with_samples`], or `None` for a partition whose second group is implied.
+pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellError> {
+    let line = mask_substitutions(line);
+    if isolated_hosts(&line).is_some_and(|hosts| !hosts.is_empty()) {
+        return parse_with_samples(&format!("{line} | $others")).map(|_| None);
+    }
+    parse_with_samples(&line)
+}
+
 /// A variable that the parser rejects is replaced with sample values until one fits. The result has the right variant
 /// and literal arguments; the other arguments are placeholders. It is `None` if no sample fits.
-pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellError> {
-    let written: Vec<Span> = variables(line).map(|(span, _)| span).collect();
+pub(crate) fn parse_with_samples(line: &str) -> Result<Option<LabCommand>, ShellError> {
+    let written: Vec<Span> = parameters(line).map(|(span, _)| span).collect();
     let mut rejections = vec![0; written.len()];
     let mut previous: Option<ShellError> = None;
     for _ in 0..MAX_ATTEMPTS {
