@@ -44,7 +44,7 @@ mod line;
 pub mod messages;
 mod outcomes;
 mod pane;
-mod questions;
+pub(crate) mod questions;
 mod sandbox;
 mod scheduling;
 mod search;

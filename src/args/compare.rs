@@ -12,8 +12,8 @@ use std::path::PathBuf;
 pub struct CompareArgs {
     /// Scenario file, or the name of a built-in scenario.
     pub file: PathBuf,
-    /// A policy to compare; give at least two, or use --vary. The first is the baseline.
-    #[arg(long = "policy", value_name = "POLICY", required_unless_present = "vary")]
+    /// A policy to compare; give at least two, or use --vary. The first is the baseline. A question of the Policy lab has two by default.
+    #[arg(long = "policy", value_name = "POLICY")]
     pub policies: Vec<String>,
     /// Run with each value of a key or a [vars] entry; repeat it for a grid. The first key is the horizontal axis.
     #[arg(long, value_name = "KEY=A,B,C")]
@@ -59,7 +59,7 @@ fn policy_help() -> String {
          Add a rebalancer with `+`, as in swarm+on-join or binpack+every=30s+budget=2.\n\
          POLICY can also be lab commands, as in 'policy emptiest = -node.tasks; queue priority'.\n\
          See `swarmlab docs compare`.\n\n\
-         Examples:\n  swarmlab compare workload-packing --policy swarm --policy binpack\n  \
+         Examples:\n  swarmlab compare spread-or-pack\n  swarmlab compare workload-packing --policy swarm --policy binpack\n  \
          swarmlab compare load-packing --policy spread --policy binpack --vary rate=4,8,12",
         POLICIES.join(", ")
     )

@@ -15,6 +15,7 @@ use crate::session::rerun::Pinned;
 use crate::session::scheduling::scheduling_changes;
 use crate::session::scheduling::{POLICIES, blocking_order, named_order, order_of, score_line, unknown_order};
 use crate::swarm::scheduler::QueueOrder;
+use crate::tui::questions::Question;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -33,8 +34,7 @@ fn run(args: &CompareArgs) -> Result<u8, String> {
     let grid = Grid::new(args.vary.clone(), &args.overrides.set)?;
     let plans = plans(args, &grid)?;
     let mut inputs: Vec<PathBuf> = plans.iter().flat_map(|plan| scenarios::input_files(&args.file, plan)).collect();
-    let own = [OWN_POLICY.to_owned()];
-    let policies = candidates(if args.policies.is_empty() { &own } else { &args.policies }, &mut inputs)?;
+    let policies = candidates(&policy_arguments(args, &plans[0]), &mut inputs)?;
     let variants = plans.len() * policies.len();
     if variants < 2 {
         return Err("a comparison needs at least two policies, as in --policy swarm --policy binpack, or --vary".into());
@@ -98,6 +98,17 @@ fn run(args: &CompareArgs) -> Result<u8, String> {
         return Ok(INTERRUPTED);
     }
     Ok(status)
+}
+
+/// The `--policy` arguments, or their default.
+fn policy_arguments(args: &CompareArgs, plan: &Plan) -> Vec<String> {
+    if !args.policies.is_empty() {
+        return args.policies.clone();
+    }
+    match Question::named(&plan.path) {
+        Some(question) if args.vary.is_empty() => vec!["swarm".to_owned(), question.alternative.to_owned()],
+        _ => vec![OWN_POLICY.to_owned()],
+    }
 }
 
 /// The scenario at each point of the grid. All are checked before the first run.

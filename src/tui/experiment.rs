@@ -2,7 +2,7 @@
 
 use super::comparison::Comparison;
 use crate::i18n::{Text, t};
-use crate::scenario::compare::{Candidate, Settings};
+use crate::scenario::compare::{Candidate, Metric, Settings};
 use crate::scenario::sweep::{Seeds, digest};
 use crate::scenario::{Plan, write};
 use crate::session::rerun::Pinned;
@@ -23,6 +23,8 @@ pub(super) struct Experiment {
     pub command: String,
     /// The name and text of the scenario that the command reads, if it was made from the session.
     pub file: Option<(String, String)>,
+    /// The metrics that differ in the run on the screen.
+    pub differing: Vec<Metric>,
 }
 
 impl Experiment {
@@ -41,9 +43,11 @@ impl Experiment {
             }
             sides.push(typed.clone().with(pinned));
         }
+        let differing =
+            comparison.metrics().into_iter().filter(|(_, [a, b])| a != b).map(|(metric, _)| metric).collect();
         match scenario {
             Some(plan) if !plan.steps.iter().any(|step| changes_scheduling(&step.run)) => {
-                Ok(Self::of_plan(plan.clone(), &typed, sides, None))
+                Ok(Self::of_plan(plan.clone(), &typed, sides, None, differing))
             }
             _ => {
                 let text = export(session).map_err(|reason| t!(seeds_no_scenario, reason))?;
@@ -51,13 +55,19 @@ impl Experiment {
                 let name = format!("lab-{}.toml", &digest(&[&text])[..8]);
                 let plan =
                     Plan::parse(&name, &text).map_err(|errors| t!(seeds_no_scenario, reason = errors.render()))?;
-                Ok(Self::of_plan(plan, &Settings::swarm(), sides, Some((name, text))))
+                Ok(Self::of_plan(plan, &Settings::swarm(), sides, Some((name, text)), differing))
             }
         }
     }
 
     /// `own` are the settings of the plan itself.
-    fn of_plan(plan: Plan, own: &Settings, sides: Vec<Settings>, file: Option<(String, String)>) -> Self {
+    fn of_plan(
+        plan: Plan,
+        own: &Settings,
+        sides: Vec<Settings>,
+        file: Option<(String, String)>,
+        differing: Vec<Metric>,
+    ) -> Self {
         let mut command = format!("swarmlab compare {}", quote(&plan.path));
         for setting in &plan.overrides {
             command += &format!(" --set {}", quote(&setting.to_string()));
@@ -66,7 +76,7 @@ impl Experiment {
             command += &format!(" --policy {}", quote(&side.argument(own)));
         }
         let policies = sides.into_iter().map(|side| (side.candidate(own), side)).collect();
-        Self { plan, policies, command, file }
+        Self { plan, policies, command, file, differing }
     }
 }
 

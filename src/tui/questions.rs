@@ -3,7 +3,7 @@
 use crate::i18n::{Text, t};
 use crate::scenario::Plan;
 
-pub(super) struct Question {
+pub(crate) struct Question {
     /// The name of a built-in scenario. It runs under Swarm's own policy, as side A.
     pub scenario: &'static str,
     /// The commands of side B.
@@ -51,6 +51,10 @@ impl Question {
 
     /// The question of a built-in scenario. Its texts might be false of a copy or of a changed scenario.
     pub fn of(plan: &Plan) -> Option<Self> {
-        Self::all().into_iter().find(|question| plan.path == question.scenario && plan.overrides.is_empty())
+        Self::named(&plan.path).filter(|_| plan.overrides.is_empty())
+    }
+
+    pub fn named(scenario: &str) -> Option<Self> {
+        Self::all().into_iter().find(|question| question.scenario == scenario)
     }
 }

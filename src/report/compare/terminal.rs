@@ -1,11 +1,11 @@
 //! The report as text: the charts, one line for each other metric, and then the answer.
 
 use super::answer::Answer;
-use super::chart::{Chart, difference, mean, number, value};
+use super::chart::{Chart, Evidence, difference, mean, number, value};
 use super::curves::Curves;
 use super::{cautions, legend, title, variant_names, warnings_text};
 use crate::i18n::aligned;
-use crate::scenario::compare::{Column, Comparison, Summary, Wait};
+use crate::scenario::compare::{Column, Comparison, Metric, Summary, Wait};
 use std::collections::BTreeSet;
 
 const BAR_COLUMNS: f64 = 12.0;
@@ -33,12 +33,24 @@ pub fn text(comparison: &Comparison) -> String {
 }
 
 /// The summary with which [`text`] ends, for two variants. It leaves out the column that names the second one.
-pub(crate) fn summary(comparison: &Comparison) -> String {
-    let mut answer = Answer::referring_to(comparison, &Chart::all(comparison), "the full report has the rest");
+///
+/// `seen` are the metrics that differ in a run that the reader has watched. Those that the seeds do not confirm follow.
+pub(crate) fn summary(comparison: &Comparison, seen: &[Metric]) -> String {
+    let charts = Chart::all(comparison);
+    let mut answer = Answer::referring_to(comparison, &charts, "the full report has the rest");
     for row in &mut answer.rows {
         row.remove(1);
     }
-    answer_text(comparison, &answer)
+    let seen = seen.iter().filter_map(|metric| charts.iter().find(|chart| chart.column == Column::Metric(*metric)));
+    let unconfirmed =
+        section("Different on the screen, but not clearly over all seeds", seen.filter_map(unconfirmed_row));
+    answer_text(comparison, &answer) + unconfirmed.trim_start()
+}
+
+/// The label, the two means and the verdict of a chart without a clear difference.
+fn unconfirmed_row(chart: &Chart) -> Option<Vec<String>> {
+    let row = chart.rows.last().filter(|row| chart.evidence(row) != Evidence::Clear)?;
+    Some(vec![chart.label(), format!("{} vs {}", mean(chart.baseline(row)), mean(row)), chart.qualified_verdict(row)])
 }
 
 fn answer_text(comparison: &Comparison, answer: &Answer) -> String {

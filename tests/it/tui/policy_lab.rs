@@ -4,7 +4,7 @@ use super::live::Ui;
 use crate::support::sandbox::Sandbox;
 use crate::support::seeds::assert_repeats;
 use crate::support::terminal::Pty;
-use crate::support::{full_run, snapshot_settings};
+use crate::support::{compiled, full_run, snapshot_settings};
 use serde_json::json;
 
 /// Each question, with a metric that soon differs, and the rows with which its summary starts.
@@ -58,6 +58,9 @@ fn the_command_of_a_question_needs_no_file_and_gives_the_same_figures() {
             assert!(answer.lines().nth(1 + index).unwrap().contains(metric), "{report}");
         }
         assert!(screen.contains(" ±"), "{screen}");
+        let unconfirmed = Vec::from_iter(compiled(r"\S+ vs \S+").find_iter(&screen).map(|means| means.as_str()));
+        assert!(*name != "spread-or-pack" || !unconfirmed.is_empty(), "{screen}");
+        assert!(unconfirmed.iter().flat_map(|means| means.split(" vs ")).all(|mean| report.contains(mean)), "{screen}");
     }
 }
 
@@ -114,4 +117,12 @@ fn the_start_menu_leads_to_a_question_and_back() {
     program.send("q");
     program.wait_for_text("Each question plays one run");
     assert_eq!(program.exit_with("q"), 0);
+}
+
+#[test]
+fn a_question_is_compared_without_flags() {
+    let sandbox = Sandbox::empty("question-compared");
+    let line = "compare spread-or-pack --seeds 1..2";
+    assert_eq!(sandbox.ok(line, ""), sandbox.ok(&format!("{line} --policy swarm --policy binpack"), ""));
+    assert_eq!(sandbox.run("compare kill-node", "").status, Some(2));
 }

@@ -3,7 +3,7 @@
 use super::{Context, Request, centred_pane, draw_keys, scroll};
 use crate::i18n::{Text, t};
 use crate::report::compare::summary;
-use crate::scenario::compare::{Settings, SlicedComparison};
+use crate::scenario::compare::{Metric, Settings, SlicedComparison};
 use crate::tui::canvas::Canvas;
 use crate::tui::experiment::{Experiment, SEEDS, SIDES};
 use crate::tui::input::KeyEvent;
@@ -32,6 +32,8 @@ pub(in crate::tui) struct SeedsDialog {
     command: String,
     /// See [`Experiment::file`].
     file: Option<(String, String)>,
+    /// See [`Experiment::differing`].
+    differing: Vec<Metric>,
     progress: Progress,
     /// The first line that is shown.
     first: usize,
@@ -67,14 +69,14 @@ fn in_ascii(text: &str) -> String {
 }
 
 impl SeedsDialog {
-    pub fn new(Experiment { plan, policies, command, file }: Experiment) -> Self {
+    pub fn new(Experiment { plan, policies, command, file, differing }: Experiment) -> Self {
         let mut sides = Vec::new();
         for (side, (candidate, settings)) in SIDES.into_iter().zip(&policies) {
             let note = if *settings == Settings::swarm() { Text::default() } else { t!(scheduler_not_swarm) };
             sides.push(Text::join([format!("{side}: {}", candidate.name).into(), note], " "));
         }
         let progress = Progress::Running(SlicedComparison::new(plan, policies, SEEDS));
-        Self { sides, command, file, progress, first: 0 }
+        Self { sides, command, file, differing, progress, first: 0 }
     }
 
     pub fn is_running(&self) -> bool {
@@ -100,7 +102,9 @@ impl SeedsDialog {
         {
             match runs.advance() {
                 Poll::Pending => {}
-                Poll::Ready(Ok(comparison)) => self.progress = Progress::Finished(summary(&comparison)),
+                Poll::Ready(Ok(comparison)) => {
+                    self.progress = Progress::Finished(summary(&comparison, &self.differing))
+                }
                 Poll::Ready(Err(policy)) => self.progress = Progress::Failed(t!(seeds_overridden, policy)),
             }
         }
