@@ -4,6 +4,7 @@
 
 mod checks;
 pub mod ci;
+mod columns;
 pub mod compare;
 mod hints;
 mod html;

@@ -39,7 +39,8 @@ event_node_was_removed = node { $node } was removed
 event_node_is_down = node { $node } is Down
 event_node_is_drained = node { $node } is drained
 event_tasks = { $state }: { $tasks }
-event_tasks_on = { $state }: { $tasks } on { $nodes }
+event_tasks_on = { $tasks } on { $node }
+event_tasks_spread = { $tasks } on { $count } nodes
 event_and_more = { $list } and { $count } more
 event_quorum_size = { $members ->
         [one] { $members } manager

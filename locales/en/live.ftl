@@ -30,6 +30,7 @@ live_keys_help = inject a fault / traffic
 live_key_traffic = start or stop traffic
 live_lane_failed = fail { $percent }%
 slide_title = { $number } of { $total }
+slide_preview = In this step: { $sentence }
 slide_start = Presentation
 comparison_as_typed = (the session as you typed it)
 comparison_as_typed_about = Follows your own `policy`, `queue` and `rebalance` commands.

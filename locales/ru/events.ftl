@@ -39,7 +39,11 @@ event_node_was_removed = узел { $node } удалён
 event_node_is_down = узел { $node } в состоянии Down
 event_node_is_drained = узел { $node } в режиме Drain
 event_tasks = { $state }: { $tasks }
-event_tasks_on = { $state }: { $tasks } на { $nodes }
+event_tasks_on = { $tasks } на { $node }
+event_tasks_spread = { $tasks } на { $count } { $count ->
+        [one] узле
+       *[other] узлах
+    }
 event_and_more = { $list } и ещё { $count }
 event_quorum_size = менеджеров: { $members }, кворум: { $quorum }
 event_daemon_up = Демон Docker запущен на { $host }

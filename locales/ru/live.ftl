@@ -30,6 +30,7 @@ live_keys_help = вызвать сбой / трафик
 live_key_traffic = вкл./выкл. трафик
 live_lane_failed = сбои { $percent }%
 slide_title = { $number } из { $total }
+slide_preview = На этом шаге: { $sentence }
 slide_start = Презентация
 comparison_as_typed = (сеанс в том виде, как он введён)
 comparison_as_typed_about = Следует вашим командам `policy`, `queue` и `rebalance`.

@@ -49,7 +49,8 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         let mut report = RunReport::new(plan, &overrides, &outcome);
         report.summary.explain(plan);
         destinations.print(&report.summary, summaries.is_empty(), &|| {
-            if args.verbose { report.to_full_text(use_colour()) } else { report.to_text(use_colour()) }
+            let width = std::io::stdout().is_terminal().then(super::help_width);
+            report.to_terminal_text(use_colour(), args.verbose, width)
         });
         if let Some(path) = &args.trace {
             write(path, &trace_lines(&outcome)).then_some(())?;

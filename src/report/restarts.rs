@@ -22,22 +22,21 @@ pub(super) struct RestartLoop {
     /// When the last of them ended.
     pub until: Time,
     pub error: Option<String>,
-    service: String,
-    state: TaskState,
-    names: BTreeSet<String>,
+    pub service: String,
+    pub state: TaskState,
+    pub names: BTreeSet<String>,
     task_ids: Vec<String>,
 }
 
 impl RestartLoop {
-    /// `until` is [`Self::until`] in the report's notation.
-    pub fn text(&self, until: impl Display) -> String {
+    pub fn text(&self) -> String {
         let ending = match self.state {
             TaskState::Complete => "exit",
             TaskState::Rejected => "are rejected",
             _ => "fail",
         };
         let count = self.task_ids.len();
-        format!("Restart loop of {}: {count} more tasks {ending} by {until}", some_of(&self.names))
+        format!("Restart loop of {}: {count} more tasks {ending} by {}", some_of(&self.names), self.until)
     }
 
     fn has_ending_of(&self, other: &Self) -> bool {

@@ -25,18 +25,21 @@ impl<'a> RunReport<'a> {
 
     /// The text report. Its last line is the fingerprint.
     pub fn to_text(&self, colour: bool) -> String {
-        self.text(colour, Verbosity::Folded)
+        self.text(colour, Verbosity::Folded, None)
     }
 
-    /// Like [`Self::to_text`], with nothing folded or left out.
-    pub(crate) fn to_full_text(&self, colour: bool) -> String {
-        self.text(colour, Verbosity::Full)
+    /// Like [`Self::to_text`], for a terminal of `width` columns, if any. If `is_full`, nothing is folded or left out.
+    pub(crate) fn to_terminal_text(&self, colour: bool, is_full: bool, width: Option<usize>) -> String {
+        self.text(colour, if is_full { Verbosity::Full } else { Verbosity::Folded }, width)
     }
 
-    fn text(&self, colour: bool, verbosity: Verbosity) -> String {
+    fn text(&self, colour: bool, verbosity: Verbosity, width: Option<usize>) -> String {
         let (log, tones) = story::event_log(self.outcome, verbosity);
         let mut report = Report::with_log(self.plan, self.outcome, log);
         self.summary.adapt_log(report.seed, &mut report.story);
+        if let Some(width) = width {
+            text::wrap_prose(&mut report, width);
+        }
         let synopsis = self.summary.trials.first().and_then(|trial| Synopsis::of(self.outcome, trial, verbosity));
         let synopsis = synopsis.map(|synopsis| synopsis.to_text()).unwrap_or_default();
         text::text(&report, colour.then_some(&tones), Some(&self.summary), &synopsis)

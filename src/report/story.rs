@@ -1,17 +1,19 @@
 //! The event log of a run: notable trace records, interleaved with the output of the scenario's steps.
 
+mod commands;
+
 use super::LogEntry;
 use super::progress::without_frames;
 use super::restarts::RestartLoops;
-use crate::engine::{Duration, EventId, Record, Time};
+use crate::engine::{EventId, Record, Time};
 use crate::i18n::Text;
 use crate::observe::events::{TaskEvent, describe_all, is_raft_event};
-use crate::scenario::run::{Run, faults};
+use crate::scenario::run::Run;
 use crate::session::StepCommands;
 use crate::swarm::object::{NodeState, UpdateState};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The category of a line, which selects its colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,8 +73,6 @@ type Line = (LogEntry, Tone);
 
 /// The longest series of the same output that a folded log prints in full.
 const MAX_REPEATS: usize = 3;
-/// How long after its line a command may start and still count as that line, as it does after `$(docker ps -q)`.
-const EXPANSION_TIME: Duration = Duration::from_millis(50);
 
 /// The event log of a run, from its first step on.
 pub fn story(run: &Run) -> Vec<LogEntry> {
@@ -94,17 +94,18 @@ pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<
     if verbosity != Verbosity::Full {
         records.retain(|it| !(matches!(it.what, TraceEvent::Typed { .. }) && commands.repeated.contains(&it.event)));
     }
-    let mut nested = nested_commands(run, &records, verbosity);
+    let mut executed = commands::Executed::of(run, &records, verbosity);
     let mut output = output(run, &commands, verbosity);
     let mut lines = Vec::new();
     for event in records.chunk_by(|a, b| a.event == b.event && a.at == b.at) {
         lines.extend(output.remove(&Some(event[0].event)).unwrap_or_default());
-        lines.extend(nested.remove(&event[0].event));
-        lines.extend(describe_event(world, event));
+        lines.extend(executed.lines.remove(&event[0].event));
+        let shown = Vec::from_iter(event.iter().copied().filter(|record| !executed.replaces(record)));
+        lines.extend(describe_event(world, &shown));
     }
     for each in &loops.loops {
         let reasons = Vec::from_iter(each.error.as_deref().into_iter().chain(["--verbose shows each"]));
-        let entry = LogEntry { at: each.from, text: each.text(each.until), cause: Some(reasons.join("; ")) };
+        let entry = LogEntry { at: each.from, text: each.text(), cause: Some(reasons.join("; ")) };
         lines.push((entry, Tone::Bad));
     }
     lines.extend(output.into_values().flatten());
@@ -129,51 +130,6 @@ fn describe_event(world: &World, records: &[&Record<TraceEvent>]) -> Vec<Line> {
         }
     }
     lines
-}
-
-/// A line for each command that matters, and that no typed one among `records` shows at its time, as in a loop or a
-/// script. Faults and changes matter, and in a full log every Docker command does.
-fn nested_commands(run: &Run, records: &[&Record<TraceEvent>], verbosity: Verbosity) -> BTreeMap<EventId, Line> {
-    let is_full = verbosity == Verbosity::Full;
-    let faults = faults::of(&run.session);
-    let faults: BTreeSet<_> = faults.iter().map(|(at, command)| (*at, first_words(command))).collect();
-    let commands = run.session.done_since(0).iter().map(|command| &**command).chain(run.session.running_commands());
-    let others: BTreeSet<(Time, Vec<&str>)> = commands
-        .filter(|command| is_full || command.changed)
-        .map(|command| (command.started(), command.words.iter().map(String::as_str).take(2).collect()))
-        .collect();
-    let repeated: BTreeSet<&str> = run.quiet.iter().map(|(_, script)| &**script).collect();
-    let mut lines = BTreeMap::new();
-    let mut typed: Vec<(Time, &str)> = Vec::new();
-    // One command can inject several faults.
-    let mut seen = BTreeSet::new();
-    for record in records {
-        if let TraceEvent::Typed { line, .. } = &record.what {
-            typed.push((record.at, line));
-        }
-        let TraceEvent::Command { host, line } = &record.what else { continue };
-        let key = (record.at, first_words(line));
-        let is_repeated = !is_full && repeated.iter().any(|script| script.contains(&**line));
-        let matters = faults.contains(&key) || (others.contains(&key) && !is_repeated);
-        let mut recent = typed.iter().rev().take_while(|(at, _)| record.at - *at < EXPANSION_TIME);
-        if matters && !recent.any(|(_, typed)| is_command_of(typed, line)) && seen.insert((record.at, host, line)) {
-            let text = format!("{}$ {line}", run.session.world().env.name(*host));
-            lines.insert(record.event, (LogEntry { at: record.at, text, cause: None }, Tone::Command));
-        }
-    }
-    lines
-}
-
-/// The part of a command that is the same before and after the expansion of its arguments.
-fn first_words(command: &str) -> Vec<&str> {
-    command.split_whitespace().skip_while(|word| *word == "sudo" || word.contains('=')).take(2).collect()
-}
-
-/// Whether a typed line is this command, perhaps after `sudo` or `ssh HOST`, or before a pipe or a comment.
-fn is_command_of(typed: &str, command: &str) -> bool {
-    let typed = Vec::from_iter(typed.split_whitespace());
-    let command = Vec::from_iter(command.split_whitespace());
-    typed.starts_with(&command) || typed.ends_with(&command)
 }
 
 /// The output of the steps, by the command that it has to precede.

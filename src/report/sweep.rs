@@ -4,6 +4,7 @@ pub(super) mod json;
 
 #[doc(hidden)]
 pub use self::SeedSelection as Asked;
+use super::columns;
 use super::summary::{CheckResult, Summary, command};
 use super::text::{assumptions, escaped, hanging_indent, rounded};
 use crate::markup::junit::Status;
@@ -62,7 +63,7 @@ impl Summary {
     /// The text report of a sweep.
     pub fn to_text(&self) -> String {
         let mut out = format!("{}, {}\n  {}\n", escaped(self.name()), self.scope(), self.totals());
-        out.extend(self.fixed_ties().map(|note| hanging_indent("  ", note)));
+        out.extend(self.fixed_ties().map(|note| hanging_indent("  ", &note.replace(". ", ".\n"))));
         out += &self.seeds_text("failing", &self.failing().collect::<Vec<_>>());
         let counts = self.failure_counts();
         if counts.values().map(|(count, _)| count).sum::<u64>() > 1 {
@@ -225,18 +226,8 @@ fn table(head: &[&str], mut rows: Vec<Vec<String>>) -> String {
     if rows.is_empty() {
         return String::new();
     }
-    rows.iter_mut().for_each(|row| row[0] = escaped(&row[0]).replace('\n', " "));
     rows.insert(0, head.iter().map(|cell| (*cell).to_owned()).collect());
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
-    let widths: Vec<usize> = (0..head.len()).map(width).collect();
-    let mut out = String::from("\n");
-    for row in &rows {
-        for (column, (cell, width)) in row.iter().zip(&widths).enumerate() {
-            out += &if column == 0 { format!("  {cell:<width$}") } else { format!("  {cell:>width$}") };
-        }
-        out.push('\n');
-    }
-    out
+    columns::table(&rows, 4)
 }
 
 #[cfg(test)]

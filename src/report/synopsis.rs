@@ -1,7 +1,10 @@
 //! What happened in a run, as one list in order of time: faults, Swarm's reactions, the two verdicts and failed requests.
 
+mod loops;
 mod reactions;
 
+use super::columns::WIDTH;
+use super::restarts::RestartLoops;
 use super::story::Verbosity;
 use super::text::escaped;
 use crate::engine::{Duration, Time};
@@ -19,8 +22,6 @@ use serde_json::{Value, json};
 const MAX_EVENTS: usize = 36;
 /// The most checks that are named below the list.
 const MAX_CHECKS: usize = 3;
-/// The columns of the text.
-const WIDTH: usize = 80;
 /// The most characters of a command, a name or a state.
 const MAX_ITEM_CHARS: usize = 120;
 /// Periods of one kind that are closer than this share a row. It exceeds a round of a restart loop with the default delay.
@@ -40,7 +41,9 @@ pub(super) struct Synopsis {
 }
 
 /// A time in which something was wrong.
+#[derive(Clone)]
 struct Period {
+    tone: Tone,
     text: String,
     from: Time,
     /// `None` if it lasted to the end of the run.
@@ -53,18 +56,31 @@ impl Synopsis {
         let verdicts = outcome.verdicts.as_ref()?;
         let world = outcome.session.world();
         let mut events = commands(outcome);
-        let first_fault = events.first().map(|(at, _)| *at);
+        let faults: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
         events.extend(reactions::to_desired_state(world, verdicts));
         let mut causes: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
         causes.sort();
         events.extend(reactions::of_cluster(world, verdicts, &causes));
-        events.extend(reactions::of_tasks(world, &causes));
+        let restarts = RestartLoops::of(world);
+        events.extend(reactions::of_tasks(world, &restarts, &causes));
         let changes = world.env.databases.changes.values();
         events.extend(changes.map(|change| (change.latest.at, data_change(world, change).to_string())));
         let gap = if verbosity == Verbosity::Full { Duration::ZERO } else { RECURRENCE };
-        events.extend(verdict_events("Control plane", &verdicts.control_plane, &causes, gap));
-        events.extend(verdict_events("Services", after_start_up(&verdicts.services), &causes, gap));
-        events.extend(recurring(outages(world), &causes, gap));
+        let services = after_start_up(&verdicts.services);
+        let mut symptoms = loops::Symptoms { services: harm("Services", services), outages: outages(world) };
+        for each in &restarts.loops {
+            let end = loops::is_ongoing(world, each, &causes).then(|| world.now());
+            let own = if verbosity == Verbosity::Full {
+                symptoms.clone().take(each, end, &faults)
+            } else {
+                symptoms.take(each, end, &faults)
+            };
+            events.push((each.from, loops::describe(world, each, end, &own)));
+        }
+        let control_plane = recurring(harm("Control plane", &verdicts.control_plane), &causes, gap);
+        events.extend(with_sound_states("Control plane", &verdicts.control_plane, control_plane));
+        events.extend(with_sound_states("Services", services, recurring(symptoms.services, &causes, gap)));
+        events.extend(recurring(symptoms.outages, &causes, gap));
         // Within one displayed time, causes stay before their effects.
         events.sort_by_key(|(at, _)| brief(*at));
 
@@ -82,7 +98,12 @@ impl Synopsis {
         let failure = trial.decisive().find_map(|finding| finding.inspect_at);
         let harm = verdicts.services.iter().chain(&verdicts.control_plane).filter(|it| it.tone >= Tone::Warning);
         let worst = harm.rev().max_by_key(|change| change.tone).map(|change| change.at);
-        Some(Self { events, conclusions, verbosity, focus: failure.or(worst).or(first_fault).unwrap_or(Time::ZERO) })
+        Some(Self {
+            events,
+            conclusions,
+            verbosity,
+            focus: failure.or(worst).or(faults.first().copied()).unwrap_or(Time::ZERO),
+        })
     }
 
     /// A blank line, a heading and the list.
@@ -136,20 +157,27 @@ fn commands(outcome: &Outcome) -> Vec<Event> {
     events
 }
 
-/// Each period of harm, and each sound state that differs from the previous sound one.
-fn verdict_events(subject: &str, changes: &[VerdictChange], causes: &[Time], gap: Duration) -> Vec<Event> {
-    let mut events = Vec::new();
+/// Each period in which a verdict reports harm.
+fn harm(subject: &str, changes: &[VerdictChange]) -> Vec<Period> {
     let mut periods = Vec::new();
-    let mut sound = None;
-    for (index, change) in changes.iter().enumerate() {
+    for (index, change) in changes.iter().enumerate().filter(|(_, change)| change.tone >= Tone::Warning) {
         let text = format!("{subject}: {}", clipped(&change.state));
-        if change.tone >= Tone::Warning {
-            periods.push(Period { text, from: change.at, until: changes.get(index + 1).map(|next| next.at) });
-        } else if sound.replace(&change.state) != Some(&change.state) && change.at > Time::ZERO {
-            events.push((change.at, text));
+        let until = changes.get(index + 1).map(|next| next.at);
+        periods.push(Period { tone: change.tone, text, from: change.at, until });
+    }
+    periods
+}
+
+/// Adds each sound state that differs from the previous sound one to the rows about harm.
+fn with_sound_states(subject: &str, changes: &[VerdictChange], harm: Vec<Event>) -> Vec<Event> {
+    let mut events = Vec::new();
+    let mut sound = None;
+    for change in changes.iter().filter(|change| change.tone < Tone::Warning) {
+        if sound.replace(&change.state) != Some(&change.state) && change.at > Time::ZERO {
+            events.push((change.at, format!("{subject}: {}", clipped(&change.state))));
         }
     }
-    events.extend(recurring(periods, causes, gap));
+    events.extend(harm);
     events.sort_by_key(|(at, _)| *at);
     events
 }
@@ -157,7 +185,14 @@ fn verdict_events(subject: &str, changes: &[VerdictChange], causes: &[Time], gap
 fn outages(world: &World) -> Vec<Period> {
     let outages = world.requests().outages.iter();
     let text = "Clients: requests fail";
-    outages.map(|&(from, to)| Period { text: text.into(), from, until: (to < world.now()).then_some(to) }).collect()
+    outages
+        .map(|&(from, to)| Period {
+            tone: Tone::Warning,
+            text: text.into(),
+            from,
+            until: (to < world.now()).then_some(to),
+        })
+        .collect()
 }
 
 /// Whether one of the sorted `causes` comes after `from`, and no later than `to`.

@@ -8,6 +8,7 @@ use super::sweep::number;
 use super::{LogEntry, Outcome, Report};
 use crate::engine::Duration;
 use crate::scenario::{ExpectationOutcome, Measured};
+use crate::wrap;
 use nu_ansi_term::{Color, Style};
 
 /// Escapes control characters other than newlines, so that the text cannot inject terminal sequences.
@@ -72,8 +73,44 @@ impl Painter {
     }
 }
 
+fn time_width(lines: &[LogEntry]) -> usize {
+    lines.iter().map(|line| line.at.to_string().len()).max().unwrap_or(0).max(8)
+}
+
+/// Breaks the description, the log and the names of expectations and measures between words, where a terminal would split them.
+pub(super) fn wrap_prose(report: &mut Report, width: usize) {
+    report.about = wrapped(&report.about, width, 0);
+    let room = width.saturating_sub(time_width(&report.story) + 2);
+    for entry in &mut report.story {
+        let cause = entry.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
+        let whole = format!("{}{cause}", entry.text);
+        if whole.chars().count() > room {
+            entry.text = wrapped(&whole, room, 2);
+            entry.cause = None;
+        }
+    }
+    for expectation in &mut report.expectations {
+        expectation.name = wrapped(&expectation.name, width.saturating_sub("  passed   ".len()), 2);
+    }
+    for measure in &mut report.measures {
+        measure.name = wrapped(&measure.name, width.saturating_sub("  1m10.000s  ".len()), 2);
+    }
+}
+
+/// Wraps each line, and indents its continuations by `hang` more columns.
+fn wrapped(text: &str, width: usize, hang: usize) -> String {
+    let mut lines = Vec::new();
+    for line in text.lines().map(str::trim_end) {
+        let indent = line.len() - line.trim_start().len();
+        // A command that repeats the run is meant to be copied.
+        let width = if line.contains(" --seed ") { usize::MAX } else { width };
+        lines.extend(wrap::fill(line, width, indent + hang));
+    }
+    lines.join("\n")
+}
+
 fn event_log(lines: &[LogEntry], tones: &[Tone], painter: Painter) -> String {
-    let width = lines.iter().map(|line| line.at.to_string().len()).max().unwrap_or(0).max(8);
+    let width = time_width(lines);
     let indent = " ".repeat(width + 2);
     let mut out = String::new();
     for (index, line) in lines.iter().enumerate() {

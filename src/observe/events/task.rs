@@ -8,10 +8,12 @@ use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of names or slot ranges in one list.
 const MAX_LISTED: usize = 8;
+/// The most tasks that one line pairs with their nodes.
+const MAX_PLACED: usize = 6;
 
 /// A task transition that appears in the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -190,30 +192,48 @@ fn node_problem(world: &World, record: &Record<TraceEvent>, task: TaskKey) -> Op
     None
 }
 
-/// One line for tasks of one service that made the same transition: `Assigned: web.1-6 on m1, w1`.
+/// One line for tasks of one service that made the same transition: `Assigned: web.1 on m1, web.2 on w1`.
 pub(super) fn headline(event: TaskEvent, service: &str, records: &[&TraceEvent]) -> Text {
-    let (mut slots, mut nodes, mut global) = (BTreeSet::new(), Vec::new(), Vec::new());
+    let mut placements = BTreeSet::new();
+    let mut global = Vec::new();
     for record in records {
         let TraceEvent::Task { slot, by_node, node, .. } = record else { continue };
         if *by_node {
             global.push((mention(service, *slot, true, node.as_deref()), 1));
         } else {
-            slots.insert(*slot);
-            nodes.extend(node.as_deref().map(|node| (*slot, node)));
+            placements.insert((*slot, node.as_deref()));
         }
     }
-    let ranges = ranges(slots).into_iter().map(|(first, last)| match last - first {
+    let tasks = if global.is_empty() { placed_tasks(service, &placements) } else { abridged(global.into_iter()) };
+    t!(event_tasks, state = event.label(), tasks)
+}
+
+/// Says which slot is on which node. For many tasks on several nodes, it only counts the nodes.
+fn placed_tasks(service: &str, placements: &BTreeSet<(u32, Option<&str>)>) -> Text {
+    let mut by_node: BTreeMap<Option<&str>, BTreeSet<u32>> = BTreeMap::new();
+    for (slot, node) in placements {
+        by_node.entry(*node).or_default().insert(*slot);
+    }
+    let count = by_node.keys().flatten().count();
+    if count > 1 && placements.len() > MAX_PLACED {
+        let tasks = slot_names(service, placements.iter().map(|(slot, _)| *slot).collect());
+        return t!(event_tasks_spread, tasks, count);
+    }
+    let separator = if by_node.len() < placements.len() { "; " } else { ", " };
+    let mut groups = Vec::from_iter(by_node);
+    groups.sort_by_key(|(node, slots)| (node.is_none(), slots.first().copied()));
+    let groups = groups.into_iter().map(|(node, slots)| match node {
+        Some(node) => t!(event_tasks_on, tasks = slot_names(service, slots), node),
+        None => slot_names(service, slots),
+    });
+    Text::join(groups, separator)
+}
+
+fn slot_names(service: &str, slots: BTreeSet<u32>) -> Text {
+    abridged(ranges(slots).into_iter().map(|(first, last)| match last - first {
         0 => (format!("{service}.{first}"), 1),
         more => (format!("{service}.{first}-{last}"), more as usize + 1),
-    });
-    let (state, tasks) = (event.label(), abridged(ranges.chain(global)));
-    if nodes.is_empty() {
-        return t!(event_tasks, state, tasks);
-    }
-    nodes.sort_unstable();
-    let mut seen = BTreeSet::new();
-    let nodes = abridged(nodes.iter().filter(|(_, node)| seen.insert(*node)).map(|(_, node)| ((*node).to_owned(), 1)));
-    t!(event_tasks_on, state, tasks, nodes)
+    }))
 }
 
 /// Collapses consecutive numbers into inclusive ranges.

@@ -4,15 +4,19 @@ use super::{CheckRow, Unit, Worst};
 use crate::engine::Duration;
 use crate::markup::{self, junit::Status};
 use crate::predicate::Operands;
+use crate::report::columns;
 use crate::report::html::check_verdict;
 use crate::report::summary::Summary;
 use crate::report::sweep::{json::verdict, number};
-use crate::report::text::{escaped, hanging_indent, rounded};
+use crate::report::text::{hanging_indent, rounded};
 use crate::scenario::run::control::{Control, SkipReason};
 use serde_json::{Value, json};
 
 /// The columns besides a check's result and name. Those that are empty in every row are left out.
 const COLUMNS: [&str; 6] = ["worst", "bound", "seed", "requests", "after fault", "detects outage"];
+
+/// The columns of a result and the gap after it.
+const RESULT_WIDTH: usize = 9;
 
 /// A line of the table: a check, or one of its parts.
 struct Line<'a> {
@@ -118,31 +122,29 @@ fn used_columns(lines: &[Line<'_>]) -> Vec<usize> {
     (0..COLUMNS.len()).filter(|column| lines.iter().any(|line| !line.cells[*column].is_empty())).collect()
 }
 
+fn text_row(result: &str, label: &str, cells: &[String], used: &[usize]) -> Vec<String> {
+    let mut row = vec![format!("{result:<RESULT_WIDTH$}{label}")];
+    row.extend(used.iter().map(|column| cells[*column].clone()));
+    row
+}
+
 impl Summary {
-    /// A blank line and the table; nothing if the scenario has no checks. Names come last, because they can be long.
+    /// A blank line and the table; nothing if the scenario has no checks.
     pub(in crate::report) fn checks_text(&self) -> String {
         let rows = self.check_rows();
         if rows.is_empty() {
             return String::new();
         }
         let lines: Vec<Line<'_>> = rows.iter().flat_map(CheckRow::lines).collect();
-        let width = |column: usize| {
-            lines.iter().map(|line| line.cells[column].chars().count()).fold(COLUMNS[column].len(), usize::max)
-        };
-        let columns: Vec<(usize, usize)> =
-            used_columns(&lines).into_iter().map(|column| (column, width(column))).collect();
-        let render = |result: &str, cells: &[String], label: &str| {
-            let cells: Vec<String> =
-                columns.iter().map(|&(column, width)| format!("  {:>width$}", cells[column])).collect();
-            format!("  {result:<7}{}  {}\n", cells.concat(), escaped(label).replace('\n', " "))
-        };
-        let mut out = format!("\n{}", render("result", &COLUMNS.map(str::to_owned), "check"));
+        let used = used_columns(&lines);
+        let mut table = vec![text_row("result", "check", &COLUMNS.map(str::to_owned), &used)];
         for line in &lines {
-            out += &match line.check {
-                Some(check) => render(check.result.label(), &line.cells, &line.label),
-                None => render("", &line.cells, &format!("  {}", line.label)),
-            };
+            table.push(match line.check {
+                Some(check) => text_row(check.result.label(), &line.label, &line.cells, &used),
+                None => text_row("", &format!("  {}", line.label), &line.cells, &used),
+            });
         }
+        let mut out = columns::table(&table, RESULT_WIDTH + 4);
         out.extend(self.missing_evidence().map(|note| hanging_indent("  ", &note)));
         out
     }

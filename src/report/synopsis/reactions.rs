@@ -1,6 +1,6 @@
 //! What Swarm did in a run, read from the trace: the changes of services, nodes, leaders and tasks.
 
-use super::{Event, brief, clipped, has_cause_between};
+use super::{Event, clipped, has_cause_between};
 use crate::engine::{Duration, Time};
 use crate::observe::events::TaskEvent;
 use crate::observe::words::mention;
@@ -106,9 +106,8 @@ pub(super) fn of_cluster(world: &World, log: &VerdictLog, causes: &[Time]) -> Ve
     grouped(changes, causes)
 }
 
-/// Restart loops, replacements that have started, and tasks that find no node.
-pub(super) fn of_tasks(world: &World, causes: &[Time]) -> Vec<Event> {
-    let loops = RestartLoops::of(world);
+/// Replacements that have started outside the restart `loops`, and tasks that find no node.
+pub(super) fn of_tasks(world: &World, loops: &RestartLoops, causes: &[Time]) -> Vec<Event> {
     let mut changes = Vec::new();
     let mut replacements = BTreeSet::new();
     let mut last_nodes = BTreeMap::new();
@@ -145,7 +144,5 @@ pub(super) fn of_tasks(world: &World, causes: &[Time]) -> Vec<Event> {
         }
     }
     changes.extend(pending.into_values());
-    let mut events = grouped(changes, causes);
-    events.extend(loops.loops.iter().map(|each| (each.from, each.text(brief(each.until)))));
-    events
+    grouped(changes, causes)
 }

@@ -29,6 +29,9 @@ pub(in crate::tui) struct SlideView {
     /// The step's sentence at a stop, and the scenario's description at the start. It is empty on the way, because the
     /// sentence is not true yet.
     pub caption: String,
+    /// What the terminal UI shows on the way instead: the start of the caption, marked as yet to come.
+    #[serde(skip)]
+    preview: Option<String>,
     /// The commands that have started.
     transcript: Vec<SlideCommand>,
 }
@@ -58,14 +61,24 @@ impl SlideView {
     fn at(slides: &[Slide], index: usize, about: Option<&str>, position: u64, locale: Locale) -> Self {
         let slide = &slides[index];
         let is_stop = position >= slide.position;
-        let mut view =
-            Self { number: index + 1, total: slides.len(), is_stop, caption: String::new(), transcript: Vec::new() };
+        let mut view = Self {
+            number: index + 1,
+            total: slides.len(),
+            is_stop,
+            caption: String::new(),
+            preview: None,
+            transcript: Vec::new(),
+        };
         if is_stop {
             view.caption = slide.caption.render(locale);
         } else if let Some(about) = about
             && index == 0
         {
             return Self { caption: about.to_owned(), ..view };
+        } else {
+            let caption = slide.caption.render(locale);
+            let sentence = caption.split_inclusive(". ").next().unwrap_or_default().trim_end();
+            view.preview = Some(t!(slide_preview, sentence).render(locale));
         }
         for command in slide.commands.iter().take_while(|command| command.started <= position) {
             let mut output = command.output(position, locale);
@@ -81,7 +94,8 @@ impl SlideView {
 
     /// The rows of the caption in a pane of this width.
     fn caption_rows(&self, width: u16) -> Vec<String> {
-        if self.caption.is_empty() { Vec::new() } else { wrap_line(&self.caption, width.saturating_sub(2).into()) }
+        let caption = self.preview.as_ref().unwrap_or(&self.caption);
+        if caption.is_empty() { Vec::new() } else { wrap_line(caption, width.saturating_sub(2).into()) }
     }
 
     /// The number of lines that are left out, and the rest of the transcript as the console lays it out.

@@ -189,3 +189,10 @@ fn the_starter_shuffles_ties_aims_its_faults_and_detects_an_outage() {
     assert!(report["fault_moments"].is_object());
     assert_eq!([&report["checks"][0]["detects_outage"], &report["checks"][1]["detects_outage"]], [true; 2]);
 }
+
+#[test]
+fn the_tables_fit_80_columns_with_the_names_first() {
+    let text = Sandbox::empty("check-table-width").ok("sweep lose-quorum --seeds 1..1", "");
+    assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+    assert!(text.contains("\n  passed   containers keep running"), "{text}");
+}

@@ -51,7 +51,7 @@ fn a_lost_task_is_logged_with_the_state_of_its_node_at_that_time() {
         let mut reasons: Vec<_> = lost.map(|line| line.cause.as_deref()).collect();
         reasons.dedup();
         assert_eq!(reasons, [Some(reason)], "{log:#?}");
-        assert!(log.iter().any(|line| line.text == "Assigned: web.1-2 on m1, w1"));
+        assert!(log.iter().any(|line| line.text == "Assigned: web.1 on m1, web.2 on w1"));
     }
 }
 

@@ -1,6 +1,7 @@
 //! Reports say what happened: the summary of a run, and the faults and the diagnosis of a failing seed.
 
 use crate::support::sandbox::Sandbox;
+use crate::support::terminal::Pty;
 use crate::support::{bundled_scenarios, root, snapshot_settings};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -295,4 +296,27 @@ fn a_failing_seed_comes_first_with_its_faults_and_the_diagnosis() {
     let report = sandbox.run("sweep s.toml --seeds 11..12 --set chaos.timing=events", "").stdout;
     assert_in_order(&report, &["first failing seed: 12", "FAILED", "s  kill w2", "why db:", "replay:", "random fault"]);
     assert!(!report.contains("more lines") && !report.contains("0      0"), "{report}");
+}
+
+#[test]
+fn a_crash_loop_is_one_row_that_does_not_hide_another_outage() {
+    let script = "image bad exits=1 after=1s; docker service create -q --name web --replicas 4 -p 80:80 nginx
+        load http://w1/ rate=2/s for=100s &
+        docker service update -d --image bad web";
+    let report = with_script("crash-loop", script, "").ok("run s.toml", "");
+    let rows = timed_rows(summary(&report));
+    let harm = Vec::from_iter(rows.iter().filter(|(_, row)| row.contains("until")).map(|(_, row)| row));
+    assert_eq!(harm, ["2 of 4 replicas of web keep crashing until the end; some requests fail"], "{report}");
+    let fault = "[[step]]\nat = '1m'\nrun = 'kill w1; wait 3s; boot w1'";
+    let report = with_script("crash-loop", script, fault).ok("run s.toml", "");
+    assert_in_order(summary(&report), &["crashing", "kill w1", "Clients: requests fail"]);
+}
+
+#[test]
+fn a_terminal_gets_the_log_wrapped_between_words() {
+    let script = format!("echo {}", "unbroken ".repeat(40));
+    let sandbox = with_script("wrapped", &script, "");
+    let program = Pty::start_in(&sandbox.0, &sandbox.0, &["run", "s.toml"]);
+    program.wait_for_text("fingerprint");
+    assert_eq!(program.text().matches("unbroken").count(), 80);
 }

@@ -106,3 +106,21 @@ fn a_log_that_ends_before_the_shown_entries_does_not_look_empty() {
     let entries = row(2).matches('(').count();
     assert!(row(5).contains(&format!(" {entries} ")) && !row(5).contains('('), "{}", stops[5].0);
 }
+
+#[test]
+fn a_step_is_announced_while_it_plays_and_its_error_wraps_between_words() {
+    let step =
+        "[[step]]\ncaption = 'Two managers fail. Commands fail too.'\nrun = 'kill m2 m3; wait 55s; docker node ls'";
+    let mut ui = own(step, (80, 24));
+    ui.press("esc pagedown");
+    ui.watch(1);
+    let screen = ui.screen();
+    assert!(screen.contains("Two managers fail.") && !screen.contains("Commands fail"), "{screen}");
+    for key in ["pagedown", "i"] {
+        ui.press(key);
+        let screen = ui.screen();
+        let words = Vec::from_iter(screen.split([' ', '│', '┃', '\n']).filter(|word| !word.is_empty())).join(" ");
+        let error = "does not have a leader. It's possible that too few managers are online. Make sure more than half";
+        assert!(words.contains(error), "{screen}");
+    }
+}

@@ -284,7 +284,7 @@ fn events_put_the_state_first_and_name_their_subject() {
     let mut lab = swarm();
     run(&mut lab, CREATE, 10);
     run(&mut lab, "on w1; docker swarm leave", 5);
-    shows(&mut lab, LARGE, &["Assigned: web.1-6", "w1 leaves the swarm"]);
+    shows(&mut lab, LARGE, &["Assigned: web.1 on m1", "w1 leaves the swarm"]);
 }
 
 #[test]

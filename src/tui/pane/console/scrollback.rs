@@ -90,7 +90,7 @@ impl Scrollback {
                 output.push_table(&table, first_line, usize::from(width));
             } else {
                 for (line, rows) in (first_line..).zip(block) {
-                    output.rows.extend(rows.iter().map(|row| Row {
+                    output.rows.extend(between_words(rows, width).iter().map(|row| Row {
                         text: row.trim_end().to_owned(),
                         line,
                         table: None,
@@ -129,6 +129,15 @@ impl Scrollback {
     pub fn rows_of(&self, line: usize) -> std::ops::Range<usize> {
         self.rows.partition_point(|row| row.line < line)..self.rows.partition_point(|row| row.line <= line)
     }
+}
+
+/// Moves the breaks of a hard-wrapped line to its spaces. Only a word that is wider than the pane stays split.
+fn between_words(rows: &[String], width: u16) -> Vec<String> {
+    if rows.len() == 1 {
+        return rows.to_vec();
+    }
+    let filled = crate::wrap::fill(rows.concat().trim_end(), width.into(), 0);
+    filled.iter().flat_map(|row| wrapped(row, width)).collect()
 }
 
 /// Hard-wraps text to `width` columns.
