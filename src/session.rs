@@ -65,6 +65,7 @@ pub use complete::Completions;
 pub(crate) use diagnosis::AssessmentCache;
 pub(crate) use directive::{Directive, Handover, Marker};
 pub(crate) use failures::{FailedCommand, Unavailable};
+pub(crate) use host::power::PROGRAMS as POWER_PROGRAMS;
 use interpreter::editor::EDITORS;
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
@@ -142,6 +143,8 @@ pub struct Session {
     firewalls: BTreeMap<HostId, host::firewall::Firewall>,
     /// The hosts that are off for a reboot, each with the timer that ends it.
     reboots: BTreeMap<HostId, ClientId>,
+    /// It continues a scratch copy, so its inputs do not lead to it from the start.
+    is_excerpt: bool,
     editing: interpreter::editor::Editing,
     restriction: Option<restriction::Restriction>,
     lesson_limits: lesson_limits::LessonLimits,
@@ -215,6 +218,7 @@ impl Session {
             announced: Vec::new(),
             firewalls: BTreeMap::new(),
             reboots: BTreeMap::new(),
+            is_excerpt: false,
             editing: Default::default(),
             restriction: None,
             lesson_limits: lesson_limits::LessonLimits::default(),

@@ -18,6 +18,8 @@ pub(crate) enum Subject {
     Latency(Option<Text>),
     /// The cause may lie anywhere on the path of a request.
     Swarm,
+    /// A host and a port at which `answer` is not "ok".
+    Port(Text, i64),
 }
 
 pub(super) fn subjects(tree: &Node, view: &dyn View) -> Vec<Subject> {
@@ -58,6 +60,23 @@ impl Search<'_> {
             },
             _ => self.add_mentioned(node),
         }
+        self.add_failing_ports(node);
+    }
+
+    /// It skips macros, whose variables have no value here.
+    fn add_failing_ports(&mut self, node: &Node) {
+        match &node.kind {
+            Kind::Macro { .. } => {}
+            Kind::Call(Function::Answer, args) => {
+                let values = [node, &args[0], &args[1]].map(|part| self.evaluator.value(part));
+                if let [Ok(Value::Text(answer)), Ok(Value::Text(host)), Ok(Value::Int(port))] = values
+                    && &*answer != "ok"
+                {
+                    self.add(Subject::Port(host, port));
+                }
+            }
+            _ => visit_children(node, &mut |child| self.add_failing_ports(child)),
+        }
     }
 
     /// Adds the first element for which `body` is `value`, then what the whole quantifier mentions.
@@ -65,6 +84,9 @@ impl Search<'_> {
         let element = self.evaluator.elements(list).into_iter().find(|element| {
             self.evaluator.locals.push(element.clone());
             let found = self.evaluator.bool(body) == Ok(value);
+            if found {
+                self.add_failing_ports(body);
+            }
             self.evaluator.locals.pop();
             found
         });

@@ -175,6 +175,14 @@ impl Session {
         if let AnyFault::Released(Fault::Boot(host)) = &fault {
             self.reboots.remove(host);
         }
+        // A rebooting host is off already, so a power cut only keeps it off.
+        if let AnyFault::Released(Fault::PowerCut(host)) = &fault
+            && self.reboots.remove(host).is_some()
+            && self.world.host(*host).daemon == DaemonState::Off
+        {
+            self.note_write(id);
+            return Ok(None);
+        }
         self.world.inject(fault, text)?;
         self.note_write(id);
         // Record the host on which the command was typed.

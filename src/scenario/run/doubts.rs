@@ -166,6 +166,9 @@ pub(crate) fn fault_without_traffic(disturbances: &[Disturbance], checked: Time,
     Some(Doubt { kind: WarningKind::FaultWithoutTraffic, at: fault.at, reason })
 }
 
+/// A fault comes a little after its step begins if the step first looks up its target.
+const LOOKUP_TIME: Duration = Duration::from_secs(1);
+
 /// Watches a condition that was awaited and held at once, for turning false afterwards.
 #[derive(Clone, Debug)]
 pub(crate) struct Relapse {
@@ -212,7 +215,7 @@ impl Relapse {
             "it held at {}, before `{}` had taken effect, and was false at {turned_false}",
             self.start, cause.command
         );
-        let is_near = (self.start - DETECTION_TIME..=self.start + jitter).contains(&cause.at);
+        let is_near = (self.start - DETECTION_TIME..self.start + jitter + LOOKUP_TIME).contains(&cause.at);
         (is_doubtful && is_near).then_some(Doubt { kind: WarningKind::HeldBeforeFault, at: self.start, reason })
     }
 }

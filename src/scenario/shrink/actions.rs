@@ -4,6 +4,7 @@ use crate::engine::Duration;
 use crate::net::LinkSpec;
 use crate::scenario::run::{Options, data_centre};
 use crate::scenario::{Plan, Step, chaos};
+use crate::session::POWER_PROGRAMS;
 use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState, variables};
 use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
@@ -182,6 +183,11 @@ fn link_recoveries(actions: &mut [Action], fault: usize, steps: &[Step], delayed
     actions[fault].requires = requires;
 }
 
+/// Whether a word, or a quoted command line, names a program that shuts its host down.
+fn powers_off(text: &str) -> bool {
+    text.split(' ').any(|word| POWER_PROGRAMS.contains(&word))
+}
+
 fn has_variables(command: &Command) -> bool {
     variables(&command.text).next().is_some()
 }
@@ -215,6 +221,8 @@ fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
         // The target of a lab command with a variable in it is known only at run time.
         ["boot" | "resume" | "heal" | "unblock" | "restore" | "disk" | "link" | "clock", ..] => Change::MayRepair,
         ["kill" | "stop" | "pause" | "partition" | "cut" | "block" | "crash" | "unhealthy", ..] => Change::Breaks,
+        ["ssh" | "sudo" | "systemctl", ..] if words.iter().any(|word| powers_off(word)) => Change::Breaks,
+        [program, ..] if powers_off(program) => Change::Breaks,
         _ => return Vec::new(),
     };
     vec![(change, Scope::new())]

@@ -3,6 +3,8 @@
 use super::Finding;
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
+use crate::net::HostId;
+use crate::observe::why::diagnosis::{Abort, Sandbox};
 use crate::observe::why::{Explanation, Fact};
 use crate::observe::{View, WorldView};
 use crate::predicate::{Condition, Subject};
@@ -21,6 +23,7 @@ const MAX_CONTAINERS: usize = 8;
 const REPORT_TIME: Duration = Duration::from_secs(2);
 /// The interval at which a replay looks for a failed request.
 const POLL: Duration = Duration::from_millis(100);
+const MAX_REQUEST_EVENTS: u64 = 100_000;
 const CONVERGING: &str = "cause_converging";
 /// The causes that only restate the failure.
 const SYMPTOMS: [&str; 3] = [CONVERGING, "cause_last_hop", "cause_task_not_running_yet"];
@@ -74,7 +77,23 @@ impl Diagnosis {
             let question = format!("why {name}");
             diagnosis.text += &format!("{containers}{}{moment}:\n{}", question.trim_end(), indented(&answer));
         }
+        if diagnosis.causes.iter().all(|id| NO_CAUSE.contains(id))
+            && let Some(request) = subjects.iter().find_map(|subject| Self::of_request(session, subject))
+        {
+            return request;
+        }
         diagnosis
+    }
+
+    /// Sends a request on a copy. A sound cluster may still not answer at the port that a check names.
+    fn of_request(session: &Session, subject: &Subject) -> Option<Self> {
+        let Subject::Port(host, port) = subject else { return None };
+        let command = format!("open http://{host}:{port}/");
+        let mut copy = session.unattended_copy(false);
+        let Err(Abort::Failed(_)) = copy.execute(HostId(0), &command, MAX_REQUEST_EVENTS) else { return None };
+        let answer = copy.diagnose("request").ok()?;
+        let text = format!("{command}; why request:\n{}", indented(&answer));
+        Some(Self { at: session.world().now(), text, causes: leading_causes(&answer) })
     }
 
     /// The id of the cause, if `why` has found one.
@@ -190,6 +209,7 @@ fn name_of(session: &Session, subject: &Subject) -> Option<String> {
     Some(match subject {
         Subject::Named(name) => name.clone(),
         Subject::Swarm | Subject::Latency(_) => String::new(),
+        Subject::Port(..) => return None,
         Subject::Leader => "leader".to_owned(),
         Subject::Requests(step) => format!("request {}", last_failure(session, step.as_deref())?.0),
     })

@@ -5,7 +5,7 @@ use crate::i18n::{Text, t};
 use crate::session::REBOOT_OUTAGE;
 use crate::session::shell::verb::LEADER;
 
-pub(in crate::session) const PROGRAMS: [&str; 4] = ["halt", "poweroff", "reboot", "shutdown"];
+pub(crate) const PROGRAMS: [&str; 4] = ["halt", "poweroff", "reboot", "shutdown"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Action {

@@ -28,6 +28,7 @@ impl Timeline {
     ) -> Result<(Self, TerminalId), ReplayError> {
         let script = Script { inputs: end.inputs.clone(), end: end.moment() };
         let mut session = origin.clone();
+        session.is_excerpt = true;
         // The first input opens the terminal, which then exists at every moment.
         script.step(&mut session)?;
         session.discard_output();

@@ -135,6 +135,13 @@ fn other_forms_of_each_mistake_are_reported() {
         (vec![step(1, stack), never("t.image == 'nginx'")], "unknown_name"),
         (vec![step(20, "image shop/web:1 cpu=900ms")], "unused_definition"),
         (vec![step(0, "image shop/wbe cpu=900ms")], "unused_definition"),
+        (
+            vec![
+                step(30, &format!("docker node ls; {KILL_ALL}")),
+                expect("from = '30s', eventually", "services['web'].live == 2"),
+            ],
+            "held_before_fault",
+        ),
         (vec![update, expect("from = '30s', eventually", "services['web'].live == 2")], "held_before_fault"),
         (
             vec![

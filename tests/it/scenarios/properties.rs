@@ -152,3 +152,27 @@ fn the_repair_of_a_scenario_also_repairs_its_shrunk_form() {
         sandbox.ok(&format!("run {shrunk}"), "");
     }
 }
+
+#[test]
+fn a_port_that_a_sound_cluster_does_not_open_is_explained() {
+    let sandbox = cases("host-mode");
+    for condition in ["answer('w1', 80) == 'ok'", "['m1', 'w1'].all(h, answer(h, 80) == 'ok')"] {
+        let scenario = format!(
+            "format = 1
+name = 'port'
+duration = '30s'
+cluster = {{ managers = 1, workers = 1 }}
+step = [{{ at = '0s', run = 'docker service create -d -p mode=host,published=80,target=80 nginx' }}]
+expect = [{{ at = '20s', check = {condition:?} }}]"
+        );
+        sandbox.write("port.toml", &scenario);
+        let report = sandbox.run("run --quiet port.toml", "").stdout;
+        assert!(report.contains("mode=host"), "{report}");
+    }
+}
+
+#[test]
+fn a_power_cut_during_a_reboot_keeps_the_host_off() {
+    let script = "ssh w1 sudo reboot; wait 10s; kill w1; wait 2m; docker node inspect -f '{{.Status.State}}' w1";
+    assert_eq!(cases("cut-reboot").ok("shell", script).trim(), "down");
+}
