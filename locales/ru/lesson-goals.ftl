@@ -66,6 +66,7 @@ lesson_trial_replicas = Работающих реплик `{ $name }` в кон�
 lesson_trial_unnoticed = `docker service ls` показывал больше: его счётчик отстаёт.
 lesson_trial_not_replaced = Политика перезапуска не разрешает заменить задачи.
 lesson_trial_task_unhealthy = { $names } (complete): остановка из-за health check, выход с кодом 0.
+lesson_trial_check_output = Вывод непройденного health check `{ $name }`: { $output }
 lesson_trial_task_exited = { $names } (complete): выход с кодом 0.
 lesson_trial_task_error = { $names } ({ $state }): { $error }.
 lesson_trial_other_data = Задача { $name } запустилась на { $node } с другими данными.

@@ -5,6 +5,7 @@ mod display;
 mod editor;
 mod end_of_input;
 mod lesson;
+mod past;
 mod save;
 mod terminal;
 
@@ -16,7 +17,7 @@ use crate::docker::{DETACH_KEYS, PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
 use crate::lesson::{LessonPresenter, OpenTrial};
 use crate::session::shell::{MAX_SHELL_BYTES, check_syntax, is_complete, steps};
-use crate::session::{EnterOutcome, Pace, Session, Stop, TerminalId, Timeline, TravelError, greeting};
+use crate::session::{EnterOutcome, Pace, Stop, TerminalId, Timeline, TravelError, greeting};
 use clock::Clock;
 use std::io::{BufRead, IsTerminal, Read};
 use std::path::Path;
@@ -403,27 +404,6 @@ impl<'a> ShellFrontend<'a> {
         }
     }
 
-    /// Asks the user whether to branch from the past. A script must use `fork` explicitly.
-    fn confirm_fork(&mut self) -> bool {
-        if !self.interactive {
-            return false;
-        }
-        let now = self.timeline.now();
-        let question = format!("You are viewing the past ({now}). Start a new branch from here? [y/N] ");
-        let answer = match &mut self.tty {
-            Some(tty) => match tty.read_answer(&question) {
-                PromptInput::Line(answer) => answer,
-                PromptInput::Interrupt { .. } | PromptInput::Detach | PromptInput::End => String::new(),
-            },
-            None => {
-                out!("{question}");
-                stdout::flush();
-                self.read_line().ok().flatten().unwrap_or_default()
-            }
-        };
-        matches!(answer.trim(), "y" | "Y" | "yes")
-    }
-
     /// Advances the simulation until the command finishes. Returns false if the session has ended.
     fn wait_for_command(&mut self) -> bool {
         let limit = Time::ZERO + limits::MAX_DURATION;
@@ -566,36 +546,5 @@ impl<'a> ShellFrontend<'a> {
                 PromptInput::End => Some(Err("end of input".into())),
             };
         }
-    }
-
-    /// Runs a read-only command in a copy of the past session.
-    fn run_in_past(&mut self, mut session: Session, terminal: TerminalId) {
-        let mut deadline = session.world().now() + COMMAND_LIMIT;
-        let mut has_failed_to_save = false;
-        loop {
-            let now = session.world().now();
-            let stop = session.run_terminal(terminal, now + Duration::from_secs(1));
-            self.show(&session.take_output(terminal));
-            has_failed_to_save |= !self.save(&session.take_exports(), &session.take_saves());
-            match stop {
-                Stop::Idle => break,
-                Stop::Wants => session.refuse_file_requests("commands cannot read input while you view the past"),
-                Stop::Broken(text) => {
-                    errln!("{text}");
-                    break;
-                }
-                Stop::Reached if self.interrupted() || now >= deadline => {
-                    session.interrupt(terminal);
-                    deadline = now + COMMAND_LIMIT;
-                }
-                Stop::Reached => {}
-            }
-        }
-        match &mut self.trial {
-            Some(trial) => trial.timeline.finish_aside(trial.terminal, &session, terminal),
-            None => self.timeline.finish_aside(self.terminal, &session, terminal),
-        }
-        self.autosave();
-        self.status = Some(if has_failed_to_save { 1 } else { session.terminal(terminal).status });
     }
 }

@@ -256,6 +256,8 @@ impl Lab {
     /// See [`Scheduling::rerun`].
     pub(crate) fn compare_policies(&mut self, side: usize, line: &str) -> Result<(), ShellError> {
         self.changed = true;
+        // Only the student's own lab can be run again from its start.
+        self.leave_trial();
         self.views.compare_policies(&self.timeline, side, line)
     }
 

@@ -41,7 +41,7 @@ test("failed trials come into view, and a click opens one", async ({ page }, inf
 
   const time = await page.locator(".timeline-clock").innerText();
   await click(page, "Open trial 5");
-  await shows(page, /kill w\d; wait 1m/);
+  await shows(page, /kill w\d; wait 5m/);
   await keepScreenshot(page, "open-trial");
   const slider = page.getByRole("slider");
   await slider.press("Home");
@@ -49,4 +49,8 @@ test("failed trials come into view, and a click opens one", async ({ page }, inf
   await click(page, "Back to your lab");
   await expect(first).toBeInViewport();
   await expect(page.locator(".timeline-clock")).toHaveText(time);
+
+  await click(page, "Open trial 5");
+  await click(page, "Compare");
+  await expect(panel(page)).toHaveAttribute("data-phase", "task");
 });

@@ -7,6 +7,7 @@ use crate::lesson::evaluation::StepView;
 use crate::lesson::own_swarm::OwnSwarms;
 use crate::observe::{Task, View, WorldView, live};
 use crate::session::{Session, TerminalId, Timeline, is_read_only_line};
+use crate::swarm::daemon::Container;
 use crate::swarm::orchestrator::WORST_CASE_LABEL;
 use std::collections::BTreeMap;
 
@@ -37,11 +38,7 @@ impl Failure {
 
     /// The [account](Self::account) without the commands.
     pub(in crate::lesson) fn facts(&self) -> Vec<Text> {
-        let (key, value) = WORST_CASE_LABEL;
         let mut facts = Vec::new();
-        if self.commands.contains(&format!("{key}={value}")) {
-            facts.push(t!(lesson_trial_race, label = key));
-        }
         let Some(copy) = &self.copy else { return facts };
         let commands = copy.done_since(self.origin.done()).iter();
         for command in commands.filter(|command| !command.succeeded() && command.words[0] == "docker") {
@@ -61,6 +58,10 @@ impl Failure {
             facts.extend(task_problems(&self.origin, copy, &service.name));
         }
         facts.extend(lost_data(&self.origin, copy));
+        let (key, value) = WORST_CASE_LABEL;
+        if self.commands.contains(&format!("{key}={value}")) {
+            facts.push(t!(lesson_trial_race, label = key));
+        }
         facts
     }
 
@@ -87,7 +88,26 @@ pub(in crate::lesson) fn task_problems(origin: &Session, now: &Session, service:
     let mut groups = Vec::from_iter(groups);
     // A task that is still wanted explains the final state.
     groups.sort_by_key(|(_, tasks)| tasks.iter().all(|task| &*task.desired == "shutdown"));
-    groups.into_iter().take(MAX_PROBLEMS).map(|((state, error), tasks)| describe(now, &tasks, state, error)).collect()
+    let problems =
+        groups.into_iter().take(MAX_PROBLEMS).map(|((state, error), tasks)| describe(now, &tasks, state, error));
+    problems.chain(failed_check(origin, now, service)).collect()
+}
+
+/// The output of the health check of the newest container that began to fail it after `origin`. A rollback may have removed
+/// the task that decided it.
+fn failed_check(origin: &Session, now: &Session, service: &str) -> Option<Text> {
+    let earlier = Vec::from_iter(failing_containers(origin, service).map(|container| container.id));
+    let new = failing_containers(now, service).filter(|container| !earlier.contains(&container.id));
+    let health = new.max_by_key(|container| container.created_at)?.health.as_ref()?;
+    let output = health.output_of(health.log().last()?).1.trim().lines().last()?;
+    Some(t!(lesson_trial_check_output, name = service, output))
+}
+
+/// Those whose last health check has failed.
+fn failing_containers<'a>(session: &'a Session, service: &'a str) -> impl Iterator<Item = &'a Container> {
+    let containers = session.world().hosts().iter().flat_map(|host| host.engine.containers.values());
+    let own = containers.filter(move |container| container.task().is_some_and(|task| &*task.service_name == service));
+    own.filter(|container| container.health.as_ref().is_some_and(|health| health.failing_streak() > 0))
 }
 
 /// Whether Swarm wants fewer tasks than a replicated service has replicas.

@@ -75,13 +75,13 @@ impl StepTrials {
         }
     }
 
-    /// Why the step is open, if it is.
+    /// Names the failed trials, or the error of a rejected file.
     pub(super) fn remark(&self, locale: Locale) -> Option<String> {
         let mut sentences = vec![self.summary().render(locale)];
         sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));
         let error = self.files.last().and_then(|file| file.error.as_deref());
         sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
-        (self.passed != Some(self.total)).then(|| sentences.join(" "))
+        (sentences.len() > 1 && self.passed != Some(self.total)).then(|| sentences.join(" "))
     }
 }
 

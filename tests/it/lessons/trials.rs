@@ -29,11 +29,11 @@ fn graded(sandbox: &Sandbox, arguments: &str) -> Value {
 #[ignore = "slow"]
 fn a_failed_trial_names_its_commands_and_the_tasks_that_suffered() {
     let weak = [
-        ("app-on-failure.yml", vec!["kill w1; wait 1m; boot w1", "0/3", "restart policy", "health check"]),
+        ("app-on-failure.yml", vec!["kill w1; wait 5m; boot w1", "0/3", "restart policy", "health check"]),
         ("db-on-failure.yml", vec!["stop $w", "shop_db.1 (complete)"]),
         ("one-per-node.yml", vec!["forces a race", "max replicas per node"]),
         ("path-as-password.yml", vec!["DB_PASSWORD_FILE"]),
-        ("wrong-health-port.yml", vec!["rolled back", "shop/app:2.0"]),
+        ("wrong-health-port.yml", vec!["rolled back", "shop/app:2.0", "curl: (7)"]),
     ];
     for (file, facts) in weak {
         let screen = deploy(&cases(file), file, "goal");
@@ -98,7 +98,7 @@ fn the_example_assignment_reports_the_deployed_file_and_each_trial() {
 #[test]
 #[ignore = "slow"]
 fn looking_at_a_trial_or_asking_for_a_withheld_solution_leaves_no_trace() {
-    let lines = "trial 4\ndocker service ls\nkill w1\nundo\nfork\nseek 0s\nwhy\nexit\nsolution\ntrial\n";
+    let lines = "trial 2\ntrial 4\ndocker service ls\nkill w1\nundo\nfork\nseek 0s\nwhy\nexit\nsolution\ntrial\n";
     let (looking, screen) = hand_in("looking", "rollback", "pause", lines);
     let (other, _) = hand_in("not-looking", "rollback", "pause", "");
     assert!(screen.lines().any(|line| line.contains("replicated") && line.contains("school/notes:2")), "{screen}");
@@ -115,6 +115,13 @@ fn a_service_that_only_an_earlier_file_had_does_not_count() {
     let grade = graded(&sandbox, "s1.rec");
     assert!(grade["state"] == "open" && grade["trials"][0]["passed"].is_null(), "{grade}");
     assert_eq!(grade["trials"][0]["files"][0]["name"], "-");
+}
+
+#[test]
+#[ignore = "slow"]
+fn why_traces_a_fault_of_a_trial_without_replaying_the_students_lab() {
+    let (_, screen) = hand_in("events", "node.hostname == w3", "", "trial 2\necho ====\nwhy notes_db.1 --events\n");
+    assert!(screen.split_once("====").unwrap().1.contains("kill w"), "{screen}");
 }
 
 /// The solution of lesson 21 with one key deleted, changed or added.
