@@ -331,11 +331,6 @@ pub trait View {
     fn latest(&self, _words: &str) -> Result<usize, String> {
         Err("no step of a lesson has begun".into())
     }
-    /// Like `latest`, for a command that has printed a text.
-    #[doc(hidden)]
-    fn latest_printing(&self, _words: &str, _text: &str) -> Result<usize, String> {
-        Err("no step of a lesson has begun".into())
-    }
     /// Runs commands on a copy of the cluster, and passes that copy to `read`.
     #[doc(hidden)]
     fn after(&self, _commands: &str, _read: &mut dyn FnMut(&dyn View)) -> Result<(), String> {

@@ -121,10 +121,10 @@ impl View for StepView<'_> {
         }))
     }
     fn latest(&self, words: &str) -> Result<usize, String> {
-        self.latest_printing(words, "")
-    }
-    fn latest_printing(&self, words: &str, text: &str) -> Result<usize, String> {
-        let printed = Some(text).filter(|text| !text.is_empty());
+        let (words, printed) = match words.split_once(" | grep ") {
+            Some((words, text)) => (words, Some(text)),
+            None => (words, None),
+        };
         let pattern = CommandPattern::parse(self.session, words)?;
         let mut records = self.session.done_since(self.commands_before).iter();
         Ok(records.rposition(|record| pattern.matches(record, printed, Some(true))).map_or(0, |index| index + 1))

@@ -66,7 +66,7 @@ impl Query {
             (Self::Json, [Any]) | (Self::Secret, [Text | Any]) => Ok(Text),
             (Self::Databases, [Text | Any]) => Ok(Type::List(Box::new(Text))),
             (Self::Listed, [Text | Any]) => Ok(Type::Bool),
-            (Self::Latest, [Text | Any] | [Text | Any, Text | Any]) => Ok(Type::Number),
+            (Self::Latest, [Text | Any]) => Ok(Type::Number),
             (Self::After, [Text | Any, value]) => Ok(value.clone()),
             _ => Err("invalid arguments for this function".into()),
         }
@@ -86,7 +86,6 @@ impl Query {
             }
             (Self::Listed, [Text(service)]) => Value::Bool(is_listed(view, service)?),
             (Self::Latest, [Text(command)]) => Value::Int(view.latest(command)? as i64),
-            (Self::Latest, [Text(command), Text(text)]) => Value::Int(view.latest_printing(command, text)? as i64),
             _ => return Err("an argument has the wrong type or value".into()),
         })
     }

@@ -248,7 +248,7 @@ pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
     doc(
         "latest",
         "latest(COMMAND)",
-        "the position of the last successful match among the step's commands, or 0; a second argument is a text that it must have printed",
+        "the position of the last successful match among the step's commands; 0 if there is none",
     ),
     doc(
         "listed",
