@@ -110,7 +110,9 @@ fn looking_at_a_trial_or_asking_for_a_withheld_solution_leaves_no_trace() {
 #[ignore = "slow"]
 fn a_service_that_only_an_earlier_file_had_does_not_count() {
     let web = "{ image: 'school/notes:1', ports: ['8080:3000'], deploy: { replicas: 3, update_config: { failure_action: rollback } } }";
-    let lines = format!("echo \"services: {{ web: {web} }}\" | docker stack deploy -c - notes\nwait 2m\n");
+    let lines = format!(
+        "echo \"services: {{ web: {web}, dbadmin: {{ image: nginx }} }}\" | docker stack deploy -c - notes\nwait 2m\n"
+    );
     let (sandbox, _) = hand_in("leftover", "rollback", "pause", &lines);
     let grade = graded(&sandbox, "s1.rec");
     assert!(grade["state"] == "open" && grade["trials"][0]["passed"].is_null(), "{grade}");
