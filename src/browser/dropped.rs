@@ -4,6 +4,7 @@
 //! missing. It thereby never opens a folder of dependencies.
 
 use crate::i18n::Locale;
+use crate::session::folder::git_config::CONFIG_FILE;
 use crate::session::folder::kinds::{self, Role};
 use crate::session::folder::pack::pack;
 use crate::session::folder::{
@@ -96,7 +97,7 @@ fn listed((name, size): (String, u64)) -> (String, Item) {
 
 /// The order in which things are read: ignore rules decide which folders are listed, and those decide which files are read.
 fn stage(path: &str) -> u8 {
-    if [IGNORE_FILE, REPOSITORY_IGNORE_FILE, ".git/", ".git/info/"].iter().any(|end| path.ends_with(end)) {
+    if [IGNORE_FILE, REPOSITORY_IGNORE_FILE, CONFIG_FILE, ".git/", ".git/info/"].iter().any(|end| path.ends_with(end)) {
         0
     } else if path.ends_with('/') {
         1

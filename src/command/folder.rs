@@ -6,7 +6,9 @@ use super::input::{escapes, read};
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::{Text, t};
 use crate::scenario::MAX_FILES;
-use crate::session::folder::{Budget, FOLDER_BYTES, IGNORE_FILE, IgnoreRules, Item, Listing, Root, Source, select};
+use crate::session::folder::{
+    Budget, FOLDER_BYTES, IGNORE_FILE, IgnoreRules, Item, Listing, Repository, Root, Source, select,
+};
 use std::fs::DirEntry;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -55,9 +57,7 @@ fn rules_above(path: &Path) -> (IgnoreRules, &Path) {
     }
     let top = folders[folders.len() - 1];
     let mut rules = IgnoreRules::default();
-    for content in git::excludes(top) {
-        rules.add("", &content);
-    }
+    rules.add_repository("", &git::repository(top));
     for folder in folders[1..].iter().rev() {
         let content = read_start(&folder.join(IGNORE_FILE), SCENARIO_FILE_BYTES);
         rules.add(&relative(top, folder), &content.unwrap_or_default());
@@ -95,9 +95,9 @@ impl Source for RealFolder {
         read_start(&self.0.join(path), limit)
     }
 
-    fn repository_excludes(&mut self, folder: &str) -> Vec<Vec<u8>> {
+    fn repository(&mut self, folder: &str) -> Option<Repository> {
         let top = self.0.join(folder);
-        if top.join(".git").exists() { git::excludes(&top) } else { Vec::new() }
+        top.join(".git").exists().then(|| git::repository(&top))
     }
 
     #[cfg(unix)]

@@ -4,13 +4,14 @@
 //! supplies a [`Source`], so nothing here does I/O. See docs/reference/lab-hosts.md.
 
 pub(crate) mod confidential;
+pub(crate) mod git_config;
 mod ignore;
 pub(crate) mod kinds;
 pub(super) mod manifest;
 pub(crate) mod pack;
 mod select;
 
-pub(crate) use ignore::{IGNORE_FILE, IgnoreRules, REPOSITORY_IGNORE_FILE};
+pub(crate) use ignore::{IGNORE_FILE, IgnoreRules, REPOSITORY_IGNORE_FILE, Repository};
 pub(crate) use manifest::Manifest;
 pub(crate) use select::select;
 
@@ -33,9 +34,16 @@ pub(crate) trait Source {
     /// The first `limit` bytes of a regular file. `None` if there is no such file, or it cannot be read.
     fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>>;
 
-    /// The ignore files besides `.gitignore` that apply if `folder` is the top of a repository. Later ones take precedence.
-    fn repository_excludes(&mut self, folder: &str) -> Vec<Vec<u8>> {
-        Vec::from_iter(self.read(&format!("{folder}{REPOSITORY_IGNORE_FILE}"), SCENARIO_FILE_BYTES))
+    /// The settings of the repository whose top is `folder`, if there is one.
+    fn repository(&mut self, folder: &str) -> Option<Repository> {
+        let exclude = self.read(&format!("{folder}{REPOSITORY_IGNORE_FILE}"), SCENARIO_FILE_BYTES);
+        let config = self.read(&format!("{folder}{}", git_config::CONFIG_FILE), SCENARIO_FILE_BYTES);
+        if exclude.is_none() && config.is_none() {
+            return None;
+        }
+        let variables = git_config::parse(&kinds::decode(&config.unwrap_or_default()));
+        let ignores_case = variables.iter().rev().find_map(git_config::Variable::as_ignore_case);
+        Some(Repository { excludes: Vec::from_iter(exclude), ignores_case })
     }
 
     /// Whether a file is known to lack the execute permission. Neither Windows nor a browser can tell.

@@ -25,7 +25,8 @@ function project() {
   cpSync(inRepository("examples/library"), folder, { recursive: true });
   const files: Record<string, string | Buffer> = {
     ".gitignore": ".env*\n",
-    ".git/info/exclude": "diary.txt\n",
+    ".git/info/exclude": "Diary.TXT\n",
+    ".git/config": "[core]\n\tignorecase = true\n[remote]\n\turl = DUMMY_remote\n",
     "diary.txt": "DUMMY_excluded",
     "deploy.sh": ". ./.env\n",
     ".env": "A=DUMMY_needed\n",

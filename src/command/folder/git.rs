@@ -1,4 +1,4 @@
-//! Finds the ignore files that Git reads besides `.gitignore`. It does not run Git, which may not be installed.
+//! Finds what decides, besides `.gitignore`, which files Git ignores. It does not run Git, which may not be installed.
 //!
 //! Source: gitignore(5), git-config(1) and gitrepository-layout(5).
 
@@ -6,6 +6,7 @@ use super::read_start;
 use crate::command::input::real_path;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::session::folder::kinds::decode;
+use crate::session::folder::{Repository, git_config};
 use etcetera::BaseStrategy as _;
 use gix_ignore::glob::wildmatch;
 use gix_ignore::glob::wildmatch::Mode;
@@ -15,8 +16,8 @@ use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 /// Maximum number of configuration files that are read, since they may include each other.
 const MAX_FILES: usize = 100;
 
-/// The contents of the ignore files of the working tree at `top`. Later ones take precedence.
-pub(super) fn excludes(top: &Path) -> Vec<Vec<u8>> {
+/// The settings of the working tree at `top`.
+pub(super) fn repository(top: &Path) -> Repository {
     let git_dir = git_dir(top);
     let common_dir = git_dir.join(text_of(&git_dir.join("commondir")).trim());
     let user_dir = etcetera::base_strategy::Xdg::new().ok().map(|user| user.config_dir().join("git"));
@@ -30,12 +31,13 @@ pub(super) fn excludes(top: &Path) -> Vec<Vec<u8>> {
     }
     files.extend([common_dir.join("config"), git_dir.join("config.worktree")]);
     let excludes = Vec::from_iter(user_dir.map(|dir| dir.join("ignore")));
-    let mut config = Config { git_dir, excludes, files_read: 0 };
+    let mut config = Config { git_dir, excludes, ignores_case: None, files_read: 0 };
     for file in files {
         config.read(&file, true);
     }
     config.excludes.push(common_dir.join("info/exclude"));
-    config.excludes.iter().filter_map(|file| read_start(&top.join(file), SCENARIO_FILE_BYTES)).collect()
+    let excludes = config.excludes.iter().filter_map(|file| read_start(&top.join(file), SCENARIO_FILE_BYTES));
+    Repository { excludes: excludes.collect(), ignores_case: config.ignores_case }
 }
 
 /// In a linked worktree or a submodule, `.git` is a file that names the folder.
@@ -53,6 +55,7 @@ struct Config {
     git_dir: PathBuf,
     /// The value of `core.excludesFile`, and those that replace it under a condition that is not evaluated.
     excludes: Vec<PathBuf>,
+    ignores_case: Option<bool>,
     files_read: usize,
 }
 
@@ -64,16 +67,15 @@ impl Config {
             return;
         }
         let folder = file.parent().unwrap_or(file);
-        let text = text_of(file).replace("\r\n", "\n").replace("\\\n", "");
-        let mut header = "";
-        for mut line in text.lines().map(str::trim) {
-            if let Some(rest) = line.strip_prefix('[') {
-                (header, line) = rest.split_once("\"]").or(rest.split_once(']')).unwrap_or_default();
+        for variable in git_config::parse(&text_of(file)) {
+            if let Some(ignores_case) = variable.as_ignore_case()
+                && (is_certain || ignores_case)
+            {
+                self.ignores_case = Some(ignores_case);
             }
-            let Some((key, value)) = line.split_once('=') else { continue };
-            let (section, subsection) = header.split_once('"').unwrap_or((header, ""));
-            let path = real_path(unquote(value));
-            match format!("{}.{}", section.trim(), key.trim()).to_lowercase().as_str() {
+            let subsection = &variable.subsection;
+            let path = real_path(&variable.value);
+            match variable.name.as_str() {
                 "core.excludesfile" if subsection.is_empty() => {
                     if is_certain {
                         self.excludes.clear();
@@ -110,20 +112,4 @@ impl Config {
         let [pattern, git_dir] = [&pattern, &self.git_dir].map(|it| it.to_string_lossy().replace(MAIN_SEPARATOR, "/"));
         Some(wildmatch(pattern.as_str().into(), git_dir.as_str().into(), mode))
     }
-}
-
-/// A value without its quotes, backslashes and comment.
-fn unquote(written: &str) -> String {
-    let mut value = String::new();
-    let mut is_quoted = false;
-    let mut letters = written.chars();
-    while let Some(letter) = letters.next() {
-        match letter {
-            '"' => is_quoted = !is_quoted,
-            '\\' => value.extend(letters.next()),
-            '#' | ';' if !is_quoted => break,
-            _ => value.push(letter),
-        }
-    }
-    value.trim().to_owned()
 }

@@ -157,8 +157,10 @@ impl Selector<'_> {
             return Err(Outcome::Dependencies);
         }
         if self.privacy(folder).is_none() {
-            let own = self.source.read(&format!("{folder}{IGNORE_FILE}"), SCENARIO_FILE_BYTES);
-            for content in self.source.repository_excludes(folder).into_iter().chain(own) {
+            if let Some(repository) = self.source.repository(folder) {
+                self.rules.add_repository(folder, &repository);
+            }
+            if let Some(content) = self.source.read(&format!("{folder}{IGNORE_FILE}"), SCENARIO_FILE_BYTES) {
                 self.rules.add(folder, &content);
             }
         }

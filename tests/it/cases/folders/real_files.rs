@@ -54,6 +54,32 @@ fn the_excludes_file_is_found_as_git_finds_it() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn patterns_ignore_case_if_the_repository_does() {
+    let on = "[core]\n\tignorecase = true\n";
+    let cases: [(&[(&str, &str)], &str); 8] = [
+        (&[(".git/config", on)], "c"),
+        (&[("app/.git/config", "[Core] IgnoreCase # as if = true\r\n")], "c"),
+        (&[(".gitconfig", "[core]\nignoreCase = 1\n")], "c"),
+        (&[(".gitconfig", on), (".git/config", "[core]\nignorecase = \"Off\"\n")], "a b c"),
+        (&[(".git/config", "[core \"other\"]\nignorecase = true\n")], "a b c"),
+        (&[(".git/config", "[core]\n; ignorecase = true\n")], "a b c"),
+        (&[("app/sub/.git/config", on)], "a c"),
+        (&[(".git/config", on), ("app/sub/.git/config", "")], "b c"),
+    ];
+    let files =
+        [("a", "DUMMY_a"), ("sub/B", "DUMMY_b"), ("c", "DUMMY_c"), (".gitignore", "A"), ("sub/.gitignore", "b")];
+    for (number, (settings, expected)) in cases.into_iter().enumerate() {
+        let sandbox = project(&format!("ignore-case-{number}"), &files);
+        for (path, text) in settings {
+            sandbox.write(path, text);
+        }
+        share(&sandbox, "");
+        assert_dummies(&sandbox, "lab.rec", expected);
+    }
+}
+
+#[test]
 fn a_copied_scenario_keeps_confidential_files_private() {
     let scenario = "format = 1\nname = 't'\nduration = '1m'\ncluster = { managers = 1 }\nfiles = { app = '.' }\n";
     let files = [("t.toml", scenario), ("id_rsa", &key("a")), ("notes.md", "a"), ("../.gitignore", "notes.md")];
