@@ -28,6 +28,10 @@ impl LinkSpec {
     pub fn mtu(&self) -> u16 {
         if self.mtu == 0 { DEFAULT_MTU } else { self.mtu }
     }
+
+    pub(crate) fn loses_everything(&self) -> bool {
+        u64::from(self.loss_per_million) >= MILLION
+    }
 }
 
 /// The Ethernet MTU.

@@ -118,6 +118,8 @@ pub(crate) struct Rules {
     pub traefik_watches_containers: bool,
     /// Lab commands take `leader`, command substitutions and a partition of one group. Hosts have `reboot` and its relatives.
     pub faults_have_plain_names: bool,
+    /// Managers do not count towards each other's quorum if their link loses every packet.
+    pub total_loss_disconnects: bool,
 }
 
 impl Default for Rules {
@@ -181,6 +183,7 @@ impl Rules {
         files_include_secrets: true,
         traefik_watches_containers: true,
         faults_have_plain_names: true,
+        total_loss_disconnects: true,
     };
 
     const MODEL_1_8: Self = Self {
@@ -192,6 +195,7 @@ impl Rules {
         files_include_secrets: false,
         traefik_watches_containers: false,
         faults_have_plain_names: false,
+        total_loss_disconnects: false,
         ..Self::CURRENT
     };
 

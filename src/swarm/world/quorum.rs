@@ -156,7 +156,12 @@ impl World {
     /// Whether Raft messages pass in both directions.
     pub(crate) fn raft_connected(&self, a: HostId, b: HostId) -> bool {
         let passes = |from, to| self.env.net.passable(from, to, self.env.swarm_port(to));
-        a == b || (passes(a, b) && passes(b, a))
+        a == b || (passes(a, b) && passes(b, a) && !self.has_dead_link(a, b))
+    }
+
+    /// Whether packet loss separates two hosts as a cut would.
+    pub(crate) fn has_dead_link(&self, a: HostId, b: HostId) -> bool {
+        self.env.rules.total_loss_disconnects && self.env.net.link(a, b).loses_everything()
     }
 
     pub(crate) fn quorum(&self) -> Quorum {

@@ -64,6 +64,17 @@ fn remarks(sandbox: &Sandbox, arguments: &str) -> String {
 }
 
 #[test]
+fn a_link_that_loses_every_packet_breaks_the_quorum_of_two_managers() {
+    let sandbox = Sandbox::empty("properties-total-loss");
+    for (loss, status) in [("1%", 0), ("100%", 1)] {
+        let head = "format = 1\nname = 'x'\nduration = '1m'\ncluster = { managers = 2 }\n";
+        let step = format!("step = [{{ at = '10s', run = 'link m1 m2 loss={loss}' }}]\n");
+        sandbox.write("x.toml", &format!("{head}{step}expect = [{{ always = 'raft.quorum' }}]\n"));
+        assert_eq!(sandbox.run("run x.toml", "").status, Some(status), "{loss}");
+    }
+}
+
+#[test]
 fn a_second_container_breaks_an_upper_bound_on_live() {
     let sandbox = cases("live");
     sandbox.edit("one-writer.toml", "always", "from = '30s'\nalways");

@@ -42,6 +42,14 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
     flapping.take(MAX_LINKS).chain(cut.take(MAX_LINKS)).chain(poor.take(MAX_LINKS)).collect()
 }
 
+/// The link between two hosts loses every packet.
+pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
+    if from.id == to.id || !cx.world.has_dead_link(from.id, to.id) {
+        return None;
+    }
+    Some(poor_link(cx, from, to, cx.world.env.net.link(from.id, to.id)).rated(Severity::Error))
+}
+
 pub(super) fn delays_heartbeats(link: LinkSpec) -> bool {
     link.loss_per_million >= HIGH_LOSS || link.latency >= HIGH_LATENCY
 }
