@@ -61,8 +61,7 @@ pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<Stri
 }
 
 fn probe_output(container: &Container) -> Option<String> {
-    let health = container.health.as_ref()?;
-    let (_, output) = health.output_of(health.log().last().filter(|probe| !probe.good)?);
+    let output = container.health.as_ref()?.failure_output()?;
     output.lines().rfind(|line| !line.trim().is_empty() && !line.starts_with(NOTICE)).map(str::to_owned)
 }
 

@@ -99,7 +99,7 @@ fn failed_check(origin: &Session, now: &Session, service: &str) -> Option<Text> 
     let earlier = Vec::from_iter(failing_containers(origin, service).map(|container| container.id));
     let new = failing_containers(now, service).filter(|container| !earlier.contains(&container.id));
     let health = new.max_by_key(|container| container.created_at)?.health.as_ref()?;
-    let output = health.output_of(health.log().last()?).1.trim().lines().last()?;
+    let output = health.failure_output()?.lines().last()?;
     Some(t!(lesson_trial_check_output, name = service, output))
 }
 
@@ -123,7 +123,7 @@ fn has_failed_health_check(session: &Session, task: &Task) -> bool {
     let mut containers = session.world().hosts().iter().flat_map(|host| host.engine.containers.values());
     let container = containers.find(|container| container.task().is_some_and(|own| own.id.text() == *task.id));
     let health = container.and_then(|container| container.health.as_ref());
-    health.is_some_and(|health| health.failing_streak() >= health.check().retries)
+    health.is_some_and(|health| health.has_used_up_retries())
 }
 
 fn describe(session: &Session, tasks: &[&Task], state: &str, error: &str) -> Text {

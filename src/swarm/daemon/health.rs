@@ -244,6 +244,17 @@ impl Health {
         self.run_of(probe).unwrap_or((i32::from(!probe.good), ""))
     }
 
+    /// The output of the latest probe, if that failed.
+    pub(crate) fn failure_output(&self) -> Option<&str> {
+        let probe = self.log().last().filter(|probe| !probe.good)?;
+        Some(self.output_of(probe).1.trim())
+    }
+
+    /// Whether enough probes have failed in a row. A container that merely stops is also marked unhealthy.
+    pub(crate) fn has_used_up_retries(&self) -> bool {
+        self.failing_streak() >= self.check().retries
+    }
+
     /// Whether probing is active.
     pub fn is_watched(&self) -> bool {
         self.next.is_some()

@@ -4,7 +4,7 @@ use super::context::Context;
 use super::failure::{self, Failure, Rule};
 use super::finding::{Finding, between, shortened, some_of};
 use super::{dependency, names, ports, stack};
-use crate::engine::Duration;
+use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::reach::readable;
 use crate::observe::words::docker_name_of;
@@ -112,8 +112,7 @@ fn out_of_memory(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 
 /// The output of a container's last health check, if it failed.
 fn probe_output(container: &Container) -> Option<&str> {
-    let health = container.health.as_ref()?;
-    Some(health.output_of(health.log().last().filter(|probe| !probe.good)?).1.trim())
+    container.health.as_ref()?.failure_output()
 }
 
 /// Adds a container's health check and its last output.
@@ -132,13 +131,27 @@ pub(super) fn absent_callee<'a>(cx: &Context<'a>, container: &Container) -> Opti
     if !is_server_error && !health.log().last()?.timed_out {
         return None;
     }
-    let last_check = container.started_at? + failure::lifetime(container)? - health.check().interval;
+    let ended = ended_at(container)?;
+    let last_check = ended - health.check().interval;
     let hosts = Vec::from_iter(container.behaviour.calls.iter().map(|url| Url::parse(url).host));
     let caller =
         cx.services().find(|service| container.task().is_some_and(|task| task.service_name == *service.name()))?;
     let mut callees =
         cx.services().filter(|service| hosts.iter().any(|host| names::is_visible(cx, caller, service, host)));
-    callees.find(|service| cx.running(service).iter().all(|(_, other)| other.started_at > Some(last_check)))
+    callees.find(|service| !ran_throughout(cx, service, last_check, ended))
+}
+
+/// Whether one container of a service ran for a whole period. It may have been replaced since.
+fn ran_throughout(cx: &Context<'_>, service: &Service, from: Time, until: Time) -> bool {
+    let running = cx.running(service).into_iter().map(|(_, container)| container);
+    let all = cx.hosts().flat_map(|host| host.engine.containers.values());
+    let own = all.filter(|container| container.task().is_some_and(|task| task.service_name == *service.name()));
+    let ended_later = own.filter(|container| ended_at(container) >= Some(until));
+    running.chain(ended_later).any(|container| container.started_at.is_some_and(|started| started <= from))
+}
+
+fn ended_at(container: &Container) -> Option<Time> {
+    Some(container.started_at? + failure::lifetime(container)?)
 }
 
 fn unhealthy_without_callee(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

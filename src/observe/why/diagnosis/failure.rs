@@ -195,9 +195,10 @@ pub(super) fn was_stopped_from_outside(cx: &Context<'_>, container: &Container) 
 }
 
 pub(super) fn is_unhealthy(container: &Container) -> bool {
-    container.health.as_ref().is_some_and(|health| {
-        health.status() == HealthStatus::Unhealthy && health.failing_streak() >= health.check().retries
-    })
+    container
+        .health
+        .as_ref()
+        .is_some_and(|health| health.status() == HealthStatus::Unhealthy && health.has_used_up_retries())
 }
 
 fn was_unhealthy(cx: &Context<'_>, task: &Task) -> bool {
