@@ -15,7 +15,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.all && 240 || 90 }}
     env:
       CHROMIUM: google-chrome
       RUSTUP_TOOLCHAIN: stable
