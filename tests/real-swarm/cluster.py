@@ -19,7 +19,7 @@ SOCKET = "/run/node/docker.sock"
 CLIENT_ADDRESS = "10.90.0.100"
 PROGRAMS = (
     "dockerd docker docker-init docker-proxy containerd containerd-shim-runc-v2 runc "
-    "busybox nft iptables ip curl unshare nsenter setpriv"
+    "busybox nft iptables ip curl dnsmasq unshare nsenter setpriv"
 ).split()
 # Runs a program that the kernel ends if the recorder is killed.
 TIED = ["setpriv", "--pdeathsig", "KILL"]
@@ -90,6 +90,12 @@ class Host:
         link = f"addr add {address(self.name)}/24 dev eth0\nlink set eth0 up\n"
         self.cluster.run([*self.enter(), "ip", "-batch", "-"], link)
         self.apply_firewall()
+        self.start_dns_server()
+
+    def start_dns_server(self) -> None:
+        """Answers NXDOMAIN to what the daemon forwards. Otherwise, look-ups of a service without tasks time out."""
+        options = "--conf-file=/dev/null --pid-file= --no-resolv --no-hosts --address=/#/ --bind-interfaces"
+        self.cluster.run([*self.enter(), "dnsmasq", *options.split(), f"--listen-address={address(self.name)}"])
 
     def log(self) -> Path:
         return self.cluster.root / f"{self.name}.log"
