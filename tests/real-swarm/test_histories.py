@@ -1,12 +1,13 @@
 """Tests the recorded service histories, and their comparison."""
 
 import copy
+import re
 import unittest
 
-from histories import Outcome, history_of, recorded_pairs, scenario, simulate
+from histories import FOLDER, Outcome, history_of, recorded_pairs, scenario, simulate
 from judge import SEEDS
 from simulator import SimulatorError
-from test_tools import BINARY
+from test_tools import BINARY, HERE
 
 PAIRS = {first["name"]: (first, second) for first, second in recorded_pairs()}
 # See "Known differences" in docs/fidelity.md.
@@ -48,3 +49,14 @@ class Histories(unittest.TestCase):
         self.assertEqual((outcome.replicas, outcome.exit_codes[0]), ("unknown", 1))
         timeline["steps"][0]["run"] = "sleep 1000"
         self.assertRaises(SimulatorError, simulate, BINARY, timeline, 1)
+
+    def test_the_manual_has_the_figures_of_the_report(self):
+        report = (FOLDER / "report.txt").read_text().replace(".0 ", " ")
+        rows = re.findall(r"(\S+) of (\d+) outcomes agree \((\d+ %)\); (\S+) .* \((\d+ %)\)", report)
+        manual = (HERE.parents[1] / "docs/fidelity.md").read_text()
+        readme = (HERE.parents[1] / "README.md").read_text()
+        self.assertEqual(len(rows), 2)
+        for outcomes, total, outcome_share, tasks, task_share in rows:
+            self.assertIn(f"{outcomes} of {total} ({outcome_share})", manual)
+            self.assertIn(f"{tasks} of {total} ({task_share})", manual)
+            self.assertIn(outcome_share, readme)

@@ -2,6 +2,7 @@
 //!
 //! Set `SWARMLAB_UPDATE_DOCS=1` to rewrite the references and the pictures.
 
+mod animation;
 mod examples;
 #[cfg(unix)]
 mod hints;
