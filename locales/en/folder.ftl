@@ -2,6 +2,7 @@ folder_left_out = left out of { $folder }: { $files }
 folder_stand_ins = large or binary files in { $folder } are replaced by one-line stand-ins: { $files }
 folder_needed = the project reads these ignored or private files in { $folder }, so the lab and its recordings contain them: { $files }
 folder_withheld = ignored or private files in { $folder } stay out of recordings unless the lab reads them: { $files }
+folder_already_recorded = these files in { $folder } were imported before they became ignored or private, so the recordings of this lab still contain their earlier content: { $files }
 folder_more = { $files } and { $count } more
 folder_hint = { $path } was left out of the lab ({ $reason }); to include it in the lab and its recordings, type `{ $command }`
 folder_unread_hint = { $path } was left out of the lab ({ $reason }), because the recorded session did not read it; to include it, type `{ $command }`, and then repeat any build or copy of it

@@ -44,6 +44,8 @@ pub(super) struct Imports {
     origins: BTreeMap<String, String>,
     /// The members of each folder as they were last imported, whatever the lab has done to them since.
     imported: Arc<BTreeMap<String, BTreeMap<String, File>>>,
+    /// The absolute paths of the members that any import has stored without withholding them.
+    recorded: Arc<BTreeSet<String>>,
 }
 
 /// Where a withheld file came from.
@@ -134,6 +136,9 @@ impl Imports {
                 imported.remove(member.path);
             } else if !["", "/", MANIFEST_FILE].contains(&member.path) {
                 imported.insert(member.path.to_owned(), file.clone());
+                if member.withheld.is_none() {
+                    Arc::make_mut(&mut self.recorded).insert(dir_prefix(folder) + member.path);
+                }
             }
         }
     }
@@ -239,6 +244,19 @@ impl Session {
         left.retain(|name| disk.file(&format!("{path}/{name}")).is_some());
         let files = name_list(&left, NAMED_PATHS)?;
         Some(t!(folder_put_merged, folder = printable(path), files))
+    }
+
+    /// Names the private files of a packed folder that an earlier import at `path` has recorded as ordinary ones.
+    pub(super) fn already_recorded_note(&self, path: &str, packed: &[u8]) -> Option<Text> {
+        let mut names = Vec::new();
+        for member in unpack(packed)? {
+            let is_private = member.withheld.is_some_and(|withheld| withheld.reason.is_private());
+            if is_private && self.imports.recorded.contains(&(dir_prefix(path) + member.path)) {
+                names.push(member.path.to_owned());
+            }
+        }
+        let files = name_list(&names, NAMED_FILES)?;
+        Some(t!(folder_already_recorded, folder = printable(path), files))
     }
 
     /// Stores the file or the packed folder of the latest input on some hosts.

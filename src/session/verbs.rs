@@ -24,6 +24,17 @@ use std::sync::Arc;
 const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
 
 impl Session {
+    /// The command line that repairs those links of the selected hosts that lose every packet, if there are any.
+    fn repair_of_dead_links(&self, is_selected: impl Fn(&HostId) -> bool) -> Option<String> {
+        let mut commands = Vec::new();
+        for (a, b, _) in self.world.env.net.own_links() {
+            if a < b && (is_selected(&a) || is_selected(&b)) && self.world.has_dead_link(a, b) {
+                commands.push(format!("link {} {} loss=0%", self.world.host(a).name, self.world.host(b).name));
+            }
+        }
+        (!commands.is_empty()).then(|| commands.join("; "))
+    }
+
     /// Runs a lab command whose variables have been expanded.
     pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
         let named = self.name_hosts(id, text);
@@ -264,7 +275,9 @@ impl Session {
                 let named = self.hosts(hosts)?;
                 let is_selected = |host: &HostId| named.is_empty() || named.contains(host);
                 if !self.world.env.net.cuts().iter().any(|(from, to)| is_selected(from) || is_selected(to)) {
-                    let message = if hosts.is_empty() {
+                    let message = if let Some(command) = self.repair_of_dead_links(is_selected) {
+                        t!(verb_heal_keeps_loss, command).line()
+                    } else if hosts.is_empty() {
                         t!(verb_nothing_to_heal).line()
                     } else {
                         t!(verb_nothing_to_heal_for, hosts = hosts.join(", ")).line()
@@ -431,6 +444,9 @@ impl Session {
                 let host = terminal.host;
                 let path = self.path_at(id, &path);
                 if let Some(note) = self.merge_note(host, &path, &content) {
+                    self.terminals[id.0].announce(note);
+                }
+                if let Some(note) = self.already_recorded_note(&path, &content) {
                     self.terminals[id.0].announce(note);
                 }
                 self.keep_file(&[host], &path, &content);

@@ -5,12 +5,13 @@
 use super::read_start;
 use crate::command::input::real_path;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
+use crate::session::folder::git_config::Variable;
 use crate::session::folder::kinds::decode;
 use crate::session::folder::{Repository, git_config};
 use etcetera::BaseStrategy as _;
 use gix_ignore::glob::wildmatch;
 use gix_ignore::glob::wildmatch::Mode;
-use std::env::var_os;
+use std::env::{var, var_os};
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 /// Maximum number of configuration files that are read, since they may include each other.
@@ -35,9 +36,24 @@ pub(super) fn repository(top: &Path) -> Repository {
     for file in files {
         config.read(&file, true);
     }
+    config.apply(environment_variables(), top, true);
     config.excludes.push(common_dir.join("info/exclude"));
     let excludes = config.excludes.iter().filter_map(|file| read_start(&top.join(file), SCENARIO_FILE_BYTES));
     Repository { excludes: excludes.collect(), ignores_case: config.ignores_case }
+}
+
+/// The settings that `GIT_CONFIG_COUNT` counts. They override those of every file.
+fn environment_variables() -> Vec<Variable> {
+    let count = var("GIT_CONFIG_COUNT").ok().and_then(|count| count.parse().ok()).unwrap_or(0);
+    (0..count).map_while(environment_variable).collect()
+}
+
+fn environment_variable(index: usize) -> Option<Variable> {
+    let full_name = var(format!("GIT_CONFIG_KEY_{index}")).ok()?;
+    let value = var(format!("GIT_CONFIG_VALUE_{index}")).ok()?;
+    let (section, rest) = full_name.split_once('.')?;
+    let (subsection, key) = rest.rsplit_once('.').unwrap_or(("", rest));
+    Some(Variable { name: format!("{section}.{key}").to_lowercase(), subsection: subsection.to_owned(), value })
 }
 
 /// In a linked worktree or a submodule, `.git` is a file that names the folder.
@@ -66,8 +82,12 @@ impl Config {
         if self.files_read > MAX_FILES {
             return;
         }
-        let folder = file.parent().unwrap_or(file);
-        for variable in git_config::parse(&text_of(file)) {
+        self.apply(git_config::parse(&text_of(file)), file.parent().unwrap_or(file), is_certain);
+    }
+
+    /// Included files are relative to `folder`.
+    fn apply(&mut self, variables: Vec<Variable>, folder: &Path, is_certain: bool) {
+        for variable in variables {
             if let Some(ignores_case) = variable.as_ignore_case()
                 && (is_certain || ignores_case)
             {

@@ -81,7 +81,7 @@ impl Session {
         let removed: Vec<_> = gone.map(|path| Member { path, content: None, withheld: None }).collect();
 
         let folder = printable(path);
-        let mut notes = Vec::new();
+        let mut notes = Vec::from_iter(self.already_recorded_note(path, packed));
         notes.extend(file_names(&changed).map(|files| t!(refresh_changed, folder, files)));
         notes.extend(file_names(&added).map(|files| t!(refresh_added, folder, files)));
         notes.extend(file_names(&removed).map(|files| t!(refresh_removed, folder, files)));

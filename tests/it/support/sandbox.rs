@@ -53,8 +53,13 @@ impl Sandbox {
     }
 
     pub fn run_with(&self, arguments: &[&str], stdin: &str) -> ProcessOutput {
+        self.run_with_env(arguments, &[], stdin)
+    }
+
+    pub fn run_with_env(&self, arguments: &[&str], variables: &[(&str, &str)], stdin: &str) -> ProcessOutput {
         self.write(".stdin", stdin);
         let mut command = program(arguments);
+        command.envs(variables.iter().copied());
         command.current_dir(&self.0).env("HOME", &self.0).env("SWARMLAB_LANG", "en");
         command.env("XDG_DATA_HOME", self.0.join("data")).env("XDG_CONFIG_HOME", self.0.join("config"));
         command.env("APPDATA", self.0.join("data"));

@@ -80,6 +80,33 @@ fn patterns_ignore_case_if_the_repository_does() {
 }
 
 #[test]
+fn git_settings_in_the_environment_override_the_files() {
+    let sandbox = project("git-environment", &[("a", "DUMMY_a"), ("b", "DUMMY_b"), (".gitignore", "A")]);
+    sandbox.write(".git/config", "[core]\nignorecase = false\n");
+    for (count, expected) in [("0", "a b"), ("1", "b"), ("99999999999", "b")] {
+        let variables =
+            [("GIT_CONFIG_COUNT", count), ("GIT_CONFIG_KEY_0", "core.ignoreCase"), ("GIT_CONFIG_VALUE_0", "true")];
+        let file = format!("{count}.rec");
+        sandbox.run_with_env(&["shell", "--share", "app", "--record", &file], &variables, "true\n");
+        assert_dummies(&sandbox, &file, expected);
+    }
+}
+
+#[test]
+fn a_file_that_is_ignored_too_late_is_reported_as_recorded() {
+    let sandbox = project("ignored-late", &[("early", "DUMMY_early"), ("late", "DUMMY_late"), (".gitignore", "early")]);
+    share(&sandbox, "put app as /copy");
+    sandbox.write("app/.gitignore", "early\nlate\n");
+    for content in ["DUMMY_late", "DUMMY_second", "DUMMY_third"] {
+        sandbox.write("app/late", content);
+        let result = sandbox.run("play lab.rec --plain --record lab.rec --share app", "put app as /copy\n");
+        let output = result.stderr + &result.stdout;
+        assert_eq!(output.matches("their earlier content: late\n").count(), 2, "{output}");
+        assert_dummies(&sandbox, "lab.rec", "late");
+    }
+}
+
+#[test]
 fn a_copied_scenario_keeps_confidential_files_private() {
     let scenario = "format = 1\nname = 't'\nduration = '1m'\ncluster = { managers = 1 }\nfiles = { app = '.' }\n";
     let files = [("t.toml", scenario), ("id_rsa", &key("a")), ("notes.md", "a"), ("../.gitignore", "notes.md")];
