@@ -120,6 +120,8 @@ pub(crate) struct Rules {
     pub faults_have_plain_names: bool,
     /// Managers do not count towards each other's quorum if their link loses every packet.
     pub total_loss_disconnects: bool,
+    /// The anonymous volumes of tasks go when a daemon shuts down, and not when the next one starts.
+    pub shutdown_removes_volumes: bool,
 }
 
 impl Default for Rules {
@@ -184,6 +186,7 @@ impl Rules {
         traefik_watches_containers: true,
         faults_have_plain_names: true,
         total_loss_disconnects: true,
+        shutdown_removes_volumes: true,
     };
 
     const MODEL_1_8: Self = Self {
@@ -196,6 +199,7 @@ impl Rules {
         traefik_watches_containers: false,
         faults_have_plain_names: false,
         total_loss_disconnects: false,
+        shutdown_removes_volumes: false,
         ..Self::CURRENT
     };
 

@@ -154,6 +154,8 @@ pub struct Engine {
     renamed: BTreeSet<ContainerId>,
     /// The names of the task containers that the latest shutdown removed.
     removed_at_shutdown: BTreeMap<TaskKey, Arc<str>>,
+    /// The anonymous volumes that a graceful shutdown removes as soon as their containers have stopped.
+    condemned_volumes: BTreeSet<String>,
     /// Tasks being prepared, with their operation numbers.
     preparing: BTreeMap<TaskKey, (u32, Arc<Task>)>,
     /// Pulls in progress, by canonical reference.

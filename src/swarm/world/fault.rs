@@ -294,7 +294,7 @@ impl World {
             }
             Fault::StopDaemon(host) => {
                 self.stop_daemon(host, DaemonState::Stopped);
-                self.host_mut(host).0.engine.condemn_task_containers();
+                self.host_mut(host).0.engine.condemn_tasks();
             }
             Fault::Boot(host) => {
                 let (booting, env) = self.host_mut(host);

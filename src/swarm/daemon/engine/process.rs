@@ -298,6 +298,7 @@ impl Engine {
         self.clear_tmpfs(id);
         self.release_data(id, code, cx.now, out);
         self.on_exit(id, code, cx, out);
+        self.remove_condemned_volumes();
         if let Some(task) = &container_task {
             self.provision.leave(task);
         }

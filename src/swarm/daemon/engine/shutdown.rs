@@ -4,14 +4,44 @@
 
 use super::{Container, ContainerState, Engine, EngineContext, EngineOutbox, PendingOperation, exit_outcome};
 use crate::swarm::agent::Outcome;
+use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{ContainerId, Task, TaskKey};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 impl Engine {
     /// Marks the containers of all tasks as removed by a graceful shutdown. They may still be stopping.
-    pub(crate) fn condemn_task_containers(&mut self) {
+    fn condemn_task_containers(&mut self) {
         let named = |(task, id): (&TaskKey, &ContainerId)| Some((*task, self.containers.get(id)?.name.clone()));
         self.removed_at_shutdown = self.by_task.iter().filter_map(named).collect();
+    }
+
+    /// Handles a graceful shutdown of the daemon. Nobody can list its containers until the next one starts, but the folders
+    /// of their volumes are visible on the host.
+    pub(crate) fn condemn_tasks(&mut self) {
+        self.condemn_task_containers();
+        if self.rules.shutdown_removes_volumes {
+            self.condemned_volumes = self.anonymous_task_volumes();
+            self.remove_condemned_volumes();
+        }
+    }
+
+    /// The anonymous volumes that only the containers of tasks mount.
+    pub(crate) fn anonymous_task_volumes(&self) -> BTreeSet<String> {
+        let of_tasks: BTreeSet<&ContainerId> = self.by_task.values().collect();
+        let (own, others): (Vec<_>, Vec<_>) = self.containers.values().partition(|it| of_tasks.contains(&it.id));
+        &anonymous_volumes(own) - &anonymous_volumes(others)
+    }
+
+    pub(super) fn remove_condemned_volumes(&mut self) {
+        if self.condemned_volumes.is_empty() {
+            return;
+        }
+        let in_use = anonymous_volumes(self.containers.values().filter(|container| container.runs()));
+        for name in &self.condemned_volumes - &in_use {
+            self.condemned_volumes.remove(&name);
+            self.forget_volume(&name);
+        }
     }
 
     /// Stops and removes the containers of tasks whose agent is stopped while the daemon keeps running.
@@ -39,6 +69,7 @@ impl Engine {
         for id in condemned.collect::<Vec<_>>() {
             self.remove(id, true, cx, out);
         }
+        self.condemned_volumes.clear();
     }
 
     /// Reports the exit of a task's container, now or when it happens.
@@ -57,4 +88,10 @@ impl Engine {
         };
         out.outcomes.push((task, operation, outcome));
     }
+}
+
+fn anonymous_volumes<'a>(containers: impl IntoIterator<Item = &'a Container>) -> BTreeSet<String> {
+    let mounts = containers.into_iter().flat_map(|container| container.mounts.iter());
+    let anonymous = mounts.filter(|mount| mount.kind == "volume" && is_anonymous_name(&mount.source));
+    anonymous.map(|mount| mount.source.clone()).collect()
 }
