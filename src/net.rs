@@ -309,6 +309,14 @@ impl Net {
         self.link_state(a, b).stream(now, &spec)
     }
 
+    /// Until when earlier segments hold up new ones between two hosts. A segment's delay is drawn when it is sent, so
+    /// this can outlast the loss or the latency that caused it.
+    pub(crate) fn stalled_until(&self, now: Time, a: HostId, b: HostId) -> Option<Time> {
+        let spec = self.links.get(a, b);
+        let last = self.link_states[a.max(b).index()].last_arrival(a.min(b))?;
+        (last > now + spec.latency + spec.jitter).then_some(last)
+    }
+
     /// The mean delay from `a` to `port` on `b`, if the link is steady: open, lossless, fast and nearly free of jitter.
     ///
     /// Heartbeats on such a link take this long and bypass [`Net::stream`], so that skipping them affects no other

@@ -104,9 +104,16 @@ pub(super) struct LinkStates {
 impl LinkStates {
     #[inline]
     pub(super) fn get(&mut self, peer: HostId, outgoing: bool, key: impl FnOnce() -> Key) -> &mut LinkState {
-        let route = u32::from(peer.0) * 2 + u32::from(outgoing);
+        let route = route(peer, outgoing);
         let at = self.routes.binary_search(&route).unwrap_or_else(|at| self.insert(at, route, key()));
         &mut self.states[at]
+    }
+
+    /// When the last segment to or from a peer arrives, if any has been sent.
+    pub(super) fn last_arrival(&self, peer: HostId) -> Option<Time> {
+        let routes = [false, true].map(|outgoing| route(peer, outgoing));
+        let used = routes.iter().filter_map(|route| self.routes.binary_search(route).ok());
+        used.map(|at| self.states[at].last_arrival).max()
     }
 
     #[cold]
@@ -119,6 +126,11 @@ impl LinkStates {
     pub(super) fn weight(&self) -> usize {
         self.states.len() * (size_of::<LinkState>() + size_of::<u32>())
     }
+}
+
+#[inline]
+fn route(peer: HostId, outgoing: bool) -> u32 {
+    u32::from(peer.0) * 2 + u32::from(outgoing)
 }
 
 /// One direction between two hosts.

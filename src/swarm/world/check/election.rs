@@ -72,10 +72,8 @@ impl World {
             host.refused_by.is_empty() && !host.disk.full && host.disk.latency <= fast
         };
         let agree = |a: &RaftMember<'_>, b: &RaftMember<'_>| {
-            let link = net.link(a.host.id, b.host.id);
             self.raft_connected(a.host.id, b.host.id)
-                && link.loss_per_million == 0
-                && link.latency + link.jitter <= fast
+                && self.has_sound_link(a.host.id, b.host.id)
                 && a.manager().zip(b.manager()).is_some_and(|(a, b)| a.raft.voters().eq(b.raft.voters()))
         };
         let pairs_agree = up.iter().enumerate().all(|(at, a)| up[..at].iter().all(|b| agree(a, b)));
@@ -118,6 +116,15 @@ mod tests {
         };
         assert_eq!(violated_invariant(script, by_host), Some(INVARIANT));
         assert_eq!(violated_invariant(script, World::quorum), None);
+    }
+
+    #[test]
+    fn segments_that_outlast_the_repair_of_a_link_only_delay_the_election() {
+        for fault in ["loss=80%", "loss=90%", "loss=95%"] {
+            let mut lab = crate::Lab::new(3, 0);
+            lab.run(&format!("kill m3; link m1 m2 {fault}; wait 2m; link m1 m2 loss=0%; wait 20m")).unwrap();
+            lab.check("raft.leader != ''").unwrap();
+        }
     }
 
     #[test]

@@ -77,14 +77,20 @@ impl World {
     fn takes_part(&self, node: &Node, leader: HostId) -> bool {
         let (host, net) = (self.host(node.host), &self.env.net);
         let is_open = |from, to| net.path(from, to, self.env.swarm_port(to)) == Path::Open;
-        let link = net.link(host.id, leader);
         node.status.state == NodeState::Ready
             && host.disk.node.as_ref().is_some_and(|own| own.id == node.id)
             && self.is_healthy(host)
             && is_open(host.id, leader)
             && is_open(leader, host.id)
-            && link.loss_per_million == 0
+            && self.has_sound_link(host.id, leader)
+    }
+
+    /// Whether a link is fast and reliable enough for progress to be required.
+    pub(super) fn has_sound_link(&self, a: HostId, b: HostId) -> bool {
+        let link = self.env.net.link(a, b);
+        link.loss_per_million == 0
             && link.latency + link.jitter <= self.env.settings.tick / 10
+            && self.env.net.stalled_until(self.now(), a, b).is_none()
     }
 
     /// Describes how a node falls short of its desired role, unless it has a reason to.
