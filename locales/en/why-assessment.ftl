@@ -25,6 +25,7 @@ answer_warning = Warning: { $warning }
 caution_force_new_cluster = this cannot be undone. { $node } becomes the only manager, and every change that its Raft log lacks is lost. Back up /var/lib/docker/swarm first.
 caution_manager_leaves = this deletes the Raft log of { $node }, and removes its tasks with their anonymous volumes.
 caution_worker_leaves = this removes the tasks on { $node } with their anonymous volumes. The host joins again as a new node, without labels.
+caution_daemon_restarts = this removes the containers of the tasks on { $node } with their anonymous volumes.
 caution_prune = this removes { $services }, with any data in anonymous volumes.
 caution_added_volume = this discards the volume that the update added at { $path }.
 caution_new_volume = this replaces the tasks of { $service }, and the new ones start without the data in { $path }. Copy it first.

@@ -78,6 +78,29 @@ fn invalid_verbs_fail_and_no_ops_are_reported() {
 }
 
 #[test]
+fn heal_names_the_repair_of_a_link_that_loses_every_packet() {
+    let mut lab = TestShell::new();
+    let sound = lab.out("heal");
+    let advice = lab.out("link w1 m1 loss=100%; heal");
+    assert!(!lab.out("heal w2").contains('`'));
+    lab.out(advice.rsplit('`').nth(1).unwrap());
+    assert_eq!(lab.out("heal"), sound);
+}
+
+#[test]
+fn a_stopped_daemon_has_removed_the_anonymous_volumes_of_its_tasks() {
+    for (fault, expected) in [("stop", "kept"), ("kill", "kept lost")] {
+        let mut lab = TestShell::new();
+        lab.out("docker service create -q --name web --mode global --mount dst=/a --mount src=data,dst=/b nginx");
+        lab.out("docker exec $(docker ps -q) touch /a/lost /b/kept");
+        lab.out(&format!("{fault} m1 daemon; wait 30s"));
+        let listing = lab.out("sudo ls /var/lib/docker/volumes/*/_data");
+        let found: Vec<_> = ["kept", "lost"].into_iter().filter(|name| listing.contains(name)).collect();
+        assert_eq!(found.join(" "), expected, "{fault}");
+    }
+}
+
+#[test]
 fn boot_daemon_requires_a_powered_host() {
     let mut lab = TestShell::new();
     lab.out("kill w1 daemon; boot w1 daemon; wait 5s; stop w1 daemon; boot w1; wait 5s; kill w1");

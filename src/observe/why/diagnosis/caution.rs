@@ -146,6 +146,9 @@ fn of_command(cx: &Context<'_>, command: &str) -> Vec<Text> {
         _ => cx.here,
     };
     let host = cx.world.host(host);
+    if words.ends_with(&["systemctl", "restart", "docker"]) && !host.engine.anonymous_task_volumes().is_empty() {
+        return vec![t!(caution_daemon_restarts, node = host.name)];
+    }
     let docker = words.iter().position(|word| *word == "docker").map_or(&[][..], |at| &words[at + 1..]);
     match docker {
         ["swarm", "init", "--force-new-cluster"] => vec![t!(caution_force_new_cluster, node = host.name)],

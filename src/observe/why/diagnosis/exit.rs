@@ -125,6 +125,9 @@ pub(super) fn with_probe(finding: Finding, container: &Container) -> Finding {
 /// The service whose absence made a container fail its health check: the container calls it, answered with a server error or
 /// not at all, and none of that service's containers has been running since before those checks.
 pub(super) fn absent_callee<'a>(cx: &Context<'a>, container: &Container) -> Option<&'a Service> {
+    if !cx.world.env.rules.why_answers_in_full {
+        return None;
+    }
     let health = container.health.as_ref().filter(|_| failure::is_unhealthy(container))?;
     let output = probe_output(container)?;
     let is_server_error = output.split_whitespace().any(|word| matches!(word, "500" | "502" | "503" | "504"));

@@ -37,17 +37,53 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
     let poor = poor.filter_map(|(a, b, link)| {
         let (one, other) = ends(a, b)?;
         let (from, to) = if one.manages() && !other.manages() { (other, one) } else { (one, other) };
+        if let Some(finding) = dead(cx, from, to) {
+            return Some((from, finding.rated(Severity::Warning)));
+        }
         Some((from, poor_link(cx, from, to, link)))
     });
     flapping.take(MAX_LINKS).chain(cut.take(MAX_LINKS)).chain(poor.take(MAX_LINKS)).collect()
 }
 
-/// The link between two hosts loses every packet.
+/// The link between two hosts loses every packet. Both ends get the same finding.
 pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
-    if from.id == to.id || !cx.world.has_dead_link(from.id, to.id) {
+    if !cx.world.has_dead_link(from.id, to.id) {
         return None;
     }
-    Some(poor_link(cx, from, to, cx.world.env.net.link(from.id, to.id)).rated(Severity::Error))
+    let one = cx.name(from.id.min(to.id));
+    let other = cx.name(from.id.max(to.id));
+    Some(Finding::error(t!(cause_dead_link, one, other)).run(format!("link {one} {other} loss=0%")))
+}
+
+/// A link between running managers that delays their votes. Those that a command repairs come first.
+pub(super) fn delaying_election(cx: &Context<'_>) -> Option<Finding> {
+    if !cx.world.env.rules.why_answers_in_full {
+        return None;
+    }
+    let up = Vec::from_iter(cx.raft_members.iter().filter(|member| member.is_up()).map(|member| member.host));
+    let mut stall = None;
+    for (index, one) in up.iter().enumerate() {
+        for other in &up[index + 1..] {
+            let link = cx.world.env.net.link(one.id, other.id);
+            if delays_heartbeats(link) {
+                return dead(cx, one, other).or_else(|| Some(poor_link(cx, one, other, link)));
+            }
+            stall = stall.or_else(|| stalled(cx, one, other));
+        }
+    }
+    stall
+}
+
+/// A repaired link still waits for what was sent during its fault.
+fn stalled(cx: &Context<'_>, one: &Host, other: &Host) -> Option<Finding> {
+    let now = cx.world.now();
+    let remaining = cx.world.env.net.stalled_until(now, one.id, other.id)? - now;
+    if remaining < HIGH_LATENCY {
+        return None;
+    }
+    let seconds = remaining.as_secs() + 1;
+    let finding = Finding::warning(t!(cause_link_stalled, one = one.name, other = other.name, seconds));
+    Some(finding.advise(t!(next_wait_for_link)).run(format!("wait {seconds}s")))
 }
 
 pub(super) fn delays_heartbeats(link: LinkSpec) -> bool {

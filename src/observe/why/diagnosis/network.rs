@@ -4,7 +4,7 @@ use super::assessment::Level;
 use super::context::Context;
 use super::failure::Failure;
 use super::finding::{Finding, Severity, some_of};
-use super::{names, node};
+use super::{link, names, node};
 use crate::i18n::t;
 use crate::observe::why::addresses::{AddressProblem, address_problem, holders, is_full, subnet_size};
 use crate::observe::words::docker_name_of;
@@ -54,8 +54,11 @@ pub(super) fn of_service(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
 /// What drops packets from one host to a port of another.
 pub(super) fn obstacle(cx: &Context<'_>, from: &Host, to: &Host, port: u16) -> Option<Finding> {
     let net = &cx.world.env.net;
-    if from.id == to.id || net.passable(from.id, to.id, port) {
+    if from.id == to.id {
         return None;
+    }
+    if net.passable(from.id, to.id, port) {
+        return link::dead(cx, from, to);
     }
     if let Some(finding) =
         [to, from].into_iter().find_map(|host| node::powered_off(cx, host).or_else(|| node::offline(cx, host)))

@@ -213,7 +213,7 @@ fn cut_off(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let problem = |to: &Host| {
         let reply = || net.is_cut(to.id, host.id).then(|| network::obstacle(cx, to, host, SWARM_PORT)).flatten();
         let raft = || cx.votes(host).then(|| network::obstacle(cx, to, host, SWARM_PORT)).flatten();
-        network::obstacle(cx, host, to, SWARM_PORT).or_else(reply).or_else(raft).or_else(|| link::dead(cx, host, to))
+        network::obstacle(cx, host, to, SWARM_PORT).or_else(reply).or_else(raft)
     };
     let peers: Vec<&Host> = match cx.leader {
         Some(leader) if cx.votes(host) => vec![cx.world.host(leader)],

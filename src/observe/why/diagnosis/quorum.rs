@@ -3,7 +3,7 @@
 use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, message_id, some_of};
-use super::{membership, network, node};
+use super::{link, membership, network, node};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::why::explanation::Line;
@@ -130,21 +130,23 @@ pub(super) fn failed_recovery(cx: &Context<'_>, host: &Host) -> Option<Finding> 
 }
 
 fn electing(cx: &Context<'_>) -> Option<Finding> {
-    let applies = cx.quorum.is_available() && cx.leader.is_none();
+    if !cx.quorum.is_available() || cx.leader.is_some() {
+        return None;
+    }
     let waits = reconnecting(cx, None).filter(|_| cx.world.election_waits_for_tcp());
     let finding = waits.map(|waits| waits.after(t!(cause_election_waits)));
     let cause = match cx.world.swarm_leader() {
         Some((leader, _)) => t!(cause_leader_cut_off, node = cx.name(leader)),
         _ => t!(cause_electing),
     };
-    let reason = || absences(cx).into_iter().next().filter(|_| applies).map(|reason| reason.after(cause.clone()));
+    let reason = absences(cx).into_iter().next().or_else(|| link::delaying_election(cx));
     let wait = |finding| Finding { advice: None, ..finding }.run("wait 20s".to_owned());
-    let finding = finding.unwrap_or_else(|| match reason() {
+    let finding = finding.unwrap_or_else(|| match reason.map(|reason| reason.after(cause.clone())) {
         // The election ends by itself, but the fault behind it does not.
         Some(fault) if fault.command.is_some() => fault,
         reason => wait(reason.unwrap_or_else(|| Finding::error(cause.clone()))),
     });
-    applies.then(|| finding.rated(Severity::Outage).harms(Level::Degraded))
+    Some(finding.rated(Severity::Outage).harms(Level::Degraded))
 }
 
 /// The network has recovered, but a connection between managers (any, or one of `host`) waits for TCP to retransmit.
