@@ -43,11 +43,13 @@ pub(super) fn repository(top: &Path) -> Repository {
 }
 
 /// The settings that `GIT_CONFIG_COUNT` counts. They override those of every file.
+#[expect(clippy::disallowed_methods, reason = "it selects files to import, and a recording keeps the result")]
 fn environment_variables() -> Vec<Variable> {
     let count = var("GIT_CONFIG_COUNT").ok().and_then(|count| count.parse().ok()).unwrap_or(0);
     (0..count).map_while(environment_variable).collect()
 }
 
+#[expect(clippy::disallowed_methods, reason = "it selects files to import, and a recording keeps the result")]
 fn environment_variable(index: usize) -> Option<Variable> {
     let full_name = var(format!("GIT_CONFIG_KEY_{index}")).ok()?;
     let value = var(format!("GIT_CONFIG_VALUE_{index}")).ok()?;
