@@ -5,7 +5,7 @@ use crate::args::GROUPS;
 use crate::engine::limits;
 use crate::observe::nearest;
 use crate::tui::{keymap, messages};
-use crate::{docker, observe, predicate, scenario, session};
+use crate::{docker, observe, predicate, scenario, session, wrap};
 use std::fmt::Write as _;
 
 /// The name, description and generator of a reference page.
@@ -56,25 +56,32 @@ fn title(page: &str) -> &'static str {
     page_named(page).and_then(|text| text.lines().next()).unwrap_or_default().trim_start_matches("# ")
 }
 
+/// A row of the list of pages. A description that does not fit in 80 columns continues in its own column.
+fn row(name: &str, name_width: usize, description: &str) -> String {
+    let command = format!("  swarmlab docs {name:<name_width$} ");
+    let lines = wrap::fill(&format!("{command}{description}"), 80, command.len());
+    lines.join("\n") + "\n"
+}
+
 fn list_of_pages() -> String {
     let mut out = format!("swarmlab simulates Docker {}. New users: swarmlab docs getting-started\n", docker::VERSION);
     for group in &GROUPS {
         out += &format!("\n{}:\n", group.title);
-        out.extend(group.pages.iter().map(|name| format!("  swarmlab docs {name:<16} {}\n", title(name))));
+        out.extend(group.pages.iter().map(|name| row(name, 16, title(name))));
     }
     out += "\nFormats and corner cases:\n";
     for (page, _) in manual() {
         if let Some(name) = page.strip_prefix(DETAILS)
             && !REFERENCES.iter().any(|(generated, ..)| *generated == name)
         {
-            out += &format!("  swarmlab docs {page:<31} {}\n", title(page));
+            out += &row(page, 27, title(page));
         }
     }
     out += "\nGenerated references:\n";
-    out.extend(REFERENCES.iter().map(|(name, description, _)| format!("  swarmlab docs {name:<16} {description}\n")));
+    out.extend(REFERENCES.iter().map(|(name, description, _)| row(name, 16, description)));
     out += "\nFor contributors:\n";
     for (name, _) in manual().filter(|(name, _)| name.starts_with(INTERNALS)) {
-        out += &format!("  swarmlab docs {name:<31} {}\n", title(name));
+        out += &row(name, 33, title(name));
     }
     out
 }

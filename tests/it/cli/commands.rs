@@ -483,6 +483,7 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
     let list = run_program(&["docs"]);
     assert_eq!(list.status, Some(0));
     assert!(list.stdout.contains("Docker 29.7.2"), "{}", list.stdout);
+    assert!(list.stdout.lines().all(|line| line.chars().count() <= 80), "{}", list.stdout);
     let expected: [(&str, &[&str]); 8] = [
         ("docker", &["| `docker service create` |", "`docker stats`"]),
         ("lab", &["| `partition ", "clock HOST"]),
