@@ -19,7 +19,7 @@ use super::history::{Action, History, actions};
 use super::shadow::Shadows;
 use crate::raft::{MemberId, Message, MessageKind, Mutant, NONE, ProgressState, Role};
 
-/// Schedules in one run of the tests.
+/// Schedules in a full run of the tests.
 const CASES: u64 = 10_000;
 
 /// One schedule in so many is a long one.
@@ -98,11 +98,12 @@ fn shrunk(seed: u64, mut tree: impl ValueTree<Value = Schedule>, mutant: Option<
     format!("schedule {seed}{more}: {members} members, the first {voters} voters at first\n{steps}{how}")
 }
 
-/// The number of schedules, which `SWARMLAB_CASES` overrides.
+/// The number of schedules, which `SWARMLAB_CASES` overrides. It is a sample unless `SWARMLAB_TEST_ALL` is set.
 #[expect(clippy::disallowed_methods)]
 fn cases() -> u64 {
     let cases = std::env::var("SWARMLAB_CASES").ok().map(|cases| cases.parse().expect("SWARMLAB_CASES is a number"));
-    cases.unwrap_or(CASES)
+    let default = if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { CASES } else { CASES / 4 };
+    cases.unwrap_or(default)
 }
 
 fn agree(seeds: impl Iterator<Item = u64>) {
