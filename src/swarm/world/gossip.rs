@@ -7,6 +7,7 @@ use crate::net::{Datagram, EPHEMERAL, HostId, HostState, Net, Transit};
 use crate::swarm::daemon::publisher::{Publisher, SANDBOX_TEARDOWN_DELAY};
 use crate::swarm::network::{GOSSIP_PORT, NetworkTimer, SandboxEvent};
 use crate::swarm::networkdb::gossip::plane::{Event as Gossiped, GossipContext};
+use crate::swarm::networkdb::gossip::timing::PROBE_TIMEOUT;
 use crate::swarm::networkdb::gossip::{Gossip, Peer, Transport};
 use crate::swarm::networkdb::keys::{KeyChecks, generation};
 use crate::swarm::networkdb::packets::Packets;
@@ -23,13 +24,18 @@ pub(super) struct NetworkPlane {
     /// Replaces `spread` if the settings select the packet-level model.
     packets: Option<Box<Packets>>,
     key_checks: KeyChecks,
-    /// The time of the last update or fault, until the convergence check has run.
+    /// The time of the last update, fault or late packet, until the convergence check has run. It can be in the future.
     pub(super) last_change: Option<Time>,
 }
 
 impl NetworkPlane {
     pub(super) fn new(settings: &Settings) -> Self {
         Self { packets: settings.gossip.map(|fidelity| Box::new(Packets::new(fidelity))), ..Self::default() }
+    }
+
+    /// Starts the quiet period of the convergence check no earlier than `at`.
+    fn record_change(&mut self, at: Time) {
+        self.last_change = self.last_change.max(Some(at));
     }
 
     /// The live nodes on a network, according to `observer`.
@@ -96,8 +102,12 @@ impl GossipContext<Record> for Env {
                 Transit::Arrives(at) => Some(at),
                 Transit::Vanishes => None,
             },
-        };
-        arrival.map(|at| at + after)
+        }?;
+        // Such a delay makes live nodes look failed, and can outlast the repair of the link.
+        if arrival - now >= PROBE_TIMEOUT {
+            self.gossip.record_change(arrival);
+        }
+        Some(arrival + after)
     }
 
     fn reach(&self, a: u16, b: u16) -> bool {
@@ -202,7 +212,7 @@ impl Host {
     fn announce(&mut self, update: Update, env: &mut Env) {
         let (host, now) = (self.id, env.kernel.now());
         env.changes.network += 1;
-        env.gossip.last_change = Some(now);
+        env.gossip.record_change(now);
         if let Some(mut packets) = env.gossip.packets.take() {
             // NetworkDB belongs to the daemon: it keeps its identity and its tables when the swarm node restarts.
             if matches!(update, Update::Join(_)) && packets.gossip(host.0).is_none_or(Gossip::is_leaving) {
@@ -254,7 +264,7 @@ impl World {
     pub(super) fn gossip_connectivity_changed(&mut self) {
         self.quorum_disturbed();
         self.raft_paths_changed();
-        self.env.gossip.last_change = Some(self.now());
+        self.env.gossip.record_change(self.now());
         let Some(mut packets) = self.env.gossip.packets.take() else {
             return self.step_spread(&Spread::connectivity_changed);
         };

@@ -24,3 +24,32 @@ fn after_swarm_mode_restarts() {
 fn after_a_node_leaves_and_rejoins_a_network() {
     assert_converges(include_str!("../../cases/gossip/drain.toml"));
 }
+
+/// Scales a service after two changes of a link.
+fn scenario_with_link(first: &str, second: &str) -> String {
+    format!(
+        r#"
+format = 1
+name = "slow-link"
+duration = "22m"
+cluster = {{ managers = 1, workers = 1, daemon = {{ gossip = "news" }} }}
+step = [
+    {{ at = "0s", run = "docker service create -d --name web --replicas 4 -p 80:80 nginx" }},
+    {{ at = "30s", run = "link m1 w1 {first}" }},
+    {{ at = "150s", run = "link m1 w1 {second}" }},
+    {{ at = "160s", run = "docker service scale -d web=6" }},
+]
+"#
+    )
+}
+
+#[test]
+fn after_the_packets_that_outlast_the_repair_of_a_link() {
+    assert_converges(&scenario_with_link("loss=90%", "loss=0%"));
+    assert_converges(&scenario_with_link("latency=5m", "latency=1ms"));
+}
+
+#[test]
+fn is_not_required_while_a_link_is_too_slow_for_probes() {
+    assert_converges(&scenario_with_link("latency=3s", "jitter=30s"));
+}
