@@ -24,11 +24,15 @@ use std::sync::Arc;
 const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
 
 impl Session {
-    /// The command line that repairs those links of the selected hosts that lose every packet, if there are any.
-    fn repair_of_dead_links(&self, is_selected: impl Fn(&HostId) -> bool) -> Option<String> {
+    /// The command line that repairs those links of the selected hosts that lose packets, if there are any.
+    fn repair_of_lossy_links(&self, is_selected: impl Fn(&HostId) -> bool) -> Option<String> {
+        if !self.world.env.rules.total_loss_disconnects {
+            return None;
+        }
+        let usual_loss = self.world.env.net.default_link().loss_per_million;
         let mut commands = Vec::new();
-        for (a, b, _) in self.world.env.net.own_links() {
-            if a < b && (is_selected(&a) || is_selected(&b)) && self.world.has_dead_link(a, b) {
+        for (a, b, link) in self.world.env.net.own_links() {
+            if a < b && (is_selected(&a) || is_selected(&b)) && link.loss_per_million > usual_loss {
                 commands.push(format!("link {} {} loss=0%", self.world.host(a).name, self.world.host(b).name));
             }
         }
@@ -274,8 +278,9 @@ impl Session {
             Verb::Heal { hosts } => {
                 let named = self.hosts(hosts)?;
                 let is_selected = |host: &HostId| named.is_empty() || named.contains(host);
+                let repair = self.repair_of_lossy_links(is_selected);
                 if !self.world.env.net.cuts().iter().any(|(from, to)| is_selected(from) || is_selected(to)) {
-                    let message = if let Some(command) = self.repair_of_dead_links(is_selected) {
+                    let message = if let Some(command) = repair {
                         t!(verb_heal_keeps_loss, command).line()
                     } else if hosts.is_empty() {
                         t!(verb_nothing_to_heal).line()
@@ -283,6 +288,9 @@ impl Session {
                         t!(verb_nothing_to_heal_for, hosts = hosts.join(", ")).line()
                     };
                     return self.inject(id, Fault::HealHosts(named), text).map(|_| Some(message));
+                }
+                if let Some(command) = repair {
+                    self.terminals[id.0].warn(t!(verb_heal_keeps_loss, command));
                 }
                 if named.is_empty() { Fault::Heal } else { Fault::HealHosts(named) }
             }
