@@ -197,7 +197,12 @@ pub fn draw(random: &mut Stream, faults: &[(&str, &str)]) -> Vec<(String, String
         let (fault, repair) = faults[random.below(faults.len() as u64) as usize];
         (fill(fault), fill(repair))
     };
-    (0..=random.below(2)).map(|_| fault(random)).collect()
+    let mut drawn: Vec<_> = (0..=random.below(2)).map(|_| fault(random)).collect();
+    // Commands are typed on m1, where Docker's would wait for a frozen daemon forever.
+    if drawn[0].0 == "pause m1" && drawn.iter().any(|(fault, _)| fault.contains("docker ")) {
+        drawn.reverse();
+    }
+    drawn
 }
 
 fn run(seed: u64) -> Result<BTreeMap<&'static str, usize>, String> {
