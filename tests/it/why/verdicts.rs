@@ -5,7 +5,7 @@
 use super::harness::WhyHarness;
 use super::outcomes::{FAULTS, SETUP, argument, draw, seeds};
 use super::pattern::find;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use swarmlab::engine::{Duration, Seed};
 use swarmlab::observe::why::Fact;
 use swarmlab::swarm::network::connection::Outcome;
@@ -16,7 +16,7 @@ use swarmlab::swarm::world::{ClientEvent, DaemonState, Host, RequestOrigin, Worl
 const SERVICES: [&str; 5] = ["serving", "slow", "partly_serving", "not_serving", "starting"];
 const CONTROL_PLANE: [&str; 5] = ["available", "unstable", "leader_unreachable", "no_leader", "no_quorum"];
 
-const OUTAGES: [(&str, &str); 10] = [
+const OUTAGES: [(&str, &str); 11] = [
     ("docker service update -d --image redis:7 web", "docker service rollback -d web"),
     ("docker service update -d --no-healthcheck --image redis:7 api", "docker service rollback -d api"),
     ("image bad exits=1 after=2s; docker service update -d --image bad web", "docker service rollback -d web"),
@@ -27,6 +27,7 @@ const OUTAGES: [(&str, &str); 10] = [
     ("kill m2; kill m3", "boot m2; boot m3"),
     ("partition m1 | m2 | m3 w1 w2", "heal"),
     ("block $A 80", "unblock $A 80"),
+    ("link $A $B loss=100%", "link $A $B loss=0%"),
 ];
 
 /// Enough to reach every pair of a task of `web` and a task of `api`.
@@ -75,7 +76,9 @@ fn predicts_requests(lab: &WhyHarness, verdicts: &Fact) -> bool {
     let some_fail = results.contains(&false);
     match state(verdicts, &SERVICES) {
         "serving" => some_succeed && !some_fail,
-        "slow" => some_succeed && world.env.net.own_links().any(|(.., link)| link.loss_per_million > 0),
+        "slow" => {
+            some_succeed && world.env.net.own_links().any(|(.., link)| (1..1_000_000).contains(&link.loss_per_million))
+        }
         "partly_serving" => match find(verdicts, "verdict_are_down") {
             Some(down) => some_succeed && !argument(down, "names").contains("web"),
             None => some_succeed && some_fail,
@@ -84,7 +87,8 @@ fn predicts_requests(lab: &WhyHarness, verdicts: &Fact) -> bool {
     }
 }
 
-fn predicts_write(lab: &WhyHarness, verdicts: &Fact) -> bool {
+/// The number of managers on which a write succeeds.
+fn count_writes(lab: &WhyHarness) -> usize {
     let mut copy = lab.clone();
     let mut terminals = Vec::new();
     for host in lab.session.world().hosts().iter().filter(|host| host.manager.is_some()) {
@@ -92,9 +96,13 @@ fn predicts_write(lab: &WhyHarness, verdicts: &Fact) -> bool {
         copy.session.type_lines(terminal, &format!("echo x | docker config create {} -", host.name)).unwrap();
         terminals.push(terminal);
     }
-    let state = state(verdicts, &CONTROL_PLANE);
     copy.pass(WRITE_TIMEOUT);
-    let is_written = terminals.iter().any(|id| copy.session.is_idle(*id) && copy.session.terminal(*id).status == 0);
+    terminals.into_iter().filter(|id| copy.session.is_idle(*id) && copy.session.terminal(*id).status == 0).count()
+}
+
+fn predicts_write(lab: &WhyHarness, verdicts: &Fact) -> bool {
+    let state = state(verdicts, &CONTROL_PLANE);
+    let is_written = count_writes(lab) > 0;
     state == "unstable" || is_written == (state == "available")
 }
 
@@ -152,6 +160,51 @@ fn each_verdict_predicts_what_happens() {
     println!("verdicts: {counts:?}");
     assert!(failures.is_empty(), "{} seeds fail:\n{}", failures.len(), failures.join("\n"));
     assert!(["serving", "partly_serving", "available"].iter().all(|state| counts.contains_key(state)), "{counts:?}");
+}
+
+/// The number of managers that accept a write according to the verdict, unless it predicts nothing.
+fn promised_writes(lab: &WhyHarness) -> Option<usize> {
+    let verdicts = verdicts(lab);
+    match state(&verdicts, &CONTROL_PLANE) {
+        "unstable" => None,
+        "available" => {
+            let count = find(&verdicts, "verdict_managers").or_else(|| find(&verdicts, "verdict_managers_needed"));
+            Some(argument(count.unwrap(), "reachable").parse().unwrap())
+        }
+        _ => Some(0),
+    }
+}
+
+#[test]
+fn the_managers_that_count_after_heavy_packet_loss_accept_writes() {
+    let mut seen = BTreeSet::new();
+    for seed in 1..=seeds() {
+        let mut lab = WhyHarness::swarm(seed, 3, 0);
+        let mut random = Seed(seed).stream("loss", &0u8);
+        let mut links = ["m1 m2", "m1 m3", "m2 m3"];
+        random.shuffle(&mut links);
+        let links = &links[..=random.below(3) as usize];
+        for link in links {
+            lab.run(&format!("link {link} loss={}%", 50 + random.below(46)));
+        }
+        lab.run(&format!("wait {}s", 1 + random.below(120)));
+        for link in links {
+            lab.run(&format!("link {link} loss=0%"));
+        }
+        // A manager that returns forces an election, so only a verdict that lasts is compared.
+        for _ in 0..6 {
+            let before = promised_writes(&lab);
+            lab.run("wait 30s");
+            let promised = promised_writes(&lab);
+            let written = count_writes(&lab);
+            lab.run("wait 30s");
+            if promised.is_some() && promised == before && promised == promised_writes(&lab) {
+                assert_eq!(promised, Some(written), "seed {seed}, 30 s before {}", lab.session.world().now());
+                seen.insert(written);
+            }
+        }
+    }
+    assert_eq!(seen, BTreeSet::from([0, 2, 3]));
 }
 
 fn states(lab: &WhyHarness, kind: &str) -> bool {

@@ -7,7 +7,8 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::{HostId, LinkSpec};
 use crate::swarm::network::DATA_PORT;
-use crate::swarm::world::Host;
+use crate::swarm::world::event::SEND_TIMEOUT;
+use crate::swarm::world::{Host, World};
 
 /// The loss rate, per million, from which a link can delay heartbeats.
 const HIGH_LOSS: u32 = 50_000;
@@ -33,7 +34,7 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
     let cut = cut
         .filter(|(from, to)| is_in_contact(from) && is_in_contact(to))
         .filter_map(|(from, to)| Some((from, network::obstacle(cx, from, to, DATA_PORT)?.rated(Severity::Warning))));
-    let poor = net.own_links().filter(|(a, b, link)| a < b && *link != net.default_link() && is_poor(link));
+    let poor = net.own_links().filter(|(a, b, link)| a < b && *link != net.default_link() && is_poor(cx, *link));
     let poor = poor.filter_map(|(a, b, link)| {
         let (one, other) = ends(a, b)?;
         let (from, to) = if one.manages() && !other.manages() { (other, one) } else { (one, other) };
@@ -64,14 +65,72 @@ pub(super) fn delaying_election(cx: &Context<'_>) -> Option<Finding> {
     let mut stall = None;
     for (index, one) in up.iter().enumerate() {
         for other in &up[index + 1..] {
-            let link = cx.world.env.net.link(one.id, other.id);
-            if delays_heartbeats(link) {
-                return dead(cx, one, other).or_else(|| Some(poor_link(cx, one, other, link)));
+            if let Some(finding) = delaying(cx, one, other) {
+                return Some(finding);
             }
             stall = stall.or_else(|| stalled(cx, one, other));
         }
     }
     stall
+}
+
+/// Whether a link's latency or its earlier packets hold up new ones for so long that its hosts cannot work together.
+pub(super) fn is_held_up(world: &World, a: HostId, b: HostId) -> bool {
+    let env = &world.env;
+    if a == b || !env.rules.why_answers_in_full {
+        return false;
+    }
+    let link = env.net.link(a, b);
+    let election_timeout = env.settings.tick * i64::from(env.settings.election_tick);
+    if link.latency > election_timeout {
+        return true;
+    }
+    let Some(end) = env.net.stalled_until(world.now(), a, b) else { return false };
+    // Short stalls come and go while a link loses packets. Counting them would make the verdict flicker.
+    let tolerated = if link.loss_per_million > 0 { election_timeout } else { SEND_TIMEOUT };
+    end - world.now() > tolerated
+}
+
+/// Why the link from a node to a manager is [held up](is_held_up).
+pub(super) fn held_up(cx: &Context<'_>, host: &Host, manager: &Host) -> Option<Finding> {
+    if !is_held_up(cx.world, host.id, manager.id) {
+        return None;
+    }
+    let (from, to) = in_order(host, manager);
+    delaying(cx, from, to).or_else(|| stalled(cx, from, to))
+}
+
+/// A link that delays a node's heartbeats to a working manager.
+pub(super) fn delaying_heartbeats(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    if !cx.world.env.rules.why_answers_in_full {
+        return None;
+    }
+    let managers = cx.followers.iter().filter(|member| member.host.id != host.id);
+    managers.map(|member| in_order(host, member.host)).find_map(|(from, to)| delaying(cx, from, to))
+}
+
+/// The ends of a link in the order of [`faults`], so that an answer names it once.
+fn in_order<'a>(host: &'a Host, manager: &'a Host) -> (&'a Host, &'a Host) {
+    if host.manages() && manager.id < host.id { (manager, host) } else { (host, manager) }
+}
+
+/// The settings of a link delay or drop heartbeats.
+fn delaying(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
+    let link = cx.world.env.net.link(from.id, to.id);
+    if !delays_heartbeats(cx, link) {
+        return None;
+    }
+    dead(cx, from, to).or_else(|| Some(poor_link(cx, from, to, link)))
+}
+
+/// A repaired link still holds up a manager's votes while there is no leader.
+pub(super) fn stalled_votes(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    if cx.leader.is_some() || !cx.votes(host) {
+        return None;
+    }
+    let running = cx.raft_members.iter().filter(|member| member.is_up());
+    let mut repaired = running.filter(|member| !delays_heartbeats(cx, cx.world.env.net.link(host.id, member.host.id)));
+    repaired.find_map(|member| held_up(cx, host, member.host))
 }
 
 /// A repaired link still waits for what was sent during its fault.
@@ -86,20 +145,33 @@ fn stalled(cx: &Context<'_>, one: &Host, other: &Host) -> Option<Finding> {
     Some(finding.advise(t!(next_wait_for_link)).run(format!("wait {seconds}s")))
 }
 
-pub(super) fn delays_heartbeats(link: LinkSpec) -> bool {
-    link.loss_per_million >= HIGH_LOSS || link.latency >= HIGH_LATENCY
+pub(super) fn delays_heartbeats(cx: &Context<'_>, link: LinkSpec) -> bool {
+    link.loss_per_million >= HIGH_LOSS || link.latency + added_jitter(cx, link).unwrap_or_default() >= HIGH_LATENCY
 }
 
-fn is_poor(link: &LinkSpec) -> bool {
-    link.loss_per_million > 0 || link.latency >= HIGH_LATENCY
+fn is_poor(cx: &Context<'_>, link: LinkSpec) -> bool {
+    link.loss_per_million > 0 || delays_heartbeats(cx, link)
+}
+
+/// The jitter of a link, if it exceeds that of the others.
+fn added_jitter(cx: &Context<'_>, link: LinkSpec) -> Option<Duration> {
+    let env = &cx.world.env;
+    (env.rules.why_answers_in_full && link.jitter > env.net.default_link().jitter).then_some(link.jitter)
 }
 
 fn poor_link(cx: &Context<'_>, one: &Host, other: &Host, link: LinkSpec) -> Finding {
-    let (from, to, latency) = (&one.name, &other.name, link.latency);
+    let (from, to) = (&one.name, &other.name);
+    let default = cx.world.env.net.default_link();
+    let mut latency = link.latency.to_string();
+    let mut repair = format!("link {from} {to} loss=0% latency={}", default.latency);
+    if let Some(jitter) = added_jitter(cx, link) {
+        latency += &format!("–{}", link.latency + jitter);
+        repair += &format!(" jitter={}", default.jitter);
+    }
     let percent = (f64::from(link.loss_per_million) / 10_000.0).to_string();
-    let cause = match other.manages() && delays_heartbeats(link) {
+    let cause = match other.manages() && delays_heartbeats(cx, link) {
         true => t!(cause_poor_link, from, to, percent, latency),
         false => t!(cause_poor_worker_link, from, to, percent, latency),
     };
-    Finding::warning(cause).run(format!("link {from} {to} loss=0% latency={}", cx.world.env.net.default_link().latency))
+    Finding::warning(cause).run(repair)
 }

@@ -23,6 +23,7 @@ const CONTACT_RULES: &[Rule] = &[
     expired_certificate,
     not_started,
     cut_off,
+    held_up,
     reconnecting,
 ];
 
@@ -35,6 +36,7 @@ const RULES: &[Rule] = &[
     wrong_address,
     blocked_port,
     slow_disk,
+    link::stalled_votes,
     reported_down,
     changing_role,
     drained,
@@ -224,6 +226,19 @@ fn cut_off(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     Some(problems?.into_iter().next()?.after(t!(cause_cut_off, node = host.name)))
 }
 
+/// A manager's link to the leader is held up, or every link that a worker's session can use.
+fn held_up(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    let leader = cx.leader?;
+    if cx.votes(host) {
+        return link::held_up(cx, host, cx.world.host(leader));
+    }
+    if let Some(manager) = host.agent.as_ref()?.manager() {
+        return link::held_up(cx, host, cx.world.host(manager));
+    }
+    let links: Option<Vec<Finding>> = cx.followers.iter().map(|member| link::held_up(cx, host, member.host)).collect();
+    links?.into_iter().next()
+}
+
 /// A manager waits for TCP before it can hear the leader again, or be heard by it.
 fn reconnecting(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let is_cut_off = match cx.leader {
@@ -270,7 +285,11 @@ pub(super) fn reported_down(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let finding = if cx.node_of(host).is_some_and(|node| node.status.state == NodeState::Unknown) {
         Finding::note(t!(cause_not_reported, node = host.name)).harms(Level::Changing)
     } else if is_reported_down(cx, host) {
-        Finding::warning(t!(cause_not_reconnected, node = host.name))
+        let cause = t!(cause_not_reconnected, node = host.name);
+        if let Some(link) = link::delaying_heartbeats(cx, host) {
+            return Some(link.after(cause));
+        }
+        Finding::warning(cause)
     } else if host.agent.as_ref().is_none_or(|agent| agent.session().is_none()) {
         Finding::note(t!(cause_no_session, node = host.name)).harms(Level::Changing)
     } else {

@@ -185,6 +185,10 @@ pub(super) fn status(cx: &Context<'_>) -> Option<Finding> {
         return Some(Finding::note(t!(cause_no_swarm)));
     }
     let spare = quorum.reachable.checked_sub(quorum.needed()).filter(|_| cx.world.blocking_backoffs().is_empty())?;
+    // The managers that survive a failure may need this link.
+    if let Some(link) = link::delaying_election(cx) {
+        return Some(link.rated(Severity::Warning));
+    }
     let cause =
         t!(cause_quorum_holds, reachable = quorum.reachable, total = quorum.total, needed = quorum.needed(), spare);
     let finding = Finding::status(cause).fact(quorum.total.is_multiple_of(2).then(|| t!(evidence_even_managers)));

@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, argument, message_id};
-use super::{change, names, network, node, overload, ports, proxy, replicas, service, storage};
+use super::{change, link, names, network, node, overload, ports, proxy, replicas, service, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::reach::{outcome_text, place_text};
@@ -355,7 +355,8 @@ fn has_recovered(cx: &Context<'_>, trace: &RequestTrace) -> bool {
                 follow(cx.world.hosts(), &cx.world.env, trace.from, (*address, *port), trace.entry, false);
             let had = |id| attempt(cx, trace).is_some_and(|attempt| attempt.hop(id).is_some());
             let is_too_large = had("why_hop_mtu_exceeded") && walk.narrow.is_some();
-            matches!(outcome, PacketOutcome::Taken { .. }) && !is_too_large && !had("why_hop_idle_timeout")
+            let is_lost = walk.legs.into_iter().flatten().any(|(a, b)| cx.world.has_dead_link(a, b));
+            matches!(outcome, PacketOutcome::Taken { .. }) && !is_too_large && !is_lost && !had("why_hop_idle_timeout")
         }
     }
 }
@@ -459,6 +460,7 @@ fn dropped(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
             cx.world.env.net.blocked().any(|rule| rule == (to, port)).then(|| network::firewall(cx, &[host(to)], port))
         }
         DropCause::Lost(from, to, port) => network::either_way(cx, host(from), host(to), port),
+        DropCause::Poor(from, to) => link::dead(cx, host(from), host(to)),
         DropCause::Nobody(id, port) => {
             let gap = ports::publisher(cx, port).and_then(|(service, _)| lost_during_update(cx, service));
             let is_drain = |gap: &Finding| message_id(&gap.cause) == "cause_drain_stops_first";

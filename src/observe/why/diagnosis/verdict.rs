@@ -153,7 +153,7 @@ pub(super) fn accepts_writes(cx: &Context<'_>) -> bool {
     let term = |host: &Host| host.manager.as_ref().map(|manager| manager.raft.term());
     let is_sound = |host: &Host| {
         let has_sound_link =
-            host.id == leader.id || !link::delays_heartbeats(cx.world.env.net.link(leader.id, host.id));
+            host.id == leader.id || !link::delays_heartbeats(cx, cx.world.env.net.link(leader.id, host.id));
         has_sound_link && !host.disk.full && host.disk.latency < link::HIGH_LATENCY && term(host) <= term(leader)
     };
     is_sound(leader) && cx.followers.iter().filter(|member| is_sound(member.host)).count() >= cx.quorum.needed()

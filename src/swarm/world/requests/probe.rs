@@ -141,12 +141,13 @@ impl<'a> Prober<'a> {
         let Some(container) = world.running_container(by) else { return reply };
         let net = &world.env.net;
         let legs = walk.legs.into_iter().flatten().filter(|(a, b)| a != b);
+        let crosses_dead_link = legs.clone().any(|(a, b)| world.has_dead_link(a, b));
         let mut links = legs.map(|(a, b)| net.link(a, b)).chain([net.default_link()]);
         // The handshake and the request each take a round trip.
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
         let is_lossy = links.any(|link| link.loss_per_million > 0);
         let is_simple = responds_alone(container, walk.narrow) && transit + container.behaviour.answers_after < SLOW;
-        if is_simple && !container.rejects_browsers(probe.to.1, port) {
+        if is_simple && !crosses_dead_link && !container.rejects_browsers(probe.to.1, port) {
             reply.result = ProbeResult::Served;
             reply.servers.push(by);
         } else {
@@ -171,7 +172,7 @@ impl<'a> Prober<'a> {
 
     fn simulate(&mut self, probe: &Probe) -> ProbeReply {
         let world = self.world;
-        let copy = self.copy.get_or_insert_with(|| world.without_packet_loss());
+        let copy = self.copy.get_or_insert_with(|| world.without_random_loss());
         copy.env.kernel = Kernel::new(world.now(), QueueKind::Heap, world.env.kernel.limits());
         let (outcome, latency) = copy.run_alone(probe, self.timeout).unwrap_or((Outcome::NoAnswer, self.timeout));
         self.work += copy.env.kernel.handled();
@@ -235,16 +236,23 @@ fn overlay_link(route: Route) -> Option<(HostId, HostId)> {
 }
 
 impl World {
-    fn without_packet_loss(&self) -> Self {
-        let lossless = |link| LinkSpec { loss_per_million: 0, ..link };
+    /// A copy in which only the links that lose every packet lose any.
+    fn without_random_loss(&self) -> Self {
         let mut copy = self.clone();
         // A sleeping heartbeat would otherwise catch up when a request reaches its host.
         copy.env.idle = Default::default();
-        copy.env.net.set_default_link(lossless(self.env.net.default_link()));
+        copy.env.net.set_default_link(self.link_without_random_loss(self.env.net.default_link()));
         for (a, b, link) in self.env.net.own_links() {
-            copy.env.net.set_link(a, b, lossless(link));
+            copy.env.net.set_link(a, b, self.link_without_random_loss(link));
         }
         copy
+    }
+
+    fn link_without_random_loss(&self, link: LinkSpec) -> LinkSpec {
+        if self.env.rules.total_loss_disconnects && link.loses_everything() {
+            return link;
+        }
+        LinkSpec { loss_per_million: 0, ..link }
     }
 
     /// Replaces all requests with the probe, and handles only its events. Returns its outcome and its latency.
