@@ -1,6 +1,7 @@
 """Real Docker daemons, each in its own namespaces, on a bridge that has no route out."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -11,15 +12,17 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+from relay import DEVICE, Relay, create_device
 from script import InputError, address
 
 VERSION = "29.7.2"
 # Each host has a private /run, so this path never names a socket of the real machine.
 SOCKET = "/run/node/docker.sock"
+SUBNET = "10.90.0.0/24"
 CLIENT_ADDRESS = "10.90.0.100"
 PROGRAMS = (
     "dockerd docker docker-init docker-proxy containerd containerd-shim-runc-v2 runc "
-    "busybox nft iptables ip curl dnsmasq unshare nsenter setpriv"
+    "busybox nft iptables ip ss curl dnsmasq unshare nsenter setpriv"
 ).split()
 # Runs a program that the kernel ends if the recorder is killed.
 TIED = ["setpriv", "--pdeathsig", "KILL"]
@@ -42,16 +45,17 @@ def children(pid: int) -> list[int]:
     return [int(child) for file in lists for child in file.read_text().split()]
 
 
-def search_path(programs: Path) -> str:
+def search_path(programs: Path, version: str) -> str:
     """Checks that this machine can record, and returns the PATH of the hosts."""
     path = f"{programs.resolve()}:/usr/sbin:/usr/bin:/sbin:/bin"
     if os.geteuid() != 0:
         raise InputError("recording needs root, to create namespaces")
     if missing := [name for name in PROGRAMS if not shutil.which(name, path=path)]:
         raise InputError(f"not found in {programs} or the system's directories: {', '.join(missing)}")
-    version = subprocess.run(["dockerd", "--version"], env={"PATH": path}, capture_output=True, text=True).stdout
-    if f" {VERSION}," not in version:
-        raise InputError(f"dockerd {VERSION} is needed, but found {version.strip()!r}")
+    found = subprocess.run(["dockerd", "--version"], env={"PATH": path}, capture_output=True, text=True).stdout
+    # Debian appends a suffix such as +dfsg4.
+    if not re.search(rf"version {re.escape(version)}[,+]", found):
+        raise InputError(f"dockerd {version} is needed, but found {found.strip()!r}; --docker selects another version")
     return path
 
 
@@ -87,10 +91,32 @@ class Host:
             f"link add {self.port()} type veth peer name eth0 address {mac} netns {self.init_pid}\n"
             f"link set {self.port()} master br0 up\n"
         )
-        link = f"addr add {address(self.name)}/24 dev eth0\nlink set eth0 up\n"
-        self.cluster.run([*self.enter(), "ip", "-batch", "-"], link)
+        # Without segmentation offload, a lossy link drops segments one by one.
+        link = f"addr add {address(self.name)}/24 dev eth0\nlink set eth0 gso_max_segs 1 up\n"
+        self.configure_network(link + self.route(SUBNET, "eth0"))
         self.apply_firewall()
+        self.apply_latencies()
         self.start_dns_server()
+
+    def configure_network(self, batch: str) -> None:
+        self.cluster.run([*self.enter(), "ip", "-batch", "-"], batch)
+
+    def route(self, destination: str, device: str) -> str:
+        """Selects Linux's default congestion control, whatever this machine uses."""
+        return f"route replace {destination} dev {device} src {address(self.name)} congctl cubic\n"
+
+    def apply_latencies(self) -> None:
+        """Routes the slow links through the relay, and the repaired ones through the bridge."""
+        relay, own = self.cluster.relay, address(self.name)
+        routes = ""
+        for (sender, receiver), delay in relay.delays.items():
+            if sender == own:
+                routes += self.route(receiver, DEVICE if delay else "eth0")
+        if not routes:
+            return
+        if own not in relay.devices:
+            relay.attach(own, create_device(Path(f"/proc/{self.init_pid}/ns/net")))
+        self.configure_network(f"link set {DEVICE} up\n{routes}")
 
     def start_dns_server(self) -> None:
         """Answers NXDOMAIN to what the daemon forwards. Otherwise, look-ups of a service without tasks time out."""
@@ -102,6 +128,10 @@ class Host:
 
     def apply_firewall(self) -> None:
         drops = "".join(f"ip saddr {address(a)} drop\n" for a, b in self.cluster.cuts if b == self.name)
+        for (sender, receiver), percent in self.cluster.losses.items():
+            if receiver == self.name and percent:
+                # nft rejects `< 100`, which is outside the generator's range.
+                drops += f"ip saddr {address(sender)} numgen random mod 100 <= {percent - 1} drop\n"
         rules = {"prerouting": drops, "input": "", "output": ""}
         for hook, port in self.blocked:
             rules[hook] += f"meta l4proto {{ tcp, udp }} th dport {port} drop\n"
@@ -144,6 +174,8 @@ class Host:
     def power_off(self) -> None:
         if not self.namespaces:
             return
+        # The relay would otherwise carry TCP resets to the peers.
+        self.cluster.relay.detach(address(self.name))
         # The end of a namespace's first process ends all the others.
         for pid in children(self.namespaces.pid):
             with suppress(ProcessLookupError):
@@ -185,6 +217,9 @@ class Cluster:
         self.variables: dict[str, str] = {}
         # Pairs of sender and receiver whose packets are dropped.
         self.cuts: set[tuple[str, str]] = set()
+        # The percentage of packets that are lost from a sender to a receiver.
+        self.losses: dict[tuple[str, str], int] = {}
+        self.relay = Relay()
         self.switch: subprocess.Popen[bytes] | None = None
 
     def run(self, command: list[str], stdin: str = "") -> str:
@@ -194,7 +229,7 @@ class Cluster:
         return done.stdout
 
     def spawn(self, command: list[str], log: Path) -> subprocess.Popen[bytes]:
-        """Starts a process in its own session, so that Ctrl-C reaches only the recorder."""
+        """Starts a process in its own process group, so that Ctrl-C reaches only the recorder."""
         with log.open("a") as file:
             return subprocess.Popen(
                 command,
@@ -202,7 +237,7 @@ class Cluster:
                 stdin=subprocess.DEVNULL,
                 stdout=file,
                 stderr=file,
-                start_new_session=True,
+                process_group=0,
             )
 
     def configure_switch(self, batch: str) -> None:
@@ -283,6 +318,8 @@ class Cluster:
                 host.set_blocked(host.blocked | {("output" if outbound else "input", port)})
             case ["unblock", name]:
                 self.hosts[name].set_blocked(set())
+            case ["link", a, b, setting]:
+                self.set_link(a, b, setting)
             case ["heal"]:
                 self.set_cuts(set())
             case ["cut", sender, receiver]:
@@ -291,6 +328,20 @@ class Cluster:
                 groups = [group.split() for group in " ".join(words).split("/")]
                 self.set_cuts(self.cuts | {(a, b) for g in groups for h in groups if g != h for a in g for b in h})
 
+    def set_link(self, a: str, b: str, setting: str) -> None:
+        """Applies `loss=N%` or `latency=Nms` in both directions. The setting survives a power cut."""
+        key, value = setting.split("=")
+        for name, peer in ((a, b), (b, a)):
+            host = self.hosts[name]
+            if key == "loss":
+                self.losses[peer, name] = int(value.removesuffix("%"))
+                if host.namespaces:
+                    host.apply_firewall()
+            else:
+                self.relay.delays[address(name), address(peer)] = int(value.removesuffix("ms")) / 1000
+                if host.namespaces:
+                    host.apply_latencies()
+
     def set_cuts(self, cuts: set[tuple[str, str]]) -> None:
         self.cuts = cuts
         for host in self.hosts.values():
@@ -298,6 +349,7 @@ class Cluster:
                 host.apply_firewall()
 
     def close(self, logs: Path | None) -> None:
+        self.relay.close()
         for host in self.hosts.values():
             host.power_off()
         if self.switch:

@@ -8,13 +8,14 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable
 from dataclasses import replace
-from itertools import groupby
+from functools import partial
 from pathlib import Path
 
 import script
 from client import Client
-from cluster import Cluster, HostError, search_path
+from cluster import VERSION, Cluster, HostError, search_path
 from script import LEADER_QUERY, Assign, Command, Fault, InputError, Join, Leader, Loop, Script, Step, Wait, rename
 
 # The judge lets swarmlab settle for as long before the first step.
@@ -25,6 +26,8 @@ ATTEMPTS = 3
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 Row = dict[str, object]
+# Runs on a new swarm. Returns the rows, of which the first is the header, and the longest scheduling delay.
+Experiment = Callable[[Cluster], tuple[list[Row], int]]
 
 
 class LoadMonitor:
@@ -44,6 +47,10 @@ class LoadMonitor:
             while time.thread_time() < busy_until:
                 pass
             self.delays_ms.append(max(0, round((time.monotonic() - due) * 1000)))
+
+    def summary(self) -> Row:
+        delays = sorted(self.delays_ms)
+        return {"delay_p99_ms": delays[len(delays) * 99 // 100], "delay_max_ms": delays[-1]}
 
 
 class Recorder:
@@ -78,7 +85,7 @@ class Recorder:
 
     def join_loops(self) -> None:
         for client, row in self.clients:
-            row["results"] = [[result, len(list(run))] for result, run in groupby(client.results.result())]
+            row["results"] = client.results()
         self.clients.clear()
 
     def run_step(self, step: Step) -> None:
@@ -123,58 +130,71 @@ def record(source: Script, cluster: Cluster) -> tuple[list[Row], int]:
         monitor.stopped.set()
         for client, _ in recorder.clients:
             client.cancelled.set()
-    delays = sorted(monitor.delays_ms)
-    header |= {"settle_s": SETTLE_SECONDS, "delay_p99_ms": delays[len(delays) * 99 // 100], "delay_max_ms": delays[-1]}
-    return [header, *recorder.rows], delays[-1]
+    header |= {"settle_s": SETTLE_SECONDS} | monitor.summary()
+    return [header, *recorder.rows], max(monitor.delays_ms)
 
 
-def record_quietly(source: Script, options: argparse.Namespace) -> list[Row]:
-    path = search_path(options.programs)
+def record_quietly(name: str, hosts: list[str], experiment: Experiment, options: argparse.Namespace) -> list[Row]:
+    path = search_path(options.programs, options.docker)
     for attempt in range(1, ATTEMPTS + 1):
-        cluster = Cluster(path, options.state, script.host_names(source.managers, source.workers))
+        cluster = Cluster(path, options.state, hosts)
         try:
-            rows, delay = record(source, cluster)
+            rows, delay = experiment(cluster)
         finally:
             # An interrupt must not cut the clean-up short.
             handlers = [signal.signal(number, signal.SIG_IGN) for number in STOP_SIGNALS]
-            cluster.close(options.logs and options.logs / source.name)
+            cluster.close(options.logs and options.logs / name)
             for number, handler in zip(STOP_SIGNALS, handlers, strict=True):
                 signal.signal(number, handler)
         if delay <= MAX_DELAY_MS:
-            return [rows[0] | {"attempt": attempt}, *rows[1:]]
-        print(f"{source.name}: discarded a run with a scheduling delay of {delay} ms", file=sys.stderr)
+            return [{"docker": options.docker} | rows[0] | {"attempt": attempt}, *rows[1:]]
+        print(f"{name}: discarded a run with a scheduling delay of {delay} ms", file=sys.stderr)
     raise HostError(f"the machine was too busy in {ATTEMPTS} runs")
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("script", type=Path)
+def record_to(target: Path, hosts: list[str], experiment: Experiment, options: argparse.Namespace) -> None:
+    if target.exists():
+        raise InputError(f"{target} exists; remove it to record again")
+    target.parent.mkdir(parents=True, exist_ok=True)
+    rows = record_quietly(target.stem, hosts, experiment, options)
+    unfinished = target.with_suffix(".partial")
+    unfinished.write_text("".join(json.dumps(row, separators=(",", ":")) + "\n" for row in rows))
+    unfinished.rename(target)
+
+
+def record_script(options: argparse.Namespace) -> None:
+    source = script.load(options.source)
+    hosts = script.host_names(source.managers, source.workers)
+    record_to(options.out / f"{source.name}.jsonl", hosts, partial(record, source), options)
+
+
+def run_recorder(parser: argparse.ArgumentParser, action: Callable[[argparse.Namespace], None]) -> int:
+    """Adds the common options to a parser that has the argument `source`. Returns the exit status of the action."""
+    parser.add_argument("--docker", default=VERSION, metavar="VERSION", help=f"version of dockerd (default {VERSION})")
     parser.add_argument("--programs", type=Path, required=True, help="folder with dockerd, docker, containerd and runc")
-    parser.add_argument("--out", type=Path, required=True, help="folder for NAME.jsonl, which must not exist yet")
+    parser.add_argument("--out", type=Path, required=True, help="folder for the recording, which must be new")
     parser.add_argument("--state", type=Path, default=Path("/dev/shm"), help="tmpfs for the hosts' disks")
     parser.add_argument("--logs", type=Path, help="folder for the daemons' logs")
     options = parser.parse_args()
     for number in STOP_SIGNALS:
         signal.signal(number, signal.default_int_handler)
     try:
-        source = script.load(options.script)
-        target = options.out / f"{source.name}.jsonl"
-        if target.exists():
-            raise InputError(f"{target} exists; remove it to record again")
-        options.out.mkdir(parents=True, exist_ok=True)
-        rows = record_quietly(source, options)
-        partial = target.with_suffix(".partial")
-        partial.write_text("".join(json.dumps(row, separators=(",", ":")) + "\n" for row in rows))
-        partial.rename(target)
+        action(options)
     except (InputError, OSError) as error:
         print(f"error: {error}", file=sys.stderr)
         return 2
     except (HostError, subprocess.TimeoutExpired) as error:
-        print(f"error: {options.script}: {error}", file=sys.stderr)
+        print(f"error: {options.source}: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         return 130
     return 0
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("source", type=Path, metavar="script")
+    return run_recorder(parser, record_script)
 
 
 if __name__ == "__main__":

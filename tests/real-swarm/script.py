@@ -15,6 +15,7 @@ FAULT = re.compile(
     rf"(?:kill|stop) {HOST} daemon|(?:kill|boot|pause|resume) {HOST}|heal|cut {HOST} {HOST}"
     rf"|partition {HOSTS}(?: / {HOSTS})+|backup {HOST} as \w+|restore {HOST} from \w+"
     rf"|block {HOST} {PORT}(?: out)?|unblock {HOST}"
+    rf"|link (?P<end>{HOST}) (?!(?P=end)){HOST} (?:loss=(?:100|\d\d?)%|latency=\d{{1,4}}ms)"
 )
 # A loop is bounded, and can name only a host or a service of the recorded swarm.
 LOOP = re.compile(
