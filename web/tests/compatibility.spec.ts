@@ -160,3 +160,26 @@ test("a shared link of 2a8c478 opens with its project", async ({ page }) => {
   await openSandbox(page, fixture("link-fragment.txt", "2a8c478").trim());
   await expectLibrary(page);
 });
+
+async function expectContinuedPrompt(page: Page) {
+  await run(page, 'echo "prompt $(hostname) $PWD $TAG, file $(cat /tmp/day2)"');
+  await shows(page, "prompt w1 /etc 1.26, file w1 /etc 1.26");
+}
+
+test("the labs of 71a8730 are listed, and its continued lab keeps its prompt", async ({ page }) => {
+  await restoreStorage(page, "71a8730");
+  const labs = page.locator("#saved a");
+  await expect(labs).toHaveCount(4);
+  for (const score of ["54 of 54", "34 of 54", "0 of 10"]) {
+    await expect(labs.filter({ hasText: score })).toHaveCount(1);
+  }
+  await labs.filter({ hasNotText: /\d+ of \d+/ }).click();
+  await click(page, "Pause");
+  await paused(page);
+  await expectContinuedPrompt(page);
+});
+
+test("a shared link of 71a8730 opens at its prompt", async ({ page }) => {
+  await openSandbox(page, fixture("link-fragment.txt", "71a8730").trim());
+  await expectContinuedPrompt(page);
+});

@@ -89,7 +89,7 @@ fn the_browser_labs_of_every_release_open_and_continue() {
         reply.get("Ok").unwrap_or_else(|| panic!("{reply}")).clone()
     };
     for (release, count) in
-        [("993ca13", 2), ("dde44de", 3), ("f45fd38", 3), ("f999f1b", 4), ("2db997a", 4), ("2a8c478", 5)]
+        [("993ca13", 2), ("dde44de", 3), ("f45fd38", 3), ("f999f1b", 4), ("2db997a", 4), ("2a8c478", 5), ("71a8730", 4)]
     {
         let stored = std::fs::read_to_string(root().join(format!("tests/compat/{release}/web/storage.json"))).unwrap();
         let stored: Value = serde_json::from_str(&stored).unwrap();
@@ -102,8 +102,8 @@ fn the_browser_labs_of_every_release_open_and_continue() {
             // A lesson is opened as its tile on the start page does.
             let source = match (&old["lesson"], old["student"].as_str().filter(|id| !id.is_empty())) {
                 (Value::Null, _) => json!({ "saved": old["id"] }),
-                // These releases stored finished lessons or two versions of one, which a tile does not open.
-                _ if ["f45fd38", "f999f1b", "2db997a", "2a8c478"].contains(&release) => json!({ "saved": old["id"] }),
+                // Later releases stored finished lessons or two versions of one, which a tile does not open.
+                _ if !["993ca13", "dde44de"].contains(&release) => json!({ "saved": old["id"] }),
                 (name, student) => {
                     json!({ "lesson": { "name": name, "student": student, "random": 1, "resume": true } })
                 }
