@@ -148,8 +148,7 @@ pub struct Env {
     checks: Arc<Checks>,
     activity: activity::Activity,
     idle: idle::Idle,
-    /// When the periodic invariant checks are due, however few events there are until then.
-    next_check: Time,
+    check_schedule: check::Schedule,
     pub(in crate::swarm) boots: Vec<Boot>,
     proposals: u64,
     calls: u64,
@@ -385,45 +384,9 @@ impl World {
             self.handle(scheduled.event);
             self.review_sessions();
         }
-        if scheduled.at >= self.env.next_check {
-            self.run_periodic_checks();
-        }
-        if self.env.kernel.handled().is_multiple_of(check::FULL_CHECK_INTERVAL_PER_HOST) {
-            self.run_checks_if_due();
-        }
+        self.run_due_checks(scheduled.at);
         self.add_work_since(work_before);
         true
-    }
-
-    #[cold]
-    fn run_checks_if_due(&mut self) {
-        const { assert!(check::FULL_CHECK_INTERVAL.is_multiple_of(check::FULL_CHECK_INTERVAL_PER_HOST)) };
-        let spacing = check::FULL_CHECK_INTERVAL + check::FULL_CHECK_INTERVAL_PER_HOST * self.hosts.len() as u64;
-        if self.env.kernel.handled().is_multiple_of(spacing) {
-            // A full check reads every task, so its interval also grows with their number.
-            let tasks = self.manager_hosts().filter_map(|host| Some(host.manager.as_ref()?.state.tasks.len())).max();
-            if (self.env.kernel.handled() / spacing).is_multiple_of(1 + 2 * tasks.unwrap_or(0) as u64 / spacing) {
-                self.run_periodic_checks();
-            }
-        }
-    }
-
-    /// Runs the periodic invariant checks on the most recent store, and on its leader's loops if they are idle.
-    fn run_periodic_checks(&mut self) {
-        self.env.next_check = self.now() + check::FULL_CHECK_TIME_PER_HOST * self.hosts.len() as i64;
-        self.check_views();
-        self.check_quorum(self.quorum());
-        self.check_liveness();
-        let managers = self.hosts.iter().filter_map(|host| Some((host, host.manager.as_ref()?)));
-        let Some((host, manager)) = managers.max_by_key(|(_, manager)| manager.state.index) else { return };
-        let state = manager.state.clone();
-        let now = host.clock.monotonic(self.env.kernel.now());
-        // A host that was paused recently has not caught up yet.
-        let caught_up = !host.is_paused() && self.env.kernel.now() - host.resumed_at >= check::QUIET_PERIOD;
-        let leader = manager.leader.as_ref().filter(|_| caught_up);
-        let idle_violation = leader.and_then(|leader| leader.broken_at_rest(&state, &self.env.ids, now));
-        self.env.check_whole(&state);
-        self.env.check_found(idle_violation);
     }
 
     /// Handles all events due by `time` and advances the clock to it. Returns false if it stopped early for a client

@@ -4,20 +4,20 @@
 //! the run and is reported with its name, event and seed.
 //!
 //! Raft's invariants are in `raft`, those for certificates and tokens in `security`, and those for a single store or
-//! leader in `swarm::invariants`. The newest store is also checked in full every `FULL_CHECK_INTERVAL` events.
+//! leader in `swarm::invariants`. `periodic` decides when the newest store is checked in full.
 //!
 //! Source: raft-and-security.md §10 (5) and control-plane.md §12 (1-5, 10, 12, 26, and the part of 11 that a node has
 //! not been down for long). Invariants 24 and 25 are checked in `raft`, and 23 in `security`.
 
 mod election;
 mod liveness;
+mod periodic;
 mod raft;
 mod security;
 mod views;
 
 use crate::swarm::invariants;
 pub use crate::swarm::invariants::LeaderChecks;
-pub(super) use crate::swarm::invariants::QUIET_PERIOD;
 
 #[doc(hidden)]
 pub use self::InvariantViolation as Violation;
@@ -27,15 +27,9 @@ use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Cluster, Mode, Network, Node, NodeState, Task, TaskState};
 use crate::swarm::store::{ChangeReason, Event as StoreEvent, LineageId, State};
+pub(super) use periodic::Schedule;
 use std::fmt;
 use std::sync::Arc;
-
-/// Base number of events between two full checks.
-pub(super) const FULL_CHECK_INTERVAL: u64 = 2_000;
-/// Additional events between full checks for each host.
-pub(super) const FULL_CHECK_INTERVAL_PER_HOST: u64 = 200;
-/// An idle cluster has few events, so a full check is also due after this much time for each host.
-pub(super) const FULL_CHECK_TIME_PER_HOST: crate::engine::Duration = crate::engine::Duration::from_secs(40);
 
 /// Maximum number of changes in one proposal from a control loop.
 const MAX_CHANGES: usize = 200;

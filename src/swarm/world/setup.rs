@@ -235,7 +235,7 @@ impl World {
             checks: Arc::new(Checks::default()),
             activity: Default::default(),
             idle: Default::default(),
-            next_check: Time::ZERO,
+            check_schedule: Default::default(),
             proposals: 0,
             calls: 0,
             request_cause: None,
