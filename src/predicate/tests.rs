@@ -185,29 +185,6 @@ fn size_and_step_limits_are_enforced() {
     );
 }
 
-/// Test threads have 2 MB of stack.
-#[test]
-fn the_deepest_conditions_fit_a_thread_stack() {
-    let nested = |open: &str, inner: &str, close: &str| format!("{}{inner}{}", open.repeat(58), close.repeat(58));
-    let snapshot = sample_view();
-    for source in [
-        nested("(", "true", ")"),
-        nested("[", "1", "]") + " == []",
-        nested("{1: ", "1", "}") + " == {}",
-        nested("int(", "1", ")") + " == 2",
-        format!("[1].all(x, x{} == 0)", "+1".repeat(390)),
-        format!("{{}}{} == 1", ".a".repeat(395)),
-        format!("[1]{} == []", format!(".map(x, {})", nested("[", "x", "]")).repeat(6)),
-    ] {
-        let condition = Condition::parse(&source).unwrap_or_else(|error| panic!("{source}: {error}"));
-        assert_eq!(condition.lacks(&snapshot, false).is_empty(), condition.judge(&snapshot) == Verdict::True);
-        assert!(!condition.explain(&snapshot).is_empty());
-    }
-    for source in ["(".repeat(400), "true ? true : ".repeat(199) + "true", "size(".repeat(400), "{1:".repeat(200)] {
-        assert!(Condition::parse(&source).is_err(), "{source}");
-    }
-}
-
 #[test]
 fn keys_equality_and_conversions_follow_cel() {
     let snapshot = sample_view();

@@ -313,15 +313,3 @@ fn unsupported_and_deprecated_keys_are_reported() {
     assert_eq!(unsupported(&documents), ["build", "links", "privileged", "restart"]);
     assert_eq!(deprecated(&documents).into_keys().collect::<Vec<_>>(), ["container_name", "expose"]);
 }
-
-/// Test threads have 2 MB of stack. This covers parsing, interpolation, merging and printing.
-#[test]
-fn the_nesting_limit_fits_a_thread_stack() {
-    for (open, close) in [("[", "]"), ("{a: ", "}")] {
-        let deep = format!("{}$SET{}", open.repeat(97), close.repeat(97));
-        let text = format!("x-deep: {deep}\nservices:\n  web:\n    image: nginx\n    x-deep: {deep}\n");
-        assert!(render(&[&text, &text]).contains("image: nginx"));
-    }
-    let defaults = format!("{}x{}", "${A:-".repeat(10_000), "}".repeat(10_000));
-    assert!(load_texts(&[&format!("services:\n  web:\n    image: '{defaults}'\n")], &[]).is_ok());
-}

@@ -390,20 +390,6 @@ mod tests {
         }
     }
 
-    /// Test threads have 2 MB of stack.
-    #[test]
-    fn the_nesting_limit_fits_a_thread_stack() {
-        for (depth, accepted) in [(99, true), (101, false)] {
-            for template in [
-                format!("{}x{}", "{{range $.M}}".repeat(depth), "{{end}}".repeat(depth)),
-                format!("{{{{{}1{}}}}}", "(print ".repeat(depth), ")".repeat(depth)),
-                format!("{{{{if 0}}}}{}{{{{end}}}}", "{{else if 0}}".repeat(depth)),
-            ] {
-                assert_eq!(run(&template).is_ok(), accepted, "{template}");
-            }
-        }
-    }
-
     fn inspect(template: &str) -> Result<String, String> {
         let object = json!({
             "ID": "x7", "Version": {"Index": 10}, "CreatedAt": "2026-01-05T09:00:00.013Z",

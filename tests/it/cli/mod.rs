@@ -7,6 +7,7 @@ mod discovery;
 mod drill;
 mod fuzz_readers;
 mod install;
+mod nesting;
 mod second_day;
 mod serve;
 mod storage;
