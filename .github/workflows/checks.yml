@@ -14,6 +14,11 @@ permissions:
 
 jobs:
   run:
+    strategy:
+      fail-fast: false
+      matrix:
+        # Together, the groups are `.ci/run --all`.
+        group: ${{ fromJSON(inputs.all && '["lints", "model", "site", "toolchains"]' || '[""]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.all && 240 || 90 }}
     env:
@@ -26,6 +31,6 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install stable --profile minimal --no-self-update
-      - run: .ci/run ${{ inputs.all && '--all' || '' }}
+      - run: .ci/run ${{ matrix.group }}

@@ -1,5 +1,4 @@
-# Builds the web site for the Pages and Release workflows. A fork may have its own course, so the browser tests, which
-# need the built-in one, run in the Checks workflow instead.
+# Builds the web site for the Pages and Release workflows, and uploads it only if it passes its browser tests.
 name: Site
 
 on:
@@ -22,6 +21,13 @@ jobs:
           cargo install --locked mdbook@0.5.2
           cargo run --locked --release -- check lessons
           web/build
+      - name: Test the site in a browser
+        working-directory: web
+        env:
+          CHROMIUM: google-chrome
+          SWARMLAB: ${{ github.workspace }}/target/release/swarmlab
+        # The other tests need the built-in lessons, which a fork may have replaced.
+        run: npm test -- ${{ vars.OWN_COURSE == 'true' && '/diagram.spec /drill.spec /editor.spec /folders.spec' || '' }}
       - name: Package
         run: |
           mv web/dist swarmlab-web

@@ -3,6 +3,8 @@
 //!
 //! Follows docs/internals/architecture.md §2 and §8.
 
+#[cfg(target_os = "linux")]
+mod ci;
 mod citations;
 mod swarm;
 

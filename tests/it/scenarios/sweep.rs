@@ -239,7 +239,7 @@ fn chaos_has_its_own_random_stream_and_replays_as_steps() {
 fn after_chaos_the_swarm_recovers() {
     for name in ["chaos-3-managers.toml", "chaos-4-managers.toml", "chaos-5-managers.toml"] {
         let scenario = crate::support::scenario(name);
-        for seed in 1..=u64::from(crate::support::cases(2)) {
+        for seed in 1..=u64::from(crate::support::cases(if crate::support::full_run() { 20 } else { 2 })) {
             let result = SeedResult::of(&scenario, seed);
             assert!(result.faults.is_empty(), "{name}, seed {seed}: {:?}", result.faults);
             assert!(result.measured.iter().skip(1).all(|measured| matches!(measured, Measured::Took { .. })));

@@ -1,0 +1,112 @@
+//! `.ci/run` skips a stage only if it has passed on the same inputs.
+
+use crate::support::root;
+use crate::support::sandbox::Sandbox;
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::process::CommandExt;
+use std::process::Command;
+
+/// A repository with the real script, whose tools only note that they ran and then execute `$ACTION`.
+struct Checkout(Sandbox);
+
+impl Checkout {
+    fn new(name: &str) -> Self {
+        let sandbox = Sandbox::empty(&format!("ci-{name}"));
+        for file in [".ci/run", ".ci/stages"] {
+            sandbox.copy_in(&root().join(file), file);
+        }
+        sandbox.write(".gitignore", "/target\n");
+        sandbox.write("src/lib.rs", "one");
+        let checkout = Self(sandbox);
+        for tool in ["rustc", "rustup", "docker", "node", "python3"] {
+            checkout.script(&format!("bin/{tool}"), "echo $VERSION");
+        }
+        checkout.script("bin/cargo", "exit ${BUILD_STATUS:-0}");
+        for stage in [".ci/same-features", ".ci/chaos"] {
+            checkout.script(stage, "touch target/ran; eval \"$ACTION\"");
+        }
+        for arguments in [["init", "-q"], ["add", "."]] {
+            assert!(checkout.command("git").args(arguments).status().unwrap().success());
+        }
+        checkout
+    }
+
+    fn script(&self, file: &str, body: &str) {
+        self.0.write(file, &format!("#!/bin/sh\n{body}\n"));
+        std::fs::set_permissions(self.0.0.join(file), std::fs::Permissions::from_mode(0o755)).unwrap();
+    }
+
+    fn command(&self, program: &str) -> Command {
+        let folder = &self.0.0;
+        let path = format!("{}/bin:{}", folder.display(), std::env::var_os("PATH").unwrap().display());
+        let mut command = Command::new(program);
+        command.current_dir(folder).env_clear().env("PATH", path);
+        // A group of its own lets a stage interrupt the whole script, and nothing else.
+        command.process_group(0);
+        command
+    }
+
+    fn run(&self, arguments: &str, variables: &[(&str, &str)]) -> Outcome {
+        let mut command = self.command("bash");
+        command.arg(".ci/run").args(arguments.split(' ')).envs(variables.iter().copied());
+        let output = command.output().unwrap();
+        let has_run = std::fs::remove_file(self.0.0.join("target/ran")).is_ok();
+        if !output.status.success() {
+            return Outcome::Failed;
+        }
+        assert_eq!(String::from_utf8_lossy(&output.stdout).contains("skipped"), !has_run);
+        if has_run { Outcome::Passed } else { Outcome::Skipped }
+    }
+}
+
+#[derive(Debug, PartialEq)]
+enum Outcome {
+    Passed,
+    Skipped,
+    Failed,
+}
+
+#[test]
+fn a_passed_stage_is_skipped_until_an_input_changes() {
+    let checkout = Checkout::new("inputs");
+    for change in ["true", "echo two > src/lib.rs", "touch 'src/new file.rs'", "chmod +x src/lib.rs", "rm src/lib.rs"] {
+        assert!(checkout.command("sh").args(["-c", change]).status().unwrap().success());
+        assert_eq!(checkout.run("features", &[]), Outcome::Passed, "{change}");
+        assert_eq!(checkout.run("features", &[]), Outcome::Skipped, "{change}");
+    }
+    assert_eq!(checkout.run("features", &[("VERSION", "2")]), Outcome::Passed);
+    assert_eq!(checkout.run("features", &[("VERSION", "2"), ("PROPTEST_CASES", "9")]), Outcome::Passed);
+}
+
+#[test]
+fn a_stage_runs_again_after_a_failure_an_interruption_or_an_edit_during_it() {
+    let checkout = Checkout::new("failures");
+    assert_eq!(checkout.run("features", &[]), Outcome::Passed);
+    let edit = "echo two > src/lib.rs; printf one > src/lib.rs";
+    for (action, outcome) in [("exit 1", Outcome::Failed), ("kill -KILL 0", Outcome::Failed), (edit, Outcome::Passed)] {
+        assert_eq!(checkout.run("--fresh features", &[("ACTION", action)]), outcome, "{action}");
+        assert_eq!(checkout.run("features", &[]), Outcome::Passed, "{action}");
+    }
+}
+
+#[test]
+fn a_stage_of_the_model_needs_a_current_binary_but_not_the_manual() {
+    let checkout = Checkout::new("binary");
+    assert_eq!(checkout.run("chaos", &[("BUILD_STATUS", "1")]), Outcome::Failed);
+    assert_eq!(checkout.run("chaos", &[]), Outcome::Passed);
+    assert_eq!(checkout.run("features", &[]), Outcome::Passed);
+    checkout.0.write("docs/guide.md", "text");
+    assert_eq!(checkout.run("chaos", &[]), Outcome::Skipped);
+    assert_eq!(checkout.run("features", &[]), Outcome::Passed);
+    checkout.0.write("docs/scenario.schema.json", "{}");
+    assert_eq!(checkout.run("chaos", &[]), Outcome::Passed);
+}
+
+#[test]
+fn nothing_is_skipped_if_git_cannot_list_the_files() {
+    let checkout = Checkout::new("no-git");
+    checkout.script("bin/git", "exit 128");
+    for _ in 0..2 {
+        assert_eq!(checkout.run("features", &[]), Outcome::Passed);
+    }
+}
