@@ -1,21 +1,24 @@
 //! The physical network between hosts: latency, packet loss, faults and connection state.
 //!
-//! It carries no payloads and has no knowledge of Docker. The world calls [`Net::stream`] or [`Net::datagram`] for the
-//! outcome of a packet and schedules the arrival itself. Three kinds of failure are modelled:
+//! It carries no payloads and has no knowledge of Docker. The world asks for the outcome of a segment or a
+//! [datagram](Net::datagram), and schedules the arrival itself. Three kinds of failure are modelled:
 //!
-//! - a **dropped packet** (cut link, blocked port, host down): the sender is not notified and waits for its timeout;
+//! - a **dropped packet** (cut or lossy link, blocked port, host down): the sender waits for its timeout;
 //! - a **process crash** on a running host: its kernel resets the connections, so peers notice within one latency;
 //! - a **host failure**: no reset is sent, and peers keep half-open connections.
 //!
 //! Packets in flight when a link is cut still arrive, unless the world checks [`Net::passable`] on arrival.
 //!
-//! Randomness is stateless and keyed by (seed, "link", both ends, packet number on the link). Traffic on one link does
+//! Randomness is stateless and keyed by (seed, "link", both ends, packet number or time). Traffic on one link does
 //! not affect another, and raising a link's loss rate does not change its latencies.
 
 mod address;
+mod compat;
 mod connection;
 mod fault;
 mod path;
+mod quality;
+mod tcp;
 mod wire;
 
 use std::collections::BTreeMap;
@@ -31,6 +34,8 @@ use connection::Connections;
 pub use connection::{Boot, Ends};
 use fault::Faults;
 pub(crate) use path::{ARP_TIMEOUT, Path};
+pub(crate) use quality::{Quality, SEND_TIMEOUT};
+pub(crate) use tcp::{Loss, MAX_RTO, MIN_RTO, RETRANSMISSION_LIMIT, Transmission, next_retransmission};
 pub use wire::{DEFAULT_MTU, LinkSpec};
 use wire::{LinkState, LinkStates, Links};
 
@@ -101,6 +106,8 @@ pub struct Net {
     connections: Arc<Connections>,
     /// When each host that is off or offline was last on the network.
     vanished: BTreeMap<HostId, Time>,
+    /// Set while stored work of an earlier model is replayed.
+    earlier_model: Option<compat::EarlierModel>,
 }
 
 impl Net {
@@ -115,6 +122,7 @@ impl Net {
             link_states: Vec::new(),
             connections: Arc::default(),
             vanished: BTreeMap::new(),
+            earlier_model: None,
         };
         for _ in 0..hosts {
             net.add_host();
@@ -134,9 +142,23 @@ impl Net {
         id
     }
 
-    /// A partition ID for each host. Hosts with the same ID are cut from the same hosts, in both directions.
+    /// A partition ID for each host. Hosts with the same ID are severed from the same hosts, in both directions.
     pub(crate) fn sides(&self) -> Vec<usize> {
-        self.faults.sides(self.len())
+        self.sides_without(Quality::Dead)
+    }
+
+    /// Like [`Self::sides`], if links of this quality or worse count as cut.
+    pub(crate) fn sides_without(&self, limit: Quality) -> Vec<usize> {
+        let mut faults = self.faults.clone();
+        if self.earlier_model.is_none() {
+            if self.default_link().quality() >= limit {
+                return Vec::from_iter(0..self.len());
+            }
+            for (a, b, _) in self.own_links().filter(|(.., link)| link.quality() >= limit) {
+                faults.cut(self.len(), a, b);
+            }
+        }
+        faults.sides(self.len())
     }
 
     /// Number of hosts.
@@ -282,23 +304,23 @@ impl Net {
     }
 
     /// Whether a packet from `a` can reach `port` on `b`: both hosts are on, the link is not cut and the port is open.
-    /// Ignores random loss.
+    /// Total loss counts as a cut, and any other loss is ignored.
     ///
     /// `port` is the destination: the server's port for a request, [`EPHEMERAL`] for a reply.
     #[inline]
     pub fn passable(&self, a: HostId, b: HostId, port: u16) -> bool {
         self.states[a.index()] != HostState::Off
             && self.states[b.index()] != HostState::Off
-            && (a == b || (self.faults.pass(a, b, port) && self.addresses.pass(a, b, port)))
+            && (a == b || (self.faults.pass(a, b, port) && self.addresses.pass(a, b, port) && !self.is_dead(a, b)))
     }
 
-    /// Sends a segment on the ordered byte stream from `a` to `b` and returns its outcome.
-    ///
-    /// Loss causes retransmission after 200 ms, 400 ms, 800 ms and so on, and the segment is dropped only after Linux's
-    /// fifteen retries. Segments between the same two hosts stay in order. Loopback always takes 20 µs. For `port`, see
-    /// [`Net::passable`].
+    /// Sends a segment that its connection's [`Loss`] has spared. Segments between the same two hosts stay in order.
+    /// For `port`, see [`Net::passable`].
     #[inline]
-    pub fn stream(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
+    pub(crate) fn segment(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
+        if self.earlier_model.is_some() {
+            return self.stream(now, a, b, port);
+        }
         if !self.passable(a, b, port) {
             return Transit::Vanishes;
         }
@@ -306,20 +328,25 @@ impl Net {
             return Transit::Arrives(now + LOOPBACK);
         }
         let spec = self.links.get(a, b);
-        self.link_state(a, b).stream(now, &spec)
+        let link = self.link_state(a, b);
+        let counter = link.next_counter();
+        Transit::Arrives(link.arrival(now, counter, &spec))
     }
 
-    /// Until when earlier segments hold up new ones between two hosts. A segment's delay is drawn when it is sent, so
-    /// this can outlast the loss or the latency that caused it.
-    pub(crate) fn stalled_until(&self, now: Time, a: HostId, b: HostId) -> Option<Time> {
-        let spec = self.links.get(a, b);
-        let last = self.link_states[a.max(b).index()].last_arrival(a.min(b))?;
-        (last > now + spec.latency + spec.jitter).then_some(last)
+    /// The time by which the packets in flight from `a` to `b` arrive at the link's present speed. The caller must bring
+    /// later ones forward to it, because new segments no longer wait for them.
+    pub(crate) fn limit_arrivals(&mut self, now: Time, a: HostId, b: HostId) -> Time {
+        if self.earlier_model.is_some() {
+            return Time::MAX;
+        }
+        let latest = now + self.link(a, b).longest_delay();
+        self.link_state(a, b).limit_arrivals(latest);
+        latest
     }
 
     /// The mean delay from `a` to `port` on `b`, if the link is steady: open, lossless, fast and nearly free of jitter.
     ///
-    /// Heartbeats on such a link take this long and bypass [`Net::stream`], so that skipping them affects no other
+    /// Heartbeats on such a link take this long and bypass [`Net::segment`], so that skipping them affects no other
     /// packet.
     #[inline]
     pub(crate) fn steady_delay(&self, a: HostId, b: HostId, port: u16) -> Option<Duration> {

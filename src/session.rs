@@ -155,6 +155,8 @@ pub struct Session {
     imports: imports::Imports,
     /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
     has_foreign_inputs: bool,
+    /// Whether [`Marker::EarlierLinks`] is in force.
+    replays_earlier_links: bool,
     /// Whether this is a copy of the past, which is discarded after one line.
     is_aside: bool,
 }
@@ -227,6 +229,7 @@ impl Session {
             shared: share::SharedFolders::default(),
             imports: imports::Imports::default(),
             has_foreign_inputs: false,
+            replays_earlier_links: false,
             is_aside: false,
         }
     }

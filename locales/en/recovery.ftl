@@ -8,7 +8,6 @@ evidence_tcp_backoff = The connection from { $from } to { $to } retransmits in {
 evidence_tcp_doubles = TCP doubles the interval between retransmissions, up to 2 minutes, while packets are dropped.
 evidence_unlock_waits = `docker swarm unlock` on { $node } is waiting for a leader, and blocks `docker swarm init` and `leave` there.
 next_wait_for_tcp = Wait for the retransmission:
-next_wait_for_link = Wait for them. On real hosts, TCP would retransmit within 2 minutes:
 next_remove_leftover = Remove the containers that still use the old network:
 ui_tcp_backoff = The network has recovered, but the connection from { $from } to { $to } waits { $seconds } s for the next TCP retransmission.
 ui_tcp_retry = TCP retry { $seconds }s

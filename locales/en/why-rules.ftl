@@ -278,7 +278,6 @@ cause_network_status = No problem was found with network { $network } ({ $subnet
 cause_not_attachable = Network { $network } was created without --attachable, so only services can use it, not standalone containers.
 cause_link_down = The network drops all packets from { $from } to { $to }.
 cause_dead_link = The link between { $one } and { $other } has 100% packet loss, so they cannot reach each other.
-cause_link_stalled = Packets from an earlier fault hold up the link between { $one } and { $other } for another { $seconds } s.
 cause_blocked_management = The firewall on { $node } blocks TCP port 2377, which nodes use to reach managers and managers use for Raft.
 cause_blocked_gossip = The firewall on { $node } blocks port 7946 (gossip), so nodes do not learn about each other's tasks, for DNS or for load balancing.
 cause_blocked_vxlan = The firewall on { $node } blocks UDP port 4789 (VXLAN), which carries all overlay and routing mesh traffic between nodes.

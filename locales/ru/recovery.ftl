@@ -8,7 +8,6 @@ evidence_tcp_backoff = Соединение от { $from } к { $to } повто
 evidence_tcp_doubles = Пока пакеты теряются, TCP удваивает интервал между повторными передачами, до 2 минут.
 evidence_unlock_waits = `docker swarm unlock` на { $node } ждёт лидера и блокирует там `docker swarm init` и `leave`.
 next_wait_for_tcp = Дождитесь повторной передачи:
-next_wait_for_link = Дождитесь их. На настоящих хостах TCP повторил бы передачу в течение 2 минут:
 next_remove_leftover = Удалите контейнеры, которые ещё используют старую сеть:
 ui_tcp_backoff = Сеть восстановлена, но соединение от { $from } к { $to } ждёт повторной передачи TCP: ещё { $seconds } с.
 ui_tcp_retry = повтор TCP { $seconds } с

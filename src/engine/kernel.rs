@@ -296,6 +296,31 @@ impl<E> Kernel<E> {
         found.into_iter().map(|((at, ..), picked)| (at, picked)).collect()
     }
 
+    /// Moves each ordinary event that is due after its `deadline` forward to that time, which must not have passed.
+    pub(crate) fn bring_forward(&mut self, deadline: impl Fn(&E) -> Option<Time>) {
+        let mut entries = Vec::with_capacity(self.queue.len());
+        self.queue.each(|entry| entries.push(entry));
+        let mut has_moved = false;
+        for entry in &mut entries {
+            if let Some(at) = self.payloads[entry.slot as usize].event.as_ref().and_then(&deadline)
+                && at < entry.at
+            {
+                entry.at = at;
+                has_moved = true;
+            }
+        }
+        if !has_moved {
+            return;
+        }
+        // A queue takes entries only in the order of their sequence numbers.
+        entries.sort_unstable_by_key(|entry| entry.sequence);
+        self.queue = Queue::new(match self.queue {
+            Queue::Heap(_) => QueueKind::Heap,
+            Queue::Wheel(_) => QueueKind::Wheel,
+        });
+        entries.into_iter().for_each(|entry| self.queue.push(entry));
+    }
+
     /// Number of pending events.
     #[inline]
     pub fn pending(&self) -> usize {

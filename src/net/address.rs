@@ -53,7 +53,7 @@ impl Interface {
         self.unplugged || (self.configured && self.addresses.is_empty())
     }
 
-    fn is_faulty(&self) -> bool {
+    pub(crate) fn is_faulty(&self) -> bool {
         self.is_offline() || self.unreachable_address().is_some()
     }
 }

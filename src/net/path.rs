@@ -66,6 +66,7 @@ impl Net {
             let spread = Duration::from_nanos(key.below(0, (lifetime.end - lifetime.start).as_nanos() as u64) as i64);
             return Path::NoRoute(*since + lifetime.start + spread);
         }
+        // The links of earlier models are passable under total loss.
         let returns = self.passable(server, client, EPHEMERAL) && !self.link(client, server).loses_everything();
         match (self.passable(client, server, port), returns) {
             (true, true) => Path::Open,

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{Datagram, HostId, Transit};
+use super::{Datagram, HostId};
 use crate::engine::{Duration, Key, Time};
 
 /// The quality of a link in one direction.
@@ -29,8 +29,22 @@ impl LinkSpec {
         if self.mtu == 0 { DEFAULT_MTU } else { self.mtu }
     }
 
-    pub(crate) fn loses_everything(&self) -> bool {
+    pub(super) fn loses_everything(&self) -> bool {
         u64::from(self.loss_per_million) >= MILLION
+    }
+
+    pub(crate) fn is_lossy(&self) -> bool {
+        self.loss_per_million > 0
+    }
+
+    #[inline]
+    pub(super) fn loses_some(&self) -> bool {
+        self.loss_per_million > 0 && !self.loses_everything()
+    }
+
+    /// The upper bound of a packet's delay.
+    pub(crate) fn longest_delay(&self) -> Duration {
+        self.latency + self.jitter.max(Duration::ZERO)
     }
 }
 
@@ -38,12 +52,6 @@ impl LinkSpec {
 pub const DEFAULT_MTU: u16 = 1_500;
 
 const MILLION: u64 = 1_000_000;
-/// Linux's TCP_RTO_MIN: the initial retransmission timeout on a fast link.
-const RTO_MIN: Duration = Duration::from_millis(200);
-/// Linux's TCP_RTO_MAX: the upper bound of the exponential backoff.
-const RTO_MAX: Duration = Duration::from_secs(120);
-/// Linux's net.ipv4.tcp_retries2.
-const RETRIES: u64 = 15;
 /// Counter values reserved per packet, so that an extra random value for one packet does not affect the next.
 const COUNTERS_PER_PACKET: u64 = 32;
 
@@ -52,11 +60,36 @@ const COUNTERS_PER_PACKET: u64 = 32;
 pub(super) struct Links {
     default: LinkSpec,
     overrides: Arc<BTreeMap<(HostId, HostId), LinkSpec>>,
+    /// Whether some link has ever lost every packet, or delayed replies. Every packet asks, and mostly neither holds.
+    had_total_loss: bool,
+    had_delays: bool,
 }
 
 impl Links {
     pub(super) fn new(default: LinkSpec) -> Links {
-        Links { default, overrides: Arc::default() }
+        let mut links = Links { default, overrides: Arc::default(), had_total_loss: false, had_delays: false };
+        links.note(default);
+        links
+    }
+
+    fn note(&mut self, spec: LinkSpec) {
+        self.had_total_loss |= spec.loses_everything();
+        self.had_delays |= spec.delays_replies();
+    }
+
+    #[inline]
+    pub(super) fn may_have_total_loss(&self) -> bool {
+        self.had_total_loss
+    }
+
+    #[inline]
+    pub(super) fn delays_replies(&self, a: HostId, b: HostId) -> bool {
+        self.had_delays && self.get(a, b).delays_replies()
+    }
+
+    /// Whether every link has always been fast and lossless.
+    pub(super) fn were_always_ideal(&self) -> bool {
+        !self.had_total_loss && !self.had_delays
     }
 
     pub(super) fn default_link(&self) -> LinkSpec {
@@ -68,10 +101,12 @@ impl Links {
     }
 
     pub(super) fn set_default(&mut self, spec: LinkSpec) {
+        self.note(spec);
         self.default = spec;
     }
 
     pub(super) fn set(&mut self, a: HostId, b: HostId, spec: LinkSpec) {
+        self.note(spec);
         let overrides = Arc::make_mut(&mut self.overrides);
         overrides.insert((a, b), spec);
         overrides.insert((b, a), spec);
@@ -109,13 +144,6 @@ impl LinkStates {
         &mut self.states[at]
     }
 
-    /// When the last segment to or from a peer arrives, if any has been sent.
-    pub(super) fn last_arrival(&self, peer: HostId) -> Option<Time> {
-        let routes = [false, true].map(|outgoing| route(peer, outgoing));
-        let used = routes.iter().filter_map(|route| self.routes.binary_search(route).ok());
-        used.map(|at| self.states[at].last_arrival).max()
-    }
-
     #[cold]
     fn insert(&mut self, at: usize, route: u32, key: Key) -> usize {
         self.routes.insert(at, route);
@@ -141,11 +169,11 @@ pub(super) struct LinkState {
     /// When the last segment sent arrives.
     last_arrival: Time,
     /// The random key for segments.
-    key: Key,
+    pub(super) key: Key,
 }
 
 #[inline]
-fn occurs(key: &Key, counter: u64, per_million: u32) -> bool {
+pub(super) fn occurs(key: &Key, counter: u64, per_million: u32) -> bool {
     per_million > 0 && key.below(counter, MILLION) < u64::from(per_million)
 }
 
@@ -156,27 +184,22 @@ fn latency(key: &Key, counter: u64, spec: &LinkSpec) -> Duration {
 }
 
 impl LinkState {
-    /// Sends a segment, retransmitting it on loss.
+    /// Reserves the random values of the next segment.
     #[inline]
-    pub(super) fn stream(&mut self, now: Time, spec: &LinkSpec) -> Transit {
-        let counter = self.segments * COUNTERS_PER_PACKET;
+    pub(super) fn next_counter(&mut self) -> u64 {
         self.segments += 1;
-        let mut delay = spec.latency;
-        if spec.jitter > Duration::ZERO || spec.loss_per_million > 0 {
-            let key = self.key;
-            delay = latency(&key, counter, spec);
-            let (mut rto, mut tries) = (RTO_MIN, 0);
-            while occurs(&key, counter + 1 + tries, spec.loss_per_million) {
-                delay += rto;
-                rto = (rto * 2).min(RTO_MAX);
-                tries += 1;
-                if tries > RETRIES {
-                    return Transit::Vanishes;
-                }
-            }
-        }
-        self.last_arrival = self.last_arrival.max(now + delay);
-        Transit::Arrives(self.last_arrival)
+        (self.segments - 1) * COUNTERS_PER_PACKET
+    }
+
+    /// When a segment arrives: after its latency, and not before the previous one.
+    #[inline]
+    pub(super) fn arrival(&mut self, sent: Time, counter: u64, spec: &LinkSpec) -> Time {
+        self.last_arrival = self.last_arrival.max(sent + latency(&self.key, counter, spec));
+        self.last_arrival
+    }
+
+    pub(super) fn limit_arrivals(&mut self, latest: Time) {
+        self.last_arrival = self.last_arrival.min(latest);
     }
 
     /// Sends a datagram. `key` is called only if the link has jitter, loss or duplication.

@@ -170,7 +170,7 @@ impl<'a> Inventory<'a> {
             Err(_) => Some((from, to, LinkFault::OneWay, t!(diagram_link_one_way))),
         });
         let degraded =
-            net.own_links().filter(|(a, b, spec)| a < b && !net.is_cut(*a, *b) && *spec != net.default_link());
+            net.own_links().filter(|(a, b, spec)| a < b && !net.is_severed(*a, *b) && *spec != net.default_link());
         let degraded = degraded.map(|(a, b, spec)| (a, b, LinkFault::Degraded, quality_text(&spec)));
         let link = |(from, to, fault, label)| FaultyLink {
             from: self.name(from),

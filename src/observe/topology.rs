@@ -21,8 +21,9 @@ impl Topology {
             classes.entry((class, net.interface(host).unplugged.then_some(host))).or_default().push(host);
         }
         let classes: Vec<Vec<HostId>> = classes.into_values().collect();
-        let linked =
-            |a: usize, b: usize| !net.is_cut(classes[a][0], classes[b][0]) || !net.is_cut(classes[b][0], classes[a][0]);
+        let linked = |a: usize, b: usize| {
+            !net.is_severed(classes[a][0], classes[b][0]) || !net.is_severed(classes[b][0], classes[a][0])
+        };
         let mut groups: Vec<Vec<usize>> = Vec::new();
         for class in 0..classes.len() {
             let touching = groups.extract_if(.., |group| group.iter().any(|other| linked(class, *other)));
@@ -32,7 +33,7 @@ impl Topology {
         let mut cuts = Vec::new();
         for group in &groups {
             for (a, b) in group.iter().flat_map(|a| group.iter().map(|b| (&classes[*a], &classes[*b]))) {
-                if net.is_cut(a[0], b[0]) {
+                if net.is_severed(a[0], b[0]) {
                     cuts.extend(a.iter().flat_map(|from| b.iter().map(|to| (*from, *to))));
                 }
             }

@@ -212,6 +212,10 @@ pub(crate) enum Marker {
     PlainNote,
     /// From this line on, a server does not start if the recording lacks its settings. Earlier releases started it.
     SettingsRequired,
+    /// From this line on, links behave as they did before model 1.10, so that what was done over them succeeds again.
+    EarlierLinks,
+    /// The first new line after those, from which links behave as they do today.
+    CurrentLinks,
 }
 
 impl Marker {
@@ -223,6 +227,8 @@ impl Marker {
             Self::Editor => "editor",
             Self::PlainNote => "plain note",
             Self::SettingsRequired => "settings required",
+            Self::EarlierLinks => "links of model 1.9",
+            Self::CurrentLinks => "links of model 1.10",
         }
     }
 

@@ -27,6 +27,9 @@ impl Session {
                 | Directive::Extensions(_),
             ) => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
             _ if Handover::parse(text).is_some() => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
+            None if self.replays_earlier_links || Marker::EarlierLinks.is_in(text) => {
+                self.start_lines(id, &Marker::CurrentLinks.append_to(text), None);
+            }
             _ => self.start_lines(id, text, None),
         }
     }
@@ -46,6 +49,19 @@ impl Session {
         self.start_lines(id, text, Some(prepared));
     }
 
+    /// Applies [`Marker::EarlierLinks`] and [`Marker::CurrentLinks`], unless an attempt has fixed the rules.
+    fn select_links(&mut self, text: &str) {
+        let rules = self.world.env.rules;
+        if Marker::CurrentLinks.is_in(text) {
+            if std::mem::take(&mut self.replays_earlier_links) {
+                self.world.set_rules(Rules { links_follow_tcp: true, ..rules });
+            }
+        } else if Marker::EarlierLinks.is_in(text) && rules == Rules::CURRENT {
+            self.replays_earlier_links = true;
+            self.world.set_rules(Rules { links_follow_tcp: false, ..rules });
+        }
+    }
+
     pub(super) fn start_lines(&mut self, id: TerminalId, text: &str, prepared: Option<PreparedLine>) {
         let host = self.terminals[id.0].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
@@ -57,10 +73,13 @@ impl Session {
         }
         self.update_restriction(id, text);
         match Directive::parse(text) {
-            Some(Directive::Rules(model)) => self.world.env.rules = Rules::of_model(&model),
+            Some(Directive::Rules(model)) => {
+                self.replays_earlier_links = false;
+                self.world.set_rules(Rules::of_model(&model));
+            }
             Some(Directive::CurrentWording) => self.wording = Wording::Current,
             Some(directive) => self.lesson_limits.apply(id, directive),
-            None => {}
+            None => self.select_links(text),
         }
         self.terminals[id.0].shell.set_grammar(shell::grammar(&self.world.env.rules));
         let lines = self.begin_lines(host, text);

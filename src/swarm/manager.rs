@@ -20,14 +20,15 @@ mod members;
 mod peers;
 mod relay;
 mod roles;
+pub(crate) mod send_queue;
 mod startup;
 mod steady;
 
+pub(crate) use crate::net::SEND_TIMEOUT;
 pub use disk::SwarmFailure;
 pub use leader::{Leader, LeaderCall, ReplyTarget};
 pub use members::MembersView;
 pub(crate) use members::RAFT_JOIN_TIMEOUT;
-pub(crate) use peers::SEND_TIMEOUT;
 pub use peers::{Peer, Peers};
 pub(crate) use steady::SessionService;
 
@@ -124,6 +125,7 @@ pub struct Manager {
     pub state: Arc<State>,
     /// The other members.
     pub peers: Peers,
+    pub(crate) send_queues: send_queue::SendQueues,
     /// Ticks since a leader was known.
     pub leaderless_ticks: u32,
     /// The control loops, while this manager is the leader.
@@ -165,6 +167,7 @@ impl Manager {
             lineage: disk.lineage,
             state: disk.stored.snapshot.as_ref().map_or_else(Arc::default, |snapshot| snapshot.data.clone()),
             peers: Peers::default(),
+            send_queues: send_queue::SendQueues::default(),
             leaderless_ticks: 0,
             leader: None,
             relayed: BTreeMap::new(),
@@ -359,7 +362,7 @@ impl Manager {
                 continue;
             };
             for message in messages {
-                links::send(message, &mut self.peers, &mut self.inbox, cx);
+                links::send(message, &mut self.peers, &self.send_queues, &mut self.inbox, cx);
             }
             self.end_pass(cx);
         }
@@ -381,7 +384,7 @@ impl Manager {
     fn finish(&mut self, mut ready: Ready<Arc<Proposal>>, cx: &mut Context<'_>) {
         disk::write(&ready, cx);
         for message in ready.messages.drain(..) {
-            links::send(message, &mut self.peers, &mut self.inbox, cx);
+            links::send(message, &mut self.peers, &self.send_queues, &mut self.inbox, cx);
         }
         self.raft.recycle(ready.messages);
         if let Some(snapshot) = &ready.snapshot {

@@ -122,6 +122,8 @@ pub(crate) struct Rules {
     pub total_loss_disconnects: bool,
     /// The anonymous volumes of tasks go when a daemon shuts down, and not when the next one starts.
     pub shutdown_removes_volumes: bool,
+    /// Each retransmission is drawn when it is due, total loss is a cut, and Raft sends one message at a time to a peer.
+    pub links_follow_tcp: bool,
 }
 
 impl Default for Rules {
@@ -187,7 +189,10 @@ impl Rules {
         faults_have_plain_names: true,
         total_loss_disconnects: true,
         shutdown_removes_volumes: true,
+        links_follow_tcp: true,
     };
+
+    const MODEL_1_9: Self = Self { links_follow_tcp: false, ..Self::CURRENT };
 
     const MODEL_1_8: Self = Self {
         images_inherit: false,
@@ -200,7 +205,7 @@ impl Rules {
         faults_have_plain_names: false,
         total_loss_disconnects: false,
         shutdown_removes_volumes: false,
-        ..Self::CURRENT
+        ..Self::MODEL_1_9
     };
 
     const MODEL_1_7: Self = Self {
@@ -272,6 +277,7 @@ impl Rules {
             "1.6" => Self::MODEL_1_6,
             "1.7" => Self::MODEL_1_7,
             "1.8" => Self::MODEL_1_8,
+            "1.9" => Self::MODEL_1_9,
             _ => Self::CURRENT,
         }
     }

@@ -28,6 +28,7 @@ mod links;
 pub mod load;
 mod manager;
 pub(crate) mod quorum;
+mod raft_calls;
 pub mod record;
 mod requests;
 mod routing;
@@ -78,15 +79,13 @@ use crate::swarm::rules::Rules;
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::Lineage;
 use check::Checks;
-use event::{ClientId, Event, Packet};
+use event::{ClientId, Event};
 use record::TraceEvent;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// One direction of a connection: source, destination, and whether it goes to the server's port.
 pub type StreamKey = (HostId, HostId, bool);
-/// The number of the next retransmission, and the segments that wait for it, each with its landmark in the trace.
-type Segments = (u32, Arc<Vec<(Arc<Packet>, EventId)>>);
 
 /// The complete state of a simulated data centre.
 #[derive(Clone, Debug)]
@@ -123,7 +122,7 @@ pub struct Env {
     /// The flapping links.
     pub flaps: Flaps,
     /// Lost segments awaiting retransmission on each stream, and the segments queued behind them.
-    stalled: BTreeMap<StreamKey, Segments>,
+    stalled: BTreeMap<StreamKey, links::Backoff>,
     gossip: gossip::NetworkPlane,
     /// The table of network requests between programs.
     pub asking: RequestTable,
@@ -346,6 +345,19 @@ impl World {
         Arc::make_mut(&mut host.description).hostname = name.into();
         Arc::make_mut(&mut env.names)[id.index()] = name.into();
         env.changes.all();
+    }
+
+    /// Continues with the rules of another model version.
+    pub(crate) fn set_rules(&mut self, rules: Rules) {
+        self.env.rules = rules;
+        if !rules.links_follow_tcp {
+            self.env.net.use_earlier_model(rules.total_loss_disconnects);
+        } else if self.env.net.has_earlier_model() {
+            self.wake_all();
+            self.env.net.use_current_model();
+            self.env.retime_all_packets();
+            self.gossip_connectivity_changed();
+        }
     }
 
     /// The invariant violation, if any. It indicates a bug in the model or an enabled mutant.

@@ -8,7 +8,7 @@
 
 use super::History;
 use crate::engine::{Duration, Time};
-use crate::net::HostId;
+use crate::net::{HostId, Quality};
 use crate::observe::WorldView;
 use crate::observe::events::restores;
 use crate::swarm::daemon::registry::RegistryChange;
@@ -17,9 +17,6 @@ use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, FaultRole, PrivateFault, SWARM_PORT};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-/// The minimum loss rate, per million, at which a link counts as cut.
-const CUT_LOSS_RATE: u32 = 500_000;
 
 /// The largest clock offset that cannot invalidate a certificate.
 const MAX_CLOCK_OFFSET: Duration = Duration::from_hours(1);
@@ -149,7 +146,7 @@ impl History<'_> {
                 effect(every.is_some())
             }
             (FaultTarget::Path(from, to), Fault::Link { a, b, spec })
-                if pair(a, b, from, to) && spec.loss_per_million >= CUT_LOSS_RATE =>
+                if pair(a, b, from, to) && spec.quality() >= Quality::TooLossy =>
             {
                 effect(true)
             }
@@ -201,7 +198,7 @@ impl History<'_> {
                 }
                 // Lowering the loss rate repairs a lossy link, but not a cut one.
                 (FaultTarget::Path(from, to), Some(Fault::Link { a, b, spec }))
-                    if spec.loss_per_million < CUT_LOSS_RATE && [(*a, *b), (*b, *a)].contains(&(from, to)) =>
+                    if spec.quality() < Quality::TooLossy && [(*a, *b), (*b, *a)].contains(&(from, to)) =>
                 {
                     let lossy = state.broken.and_then(|broken| self.fault(broken));
                     matches!(lossy, Some(Fault::Link { .. })).then_some(false)

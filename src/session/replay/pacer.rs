@@ -6,7 +6,10 @@
 use super::ReplayError;
 use super::versions::Versions;
 use crate::engine::{Duration, Time};
+use crate::session::directive::{Directive, Handover, Marker};
 use crate::session::{Entry, Input, Recording, Session, Stop};
+use crate::swarm::rules::Rules;
+use std::sync::Arc;
 
 /// Maximum time that an input waits for the previous command to finish.
 pub(super) const MAX_WAIT: Duration = Duration::from_minutes(2);
@@ -98,7 +101,29 @@ impl Pacer {
 }
 
 /// Replays a whole recording by its times.
+///
+/// A command that succeeded over a bad link of an earlier model may fail over today's, and its work would be lost. Such a
+/// recording therefore keeps the earlier links until the user types again.
 pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
+    let replayed = replay_inputs(recording);
+    let has_ideal_links = replayed.as_ref().is_ok_and(|session| !session.world().env.net.depends_on_model());
+    if has_ideal_links || Rules::of_model(&recording.model).links_follow_tcp {
+        return replayed;
+    }
+    let mut marked = recording.clone();
+    for entry in Arc::make_mut(&mut marked.inputs) {
+        if let Input::Typed { text, .. } = &mut entry.input
+            && Directive::parse(text).is_none()
+            && Handover::parse(text).is_none()
+        {
+            *text = Marker::EarlierLinks.append_to(text);
+            break;
+        }
+    }
+    replay_inputs(&marked)
+}
+
+fn replay_inputs(recording: &Recording) -> Result<Session, ReplayError> {
     let (mut session, mut pacer) = (Session::new(&recording.start), Pacer::new(u64::MAX));
     let mut versions = Versions::default();
     for (index, entry) in recording.inputs.iter().enumerate() {

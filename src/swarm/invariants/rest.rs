@@ -1,12 +1,12 @@
 //! Steady-state invariants: every service has converged or reports why not, and reconciling again changes nothing.
 //!
 //! They hold only at quiescence (control-plane.md §12) and are checked periodically, with the whole-store invariants. A
-//! cluster is quiescent when the leader has proposed nothing for [`QUIET_PERIOD`], no delayed start or update is pending, and
-//! no task is in transition.
+//! service is quiescent when the leader has proposed nothing for [`QUIET_PERIOD`], no delayed start or update is pending, and
+//! none of its tasks is in transition.
 //!
 //! Jobs are exempt, as in SwarmKit: they ignore node events, and an exhausted slot blocks them (§4.3). The second
-//! invariant is skipped unless all nodes are ready and active, because label changes on other nodes are enforced later
-//! (§4.4).
+//! invariant skips global services unless all nodes are ready and active, because label changes on other nodes are
+//! enforced later (§4.4).
 //!
 //! Source: control-plane.md §12 (27, 28).
 
@@ -32,18 +32,13 @@ pub(in crate::swarm) fn check_steady_state(
     last_proposal: Time,
     now: Time,
 ) -> Option<InvariantViolation> {
-    let in_transition = |task: &&Arc<Task>| is_in_transition(task, state);
-    if now - last_proposal < QUIET_PERIOD
-        || !orchestrators.is_at_rest()
-        || state.tasks.values().any(|task| in_transition(&task))
-    {
+    if now - last_proposal < QUIET_PERIOD || !orchestrators.is_at_rest() {
         return None;
     }
-    state
-        .services
-        .values()
-        .find_map(|service| check_converged(service, state))
-        .or_else(|| check_idempotent(state, orchestrators, ids, now))
+    let mut resting = Vec::from_iter(state.services.values());
+    resting.retain(|service| !state.tasks_of_service(service.key).any(|task| is_in_transition(task, state)));
+    let unconverged = resting.iter().find_map(|service| check_converged(service, state));
+    unconverged.or_else(|| check_idempotent(resting, state, orchestrators, ids, now))
 }
 
 fn on_a_ready_node(task: &Task, state: &State) -> bool {
@@ -108,15 +103,21 @@ fn may_be_exhausted(task: &Task) -> bool {
 }
 
 /// Invariant 28: reconciling every service again writes nothing, except to remove leftovers of scaled-down slots.
-fn check_idempotent(state: &State, orchestrators: &Orchestrators, ids: &Ids, now: Time) -> Option<InvariantViolation> {
+fn check_idempotent(
+    mut services: Vec<&Arc<Service>>,
+    state: &State,
+    orchestrators: &Orchestrators,
+    ids: &Ids,
+    now: Time,
+) -> Option<InvariantViolation> {
     let is_available = |node: &Arc<crate::swarm::object::Node>| {
         node.status.state == NodeState::Ready && node.spec.availability == Availability::Active
     };
     if !state.nodes.values().all(is_available) {
-        return None;
+        services.retain(|service| matches!(service.spec.mode, Mode::Replicated { .. }));
     }
     let (mut loops, mut ids, mut out) = (orchestrators.clone(), ids.clone(), Outbox::default());
-    for service in state.services.values().filter(|service| !service.spec.mode.is_job() && is_settled(service)) {
+    for service in services.into_iter().filter(|service| !service.spec.mode.is_job() && is_settled(service)) {
         let event = Event::Service { old: Some(service.clone()), new: Some(service.clone()) };
         loops.watch(&event, state, now, &mut out);
     }

@@ -2,24 +2,19 @@
 //!
 //! SwarmKit sets no gRPC keepalive, so the client's end outlives a partition. Linux retransmits the first lost segment at
 //! doubling intervals, and later messages queue behind it even after the network has recovered. Retransmissions are not
-//! events: the path is constant between two faults, so their outcome is computed when it is needed.
+//! events: the path and its loss are constant between two faults, and each draw depends only on its time, so their
+//! outcome is computed when it is needed.
 //!
 //! Source: raft-and-security.md §1.9.
 
 use crate::engine::{Duration, Key, Time};
-use crate::net::Path;
+use crate::net::{HostId, Loss, MAX_RTO, MIN_RTO, Net, Path, RETRANSMISSION_LIMIT, Transmission};
 use crate::swarm::rules::Rules;
 
 /// The kernel's clock tick, with `CONFIG_HZ=250`.
 const JIFFY: Duration = Duration::from_millis(4);
-/// Linux's `TCP_RTO_MIN`. The first timeout is this plus the smoothed round-trip time, in whole jiffies.
-const MIN_RTO: Duration = Duration::from_millis(200);
 /// The slots in each level of the kernel's timer wheel. Those of the next level are eight times as long.
 const WHEEL_SLOTS: i64 = 63;
-/// Linux's `TCP_RTO_MAX`.
-const MAX_RTO: Duration = Duration::from_secs(120);
-/// When Linux gives up retransmitting, with the default `tcp_retries2`.
-const RETRANSMISSION_LIMIT: Duration = Duration::from_secs(924);
 /// When Go's TCP keepalive closes an idle connection: after 15 s and nine probes.
 const KEEPALIVE_LIMIT: Duration = Duration::from_secs(150);
 /// When the server resets a connection on which nothing arrives: at the first keepalive probe after gRPC's
@@ -43,6 +38,16 @@ enum State {
     },
 }
 
+impl State {
+    /// The state after a segment was lost `now`. `timers` determines those of the sender's host.
+    fn retransmitting(now: Time, round_trip: Duration, timers: Key) -> Self {
+        let timeout = (MIN_RTO + round_trip.max(JIFFY)).min(MAX_RTO);
+        let epoch = Time::ZERO - JIFFY * timers.below(1, 512) as i64;
+        // A tail loss probe comes first, and the timeout that follows it is not doubled.
+        Self::Retransmitting { since: now, epoch, next: expiry(now, timeout, epoch), timeout: timeout / 2 }
+    }
+}
+
 /// When a kernel timer fires: at the end of its slot in the timer wheel, which is 2 s long for a timeout above 16 s.
 fn expiry(start: Time, timeout: Duration, epoch: Time) -> Time {
     let mut slot = JIFFY.as_nanos();
@@ -57,12 +62,30 @@ fn expiry(start: Time, timeout: Duration, epoch: Time) -> Time {
 pub(crate) struct Connection {
     state: State,
     path: Path,
+    loss: Option<Loss>,
 }
 
 impl Connection {
     /// The result of the dial that a manager makes when it learns of a peer.
     pub(super) fn dial(path: Path) -> Self {
-        Self { state: if path == Path::Open { State::Established } else { State::Closed }, path }
+        Self { state: if path == Path::Open { State::Established } else { State::Closed }, path, loss: None }
+    }
+
+    /// The connection with the loss that its link has from `now` on.
+    pub(crate) fn on_link(self, net: &Net, from: HostId, to: HostId, now: Time) -> Self {
+        let loss = net.loss(from, to, "raft");
+        if loss == self.loss {
+            return self;
+        }
+        Self { loss, ..self.at(now) }
+    }
+
+    /// The outcome of a segment that leaves at this time.
+    fn draw(&self, at: Time) -> Transmission {
+        if self.path != Path::Open {
+            return Transmission::Lost;
+        }
+        self.loss.map_or(Transmission::Acknowledged, |loss| loss.draw(at))
     }
 
     /// The connection after the retransmissions that are due by `now`.
@@ -76,7 +99,7 @@ impl Connection {
         while let State::Retransmitting { since, epoch, next, timeout } = self.state
             && next <= now
         {
-            self.state = if self.path == Path::Open {
+            self.state = if self.draw(next) == Transmission::Acknowledged {
                 State::Established
             } else if next - since >= RETRANSMISSION_LIMIT {
                 State::Closed
@@ -102,7 +125,7 @@ impl Connection {
             (State::Established, _) => State::Idle(now),
             (state, _) => state,
         };
-        Self { state, path }
+        Self { state, path, ..self }
     }
 
     /// Accounts for a message. Returns false if only the wait for a retransmission keeps it from the peer.
@@ -113,21 +136,52 @@ impl Connection {
             return true;
         }
         self.state = match self.at(now).state {
-            State::Closed if self.path == Path::Open => State::Established,
+            State::Closed if self.draw(now) == Transmission::Acknowledged => State::Established,
             State::Idle(since) if now - since >= KEEPALIVE_LIMIT => State::Closed,
             State::Idle(_) => {
                 let key = key();
                 // The round trip was one jiffy on all 62 measured connections.
                 let jiffies = if rules.measured_retransmissions { 1 } else { 1 + key.below(2, 2) as i64 };
-                let timeout = MIN_RTO + JIFFY * jiffies;
-                let epoch = Time::ZERO - JIFFY * key.below(1, 512) as i64;
-                // A tail loss probe comes first, and the retransmission timer starts only then.
-                let next = expiry(expiry(now, timeout, epoch), timeout, epoch);
-                State::Retransmitting { since: now, epoch, next, timeout }
+                self.state = State::retransmitting(now, JIFFY * jiffies, key);
+                self.after_lost_probe()
             }
             state => state,
         };
-        self.resumes_at(now).is_none()
+        self.retries_at(now).is_none()
+    }
+
+    /// The state once the tail loss probe has been lost too, as it is in all but the briefest cuts.
+    fn after_lost_probe(self) -> State {
+        let cut = Self { path: Path::Drops, ..self };
+        self.next_retransmission().map_or(self.state, |probe| cut.at(probe).state)
+    }
+
+    /// Sends the message of a call that began at `started`. It leaves only if no earlier segment holds it up.
+    pub(crate) fn transmit(&mut self, now: Time, started: Time, round_trip: Duration, timers: Key) -> Transmission {
+        let is_own_retry =
+            matches!(self.state, State::Retransmitting { since, next, .. } if (since, next) == (started, now));
+        *self = self.at(now);
+        let transmission = self.draw(now);
+        match self.state {
+            State::Retransmitting { .. } if is_own_retry => return transmission,
+            State::Retransmitting { .. } => return Transmission::Lost,
+            _ if transmission == Transmission::Acknowledged => self.state = State::Established,
+            State::Closed => return Transmission::Lost,
+            State::Idle(since) if now - since >= KEEPALIVE_LIMIT => self.state = State::Closed,
+            State::Idle(_) | State::Established => self.state = State::retransmitting(now, round_trip, timers),
+        }
+        transmission
+    }
+
+    pub(crate) fn next_retransmission(self) -> Option<Time> {
+        match self.state {
+            State::Retransmitting { next, .. } => Some(next),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_closed(self) -> bool {
+        self.state == State::Closed
     }
 
     /// Handles a refused dial.
@@ -137,12 +191,21 @@ impl Connection {
         }
     }
 
+    /// The time of the retransmission that messages wait for, although the path is open.
+    #[inline]
+    pub(super) fn retries_at(&self, now: Time) -> Option<Time> {
+        if !matches!(self.state, State::Retransmitting { .. }) || self.path != Path::Open {
+            return None;
+        }
+        self.at(now).next_retransmission()
+    }
+
     /// The time of the retransmission that will succeed, if the network has recovered before it.
     pub(crate) fn resumes_at(self, now: Time) -> Option<Time> {
-        match self.state {
-            State::Retransmitting { next, .. } if self.path == Path::Open && next > now => Some(next),
-            _ => None,
+        if self.loss.is_some() {
+            return None;
         }
+        self.retries_at(now)
     }
 
     /// Whether a message leaves the connection as it is.

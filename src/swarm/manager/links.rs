@@ -4,6 +4,7 @@
 
 use super::connection::Connection;
 use super::context::{Audit, Context, Output, Trace};
+use super::send_queue::SendQueues;
 use super::{Input, Manager, Peers, SEND_TIMEOUT};
 use crate::engine::Time;
 use crate::net::HostId;
@@ -26,13 +27,16 @@ pub(super) struct VoteCheck {
 pub(super) fn send(
     message: Message<Arc<Proposal>>,
     peers: &mut Peers,
+    queues: &SendQueues,
     inbox: &mut VecDeque<Input>,
     cx: &mut Context<'_>,
 ) {
     let now = cx.now;
     let Some(peer) = peers.get_mut(message.to) else { return send_to_unknown(message, peers, cx) };
     let connected = cx.net.holds(cx.host, cx.boot, peer.host);
-    if !peer.may_send(connected, now) || !peer.transmit(cx) {
+    // A queued message meets the connection when its turn comes.
+    let is_queued = queues.is_needed(cx.net, cx.host, peer.host);
+    if !peer.may_send(connected, now) || !(is_queued || peer.transmit(cx)) {
         if message.kind == MessageKind::Snapshot {
             inbox.push_back(Input::SnapshotSent(message.to, false));
         }
@@ -60,7 +64,8 @@ impl Manager {
     pub(crate) fn dial_new_peers(&mut self, cx: &mut Context<'_>) {
         for peer in self.peers.values_mut().filter(|peer| peer.connection.is_none()) {
             let port = cx.ports.get(&peer.host).map_or(SWARM_PORT, |(listen, _)| *listen);
-            peer.connection = Some(Connection::dial(cx.net.path(cx.host, peer.host, port)));
+            let connection = Connection::dial(cx.net.path(cx.host, peer.host, port));
+            peer.connection = Some(connection.on_link(cx.net, cx.host, peer.host, cx.now));
         }
     }
 

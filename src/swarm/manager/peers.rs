@@ -7,11 +7,9 @@
 use super::connection::Connection;
 use super::context::Context;
 use crate::engine::{Duration, Key, Time};
-use crate::net::HostId;
+use crate::net::{HostId, SEND_TIMEOUT};
 use crate::raft::MemberId;
 
-/// How long a Raft message or a health check may take: `SendTimeout` of SwarmKit's transport.
-pub(crate) const SEND_TIMEOUT: Duration = Duration::from_secs(2);
 /// Backoff after the first failed dial. Each further failure multiplies it by 1.6.
 const BACKOFF: Duration = Duration::from_secs(1);
 /// Upper bound of the backoff, before ±20 % jitter.
@@ -52,7 +50,7 @@ impl Peer {
     /// The retransmission that a message waits for, if that comes before the send times out.
     #[inline]
     pub(crate) fn queued_until(&self, now: Time) -> Option<Time> {
-        self.resumes_at(now).filter(|at| *at - now < SEND_TIMEOUT)
+        self.connection.as_ref()?.retries_at(now).filter(|at| *at - now < SEND_TIMEOUT)
     }
 
     /// When messages get through again, if the network has recovered but TCP has yet to retransmit.

@@ -17,15 +17,20 @@ impl Manager {
         if self.leads() {
             return self.leader_from_agent(route, message, cx);
         }
-        match self.remote_leader(cx.host) {
+        // A real manager's own first session goes straight to the manager through which it joined. It therefore outlasts
+        // a link on which only Raft's shorter timeout expires.
+        let registers = matches!(message, ToDispatcher::Register { .. });
+        let is_direct = from == cx.host && self.closed_relays == 0 && !registers;
+        let leader = match self.leader_host(cx.host) {
+            Some(leader) if is_direct && cx.net.delays_replies(cx.host, leader) => Some(leader),
+            _ => self.remote_leader(cx.host),
+        };
+        match leader {
             Some(leader) if route.via.is_none() => {
                 if self.relayed.get(&from) != Some(&leader) {
                     self.relayed.insert(from, leader);
                 }
-                // The session shares the Raft connection, so its message may be the first that is lost. But a real
-                // manager's own first session goes straight to the manager through which it joined.
-                let registers = matches!(message, ToDispatcher::Register { .. });
-                let is_direct = from == cx.host && self.closed_relays == 0 && !registers;
+                // The session shares the Raft connection, so its message may be the first that is lost.
                 if let Some(peer) = self.peers.get_mut(self.raft.leader()).filter(|_| !is_direct) {
                     peer.transmit(cx);
                 }

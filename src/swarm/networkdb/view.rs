@@ -263,6 +263,20 @@ impl NetworkView {
         Arc::ptr_eq(&self.tables, &other.tables) || self.served().filter(enabled).eq(other.served().filter(enabled))
     }
 
+    /// The hosts whose enabled records differ between the two views.
+    pub(crate) fn disputed_owners(&self, other: &Self) -> Vec<HostId> {
+        let mut owners = Vec::new();
+        if self.agrees_with(other) {
+            return owners;
+        }
+        for (one, another) in [(self, other), (other, self)] {
+            let missing = one.served().filter(|(at, record)| !record.disabled && another.endpoint(*at) != Some(record));
+            owners.extend(missing.map(|(at, _)| at.host));
+        }
+        owners.dedup();
+        owners
+    }
+
     /// A container's endpoint record.
     pub(crate) fn endpoint(&self, endpoint: Endpoint) -> Option<&Arc<EndpointRecord>> {
         self.tables.get(endpoint)

@@ -82,14 +82,32 @@ pub(crate) struct OpenRequest {
     pub(crate) attempt: Attempt,
     /// The ID of the load's request that this is, or that caused it.
     pub(crate) load_request: Option<u64>,
+    /// The links on its path that lost some packets when it connected.
+    pub(crate) lossy_links: Vec<LinkEnds>,
 }
+
+/// The hosts at the ends of a link, or `None` for an external client's link.
+pub(crate) type LinkEnds = Option<(HostId, HostId)>;
 
 impl OpenRequest {
     /// A request for `/` that is about to connect.
     pub(crate) fn new(connection: Connection, origin: RequestOrigin) -> Self {
         let (subrequests, request, details, server, served, attempt, load_request) = Default::default();
         let (stage, traced) = (Stage::Opening, true);
-        Self { connection, origin, stage, subrequests, request, details, traced, server, served, attempt, load_request }
+        Self {
+            connection,
+            origin,
+            stage,
+            subrequests,
+            request,
+            details,
+            traced,
+            server,
+            served,
+            attempt,
+            load_request,
+            lossy_links: Vec::new(),
+        }
     }
 }
 
@@ -98,8 +116,8 @@ impl OpenRequest {
 pub(crate) enum Stage {
     /// Connecting: waiting for the next attempt.
     Opening,
-    /// In transit to the server.
-    InTransit { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration },
+    /// In transit to the server, where it is `due` unless it has to be retransmitted.
+    InTransit { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration, due: Time },
     /// The server is computing, or waiting for its subrequests, one at a time.
     Working { endpoint: Endpoint, source: Ipv4Addr, return_latency: Duration, responses: Vec<Outcome>, calls: u32 },
     /// The response was lost. The server sends it again, and has first sent it at `since`.

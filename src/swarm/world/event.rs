@@ -81,7 +81,7 @@ pub enum Event {
         /// The Raft peer.
         peer: HostId,
     },
-    /// A message was delivered to a Raft peer that had been unreachable.
+    /// A message was delivered to a Raft peer. It is reported only if the sender's state depends on it.
     SendDone {
         /// The sender.
         host: HostId,

@@ -343,7 +343,7 @@ impl World {
                     self.env.net.unblock_all(HostId(u16::try_from(host).expect("hosts are limited")));
                 }
             }
-            Fault::Link { a, b, spec } => self.env.net.set_link(a, b, spec),
+            Fault::Link { a, b, spec } => self.env.set_link(a, b, spec),
             Fault::Policy(policy) => (self.env.policy, self.env.scheduling.strategy) = (policy, None),
             Fault::Registry { change, hosts } => self.env.registry.change(change, &hosts),
             Fault::Unhealthy { host, container } => {

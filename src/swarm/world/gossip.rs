@@ -3,11 +3,11 @@
 use super::event::Event;
 use super::{DaemonState, Env, Host, World};
 use crate::engine::{Duration, Time};
-use crate::net::{Datagram, EPHEMERAL, HostId, HostState, Net, Transit};
+use crate::net::{Datagram, EPHEMERAL, HostId, HostState, Net, Quality, Transit};
 use crate::swarm::daemon::publisher::{Publisher, SANDBOX_TEARDOWN_DELAY};
 use crate::swarm::network::{GOSSIP_PORT, NetworkTimer, SandboxEvent};
 use crate::swarm::networkdb::gossip::plane::{Event as Gossiped, GossipContext};
-use crate::swarm::networkdb::gossip::timing::PROBE_TIMEOUT;
+use crate::swarm::networkdb::gossip::timing::DIAL_TIMEOUT;
 use crate::swarm::networkdb::gossip::{Gossip, Peer, Transport};
 use crate::swarm::networkdb::keys::{KeyChecks, generation};
 use crate::swarm::networkdb::packets::Packets;
@@ -24,8 +24,10 @@ pub(super) struct NetworkPlane {
     /// Replaces `spread` if the settings select the packet-level model.
     packets: Option<Box<Packets>>,
     key_checks: KeyChecks,
-    /// The time of the last update, fault or late packet, until the convergence check has run. It can be in the future.
+    /// The time of the last update or fault, until the convergence check has run.
     pub(super) last_change: Option<Time>,
+    /// Whether that check has already found a mismatch since then.
+    pub(super) has_diverged: bool,
 }
 
 impl NetworkPlane {
@@ -33,9 +35,10 @@ impl NetworkPlane {
         Self { packets: settings.gossip.map(|fidelity| Box::new(Packets::new(fidelity))), ..Self::default() }
     }
 
-    /// Starts the quiet period of the convergence check no earlier than `at`.
-    fn record_change(&mut self, at: Time) {
-        self.last_change = self.last_change.max(Some(at));
+    /// Starts the quiet period of the convergence check.
+    fn record_change(&mut self, now: Time) {
+        self.last_change = Some(now);
+        self.has_diverged = false;
     }
 
     /// The live nodes on a network, according to `observer`.
@@ -53,9 +56,12 @@ struct Links<'a> {
 }
 
 impl Links<'_> {
-    /// Whether both daemons are up and share a gossip key.
+    /// Whether both daemons are up, share a gossip key, and hear enough of each other.
     fn are_peers(&self, a: HostId, b: HostId) -> bool {
-        self.is_up(a) && self.is_up(b) && self.hosts[a.index()].understands(&self.hosts[b.index()])
+        self.is_up(a)
+            && self.is_up(b)
+            && self.net.carries_gossip(a, b)
+            && self.hosts[a.index()].understands(&self.hosts[b.index()])
     }
 }
 
@@ -76,7 +82,8 @@ impl Connectivity for Links<'_> {
     }
 
     fn classes(&self) -> Vec<(usize, i64)> {
-        self.net.sides().into_iter().zip(self.hosts).map(|(side, host)| (side, host.keys())).collect()
+        let sides = self.net.sides_without(Quality::NearlyDead);
+        sides.into_iter().zip(self.hosts).map(|(side, host)| (side, host.keys())).collect()
     }
 }
 
@@ -98,21 +105,17 @@ impl GossipContext<Record> for Env {
             },
             // A TCP connection needs both directions to be open.
             Transport::Stream if !self.net.passable(to, from, EPHEMERAL) => None,
-            Transport::Stream => match self.net.stream(now, from, to, GOSSIP_PORT) {
+            Transport::Stream => match self.net.lone_segment(now, from, to, GOSSIP_PORT, DIAL_TIMEOUT) {
                 Transit::Arrives(at) => Some(at),
                 Transit::Vanishes => None,
             },
         }?;
-        // Such a delay makes live nodes look failed, and can outlast the repair of the link.
-        if arrival - now >= PROBE_TIMEOUT {
-            self.gossip.record_change(arrival);
-        }
         Some(arrival + after)
     }
 
     fn reach(&self, a: u16, b: u16) -> bool {
         let (a, b) = (HostId(a), HostId(b));
-        let lossless = |a, b| self.net.passable(a, b, GOSSIP_PORT) && self.net.link(a, b).loss_per_million == 0;
+        let lossless = |a, b| self.net.passable(a, b, GOSSIP_PORT) && !self.net.link(a, b).is_lossy();
         lossless(a, b) && lossless(b, a)
     }
 

@@ -246,11 +246,9 @@ impl Host {
                 self.agent_do(env, |agent, now, out| agent.reset(peer, now, out));
                 self.raft_join_reset(peer, refused, env);
             }
-            Event::SendFailed { boot, peer, .. } if self.is_current_boot(boot) => {
-                self.manager_peer_failed(peer, false, env)
-            }
+            Event::SendFailed { boot, peer, .. } if self.is_current_boot(boot) => self.on_raft_timeout(peer, env),
             Event::SendDone { boot, peer, snapshot, .. } if self.is_current_boot(boot) => {
-                self.manager_peer_reached(peer, snapshot, env);
+                self.on_raft_reply(peer, snapshot, env);
             }
             Event::Request { client, number, body, .. } => self.api_request(client, number, &body, env),
             _ => {}

@@ -1,26 +1,52 @@
 //! Packet delivery: loss, retransmission and connection resets.
 //!
-//! A lost Raft message is reported to its sender after a timeout. All other traffic is a TCP stream, which the sender's
-//! kernel retransmits in order until it gives up.
+//! A lost Raft message is reported to its sender after a timeout, unless `raft_calls` retransmits it. All other traffic
+//! is a TCP stream, which the sender's kernel retransmits in order until it gives up. Each retransmission meets the cuts
+//! and the loss of its own time.
 //!
 //! Source: networking.md; raft-and-security.md §1.
 
 use super::event::{Body, Event, Packet, SEND_TIMEOUT};
 use super::record::TraceEvent;
 use super::{Env, StreamKey};
-use crate::engine::{Duration, Time};
-use crate::net::{ARP_TIMEOUT, Boot, EPHEMERAL, HostId, Transit};
+use crate::engine::{Duration, EventId, Time};
+use crate::net::{ARP_TIMEOUT, Boot, EPHEMERAL, HostId, LinkSpec, MIN_RTO, Transit, Transmission};
+use crate::swarm::agent::CALL_TIMEOUT;
 use crate::swarm::dispatcher::ToDispatcher;
+use crate::swarm::networkdb::gossip::plane::Event as Gossiped;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Initial retransmission timeout.
-const INITIAL_RTO: Duration = Duration::from_millis(200);
 /// Maximum number of retransmissions. They span 25 s, by which time every call has timed out.
 const MAX_RETRANSMITS: u32 = 7;
+/// The first retransmission timeout of a SYN.
+const SYN_TIMEOUT: Duration = Duration::from_secs(1);
 /// A SYN is retransmitted after 1 s and 3 s. The agent gives up before the next one is due.
 const MAX_SYN_RETRANSMITS: u32 = 2;
 /// Placeholder peer in the stream key of an agent's connection attempt.
 const CONNECTING: HostId = HostId(u16::MAX);
+
+/// Packets in their order, each with its landmark in the trace.
+type Segments = Vec<(Arc<Packet>, EventId)>;
+
+/// The round trips that a stream can begin in one instant, each with its own draw.
+#[derive(Clone, Copy, Hash)]
+enum Exchange {
+    TcpHandshake,
+    TlsHandshake,
+    Data,
+}
+
+/// A stream that waits for a retransmission.
+#[derive(Clone, Debug)]
+pub(super) struct Backoff {
+    /// The number of the next retransmission.
+    attempt: u32,
+    due: Time,
+    /// Whether the retransmitted segment has arrived, so that only its acknowledgement is missing.
+    has_arrived: bool,
+    undelivered: Arc<Segments>,
+}
 
 impl Env {
     /// Whether a request from one host to another waits for a retransmission.
@@ -38,18 +64,22 @@ impl Env {
 
     pub(super) fn send_packet(&mut self, packet: Arc<Packet>) {
         let Packet { from, to, .. } = *packet;
-        let stream = (from, to, packet.body.is_request());
+        if packet.body.opens_session() && self.net.loss(from, to, ()).is_some() {
+            self.drop_session_packets(from, to);
+            return self.connect(packet, 0);
+        }
         if !self.stalled.is_empty()
             && !matches!(packet.body, Body::Raft(_))
-            && let Some((attempt, stalled)) = self.stalled.get_mut(&stream)
+            && let Some(backoff) = self.stalled.get(&packet.stream())
         {
-            let registers = matches!(packet.body, Body::ToDispatcher { message: ToDispatcher::Register { .. }, .. });
-            if *attempt == MAX_RETRANSMITS && registers && packet.body.opens_connection() {
+            if backoff.attempt == MAX_RETRANSMITS && packet.body.opens_session() {
                 return self.connect(packet, 0);
             }
-            // Preserve the stream's order.
-            Arc::make_mut(stalled).push((packet, self.kernel.next_landmark()));
-            return;
+            if backoff.attempt > 1 || !backoff.undelivered.is_empty() {
+                return self.transmit_in_order(packet);
+            }
+            // Until its first timeout, the sender goes on, and the next acknowledgement covers the one that was lost.
+            self.stalled.remove(&packet.stream());
         }
         self.transmit(packet);
     }
@@ -58,40 +88,82 @@ impl Env {
     #[cold]
     pub(super) fn send_queued(&mut self, packet: Arc<Packet>, leaves: Time) {
         let now = self.kernel.now();
-        match self.net.stream(now, packet.from, packet.to, self.swarm_port(packet.to)) {
+        match self.net.lone_segment(now, packet.from, packet.to, self.swarm_port(packet.to), SEND_TIMEOUT) {
             Transit::Arrives(at) => _ = self.kernel.schedule(leaves + (at - now), Event::Packet(packet)),
             Transit::Vanishes => self.on_packet_lost(packet),
         }
     }
 
+    /// Ends the retransmissions of an agent's previous connection. Other calls share its streams, and start again.
+    #[cold]
+    fn drop_session_packets(&mut self, agent: HostId, manager: HostId) {
+        for stream in [(agent, manager, true), (manager, agent, false)] {
+            let Some(backoff) = self.stalled.remove(&stream) else { continue };
+            let mut others = Arc::unwrap_or_clone(backoff.undelivered);
+            others.retain(|(packet, _)| packet.body.agent() != Some(agent));
+            if !others.is_empty() {
+                self.back_off(stream, 1, false, others);
+            }
+        }
+    }
+
     /// Sends an agent's registration. A real session has a new connection, which never waits behind the previous one.
     ///
-    /// Sharing the old stream is a good approximation until its last backoff, which at 12.8 s outlasts two whole
-    /// attempts.
+    /// Without random loss, sharing the old stream is a good approximation until its last backoff, which at 12.8 s
+    /// outlasts two whole attempts.
     #[cold]
     fn connect(&mut self, packet: Arc<Packet>, attempt: u32) {
         let Packet { from, to, .. } = *packet;
         let stream = (from, CONNECTING, true);
-        if !self.net.passable(from, to, self.swarm_port(to)) || !self.net.passable(to, from, EPHEMERAL) {
-            let landmark = self.kernel.next_landmark();
+        let landmark = self.kernel.next_landmark();
+        let is_open = self.net.passable(from, to, self.swarm_port(to)) && self.net.passable(to, from, EPHEMERAL);
+        if !is_open || self.draw(packet.stream(), Exchange::TcpHandshake) != Transmission::Acknowledged {
             self.record(TraceEvent::Dropped { from, to });
             if attempt < MAX_SYN_RETRANSMITS {
-                self.stalled.insert(stream, (attempt + 1, Arc::new(vec![(packet, landmark)])));
-                self.kernel
-                    .schedule_in(Duration::from_secs(1 << attempt), Event::Resend { stream, attempt: attempt + 1 });
+                self.back_off(stream, attempt + 1, false, vec![(packet, landmark)]);
             }
             return;
         }
         self.stalled.remove(&stream);
-        for stream in [(from, to, true), (to, from, false)] {
-            if let Some(&(attempt, _)) = self.stalled.get(&stream) {
-                self.retransmit(stream, attempt);
-            }
+        self.retransmit((from, to, true));
+        self.retransmit((to, from, false));
+        if self.draw(packet.stream(), Exchange::TlsHandshake) != Transmission::Acknowledged {
+            self.await_acknowledgement(packet.stream());
         }
-        self.transmit(packet);
+        self.transmit_in_order(packet);
     }
 
+    fn transmit_in_order(&mut self, packet: Arc<Packet>) {
+        match self.stalled.get_mut(&packet.stream()) {
+            Some(backoff) => Arc::make_mut(&mut backoff.undelivered).push((packet, self.kernel.next_landmark())),
+            None => self.transmit(packet),
+        }
+    }
+
+    /// What random loss does to a segment that leaves now.
+    #[inline]
+    fn draw(&self, (from, to, to_server): StreamKey, exchange: Exchange) -> Transmission {
+        match self.net.loss(from, to, (to_server, exchange)) {
+            Some(loss) => loss.draw(self.kernel.now()),
+            None => Transmission::Acknowledged,
+        }
+    }
+
+    #[inline]
     fn transmit(&mut self, packet: Arc<Packet>) {
+        let stream = packet.stream();
+        match self.draw(stream, Exchange::Data) {
+            Transmission::Acknowledged => self.deliver(packet),
+            Transmission::Lost => self.on_packet_lost(packet),
+            Transmission::Unacknowledged => {
+                self.deliver(packet);
+                self.await_acknowledgement(stream);
+            }
+        }
+    }
+
+    /// Puts a packet that random loss has spared on its link.
+    pub(super) fn deliver(&mut self, packet: Arc<Packet>) {
         let Packet { from, from_boot, to, .. } = *packet;
         let now = self.kernel.now();
         let to_server = packet.body.is_request();
@@ -112,13 +184,14 @@ impl Env {
             return self.on_packet_lost(packet);
         }
         let steady = if packet.body.is_heartbeat() { self.net.steady_delay(from, to, port) } else { None };
-        match steady.map_or_else(|| self.net.stream(now, from, to, port), |delay| Transit::Arrives(now + delay)) {
+        match steady.map_or_else(|| self.net.segment(now, from, to, port), |delay| Transit::Arrives(now + delay)) {
             Transit::Arrives(at) => {
                 if to_server && from != to && !self.net.holds(from, from_boot, to) {
                     self.net.open(from, from_boot, to, self.boots[to.index()]);
                 }
-                if matches!(packet.body, Body::Raft(_)) && at > now + SEND_TIMEOUT {
-                    // The packet arrives after the sender's timeout.
+                if matches!(packet.body, Body::Raft(_)) && at > now + SEND_TIMEOUT && !self.net.delays_replies(from, to)
+                {
+                    // No send queue times this message, and it arrives after the sender's timeout.
                     self.kernel
                         .schedule(now + SEND_TIMEOUT, Event::SendFailed { host: from, boot: from_boot, peer: to });
                 }
@@ -139,45 +212,95 @@ impl Env {
             self.kernel.schedule_in(SEND_TIMEOUT, Event::SendFailed { host: from, boot: from_boot, peer: to });
             return self.packets.recycle(packet);
         }
-        let stream = (from, to, packet.body.is_request());
-        if let Some((_, stalled)) = self.stalled.get_mut(&stream) {
-            Arc::make_mut(stalled).push((packet, landmark));
-        } else {
-            self.stalled.insert(stream, (1, Arc::new(vec![(packet, landmark)])));
-            self.kernel.schedule_in(INITIAL_RTO, Event::Resend { stream, attempt: 1 });
+        match self.stalled.get_mut(&packet.stream()) {
+            Some(backoff) => Arc::make_mut(&mut backoff.undelivered).push((packet, landmark)),
+            None => self.back_off(packet.stream(), 1, false, vec![(packet, landmark)]),
         }
     }
 
-    /// Retransmits a stream's lost packets in order, dropping those of dead processes. The timeout doubles with each
-    /// attempt until the kernel gives up.
-    pub(super) fn retransmit(&mut self, stream: StreamKey, attempt: u32) {
+    fn await_acknowledgement(&mut self, stream: StreamKey) {
+        if !self.stalled.contains_key(&stream) {
+            self.back_off(stream, 1, true, Vec::new());
+        }
+    }
+
+    /// Sets the timer for a stream's retransmission number `attempt`. The timeout doubles with each one.
+    fn back_off(&mut self, stream: StreamKey, attempt: u32, has_arrived: bool, undelivered: Segments) {
+        let first_timeout = if stream.1 == CONNECTING { SYN_TIMEOUT } else { MIN_RTO };
+        let due = self.kernel.now() + first_timeout * (1 << (attempt - 1));
+        self.stalled.insert(stream, Backoff { attempt, due, has_arrived, undelivered: Arc::new(undelivered) });
+        self.kernel.schedule(due, Event::Resend { stream, attempt });
+    }
+
+    pub(super) fn on_retransmission_timer(&mut self, stream: StreamKey, attempt: u32) {
+        // A new connection or an acknowledgement may have ended the backoff for which this timer was set.
+        if self
+            .stalled
+            .get(&stream)
+            .is_some_and(|backoff| backoff.attempt == attempt && backoff.due == self.kernel.now())
+        {
+            self.retransmit(stream);
+        }
+    }
+
+    /// Retransmits a stream's first segment, and sends those behind it once it is acknowledged. The packets of dead
+    /// processes are dropped, and so are all when the kernel gives up.
+    fn retransmit(&mut self, stream: StreamKey) {
         let (from, to, to_server) = stream;
-        // A new connection may have emptied the stream since this timer was set.
-        if self.stalled.get(&stream).is_none_or(|(expected, _)| *expected != attempt) {
-            return;
+        let Some(Backoff { attempt, mut has_arrived, undelivered, .. }) = self.stalled.remove(&stream) else { return };
+        let mut segments = Arc::unwrap_or_clone(undelivered);
+        segments.retain(|(packet, _)| packet.from_boot == self.boots[from.index()]);
+        if to == CONNECTING {
+            return self.for_each_segment(segments, |env, packet| env.connect(packet, attempt));
         }
-        let boot = self.boots[from.index()];
-        let port = if to_server && to != CONNECTING { self.swarm_port(to) } else { EPHEMERAL };
-        let Some((expected, stalled)) = self.stalled.get_mut(&stream) else { return };
-        if stalled.iter().any(|(packet, _)| packet.from_boot != boot) {
-            Arc::make_mut(stalled).retain(|(packet, _)| packet.from_boot == boot);
+        let port = if to_server { self.swarm_port(to) } else { EPHEMERAL };
+        let transmission =
+            if self.net.passable(from, to, port) { self.draw(stream, Exchange::Data) } else { Transmission::Lost };
+        if transmission == Transmission::Acknowledged {
+            return self.for_each_segment(segments, Self::transmit_in_order);
         }
-        let is_blocked = to != CONNECTING && !self.net.passable(from, to, port);
-        if is_blocked && attempt < MAX_RETRANSMITS && !stalled.is_empty() {
-            *expected = attempt + 1;
-            self.kernel.schedule_in(INITIAL_RTO * (1 << attempt), Event::Resend { stream, attempt: attempt + 1 });
-            return;
+        if transmission == Transmission::Unacknowledged && !has_arrived && !segments.is_empty() {
+            self.for_each_segment(vec![segments.remove(0)], Self::deliver);
+            has_arrived = true;
         }
-        let Some((_, stalled)) = self.stalled.remove(&stream).filter(|_| !is_blocked) else { return };
-        for (packet, landmark) in Arc::unwrap_or_clone(stalled) {
+        if attempt < MAX_RETRANSMITS && (has_arrived || !segments.is_empty()) {
+            self.back_off(stream, attempt + 1, has_arrived, segments);
+        }
+    }
+
+    /// Sends packets that have waited, each with its own cause in the trace.
+    fn for_each_segment(&mut self, segments: Segments, send: impl Fn(&mut Self, Arc<Packet>)) {
+        for (packet, landmark) in segments {
             let timer = self.kernel.follow((landmark, false));
-            match self.stalled.get_mut(&stream) {
-                _ if to == CONNECTING => self.connect(packet, attempt),
-                Some((_, stalled)) => Arc::make_mut(stalled).push((packet, landmark)),
-                None => self.transmit(packet),
-            }
+            send(self, packet);
             self.kernel.follow(timer);
         }
+    }
+
+    /// Changes the link between two hosts.
+    pub(super) fn set_link(&mut self, a: HostId, b: HostId, spec: LinkSpec) {
+        let is_faster = spec.longest_delay() < self.net.link(a, b).longest_delay();
+        self.net.set_link(a, b, spec);
+        if is_faster {
+            self.retime_packets(&[(a, b), (b, a)]);
+        }
+    }
+
+    /// Lets the packets in flight on these routes arrive at their link's present speed. Really, new segments overtake
+    /// them, and the gap makes TCP retransmit.
+    fn retime_packets(&mut self, routes: &[(HostId, HostId)]) {
+        let now = self.kernel.now();
+        let mut deadlines = BTreeMap::new();
+        for &(from, to) in routes {
+            deadlines.insert((from, to), self.net.limit_arrivals(now, from, to));
+        }
+        self.kernel.bring_forward(|event| deadlines.get(&event.route()?).copied());
+    }
+
+    /// Calls [`Self::retime_packets`] for every packet in flight.
+    pub(super) fn retime_all_packets(&mut self) {
+        let routes = self.kernel.waiting(Event::route).into_iter().flat_map(|(_, (a, b))| [(a, b), (b, a)]);
+        self.retime_packets(&Vec::from_iter(routes));
     }
 
     /// When a connection attempt that began at `dialled` fails with "no route to host", if it does.
@@ -194,13 +317,52 @@ impl Env {
 
     /// Sends a TCP reset from the kernel of `from` to the process on `to`.
     pub(super) fn reset(&mut self, from: HostId, to: HostId, boot: Boot, refused: bool) {
-        if let Transit::Arrives(at) = self.net.stream(self.kernel.now(), from, to, EPHEMERAL) {
+        if let Transit::Arrives(at) = self.net.lone_segment(self.kernel.now(), from, to, EPHEMERAL, CALL_TIMEOUT) {
             self.kernel.schedule(at, Event::Reset { host: to, boot, peer: from, refused });
         }
     }
 }
 
+impl Event {
+    /// The sender and the receiver, if this is the arrival of a packet.
+    fn route(&self) -> Option<(HostId, HostId)> {
+        match self {
+            Event::Packet(packet) => Some((packet.from, packet.to)),
+            Event::Reset { host, peer, .. }
+            | Event::TlsFailed { host, peer, .. }
+            | Event::SendDone { host, peer, .. } => Some((*peer, *host)),
+            Event::Gossip(Some(event)) => match &**event {
+                Gossiped::Packet { to, packet, .. } => Some((HostId(packet.from.host), HostId(*to))),
+                Gossiped::Refused { to, host } => Some((HostId(*host), HostId(*to))),
+                Gossiped::Wake { .. } | Gossiped::Look => None,
+            },
+            _ => None,
+        }
+    }
+}
+
+impl Packet {
+    #[inline]
+    fn stream(&self) -> StreamKey {
+        (self.from, self.to, self.body.is_request())
+    }
+}
+
 impl Body {
+    /// Whether this is an agent's registration, as it leaves the agent.
+    #[inline]
+    fn opens_session(&self) -> bool {
+        matches!(self, Body::ToDispatcher { route, message: ToDispatcher::Register { .. } } if route.via.is_none())
+    }
+
+    /// The host of the agent whose session this message belongs to.
+    fn agent(&self) -> Option<HostId> {
+        match self {
+            Body::ToDispatcher { route, .. } | Body::ToAgent { route, .. } => Some(route.host),
+            _ => None,
+        }
+    }
+
     /// Whether the message is addressed to a server port, rather than being a response.
     pub(super) fn is_request(&self) -> bool {
         matches!(

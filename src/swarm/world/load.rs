@@ -173,7 +173,8 @@ impl World {
             queues = container.contents.server.cpu.queues();
             let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
             let is_rejected = self.env.rules.requests_decide_serving && container.rejects_browsers(to.1, port);
-            if !queues && !is_rejected && responds_alone(container, sent.bottleneck) && latency <= timeout {
+            let is_certain = sent.lossy_links.is_empty() && !is_rejected;
+            if !queues && is_certain && responds_alone(container, sent.bottleneck) && latency <= timeout {
                 if let Some(load) = self.env.asking.loads.get_mut(&number) {
                     load.record_success(
                         backend,

@@ -75,6 +75,10 @@ impl Host {
                     if let (Body::Raft(message), Some(disk)) = (&packet.body, &self.disk.raft) {
                         env.check_sent(self.id, disk.member, message, &disk.stored);
                     }
+                    if matches!(packet.body, Body::Raft(_)) && self.needs_send_queue(packet.to, env) {
+                        self.enqueue_raft_message(packet, env);
+                        continue;
+                    }
                     match self.queued_until(&packet, env) {
                         Some(at) => env.send_queued(packet, at),
                         None => env.send_packet(packet),
@@ -144,6 +148,7 @@ impl Host {
             env.net.close(self.id, host);
         }
         self.with_manager(env, |manager, cx| manager.peer_failed(host, refused, cx));
+        self.end_raft_call(host, env);
     }
 
     /// Handles a peer's acknowledgement of a message.
@@ -270,6 +275,7 @@ impl World {
                     self.env.net.path(id, peer.host, port)
                 };
                 let connection = peer.connection?.on_path(path, self.host(peer.host).serves_raft(), now);
+                let connection = connection.on_link(&self.env.net, id, peer.host, now);
                 (Some(connection) != peer.connection).then_some((member, connection))
             };
             let peers = self.host(id).manager.iter().flat_map(|manager| manager.peers.iter());

@@ -4,8 +4,8 @@
 //! host becomes another member if it joins again.
 
 use crate::engine::Duration;
-use crate::net::HostId;
-use crate::raft::MemberId;
+use crate::net::{HostId, Quality};
+use crate::raft::{MemberId, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::store::LineageId;
 use crate::swarm::world::{Host, World};
@@ -153,15 +153,31 @@ impl World {
         members
     }
 
-    /// Whether Raft messages pass in both directions.
+    /// Whether Raft messages pass in both directions, and mostly in time.
     pub(crate) fn raft_connected(&self, a: HostId, b: HostId) -> bool {
-        let passes = |from, to| self.env.net.passable(from, to, self.env.swarm_port(to));
-        a == b || (passes(a, b) && passes(b, a) && !self.has_dead_link(a, b))
+        a == b || (self.raft_ports_are_open(a, b) && self.env.net.quality(a, b).carries_raft())
     }
 
-    /// Whether packet loss separates two hosts as a cut would.
-    pub(crate) fn has_dead_link(&self, a: HostId, b: HostId) -> bool {
-        self.env.rules.total_loss_disconnects && self.env.net.link(a, b).loses_everything()
+    fn raft_ports_are_open(&self, a: HostId, b: HostId) -> bool {
+        self.env.net.passable(a, b, self.env.swarm_port(b)) && self.env.net.passable(b, a, self.env.swarm_port(a))
+    }
+
+    /// Whether Raft messages between two hosts wait in a long queue, in either direction.
+    pub(crate) fn has_raft_backlog(&self, a: HostId, b: HostId) -> bool {
+        [(a, b), (b, a)].into_iter().any(|(from, to)| {
+            self.host(from).manager.as_ref().is_some_and(|manager| manager.send_queues.has_backlog(to, self.now()))
+        })
+    }
+
+    /// The leader that a member follows over a link that is too slow for writes. Its late heartbeats still keep the
+    /// member from voting for another.
+    pub(crate) fn distant_leader(&self, member: &Host) -> Option<&Host> {
+        let leader = self.host(member.manager.as_ref()?.leader_host(member.id)?);
+        if self.env.net.quality(member.id, leader.id) != Quality::TooSlow {
+            return None;
+        }
+        let leads = leader.manager.as_ref()?.raft.role() == Role::Leader && !leader.is_paused();
+        (leads && self.raft_ports_are_open(member.id, leader.id)).then_some(leader)
     }
 
     pub(crate) fn quorum(&self) -> Quorum {
@@ -181,11 +197,12 @@ impl World {
 
     /// [`Self::quorum`] for a caller that already has the [`Self::raft_members`].
     pub(crate) fn quorum_of(&self, members: &[RaftMember<'_>]) -> Quorum {
-        let up = || members.iter().copied().filter(|member| member.is_up());
+        let mut up = members.to_vec();
+        up.retain(|member| member.is_up() && self.distant_leader(member.host).is_none());
         let cooperate = |a: RaftMember<'_>, b: RaftMember<'_>| {
             a.knows(b) && b.knows(a) && self.raft_connected(a.host.id, b.host.id)
         };
-        let reachable = up().map(|from| up().filter(|to| cooperate(from, *to)).count()).max();
+        let reachable = up.iter().map(|from| up.iter().filter(|to| cooperate(*from, **to)).count()).max();
         Quorum { reachable: reachable.unwrap_or(0), total: members.len() }
     }
 }

@@ -21,6 +21,7 @@ use super::{ClientEvent, Env, World};
 use crate::engine::limits::MAX_CALLS_PER_REQUEST;
 use crate::engine::{Duration, Key, Time};
 use crate::i18n::{Text, t};
+use crate::net::RETRANSMISSION_LIMIT;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::engine::access_log::{
     AccessLogEntry, StaticResponse, default_page_text, has_access_log, static_response,
@@ -41,8 +42,6 @@ pub(crate) use exec::step_process;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// How long an unacknowledged segment is retransmitted (Linux's `tcp_retries2`).
-const RETRANSMISSION_LIMIT: Duration = Duration::from_secs(924);
 /// The size of the headers in a response's first packet, in bytes.
 const HEADER_BYTES: i64 = 200;
 /// Maximum depth of nested requests between services.
@@ -184,8 +183,10 @@ impl World {
         let timed_out = open.connection.limit.is_some_and(|limit| now >= limit);
         match std::mem::replace(&mut open.stage, Stage::Opening) {
             Stage::Opening => self.send_first(number),
-            Stage::InTransit { endpoint: server, source, return_latency: return_time } => {
-                if !self.handle_raw_connection(number, server, source, return_time) {
+            stage @ Stage::InTransit { endpoint: server, source, return_latency: return_time, due } => {
+                if let Some(hop) = self.env.lost_segment(number, false) {
+                    self.on_segment_lost(number, Some(stage), due, hop);
+                } else if !self.handle_raw_connection(number, server, source, return_time) {
                     self.request_arrived(number, server, source, return_time);
                 }
             }
@@ -241,6 +242,7 @@ impl World {
         let limit = connection.connect_by;
         let Some(open) = self.env.asking.open.get_mut(&number) else { return };
         open.connection = connection;
+        open.lossy_links = sent.lossy_links;
         match next {
             ConnectStep::Look(at) => {
                 self.env.kernel.schedule(at, Event::Asking(number));
@@ -253,11 +255,9 @@ impl World {
                 }
                 _ => {
                     let return_time = request_rtt / 2;
-                    self.env.wait_in_stage(
-                        number,
-                        now + handshake_rtt + (request_rtt - return_time),
-                        Stage::InTransit { endpoint: server, source, return_latency: return_time },
-                    );
+                    let due = now + handshake_rtt + (request_rtt - return_time);
+                    let stage = Stage::InTransit { endpoint: server, source, return_latency: return_time, due };
+                    self.env.wait_in_stage(number, due, stage);
                 }
             },
             ConnectStep::Over(at, outcome) => {
@@ -499,7 +499,7 @@ impl World {
         if self.expires_before(number, at) {
             return;
         }
-        if self.env.asking.open.get(&number).is_some_and(|open| open.served.is_some()) {
+        if self.env.asking.open.get(&number).is_some_and(|open| open.served.is_some() || !open.lossy_links.is_empty()) {
             self.transmit_response(number, server, page, processing + return_time, self.now());
         } else {
             self.env.wait_in_stage(number, at + return_time, Stage::Done(Outcome::Answered(page)));

@@ -3,7 +3,7 @@
 use super::event::{Body, Event, Packet, SEND_TIMEOUT};
 use super::{ClientEvent, DaemonState, Env, Host, World};
 use crate::engine::work;
-use crate::net::{EPHEMERAL, HostId, HostState, Transit};
+use crate::net::{EPHEMERAL, HostId, HostState};
 use crate::raft::Role;
 use crate::swarm::agent::AgentTimer;
 use crate::swarm::daemon::EngineTimer;
@@ -39,7 +39,10 @@ impl World {
         }
         match event {
             Event::Packet(_) | Event::Tick(..) | Event::Agent(..) => self.handle(event),
-            Event::Resend { stream, attempt } => self.env.retransmit(stream, attempt),
+            Event::Resend { stream, attempt } => {
+                self.env.on_retransmission_timer(stream, attempt);
+                self.retransmit_raft_call(stream.0, stream.1);
+            }
             Event::Answer { client, number, answer: response } => {
                 self.env.told.push(ClientEvent::Answer { client, number, answer: response });
             }
@@ -149,13 +152,8 @@ impl World {
         if to_server && from != to && !is_secured && !self.handshake(&packet) {
             return;
         }
-        let snapshot = matches!(&packet.body, Body::Raft(message) if message.snapshot.is_some());
-        if matches!(packet.body, Body::Raft(_)) && (snapshot || self.hosts[from.index()].manager_misses(to)) {
-            // Acknowledge the send, but only where the sender's state depends on it.
-            if let Transit::Arrives(at) = self.env.net.stream(self.env.kernel.now(), to, from, EPHEMERAL) {
-                let done = Event::SendDone { host: from, boot: packet.from_boot, peer: to, snapshot };
-                self.env.kernel.schedule(at, done);
-            }
+        if matches!(packet.body, Body::Raft(_)) {
+            self.reply_to_raft_message(&packet);
         }
         self.on_host(to, |receiver, env| receiver.deliver(&packet, env));
         self.env.packets.recycle(packet);

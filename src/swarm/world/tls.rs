@@ -69,7 +69,7 @@ impl World {
                     self.env.net.close(from, to);
                 }
                 if let Transit::Arrives(at) =
-                    self.env.net.stream(self.env.kernel.now(), to, from, crate::net::EPHEMERAL)
+                    self.env.net.lone_segment(self.env.kernel.now(), to, from, crate::net::EPHEMERAL, CALL_TIMEOUT)
                 {
                     let failed =
                         Event::TlsFailed { host: from, boot: packet.from_boot, peer: to, failure: Arc::new(failure) };

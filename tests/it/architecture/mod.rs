@@ -361,8 +361,8 @@ fn the_scanner_skips_comments_strings_and_test_modules() {
     assert_eq!(source.code().filter(|(_, line)| line.contains("std::")).count(), 1);
 }
 
-/// Files that build or accept a released type at a public entry point.
-const COMPAT_ENTRY_POINTS: &[&str] = &["scenario.rs", "scenario/check.rs", "session.rs"];
+/// Files that build or accept a released type at a public entry point, or that have a `compat` module of their own.
+const COMPAT_ENTRY_POINTS: &[&str] = &["net.rs", "scenario.rs", "scenario/check.rs", "session.rs"];
 
 #[test]
 fn compat_is_used_only_by_re_exports_and_entry_points() {

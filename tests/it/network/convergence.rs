@@ -44,7 +44,7 @@ step = [
 }
 
 #[test]
-fn after_the_packets_that_outlast_the_repair_of_a_link() {
+fn after_the_repair_of_a_lossy_or_slow_link() {
     assert_converges(&scenario_with_link("loss=90%", "loss=0%"));
     assert_converges(&scenario_with_link("latency=5m", "latency=1ms"));
 }

@@ -1,7 +1,7 @@
 //! What rules can examine, and how they address a command to the right host.
 
 use super::finding::Finding;
-use super::{Question, Sandbox, link};
+use super::{Question, Sandbox};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::why::History;
@@ -125,9 +125,6 @@ impl<'a> Context<'a> {
         let backoffs = world.blocking_backoffs();
         let follows = |member: &RaftMember<'_>| {
             let (host, Some((leader, manager))) = (member.host.id, leader) else { return false };
-            if link::is_held_up(world, host, leader) {
-                return false;
-            }
             let waits = host != leader && backoffs.iter().any(|backoff| backoff.involves(host));
             let knows = host == leader || member.manager().is_some_and(|own| own.peers.get(manager.member).is_some());
             member.is_up() && !world.host(leader).is_paused() && world.raft_connected(host, leader) && knows && !waits

@@ -5,15 +5,10 @@ use super::finding::{Finding, Severity};
 use super::{network, node};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::net::{HostId, LinkSpec};
+use crate::net::{HostId, LinkSpec, Quality};
 use crate::swarm::network::DATA_PORT;
-use crate::swarm::world::event::SEND_TIMEOUT;
-use crate::swarm::world::{Host, World};
+use crate::swarm::world::Host;
 
-/// The loss rate, per million, from which a link can delay heartbeats.
-const HIGH_LOSS: u32 = 50_000;
-/// The latency from which a link or a disk can delay heartbeats.
-pub(super) const HIGH_LATENCY: Duration = Duration::from_millis(500);
 /// Maximum number of links that are reported of each kind.
 const MAX_LINKS: usize = 8;
 
@@ -34,7 +29,8 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
     let cut = cut
         .filter(|(from, to)| is_in_contact(from) && is_in_contact(to))
         .filter_map(|(from, to)| Some((from, network::obstacle(cx, from, to, DATA_PORT)?.rated(Severity::Warning))));
-    let poor = net.own_links().filter(|(a, b, link)| a < b && *link != net.default_link() && is_poor(cx, *link));
+    let poor =
+        net.own_links().filter(|(a, b, link)| a < b && *link != net.default_link() && link.quality() > Quality::Sound);
     let poor = poor.filter_map(|(a, b, link)| {
         let (one, other) = ends(a, b)?;
         let (from, to) = if one.manages() && !other.manages() { (other, one) } else { (one, other) };
@@ -48,7 +44,7 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
 
 /// The link between two hosts loses every packet. Both ends get the same finding.
 pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
-    if !cx.world.has_dead_link(from.id, to.id) {
+    if cx.world.env.net.quality(from.id, to.id) != Quality::Dead {
         return None;
     }
     let one = cx.name(from.id.min(to.id));
@@ -56,48 +52,29 @@ pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> 
     Some(Finding::error(t!(cause_dead_link, one, other)).run(format!("link {one} {other} loss=0%")))
 }
 
-/// A link between running managers that delays their votes. Those that a command repairs come first.
+/// A link between running managers that delays their votes.
 pub(super) fn delaying_election(cx: &Context<'_>) -> Option<Finding> {
     if !cx.world.env.rules.why_answers_in_full {
         return None;
     }
     let up = Vec::from_iter(cx.raft_members.iter().filter(|member| member.is_up()).map(|member| member.host));
-    let mut stall = None;
     for (index, one) in up.iter().enumerate() {
         for other in &up[index + 1..] {
             if let Some(finding) = delaying(cx, one, other) {
                 return Some(finding);
             }
-            stall = stall.or_else(|| stalled(cx, one, other));
         }
     }
-    stall
+    None
 }
 
-/// Whether a link's latency or its earlier packets hold up new ones for so long that its hosts cannot work together.
-pub(super) fn is_held_up(world: &World, a: HostId, b: HostId) -> bool {
-    let env = &world.env;
-    if a == b || !env.rules.why_answers_in_full {
-        return false;
-    }
-    let link = env.net.link(a, b);
-    let election_timeout = env.settings.tick * i64::from(env.settings.election_tick);
-    if link.latency > election_timeout {
-        return true;
-    }
-    let Some(end) = env.net.stalled_until(world.now(), a, b) else { return false };
-    // Short stalls come and go while a link loses packets. Counting them would make the verdict flicker.
-    let tolerated = if link.loss_per_million > 0 { election_timeout } else { SEND_TIMEOUT };
-    end - world.now() > tolerated
-}
-
-/// Why the link from a node to a manager is [held up](is_held_up).
-pub(super) fn held_up(cx: &Context<'_>, host: &Host, manager: &Host) -> Option<Finding> {
-    if !is_held_up(cx.world, host.id, manager.id) {
+/// The link between two managers is too slow or too lossy for Raft.
+pub(super) fn unusable(cx: &Context<'_>, host: &Host, manager: &Host) -> Option<Finding> {
+    if cx.world.env.net.quality(host.id, manager.id).carries_raft() {
         return None;
     }
     let (from, to) = in_order(host, manager);
-    delaying(cx, from, to).or_else(|| stalled(cx, from, to))
+    delaying(cx, from, to)
 }
 
 /// A link that delays a node's heartbeats to a working manager.
@@ -117,40 +94,10 @@ fn in_order<'a>(host: &'a Host, manager: &'a Host) -> (&'a Host, &'a Host) {
 /// The settings of a link delay or drop heartbeats.
 fn delaying(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
     let link = cx.world.env.net.link(from.id, to.id);
-    if !delays_heartbeats(cx, link) {
+    if link.quality() < Quality::Unstable {
         return None;
     }
     dead(cx, from, to).or_else(|| Some(poor_link(cx, from, to, link)))
-}
-
-/// A repaired link still holds up a manager's votes while there is no leader.
-pub(super) fn stalled_votes(cx: &Context<'_>, host: &Host) -> Option<Finding> {
-    if cx.leader.is_some() || !cx.votes(host) {
-        return None;
-    }
-    let running = cx.raft_members.iter().filter(|member| member.is_up());
-    let mut repaired = running.filter(|member| !delays_heartbeats(cx, cx.world.env.net.link(host.id, member.host.id)));
-    repaired.find_map(|member| held_up(cx, host, member.host))
-}
-
-/// A repaired link still waits for what was sent during its fault.
-fn stalled(cx: &Context<'_>, one: &Host, other: &Host) -> Option<Finding> {
-    let now = cx.world.now();
-    let remaining = cx.world.env.net.stalled_until(now, one.id, other.id)? - now;
-    if remaining < HIGH_LATENCY {
-        return None;
-    }
-    let seconds = remaining.as_secs() + 1;
-    let finding = Finding::warning(t!(cause_link_stalled, one = one.name, other = other.name, seconds));
-    Some(finding.advise(t!(next_wait_for_link)).run(format!("wait {seconds}s")))
-}
-
-pub(super) fn delays_heartbeats(cx: &Context<'_>, link: LinkSpec) -> bool {
-    link.loss_per_million >= HIGH_LOSS || link.latency + added_jitter(cx, link).unwrap_or_default() >= HIGH_LATENCY
-}
-
-fn is_poor(cx: &Context<'_>, link: LinkSpec) -> bool {
-    link.loss_per_million > 0 || delays_heartbeats(cx, link)
 }
 
 /// The jitter of a link, if it exceeds that of the others.
@@ -169,7 +116,7 @@ fn poor_link(cx: &Context<'_>, one: &Host, other: &Host, link: LinkSpec) -> Find
         repair += &format!(" jitter={}", default.jitter);
     }
     let percent = (f64::from(link.loss_per_million) / 10_000.0).to_string();
-    let cause = match other.manages() && delays_heartbeats(cx, link) {
+    let cause = match other.manages() && link.quality() >= Quality::Unstable {
         true => t!(cause_poor_link, from, to, percent, latency),
         false => t!(cause_poor_worker_link, from, to, percent, latency),
     };

@@ -69,6 +69,9 @@ pub(super) fn obstacle(cx: &Context<'_>, from: &Host, to: &Host, port: u16) -> O
         let finding = Finding::error(t!(cause_link_down, from = from.name, to = to.name));
         return Some(finding.advise(t!(next_heal)).run(format!("heal {} {}", from.name, to.name)));
     }
+    if let Some(finding) = link::dead(cx, from, to) {
+        return Some(finding);
+    }
     let is_inbound = net.blocked().any(|rule| rule == (to.id, port));
     let is_outbound = net.blocked_out().any(|rule| rule == (from.id, port));
     let ends: Vec<&Host> = is_inbound.then_some(to).into_iter().chain(is_outbound.then_some(from)).collect();

@@ -23,9 +23,12 @@ const CONTACT_RULES: &[Rule] = &[
     expired_certificate,
     not_started,
     cut_off,
-    held_up,
+    behind_bad_link,
     reconnecting,
 ];
+
+/// The latency from which a disk can delay heartbeats.
+pub(super) const SLOW_DISK: Duration = Duration::from_millis(500);
 
 const RULES: &[Rule] = &[
     disk_full,
@@ -36,7 +39,6 @@ const RULES: &[Rule] = &[
     wrong_address,
     blocked_port,
     slow_disk,
-    link::stalled_votes,
     reported_down,
     changing_role,
     drained,
@@ -213,7 +215,7 @@ fn cut_off(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     host.disk.node.as_ref().filter(|_| cx.swarm.contains(host.id))?;
     let net = &cx.world.env.net;
     let problem = |to: &Host| {
-        let reply = || net.is_cut(to.id, host.id).then(|| network::obstacle(cx, to, host, SWARM_PORT)).flatten();
+        let reply = || net.is_severed(to.id, host.id).then(|| network::obstacle(cx, to, host, SWARM_PORT)).flatten();
         let raft = || cx.votes(host).then(|| network::obstacle(cx, to, host, SWARM_PORT)).flatten();
         network::obstacle(cx, host, to, SWARM_PORT).or_else(reply).or_else(raft)
     };
@@ -226,17 +228,12 @@ fn cut_off(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     Some(problems?.into_iter().next()?.after(t!(cause_cut_off, node = host.name)))
 }
 
-/// A manager's link to the leader is held up, or every link that a worker's session can use.
-fn held_up(cx: &Context<'_>, host: &Host) -> Option<Finding> {
-    let leader = cx.leader?;
-    if cx.votes(host) {
-        return link::held_up(cx, host, cx.world.host(leader));
+/// A manager's link to the leader does not carry Raft.
+fn behind_bad_link(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    if !cx.votes(host) {
+        return None;
     }
-    if let Some(manager) = host.agent.as_ref()?.manager() {
-        return link::held_up(cx, host, cx.world.host(manager));
-    }
-    let links: Option<Vec<Finding>> = cx.followers.iter().map(|member| link::held_up(cx, host, member.host)).collect();
-    links?.into_iter().next()
+    link::unusable(cx, host, cx.world.host(cx.leader?))
 }
 
 /// A manager waits for TCP before it can hear the leader again, or be heard by it.
@@ -259,7 +256,7 @@ pub(super) fn disk_full(_: &Context<'_>, host: &Host) -> Option<Finding> {
 
 fn slow_disk(_: &Context<'_>, host: &Host) -> Option<Finding> {
     let cause = t!(cause_slow_disk, node = host.name, latency = host.disk.latency);
-    let applies = host.manages() && host.disk.latency >= link::HIGH_LATENCY;
+    let applies = host.manages() && host.disk.latency >= SLOW_DISK;
     applies.then(|| Finding::warning(cause).run(format!("disk {} ok", host.name)))
 }
 

@@ -40,7 +40,11 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
         return Some(Finding::error(t!(why_member_without_peers, node = host.name)));
     }
     let peers = || members.iter().filter(|other| other.is_up());
-    let link = || peers().find_map(|other| network::either_way(cx, host, other.host, SWARM_PORT));
+    let link = || {
+        peers().find_map(|other| {
+            network::either_way(cx, host, other.host, SWARM_PORT).or_else(|| link::unusable(cx, host, other.host))
+        })
+    };
     // `reconnecting` reports the members that only wait for TCP.
     let own = node::out_of_contact(cx, host).filter(|finding| message_id(&finding.cause) != "cause_tcp_backoff");
     let own = own.or_else(|| node::disk_full(cx, host).filter(|_| !member.is_up()));

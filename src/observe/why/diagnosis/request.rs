@@ -355,8 +355,7 @@ fn has_recovered(cx: &Context<'_>, trace: &RequestTrace) -> bool {
                 follow(cx.world.hosts(), &cx.world.env, trace.from, (*address, *port), trace.entry, false);
             let had = |id| attempt(cx, trace).is_some_and(|attempt| attempt.hop(id).is_some());
             let is_too_large = had("why_hop_mtu_exceeded") && walk.narrow.is_some();
-            let is_lost = walk.legs.into_iter().flatten().any(|(a, b)| cx.world.has_dead_link(a, b));
-            matches!(outcome, PacketOutcome::Taken { .. }) && !is_too_large && !is_lost && !had("why_hop_idle_timeout")
+            matches!(outcome, PacketOutcome::Taken { .. }) && !is_too_large && !had("why_hop_idle_timeout")
         }
     }
 }

@@ -2,9 +2,10 @@
 
 use super::context::Context;
 use super::finding::some_of;
-use super::link;
+use super::node::SLOW_DISK;
 use super::status::{self, ServiceStatus, Serving};
 use crate::i18n::{Text, t};
+use crate::net::Quality;
 use crate::swarm::object::TaskState;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::{DaemonState, Host};
@@ -152,9 +153,12 @@ pub(super) fn accepts_writes(cx: &Context<'_>) -> bool {
     let Some(leader) = cx.leader.map(|leader| cx.world.host(leader)) else { return false };
     let term = |host: &Host| host.manager.as_ref().map(|manager| manager.raft.term());
     let is_sound = |host: &Host| {
-        let has_sound_link =
-            host.id == leader.id || !link::delays_heartbeats(cx, cx.world.env.net.link(leader.id, host.id));
-        has_sound_link && !host.disk.full && host.disk.latency < link::HIGH_LATENCY && term(host) <= term(leader)
+        let has_stable_link = cx.world.env.net.quality(leader.id, host.id) < Quality::Unstable;
+        has_stable_link
+            && !cx.world.has_raft_backlog(leader.id, host.id)
+            && !host.disk.full
+            && host.disk.latency < SLOW_DISK
+            && term(host) <= term(leader)
     };
     is_sound(leader) && cx.followers.iter().filter(|member| is_sound(member.host)).count() >= cx.quorum.needed()
 }

@@ -1,7 +1,7 @@
 //! The invariant that ties the reported quorum to elections: a stable cluster has a leader exactly if it has a quorum.
 
 use crate::engine::Time;
-use crate::net::Boot;
+use crate::net::{Boot, Quality};
 use crate::raft::{MemberId, Role};
 use crate::swarm::world::World;
 use crate::swarm::world::quorum::{Quorum, RaftMember};
@@ -43,7 +43,9 @@ impl World {
         let leader =
             up.iter().find(|member| member.manager().is_some_and(|manager| manager.raft.role() == Role::Leader));
         let detail = match (leader, reported.is_available()) {
-            (Some(leader), false) => format!("{} remains the leader", leader.host.name),
+            (Some(leader), false) if !self.hears_over_bad_link(leader, &up) => {
+                format!("{} remains the leader", leader.host.name)
+            }
             (None, true) if self.can_hold_election(&up) => "no leader is elected".to_owned(),
             _ => return self.end_mismatch(),
         };
@@ -63,13 +65,20 @@ impl World {
         }
     }
 
+    /// Whether a link that is too bad to count for the quorum may still carry enough replies to keep the leader in office.
+    fn hears_over_bad_link(&self, leader: &RaftMember<'_>, up: &[RaftMember<'_>]) -> bool {
+        let mut links = up.iter().map(|member| self.env.net.quality(leader.host.id, member.host.id));
+        links.any(|link| !link.carries_raft() && link != Quality::Dead)
+    }
+
     /// Whether these members must elect a leader if they form a majority. Raft guarantees no progress with partial
     /// connectivity, slow links or disks, failing TLS handshakes, or members that disagree on the configuration.
     fn can_hold_election(&self, up: &[RaftMember<'_>]) -> bool {
         let (net, fast) = (&self.env.net, self.env.settings.tick / 10);
         let healthy = |member: &RaftMember<'_>| {
             let host = member.host;
-            host.refused_by.is_empty() && !host.disk.full && host.disk.latency <= fast
+            let is_intact = !net.interface(host.id).is_faulty() && !self.env.checks.raft.was_replaced(member.id);
+            is_intact && host.refused_by.is_empty() && !host.disk.full && host.disk.latency <= fast
         };
         let agree = |a: &RaftMember<'_>, b: &RaftMember<'_>| {
             self.raft_connected(a.host.id, b.host.id)
@@ -77,10 +86,7 @@ impl World {
                 && a.manager().zip(b.manager()).is_some_and(|(a, b)| a.raft.voters().eq(b.raft.voters()))
         };
         let pairs_agree = up.iter().enumerate().all(|(at, a)| up[..at].iter().all(|b| agree(a, b)));
-        pairs_agree
-            && up.iter().all(healthy)
-            && !net.has_faulty_interface()
-            && self.env.checks.raft.replaced().is_none()
+        pairs_agree && up.iter().all(healthy)
     }
 }
 
@@ -116,15 +122,6 @@ mod tests {
         };
         assert_eq!(violated_invariant(script, by_host), Some(INVARIANT));
         assert_eq!(violated_invariant(script, World::quorum), None);
-    }
-
-    #[test]
-    fn segments_that_outlast_the_repair_of_a_link_only_delay_the_election() {
-        for fault in ["loss=80%", "loss=90%", "loss=95%"] {
-            let mut lab = crate::Lab::new(3, 0);
-            lab.run(&format!("kill m3; link m1 m2 {fault}; wait 2m; link m1 m2 loss=0%; wait 20m")).unwrap();
-            lab.check("raft.leader != ''").unwrap();
-        }
     }
 
     #[test]

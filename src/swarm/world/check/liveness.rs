@@ -5,7 +5,7 @@
 //! Source: raft-and-security.md §10 (27, 28) and networking.md §10 (18).
 
 use crate::engine::{Duration, Time};
-use crate::net::{HostId, Path};
+use crate::net::{HostId, Path, Quality};
 use crate::raft::Term;
 use crate::swarm::manager::Manager;
 use crate::swarm::object::{Network, Node, NodeState, Role};
@@ -87,10 +87,12 @@ impl World {
 
     /// Whether a link is fast and reliable enough for progress to be required.
     pub(super) fn has_sound_link(&self, a: HostId, b: HostId) -> bool {
-        let link = self.env.net.link(a, b);
-        link.loss_per_million == 0
-            && link.latency + link.jitter <= self.env.settings.tick / 10
-            && self.env.net.stalled_until(self.now(), a, b).is_none()
+        let net = &self.env.net;
+        // A long link works off the messages of an earlier fault one round trip at a time, as it does on Docker.
+        let is_draining = net.delays_replies(a, b) && self.has_raft_backlog(a, b);
+        net.quality(a, b) == Quality::Sound
+            && net.link(a, b).longest_delay() <= self.env.settings.tick / 10
+            && !is_draining
     }
 
     /// Describes how a node falls short of its desired role, unless it has a reason to.

@@ -63,6 +63,10 @@ impl World {
 
     fn check_cluster(&mut self) {
         self.env.check_schedule.next_cluster_check = self.now() + TIME_PER_HOST * self.hosts.len() as i64;
+        // Stored work must replay to its end, although the links of its model could hold up progress.
+        if self.env.net.has_earlier_model() && self.env.net.depends_on_model() {
+            return;
+        }
         self.check_views();
         self.check_quorum(self.quorum());
         self.check_liveness();

@@ -46,6 +46,11 @@ impl RaftChecks {
         self.leaders.len()
     }
 
+    /// Whether this member's disk was restored from a backup.
+    pub(super) fn was_replaced(&self, member: MemberId) -> bool {
+        self.replaced.contains_key(&member)
+    }
+
     /// A host whose disk was restored from a backup, if any.
     pub(super) fn replaced(&self) -> Option<HostId> {
         self.replaced.values().next().copied()

@@ -6,14 +6,13 @@
 use super::follow;
 use crate::engine::{Duration, Key};
 use crate::i18n::{Text, t};
-use crate::net::{HostId, LOOPBACK, LinkSpec};
+use crate::net::{HostId, LOOPBACK, LinkSpec, MIN_RTO, Transmission};
 use crate::swarm::network::path::{DropCause, IpvsEntry, MtuBottleneck, PacketOutcome, RequestSource, Step};
+use crate::swarm::requests::table::LinkEnds;
 use crate::swarm::world::{Env, Host};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-/// Retransmission timeout for a segment lost on an established connection.
-const RETRANSMIT_TIMEOUT: Duration = Duration::from_millis(200);
 /// Link latency from which an explanation mentions it.
 const SLOW_LINK_LATENCY: Duration = Duration::from_millis(100);
 /// Number of random values reserved for each attempt.
@@ -34,6 +33,8 @@ pub(in crate::swarm::world) struct SentPacket {
     pub handshake_rtt: Duration,
     pub request_rtt: Duration,
     pub hops: Vec<Step>,
+    /// The links that can lose the request or the response.
+    pub lossy_links: Vec<LinkEnds>,
 }
 
 /// Where a packet was lost: on which leg, and whether it was the reply.
@@ -42,8 +43,7 @@ struct PacketLoss {
     leg: usize,
     is_reply: bool,
     link: LinkSpec,
-    /// The link's endpoints, or `None` for an external client's link.
-    ends: Option<(HostId, HostId)>,
+    ends: LinkEnds,
 }
 
 impl PacketLoss {
@@ -120,7 +120,8 @@ pub(in crate::swarm::world) fn send_first_packet(
     let links = links.chain((from == RequestSource::Outside).then(|| (0, None, net.default_link())));
     let mut lost: Option<PacketLoss> = None;
     let mut slow = Vec::new();
-    for (number, (leg, ends, link)) in links.enumerate() {
+    let mut lossy_links = Vec::new();
+    for (number, (leg, ends, mut link)) in links.enumerate() {
         if explain {
             slow.extend(ends.map(|ends| (leg, ends, link)));
         }
@@ -134,8 +135,12 @@ pub(in crate::swarm::world) fn send_first_packet(
                 }
             }
         }
-        request_rtt +=
-            round_trip(link, rng_key, first + SAMPLES_PER_LINK / 2).unwrap_or(link.latency * 2 + RETRANSMIT_TIMEOUT);
+        if net.loss_on(link, ()).is_some() {
+            // `lost_segment` draws each transmission when it is due.
+            lossy_links.push(ends);
+            link.loss_per_million = 0;
+        }
+        request_rtt += round_trip(link, rng_key, first + SAMPLES_PER_LINK / 2).unwrap_or(link.latency * 2 + MIN_RTO);
     }
     let (mut chosen, mut fresh, bottleneck, legs) = (walk.entry, walk.fresh, walk.narrow, walk.legs);
     let mut hops = walk.steps.unwrap_or_default();
@@ -156,5 +161,27 @@ pub(in crate::swarm::world) fn send_first_packet(
             lost.annotate(&mut hops, link_name);
         }
     }
-    SentPacket { outcome, entry: chosen, fresh, bottleneck, handshake_rtt, request_rtt, hops }
+    SentPacket { outcome, entry: chosen, fresh, bottleneck, handshake_rtt, request_rtt, hops, lossy_links }
+}
+
+impl Env {
+    /// The hop at which a lossy link drops the request or the response that is sent now, if one does.
+    pub(in crate::swarm::world) fn lost_segment(&self, request: u64, is_response: bool) -> Option<Step> {
+        let open = self.asking.open.get(&request)?;
+        open.lossy_links.iter().find_map(|&ends| {
+            let link = ends.map_or(self.net.default_link(), |(a, b)| self.net.link(a, b));
+            let loss = self.net.loss_on(link, (ends, open.connection.from, open.connection.to, is_response));
+            let is_severed = ends.is_some_and(|(a, b)| self.net.is_severed(a, b));
+            if !is_severed && loss?.draw(self.kernel.now()) != Transmission::Lost {
+                return None;
+            }
+            let name = match ends {
+                Some((a, b)) => t!(why_hop_link, from = self.name(a), to = self.name(b)),
+                None => t!(why_hop_external_link),
+            };
+            let mut hops = Vec::new();
+            PacketLoss { leg: 0, is_reply: is_response, link, ends }.annotate(&mut hops, name);
+            hops.pop()
+        })
+    }
 }

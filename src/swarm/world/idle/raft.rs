@@ -62,6 +62,9 @@ impl World {
             if !follows || follower.active_peer(leader.member) != Some(host.id) {
                 return None;
             }
+            if host.needs_send_queue(peer, &self.env) || self.host(peer).needs_send_queue(host.id, &self.env) {
+                return None;
+            }
             self.steady_hop(host.id, peer, true)?;
             self.steady_hop(peer, host.id, true)?;
             hosts.push(peer);

@@ -10,7 +10,7 @@ pub(crate) use footprint::Footprint;
 use super::{OpenRequest, RequestOrigin, responds_alone};
 use crate::engine::{Duration, Kernel, QueueKind, work};
 use crate::i18n::Text;
-use crate::net::{HostId, LinkSpec};
+use crate::net::{HostId, LinkSpec, Quality};
 use crate::swarm::client::ClientId;
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::path::{IpvsEntry, PacketOutcome, RequestSource};
@@ -141,11 +141,11 @@ impl<'a> Prober<'a> {
         let Some(container) = world.running_container(by) else { return reply };
         let net = &world.env.net;
         let legs = walk.legs.into_iter().flatten().filter(|(a, b)| a != b);
-        let crosses_dead_link = legs.clone().any(|(a, b)| world.has_dead_link(a, b));
+        let crosses_dead_link = legs.clone().any(|(a, b)| net.quality(a, b) == Quality::Dead);
         let mut links = legs.map(|(a, b)| net.link(a, b)).chain([net.default_link()]);
         // The handshake and the request each take a round trip.
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
-        let is_lossy = links.any(|link| link.loss_per_million > 0);
+        let is_lossy = links.any(|link| link.is_lossy());
         let is_simple = responds_alone(container, walk.narrow) && transit + container.behaviour.answers_after < SLOW;
         if is_simple && !crosses_dead_link && !container.rejects_browsers(probe.to.1, port) {
             reply.result = ProbeResult::Served;
@@ -181,7 +181,7 @@ impl<'a> Prober<'a> {
         let mut links = routes.clone().filter_map(overlay_link);
         let result = if !outcome.is_success() {
             ProbeResult::Failed
-        } else if latency > SLOW || links.any(|(a, b)| world.env.net.link(a, b).loss_per_million > 0) {
+        } else if latency > SLOW || links.any(|(a, b)| world.env.net.link(a, b).is_lossy()) {
             ProbeResult::Slow
         } else {
             ProbeResult::Served
@@ -249,7 +249,7 @@ impl World {
     }
 
     fn link_without_random_loss(&self, link: LinkSpec) -> LinkSpec {
-        if self.env.rules.total_loss_disconnects && link.loses_everything() {
+        if self.env.net.quality_of(link) == Quality::Dead {
             return link;
         }
         LinkSpec { loss_per_million: 0, ..link }

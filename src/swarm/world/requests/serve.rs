@@ -3,10 +3,10 @@
 //!
 //! Source: docs/reference/load-model.md.
 
-use super::{MAX_CALL_DEPTH, OpenRequest, RETRANSMISSION_LIMIT, Stage, processing_time, responds_alone};
+use super::{MAX_CALL_DEPTH, OpenRequest, Stage, processing_time, responds_alone};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
-use crate::net::{EPHEMERAL, HostId, HostState};
+use crate::net::{EPHEMERAL, HostId, HostState, RETRANSMISSION_LIMIT, next_retransmission};
 use crate::swarm::cpu::{Server, ServiceTimes};
 use crate::swarm::daemon::engine::access_log::has_access_log;
 use crate::swarm::network::connection::{ConnectStep, HttpPage, Outcome};
@@ -16,10 +16,6 @@ use crate::swarm::world::event::Event;
 use crate::swarm::world::{Env, Host, World};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
-
-/// The bounds of Linux's retransmission timeout.
-const MIN_RTO: Duration = Duration::from_millis(200);
-const MAX_RTO: Duration = Duration::from_secs(120);
 
 /// A hop in a container.
 fn server_step(host: &Host, server: &Server, description: Text) -> Step {
@@ -185,22 +181,38 @@ impl World {
         since: Time,
     ) {
         let now = self.now();
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.asking.open.get(&number) else { return };
         let via = open.connection.entry.map_or(at.host, |entry| entry.host);
-        if self.env.net.passable(at.host, via, EPHEMERAL) {
-            return self.env.wait_in_stage(number, now + return_latency, Stage::Done(Outcome::Answered(page)));
-        }
-        if now == since {
-            let location = t!(why_hop_link, from = self.env.names[at.host.index()], to = self.env.names[via.index()]);
-            let cause = Some(DropCause::Lost(at.host, via, EPHEMERAL));
-            open.connection.record_step(Step { cause, ..Step::new(location, t!(load_hop_response_lost)) });
-        }
-        // The timeout doubles each time. A host that is off has forgotten the connection.
-        let (next, last) = (now + (now - since + MIN_RTO).min(MAX_RTO), since + RETRANSMISSION_LIMIT);
-        if next >= last || [at.host, via].into_iter().any(|host| self.env.net.host(host) == HostState::Off) {
-            self.env.wait_in_stage(number, last, Stage::Done(Outcome::NoAnswer));
+        let lost = if self.env.net.passable(at.host, via, EPHEMERAL) {
+            self.env.lost_segment(number, true)
         } else {
-            self.env.wait_in_stage(number, next, Stage::Resending { endpoint: at, page, return_latency, since });
+            let location = t!(why_hop_link, from = self.env.name(at.host), to = self.env.name(via));
+            let cause = Some(DropCause::Lost(at.host, via, EPHEMERAL));
+            Some(Step { cause, ..Step::new(location, t!(load_hop_response_lost)) })
+        };
+        let Some(hop) = lost else {
+            return self.env.wait_in_stage(number, now + return_latency, Stage::Done(Outcome::Answered(page)));
+        };
+        // A host that is off has forgotten the connection.
+        let is_forgotten = [at.host, via].into_iter().any(|host| self.env.net.host(host) == HostState::Off);
+        let retry = (!is_forgotten).then_some(Stage::Resending { endpoint: at, page, return_latency, since });
+        self.on_segment_lost(number, retry, since, hop);
+    }
+
+    /// Handles the loss at `hop` of a segment that was first sent at `since`. The request waits in the stage `retry`
+    /// for the next retransmission, or else until TCP gives up.
+    pub(super) fn on_segment_lost(&mut self, number: u64, retry: Option<Stage>, since: Time, hop: Step) {
+        let now = self.now();
+        if now == since
+            && let Some(open) = self.env.asking.open.get_mut(&number)
+        {
+            open.connection.record_step(hop);
+        }
+        let next = next_retransmission(since, now);
+        let last = since + RETRANSMISSION_LIMIT;
+        match retry {
+            Some(stage) if next < last => self.env.wait_in_stage(number, next, stage),
+            _ => self.env.wait_in_stage(number, last, Stage::Done(Outcome::NoAnswer)),
         }
     }
 

@@ -21,7 +21,7 @@ impl Builder<'_> {
             let Some((leader, state)) = swarm.leader.zip(swarm.reported) else { continue };
             let own = world.host(self.prompt);
             let is_manager = own.manager.is_some() && own.daemon == DaemonState::Running && !own.is_paused();
-            let is_cut = world.env.net.is_cut(own.id, leader) || world.env.net.is_cut(leader, own.id);
+            let is_cut = world.env.net.is_severed(own.id, leader) || world.env.net.is_severed(leader, own.id);
             let stays = is_manager && !is_cut && swarm.assessment.swarm.contains(own.id);
             let prefix = if stays { String::new() } else { format!("on {}; ", world.env.name(leader)) };
             let commands = match subject {

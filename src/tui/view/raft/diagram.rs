@@ -29,7 +29,7 @@ pub(super) struct Diagram<'a> {
 /// Whether the network would deliver a Raft message. A host that is switched off is not a network fault.
 fn link_up(cx: &ViewContext<'_>, from: &MemberRow<'_>, to: &MemberRow<'_>) -> bool {
     let (net, a, b) = (&cx.world.env.net, from.host.id, to.host.id);
-    if from.up && to.up { net.passable(a, b, SWARM_PORT) } else { !net.is_cut(a, b) }
+    if from.up && to.up { net.passable(a, b, SWARM_PORT) } else { !net.is_severed(a, b) }
 }
 
 impl<'a> Diagram<'a> {

@@ -76,6 +76,12 @@ fn attempts_of_2a8c478_keep_their_grades_only_with_the_rules_of_their_model() {
     assert_grades_need_rules("2a8c478", "1.8");
 }
 
+#[test]
+#[ignore = "slow"]
+fn attempts_of_71a8730_keep_their_grades_only_with_the_rules_of_their_model() {
+    assert_grades_need_rules("71a8730", "1.9");
+}
+
 fn assert_grades_need_rules(release: &str, model: &str) {
     let sandbox = attempts(release, "checks");
     for line in sandbox.read("grades.csv").lines() {

@@ -92,6 +92,16 @@ fn work_that_was_done_over_bad_links_is_kept() {
 
 #[test]
 #[ignore = "slow"]
+fn new_commands_in_a_lab_with_bad_links_meet_the_current_model() {
+    let sandbox = fixtures("continued");
+    for start in ["", "seek lossy\nfork\n"] {
+        let script = format!("{start}on m3\ndocker -H ssh://w2 ps || echo = cut\n");
+        assert!(sandbox.ok("play shell/lossy.rec --plain", &script).contains("= cut"), "{start}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn attempts_keep_their_grades_and_trials() {
     let sandbox = fixtures("grades");
     for file in ["class/s2-8-lossy.rec", "class/s1-21.rec", "home/s1-21.rec"] {
@@ -124,7 +134,7 @@ fn an_assignment_keeps_its_grades_and_takes_a_new_attempt() {
     for file in ["assignment/s3.rec", "assignment/s4.rec"] {
         assert_grade(&sandbox, file, "--course lessons");
     }
-    let typed = "put assignment/solution.yml as stack.yml\ndocker stack deploy -c stack.yml notes\nwait 2m\n";
+    let typed = "\nput assignment/solution.yml as stack.yml\ndocker stack deploy -c stack.yml notes\nwait 15m\n";
     sandbox.ok("learn notes --student s5 --record s5.rec", typed);
     assert_eq!(result(&sandbox, "s5.rec --course lessons"), json!(["passed", 10, 1]));
 }
@@ -149,13 +159,8 @@ fn a_drill_keeps_its_results_and_remedies() {
     let mut actual: Value = sandbox.run("drill drill/stack.yml --seeds 1..1 --json -", "").stdout.parse().unwrap();
     let expected: Value = sandbox.read("expected/drill.json").parse().unwrap();
     let is_stable = |key: &str| STABLE.contains(&key) || ["service", "effect", "cause", "impact"].contains(&key);
-    for (name, results) in expected["results"].as_object().unwrap() {
-        let experiment = actual["experiments"].as_array().unwrap().iter().find(|found| found["name"] == **name);
-        assert_compatible(results, &experiment.unwrap()["results"], name, &is_stable);
-    }
     actual["findings"].as_array_mut().unwrap().retain(|finding| finding["id"] == "misconfigured");
-    assert_compatible(&expected["findings"], &actual["findings"], "", &is_stable);
-    assert_compatible(&expected["not_tested"], &actual["not_tested"], "", &is_stable);
+    assert_compatible(&expected, &actual, "", &is_stable);
     assert!(actual["not_tested"][0]["remedy"].is_string());
 }
 

@@ -97,6 +97,9 @@ fn the_browser_labs_of_every_release_open_and_continue() {
         let items: serde_json::Map<_, _> = stored["localStorage"].as_object().unwrap().iter().map(unprefixed).collect();
         let labs: Vec<_> = items.iter().filter(|(key, _)| key.starts_with("lab:")).collect();
         assert_eq!(labs.len(), count);
+        if release == "71a8730" {
+            call(json!({ "course": items["course"].as_str().unwrap().parse::<Value>().unwrap() }));
+        }
         for (_, lab) in labs {
             let old: Value = serde_json::from_str(lab.as_str().unwrap()).unwrap();
             // A lesson is opened as its tile on the start page does.

@@ -1,0 +1,71 @@
+//! Links as models before 1.10 had them, for stored work and for callers of [`Net::stream`].
+//!
+//! They drew every retransmission of a segment when it was sent, and held up all later ones between the same hosts.
+
+use super::wire::occurs;
+use super::{HostId, LOOPBACK, LinkSpec, MAX_RTO, MIN_RTO, Net, Quality, Transit};
+use crate::engine::Time;
+
+/// Linux's `tcp_retries2`.
+const RETRIES: u64 = 15;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct EarlierModel {
+    total_loss_disconnects: bool,
+}
+
+impl EarlierModel {
+    /// Only total loss could cost the quorum.
+    pub(super) fn quality(self, link: LinkSpec) -> Quality {
+        match link.quality() {
+            Quality::Dead if self.total_loss_disconnects => Quality::Dead,
+            quality => quality.min(Quality::Unstable),
+        }
+    }
+}
+
+impl Net {
+    pub(crate) fn use_earlier_model(&mut self, total_loss_disconnects: bool) {
+        self.earlier_model = Some(EarlierModel { total_loss_disconnects });
+    }
+
+    pub(crate) fn use_current_model(&mut self) {
+        self.earlier_model = None;
+    }
+
+    pub(crate) fn has_earlier_model(&self) -> bool {
+        self.earlier_model.is_some()
+    }
+
+    /// Whether the earlier and the current model differ on some link that this network has had.
+    pub(crate) fn depends_on_model(&self) -> bool {
+        !self.links.were_always_ideal()
+    }
+
+    /// Sends a segment on the ordered byte stream from `a` to `b` and returns its outcome.
+    ///
+    /// Loss causes retransmission after 200 ms, 400 ms, 800 ms and so on, and the segment is dropped only after Linux's
+    /// fifteen retries. All of them are drawn now, whereas a world draws each when it is due. Segments between the same
+    /// two hosts stay in order. Loopback always takes 20 µs. For `port`, see [`Net::passable`].
+    pub fn stream(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
+        if !self.passable(a, b, port) {
+            return Transit::Vanishes;
+        }
+        if a == b {
+            return Transit::Arrives(now + LOOPBACK);
+        }
+        let spec = self.links.get(a, b);
+        let link = self.link_state(a, b);
+        let counter = link.next_counter();
+        let mut sent = now;
+        let mut timeout = MIN_RTO;
+        for attempt in 0..=RETRIES {
+            if !occurs(&link.key, counter + 1 + attempt, spec.loss_per_million) {
+                return Transit::Arrives(link.arrival(sent, counter, &spec));
+            }
+            sent += timeout;
+            timeout = (timeout * 2).min(MAX_RTO);
+        }
+        Transit::Vanishes
+    }
+}
