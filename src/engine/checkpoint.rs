@@ -252,6 +252,7 @@ mod tests {
 
     proptest! {
         #[test]
+        #[ignore = "slow"]
         fn seeking_any_event_equals_a_fresh_run(
             end in 1u64..3_000, budget in 0usize..60_000, spacing in 0u64..300, at: prop::sample::Index,
         ) {

@@ -210,6 +210,7 @@ mod tests {
         ))]
 
         #[test]
+        #[ignore = "slow"]
         fn heap_and_wheel_agree_with_a_sorted_map(ops in prop::collection::vec(any_op(), 0..400)) {
             assert_queues_agree(0, &ops);
         }

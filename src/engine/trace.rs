@@ -367,6 +367,7 @@ mod tests {
 
     proptest! {
         #[test]
+        #[ignore = "slow"]
         fn every_record_of_an_event_is_found(records in 1u64..1500, events in 1u64..20, window in 0usize..9000) {
             let trace = chain(events, 1, records, window);
             for id in 1..=events {

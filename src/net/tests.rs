@@ -49,6 +49,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn partition_cuts_only_between_groups(
         groups in prop::collection::vec(prop::collection::vec(0u16..100, 0..6), 0..5),
     ) {

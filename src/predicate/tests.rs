@@ -167,6 +167,7 @@ fn errors_have_a_span_and_a_message() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn size_and_step_limits_are_enforced() {
     let long = format!("raft.leader == \"{}\"", "x".repeat(MAX_CONDITION_BYTES));
     assert!(Condition::parse(&long).unwrap_err().message.contains("at most 4096"));

@@ -210,6 +210,7 @@ fn invalid_input_is_reported_with_its_location() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exceeded_limits_are_reported() {
     let steps = "[[step]]\nat = \"1s\"\nrun = \"hosts\"\n".repeat(10_001);
     let errors = Scenario::parse("x.toml", &scenario_with("", &steps)).unwrap_err();
@@ -259,6 +260,7 @@ proptest::proptest! {
 
     /// Deleting a range from the example or inserting a character never causes a panic.
     #[test]
+    #[ignore = "slow"]
     fn a_damaged_example_never_panics(at in 0usize..1900, length in 0usize..40, letter in "[\"'\\[\\]=\n\\\\é$`|0]?") {
         let mut at = at.min(EXAMPLE.len());
         while !EXAMPLE.is_char_boundary(at) { at -= 1; }

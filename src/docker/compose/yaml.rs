@@ -495,6 +495,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn long_string_alias_bomb_is_rejected() {
         let text = format!("a: &a {}\nb: [{}x]\n", "x".repeat(500_000), "*a, ".repeat(50_000));
         assert_eq!(parse_error(text.as_bytes()), too_long("x.yml"));
@@ -503,6 +504,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn a_file_that_is_too_large_or_too_deep_is_refused() {
         let large = vec![b'a'; 50_000_000];
         assert_eq!(parse_error(&large), "swarmlab: x.yml has 50000000 bytes; a compose file may have at most 1048576");

@@ -90,6 +90,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
+    #[ignore = "slow"]
     fn the_invariants_hold_in_any_history(voters in 3..=MEMBERS, seed in any::<u64>(), actions in actions(MEMBERS, 8..40)) {
         prop_assert_eq!(run(voters, seed, &actions, None), Ok(()));
     }

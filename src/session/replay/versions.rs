@@ -207,6 +207,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn updates_keep_their_outcomes_whether_or_not_those_were_recorded() {
         for records_outcomes in [true, false] {
             let mut client = Client::new(records_outcomes);

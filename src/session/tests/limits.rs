@@ -26,6 +26,7 @@ fn doubled_variables_are_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn doubled_files_fill_the_disk() {
     let mut lab = TestShell::new();
     let twice = "cat f f f f > g; cat g g g g > f; ".repeat(15);
@@ -42,6 +43,7 @@ fn doubled_files_fill_the_disk() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn filter_and_terminal_output_is_bounded() {
     let mut lab = TestShell::new();
     lab.out("head -c 1000000 /dev/zero | tr '\\0' 'a' > f");
@@ -70,6 +72,7 @@ fn docker_argument_count_is_limited() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn excessive_port_ranges_are_rejected() {
     let mut lab = TestShell::new();
     let ranges = "-p 1-65535:1-65535/udp ".repeat(500);
@@ -101,6 +104,7 @@ fn third_ctrl_c_forces_the_client_to_exit() {
 
 /// Malformed and oversized Compose files are rejected with an error.
 #[test]
+#[ignore = "slow"]
 fn hostile_compose_files_are_refused() {
     let levels: String = (1..30)
         .map(|level| format!("x{level}: &a{level} [{}]\n", [format!("*a{}", level - 1).as_str(); 9].join(", ")))

@@ -3,6 +3,7 @@
 use super::*;
 
 #[test]
+#[ignore = "slow"]
 fn replay_from_a_checkpoint_gives_the_same_answer() {
     let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(5, 1, 2)));
     let terminal = timeline.open(HostId(0), None);

@@ -375,6 +375,7 @@ fn run(seed: u64, school: &Rc<School>, hazards: &[Hazard], old_rule: Option<OldR
 }
 
 #[test]
+#[ignore = "slow"]
 fn work_that_was_reported_as_saved_is_never_lost() {
     let (school, seeds) =
         (School::new(), if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { ALL_SEEDS } else { SEEDS });

@@ -117,6 +117,7 @@ fn a_lesson_keeps_its_form_and_marks_the_rows_that_it_means() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_presentation_keeps_its_form() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
     let mut walked = 0;

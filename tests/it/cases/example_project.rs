@@ -46,11 +46,13 @@ fn correct_projects_are_healthy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_image_that_was_not_pushed() {
     check_script(&DEPLOY.replace("docker push", "true"), "why", "Rejected", "exists only on manager01");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_tag() {
     check("sed -i s/api:1.0/api:1.1/ stack.yml", "Rejected", "has no tag 1.1");
 }

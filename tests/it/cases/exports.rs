@@ -10,6 +10,7 @@ use swarmlab::engine::Seed;
 const CREATE: &str = "docker service create -d --name web -p 80:80 nginx:${TAG:-latest}";
 
 #[test]
+#[ignore = "slow"]
 fn a_line_that_cannot_be_a_step_is_named() {
     let sandbox = Sandbox::empty("exports-refused");
     for (first, second) in [

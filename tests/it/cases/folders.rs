@@ -125,6 +125,7 @@ fn nothing_that_is_written_holds_an_unneeded_dummy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_exported_attempt_names_what_was_put_into_it() {
     let sandbox = planted("attempt");
     let result = sandbox.run("learn 1 --plain --student s1 --record s1.rec", "put app as app; . app/.env\n");

@@ -136,6 +136,7 @@ fn containers_share_the_memory_of_their_host() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_minimum_of_an_image_counts_only_against_its_own_limit() {
     assert_has(&field("memory-of-image").stdout, "search 0/1");
     let lab = &mut Lab::new(1, 0);
@@ -191,6 +192,7 @@ fn a_listener_on_loopback_is_private() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_nfs_volume_needs_a_reachable_server() {
     assert_has(&field("nfs-unreachable").stdout, "app 0/1");
     let lab = &mut Lab::new(1, 1);

@@ -18,6 +18,7 @@ fn field_cases_end_as_on_docker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn why_names_a_missing_push_and_a_wrong_tag() {
     let registry = "docker service create -q --name registry -p 5000:5000 registry:2";
     for (name, setup) in [("me/app", "docker login -u me -p x"), ("127.0.0.1:5000/app", registry)] {

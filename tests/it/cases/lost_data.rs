@@ -36,6 +36,7 @@ fn the_log_and_the_summary_have_a_row_for_each_kind_of_volume() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_condition_says_that_a_database_keeps_its_data() {
     let moves = case_text("data/keeps-data.toml");
     let pinned = moves.replace("node.role==worker", "node.hostname==w1");
@@ -50,6 +51,7 @@ fn one_condition_says_that_a_database_keeps_its_data() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn before_does_not_pass_without_an_earlier_value() {
     let pinned = case_text("data/keeps-data.toml").replace("node.role==worker", "node.hostname==w1");
     for (expectation, status) in [

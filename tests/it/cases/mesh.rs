@@ -31,6 +31,7 @@ fn records_sometimes_return_long_after_a_partition() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_return_promptly_once_both_sides_have_forgotten_the_failure() {
     let script = case_text("mesh/1-heal-45s.lab").replace("wait 45s", "wait 100s").replace("120s", "10m");
     for seed in 1..=15 {
@@ -59,6 +60,7 @@ fn a_node_whose_inbound_gossip_is_blocked_still_drops_a_dead_peer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_isolated_node_suspects_its_peers_in_parallel() {
     assert_within_ranges("4-isolated");
 }

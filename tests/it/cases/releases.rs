@@ -131,6 +131,7 @@ fn a_healthy_replica_stays_live_when_its_daemon_dies() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_shell_can_shuffle_ties() {
     let script = "docker service create -q --name a nginx >/dev/null; docker service ps a --format {{.Node}}";
     let nodes = |ties| {

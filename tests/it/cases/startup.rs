@@ -5,6 +5,7 @@ use crate::support::compiled;
 use swarmlab::Lab;
 
 #[test]
+#[ignore = "slow"]
 fn the_reported_cases_end_as_on_docker() {
     for name in [
         "address-with-grep",

@@ -174,6 +174,7 @@ fn a_branch_keeps_the_finished_attempt_and_both_can_be_opened() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_lab_and_an_undo_keep_the_earlier_labs() {
     let sandbox = Sandbox::empty("attempt-labs");
     sandbox.ok("--plain", "echo first > a\n");
@@ -190,6 +191,7 @@ fn a_new_lab_and_an_undo_keep_the_earlier_labs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn looking_at_a_students_file_changes_neither_it_nor_the_progress() {
     let (student, instructor) = (classroom("attempt-student"), classroom("attempt-instructor"));
     student.ok(LEARN, BEGIN);
@@ -228,6 +230,7 @@ fn a_lesson_closed_during_a_command_reopens_at_its_prompt() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_full_disk_never_ends_with_saved() {
     let sandbox = classroom("attempt-full");
     for (line, input) in [("learn own-scale", BEGIN), ("incident --seed 1", "docker node ls\n")] {

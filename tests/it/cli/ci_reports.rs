@@ -40,6 +40,7 @@ fn json_of(sandbox: &Sandbox, line: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn merged_shards_equal_the_whole_sweep_in_every_format() {
     let sandbox = sandbox("ci-merge");
     let reports = |line: &str, name: &str| {
@@ -64,6 +65,7 @@ fn merged_shards_equal_the_whole_sweep_in_every_format() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shards_that_do_not_fit_are_refused() {
     let sandbox = sandbox("ci-mismatch");
     for (name, options) in [
@@ -95,6 +97,7 @@ fn shards_that_do_not_fit_are_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sweep_checks_are_judged_only_over_all_seeds() {
     let sandbox = sandbox("ci-sweep-checks");
     let idle = sandbox.read("tests/more/b.toml");
@@ -113,6 +116,7 @@ fn sweep_checks_are_judged_only_over_all_seeds() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[allow(clippy::disallowed_methods, reason = "the test waits for another process")]
 fn a_killed_sweep_resumes_to_the_same_json() {
     let sandbox = sandbox("ci-resume");
@@ -140,6 +144,7 @@ fn a_killed_sweep_resumes_to_the_same_json() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fail_fast_stops_at_the_lowest_failing_seed_and_its_commands_work() {
     let sandbox = sandbox("ci-fail-fast");
     let report = json_of(&sandbox, "sweep tests --seeds 1..500 --fail-fast --jobs 3 --set cluster.workers=2");

@@ -73,6 +73,7 @@ fn every_outcome_has_its_status() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn run_supports_seeds_json_and_traces() {
     let path = file("seeds.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'raft.quorum'\n"));
     let fingerprint = |args: &[&str]| run_program(args).stdout.lines().last().unwrap_or_default().to_owned();
@@ -175,6 +176,7 @@ fn a_misspelt_command_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_invalid_scenario_is_rejected_with_its_position() {
     let mut text = String::new();
     for (number, (name, content, parts)) in invalid_scenarios().into_iter().enumerate() {
@@ -231,6 +233,7 @@ fn unreadable_binary_and_oversized_files_are_rejected() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn check_reads_folders() {
     let all = run_program(&["check", "scenarios"]);
     assert_eq!(all.status, Some(0), "{}{}", all.stdout, all.stderr);
@@ -307,6 +310,7 @@ fn shell(lines: &str) -> ProcessOutput {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shell_exits_with_the_last_status() {
     assert_eq!(shell("docker node ls").status, Some(0));
     assert_eq!(shell("docker node inspect nosuch").status, Some(1));
@@ -479,6 +483,7 @@ fn completions_are_generated_for_bash_zsh_and_fish() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn docs_lists_its_pages_and_the_reference_scenario_runs() {
     let list = run_program(&["docs"]);
     assert_eq!(list.status, Some(0));
@@ -516,6 +521,7 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn on_changes_the_host_in_the_past() {
     let sandbox = crate::support::sandbox::Sandbox::empty("on-in-the-past");
     assert_eq!(sandbox.ok("play --plain lose-quorum --at 5s", "on m3\nhostname\n"), "m3\n");

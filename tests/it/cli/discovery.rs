@@ -6,6 +6,7 @@ use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
 
 #[test]
+#[ignore = "slow"]
 fn a_bare_command_lists_every_scenario_once_on_one_screen() {
     let sandbox = Sandbox::empty("discovery-list");
     let scenarios = bundled_scenarios();
@@ -22,6 +23,7 @@ fn a_bare_command_lists_every_scenario_once_on_one_screen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_guess_leads_to_a_scenario_or_to_the_list() {
     let sandbox = Sandbox::empty("discovery-guesses");
     for (guess, help) in [

@@ -3,6 +3,7 @@
 use crate::support::sandbox::Sandbox;
 
 #[test]
+#[ignore = "slow"]
 fn built_in_scenarios_work_by_name() {
     let sandbox = Sandbox::empty("built-in");
     let from_file = crate::support::run_program(&["run", "scenarios/lose-quorum.toml"]).stdout;

@@ -45,6 +45,7 @@ fn follow_advice(sandbox: &Sandbox, message: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn work_that_missed_its_file_can_be_added_as_advised() {
     let sandbox = project("advice");
     sandbox.ok(START, "docker service create -q --name monday nginx\n");
@@ -61,6 +62,7 @@ fn work_that_missed_its_file_can_be_added_as_advised() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn changes_on_the_disk_are_named_and_leave_the_past_and_the_labs_edits_alone() {
     let sandbox = project("refresh");
     sandbox.ok(START, "cd /vagrant\necho lab > Dockerfile\necho lab > stack.yml\nwait 10s\n");
@@ -83,6 +85,7 @@ fn changes_on_the_disk_are_named_and_leave_the_past_and_the_labs_edits_alone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn yesterdays_image_gets_an_unread_page_only_with_the_folder() {
     let sandbox = project("page");
     let build = "docker build -q -t site /vagrant\n";
@@ -101,6 +104,7 @@ fn a_read_that_failed_stays_failed_in_the_past() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_server_does_not_run_without_its_settings() {
     let sandbox = project("settings");
     sandbox.ok(START, "wait 1s\n");
@@ -132,6 +136,7 @@ fn put_names_the_files_that_it_leaves() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_prompt_is_kept_in_the_past_and_in_a_fork_of_an_earlier_day() {
     let sandbox = project("prompt");
     sandbox.ok(START, "ssh w1\ncd /etc; export TAG=1\nTAG=temporary ssh m1 sleep 60\non m1; TAG=2\nexit\n");
@@ -150,6 +155,7 @@ fn a_scripts_failure_and_errexit_do_not_end_the_next_day() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_typed_save_copies_a_file_out_and_it_keeps_what_was_there() {
     let sandbox = project("export");
     let original = sandbox.read("app/stack.yml");

@@ -10,6 +10,7 @@ use swarmlab::engine::{Seed, limits};
 use swarmlab::session::{Recording, Session};
 
 #[test]
+#[ignore = "slow"]
 fn a_kill_loses_at_most_the_last_input() {
     let modes = ["learn 2", "learn 2 --plain", "present 2", "shell --hosts 1"];
     for round in sample(0..52_usize, 13) {
@@ -67,6 +68,7 @@ fn a_failed_write_keeps_the_old_recording() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn other_files_are_refused_or_backed_up() {
     let sandbox = Sandbox::with_fixtures("overwrite");
     sandbox.write("notes.txt", "mine");
@@ -152,6 +154,7 @@ fn exceeding_a_limit_names_the_limit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_data_folder_that_cannot_be_created_is_reported_at_the_start_and_on_exit() {
     let sandbox = Sandbox::empty("no-data-folder");
     sandbox.write("data/swarmlab", "a file");

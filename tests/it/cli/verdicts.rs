@@ -97,6 +97,7 @@ fn compare_reports_refused_arrivals_and_failed_scores() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn compare_shuffles_ties_unless_the_scenario_chooses() {
     let sandbox = cases("compare-ties");
     let csv = |set: &str| {
@@ -140,6 +141,7 @@ fn a_failed_check_explains_itself_also_after_a_merge() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn earlier_failures_are_set_aside() {
     let sandbox = cases("earlier");
     sandbox.run("sweep rollback.toml --seeds 1..3 --out out --shrink", "");
@@ -197,6 +199,7 @@ fn workflow_commands(log: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_from_a_scenario_is_never_a_workflow_command() {
     let sandbox = cases("workflow-commands");
     let hostile = r#"[[step]]

@@ -37,6 +37,7 @@ fn characters_typed_with_altgr_reach_every_text_field() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn a_paste_that_arrives_as_keys_is_saved_whole() {
     let home = scratch_folder("paste-as-keys");

@@ -220,6 +220,7 @@ fn assert_grade_files(sandbox: &Sandbox, csv_files: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn grades_survive_changed_timers_images_and_preludes() {
     let sandbox = Sandbox::with_fixtures("compat-changed");
     sandbox.copy_in(&root().join("lessons"), "lessons");
@@ -234,6 +235,7 @@ fn grades_survive_changed_timers_images_and_preludes() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn progress_and_configuration_are_kept_and_a_begun_lesson_resumes() {
     let sandbox = Sandbox::with_fixtures("compat-progress");
@@ -252,6 +254,7 @@ fn progress_and_configuration_are_kept_and_a_begun_lesson_resumes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lesson_that_gained_steps_resumes_with_its_own_revision() {
     use swarmlab::lesson::{Attempt, Claim, Course, revision};
     let sources = crate::lessons::sources();

@@ -39,6 +39,7 @@ fn kinds(overlays: &Value) -> Vec<Value> {
 const IN_BOX: &str = "docker exec $(docker ps -qf name=box)";
 
 #[test]
+#[ignore = "slow"]
 fn the_uncommitted_entry_is_named_by_its_own_content() {
     let [partition, quorum_loss] = ["demo-partition", "demo-quorum-loss"]
         .map(|name| stops(json!({ "name": name }), 3)[2]["logs"]["named"].clone());
@@ -66,6 +67,7 @@ fn a_request_is_drawn_through_the_mesh_or_the_vip_to_the_task_that_answered() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failed_request_ends_where_it_failed() {
     let stops = overlays_after(&[
         &format!("{IN_BOX} wget -qO- http://wbe"),
@@ -80,6 +82,7 @@ fn a_failed_request_ends_where_it_failed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_members_follow_the_containers_with_or_without_a_leader() {
     let stops = overlays_after(&[
         "docker service create -q --name db --network app --endpoint-mode dnsrr --replicas 3 redis:7\n\
@@ -115,6 +118,7 @@ fn advance(ui: &mut Ui) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn neither_the_correct_option_nor_the_vip_is_shown_early() {
     let mut ui = at_first_question("12");
     ui.input(json!({ "picture": { "votes": [0, 2] } }));

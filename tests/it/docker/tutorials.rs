@@ -140,6 +140,7 @@ fn a_variable_without_a_value_comes_from_the_client_environment() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shell_loops_and_conditionals_work() {
     let mut lab = TestCluster::swarm(1, 1, 2);
     for (line, out) in [

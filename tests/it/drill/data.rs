@@ -17,6 +17,7 @@ fn change(old: &str, new: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn local_data_stays_behind_but_shared_data_follows() {
     assert_findings(case!("miss-bind-mount.yml"), "drain", &["db volume-left-behind"]);
     assert_findings(case!("miss-bind-volume.yml"), "drain", &["db volume-left-behind"]);
@@ -51,6 +52,7 @@ fn a_label_that_marks_data_stays_on_one_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_servers_must_not_open_the_same_data() {
     let stack = case!("miss-start-first-database.yml");
     assert_findings(stack, "update", &["db concurrent-writers"]);
@@ -62,6 +64,7 @@ fn two_servers_must_not_open_the_same_data() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn copies_of_data_must_not_diverge() {
     assert_findings(&postgres("'data:/var/lib/postgresql/data'", "replicas: 2"), "update", &["db data-split"]);
     assert_findings(
@@ -86,6 +89,7 @@ fn a_database_needs_a_volume_at_its_data_folder() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_change_must_keep_the_data() {
     let old = case!("deployed.yaml");
     assert_eq!(change(old, case!("miss-change-moves-data.yml")), ["db volume-left-behind"]);

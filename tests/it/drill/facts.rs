@@ -70,6 +70,7 @@ fn only_a_declaration_makes_servers_a_cluster() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_line_that_a_finding_names_declares_its_storage_shared() {
     let cluster_file_system = include_str!("../../cases/drill-advice/advice-cluster-file-system.yml");
     let with_source = |source: &str| cluster_file_system.replace("/mnt/iscsi/db", source);

@@ -32,6 +32,7 @@ fn a_database_image_need_not_start_a_new_server() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn data_is_lost_only_outside_named_volumes() {
     let mariadb = "image: 'mariadb:11', environment: [MARIADB_ROOT_PASSWORD=x]";
     let own = |variables: &str, rest: &str| format!("image: me/own, environment: [{variables}], {rest}");

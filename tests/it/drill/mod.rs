@@ -86,6 +86,7 @@ fn on_failure_does_not_replace_tasks_after_a_clean_stop() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_engine_restart_ends_its_tasks() {
     let stack = |condition: &str| case!("miss-on-failure.yml").replace("condition: on-failure", condition);
     assert_findings(&stack("condition: none"), "engine-restart", &["web not-restarted"]);

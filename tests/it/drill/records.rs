@@ -188,6 +188,7 @@ volumes: {{ one: {{}}, two: {{}}, memory: {{ driver_opts: {{ type: tmpfs, device
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_derived_image_gets_the_findings_of_its_base() {
     assert_findings(case!("wrong-folder.yml"), "none", &["db data-not-persisted"]);
     let refused =

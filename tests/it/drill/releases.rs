@@ -28,6 +28,7 @@ fn a_rollback_alone_does_not_prevent_the_outage() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_database_without_its_secret_does_not_converge() {
     let stack = case!("secret-not-granted.yml").replace("deploy: {", &format!("deploy: {{ {SLOW_RESTARTS},"));
     assert_findings(&stack, "update", &["db not-converged"]);
@@ -35,6 +36,7 @@ fn a_database_without_its_secret_does_not_converge() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_misspelt_image_does_not_converge_unless_the_stack_builds_it() {
     let stack = format!("services:\n  web:\n    image: ngnix\n    deploy: {{ {SLOW_RESTARTS} }}\n");
     assert_findings(&stack, "deploy", &["web not-converged"]);

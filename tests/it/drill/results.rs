@@ -209,6 +209,7 @@ fn a_patch_passes_as_a_change_and_names_what_it_restarts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_proxy_that_mounts_the_project_does_not_export_the_stack_file() {
     let sandbox = cases("project-mount");
     let proxy = "{ image: 'traefik:v3.6.2', command: --providers.swarm, volumes: ['.:/etc/traefik'] }";

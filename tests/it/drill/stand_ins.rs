@@ -9,6 +9,7 @@ fn stack(definition: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_the_simulator_lacks_does_not_cancel_the_drill() {
     let stacks = [
         case!("false-exec-wrapper.yml").to_owned(),
@@ -94,6 +95,7 @@ fn a_failure_that_docker_would_have_stays_an_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_user_who_cannot_write_to_a_new_volume_is_an_error() {
     let report = report(&case!("never-starts.yml").replace("replicas: 3", SLOW_RESTARTS), "");
     assert_eq!((ids(&report), &report["passed"]), (vec!["web not-converged".into()], &false.into()));

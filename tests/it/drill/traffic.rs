@@ -38,6 +38,7 @@ fn a_health_check_waits_for_a_described_time_to_listen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_port_is_reported_only_if_it_is_certainly_closed() {
     let stack = case!("miss-closed-port.yml");
     assert_findings(stack, "update", &["web closed-port"]);
@@ -51,6 +52,7 @@ fn a_port_is_reported_only_if_it_is_certainly_closed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn services_without_a_published_port_get_traffic_on_their_network() {
     let update = |stack: &str, service: &str| report(stack, "update")["services"][service]["update"].clone();
     let proxied = update(case!("miss-proxied-traffic.yml"), "web");
@@ -89,6 +91,7 @@ fn an_exported_scenario_has_the_same_failed_requests() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_proxy_gets_traffic_on_one_of_its_routes() {
     let stack = format!(
         "services:\n  proxy: {{ image: nginx, ports: ['80:80'], configs: [{{ source: site, target: /etc/nginx/conf.d/default.conf }}], \

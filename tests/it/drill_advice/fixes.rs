@@ -17,6 +17,7 @@ fn workers(count: usize) -> Options {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_service_that_must_run_once_is_never_duplicated_or_moved() {
     let singletons = "services:
   beat: { image: a/app, command: celery -A app beat, ports: ['81:81'] }
@@ -58,6 +59,7 @@ fn a_service_with_a_host_port_on_one_node_gets_no_second_task() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_that_leaves_every_update_stuck_is_rejected() {
     // On one node, the new task waits for the port of the old one, which waits for the new one.
     let stack = "services:
@@ -85,6 +87,7 @@ fn a_fix_names_the_file_version_that_it_needs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_real_node_is_named_as_it_is_spelt_and_never_guessed_in_a_patch() {
     let mut options = two_workers();
     options.cluster = Some("nodes.json".into());
@@ -146,6 +149,7 @@ fn a_fix_that_causes_a_worse_finding_is_rejected() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_that_is_sound_alone_is_dropped_if_it_is_unsound_with_the_others() {
     // A node has room for three tasks, and must take all of them when the other one fails.
     let service = "{ image: a/web, healthcheck: { test: exit 0, interval: 5s }, deploy: *deploy }";

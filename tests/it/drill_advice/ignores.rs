@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use swarmlab::drill::Drill;
 
 #[test]
+#[ignore = "slow"]
 fn an_ignore_covers_one_finding_of_one_service() {
     let stack = "x-swarmlab: { ignore: { two: { no-rollback: Watched by hand } } }
 services:

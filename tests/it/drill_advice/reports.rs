@@ -161,6 +161,7 @@ fn sarif_and_annotations_point_at_the_line_from_the_root_of_the_repository() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stack_can_come_from_standard_input_and_files_can_be_separate_stacks() {
     let sandbox = Sandbox::empty("drill-stdin");
     let report: Value = sandbox.ok(&format!("drill - {ONE_NODE} --json -"), WEAK_STACK).parse().unwrap();

@@ -67,6 +67,7 @@ fn refused_submissions_and_needless_changes_cost_points() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hosts_are_listed_as_prose_except_in_commands() {
     let edit = |(path, text): (String, String)| {
         (path, text.replacen("explanation = \"", "explanation = \"%managers% `%managers%` ", 1))

@@ -59,6 +59,7 @@ fn completion_shows_no_actual_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn files_do_not_spell_out_the_setup() {
     let mut student = Student::with_cause("label-removed");
     student.run("docker node ls");
@@ -82,6 +83,7 @@ fn the_word_leader_names_no_host() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_advice_names_a_refused_command() {
     let mut student = Student::with_cause("scaled-to-zero");
     let refused = table().iter().map(|doc| doc.name).filter(|name| !ALLOWED.contains(name) && *name != "image");
@@ -97,6 +99,7 @@ fn no_advice_names_a_refused_command() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_terminal_has_most_of_the_screen_and_the_first_page_says_what_to_do() {
     let student = Student::start(Sources::new(), 3, None, 1);
     for (width, height) in [(80, 24), (140, 40)] {

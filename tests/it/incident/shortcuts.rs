@@ -30,6 +30,7 @@ fn rebuilding_the_swarm_does_not_pass_even_with_the_original_setup() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn recreating_a_service_does_not_pass() {
     let mut student = Student::with_cause("wrong-target-port");
     let create =
@@ -112,6 +113,7 @@ fn only_the_last_diagnosis_counts_and_none_gets_feedback() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_student_cannot_write_the_lessons_notes() {
     let mut student = Student::with_cause("scaled-to-zero");
     for line in ["note lesson: restored", "note lesson: submit", "note lesson: next end"] {

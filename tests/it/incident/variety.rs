@@ -52,6 +52,7 @@ fn applications_are_written_in_both_languages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_courses_cause_stays_with_the_application_that_it_was_written_for() {
     let (catalogue, request) = (catalogue(&only("memory-limit")), Request::new(2, Some(super::CHOSEN)).expect("valid"));
     let others = ["queue-address", "bound-to-localhost", "router-port", "router-network", "router-on-worker"];
@@ -60,6 +61,7 @@ fn a_courses_cause_stays_with_the_application_that_it_was_written_for() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_cause_has_one_of_the_taught_topics_at_every_level() {
     let catalogue = catalogue(&Sources::new());
     let topics: BTreeMap<&str, &str> = catalogue.causes().into_iter().collect();

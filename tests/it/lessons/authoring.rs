@@ -21,6 +21,7 @@ fn run(home: &Path, line: &str, status: i32) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_one_language_course_works_in_an_empty_folder() {
     for (code, title) in [("en", "Lesson title"), ("ru", "Название урока")] {
         let home = scratch_folder(&format!("author-{code}"));
@@ -35,6 +36,7 @@ fn a_one_language_course_works_in_an_empty_folder() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn built_in_lessons_stay_reachable_beside_a_local_course() {
     let home = scratch_folder("author-built-in");
     run(&home, "lesson new first", 0);

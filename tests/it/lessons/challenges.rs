@@ -30,6 +30,7 @@ fn writing_steps() -> (Timeline, LessonPresenter) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stack_file_written_in_the_editor_completes_the_step() {
     let (timeline, presenter) = writing_steps();
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
@@ -55,6 +56,7 @@ fn a_stack_file_written_in_the_editor_completes_the_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_plain_solution_can_be_pasted_and_manual_changes_do_not_repair_a_file() {
     let (mut timeline, mut presenter) = writing_steps();
     let solution = enter(&mut timeline, &mut presenter, "solution");

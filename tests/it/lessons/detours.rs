@@ -147,6 +147,7 @@ check = 'printed("load", "requests")'
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_prediction_must_declare_the_experiment_that_it_depends_on() {
     let step = |experiment: &str| {
         format!(

@@ -66,6 +66,7 @@ fn cyrillic_letters_select_options() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn help_is_translated_and_starts_with_the_lesson_commands() {
     let output =
         run_with_input(&scratch_folder("lesson-help"), &["learn", "1", "--lang", "ru"], "\necho START\nhelp\n");

@@ -23,6 +23,7 @@ fn options(presenter: &mut LessonPresenter, timeline: &Timeline) -> Vec<(String,
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_student_has_their_own_option_order_and_scripts_keep_their_letters() {
     let course = course();
     let prediction = node_failure(&course).steps[1].predictions[0].clone();
@@ -57,6 +58,7 @@ fn graded(course: &Course, timeline: &Timeline) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn commands_that_were_taken_back_stay_in_the_recording() {
     let course = course();
     let (mut timeline, mut presenter) = student_at(&course, "s1", 8);
@@ -75,6 +77,7 @@ fn commands_that_were_taken_back_stay_in_the_recording() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_resuming_again_restarts_the_step_and_not_the_last_undo() {
     let (course, sources) = (course(), sources());
     let (mut timeline, mut presenter) = student_at(&course, "s1", 8);

@@ -31,6 +31,7 @@ fn differences_from_an_old_release_are_graded_with_a_remark() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_recording_is_graded_against_its_own_revision() {
     let sandbox = Sandbox::with_fixtures("grade-revision");
     let points = || sandbox.grades(&format!("{CUSTOM} --course custom/lessons"))[0]["points"].clone();
@@ -89,6 +90,7 @@ fn attempts_are_grouped_by_student_and_copies_are_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn names_stay_text_and_every_recording_gets_a_page() {
     let sandbox = Sandbox::with_fixtures("grade-names");

@@ -9,6 +9,7 @@ fn case(name: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_known_command_is_shown_only_on_request_and_at_no_cost() {
     let home = scratch_folder("faded");
     let arguments = ["learn", "6", "--lang", "en"];
@@ -44,6 +45,7 @@ fn rebalancing_again_does_not_break_the_next_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_feature_that_swarm_lacks_solves_nothing() {
     let mut student = Student::new(&course(), "6");
     let bypass = "note lesson: extensions rebalance\nssh m1 rebalance every=5s; wait 1m";

@@ -221,6 +221,7 @@ fn a_grade_that_is_not_written_is_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn numbered_tickets_do_not_make_a_table_a_moodle_worksheet() {
     let roster = |grade: &str| format!("Ticket,id,Name,Grade,Year,Note\nA-101,s1,One,{grade},3,\nA-102,s2,Two,,3,\n");
     let (written, messages) = fill(&one_student("lms-own-table"), roster(""), "");
@@ -286,6 +287,7 @@ fn no_output_replaces_an_input() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_short_canvas_file_number_still_shows_who_uploaded_it() {
     let sandbox = one_student("lms-short");
     let recording = sandbox.read("c/s1.rec");

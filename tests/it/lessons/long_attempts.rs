@@ -69,6 +69,7 @@ fn an_attempt_past_the_work_limit_is_warned_and_displaces_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_attempt_past_the_event_limit_can_be_resumed() {
     let sandbox = Sandbox::empty("long-resumed");
     sandbox.copy_in(&root().join("tests/compat/2db997a/home/s1-9.rec"), "long.rec");

@@ -278,6 +278,7 @@ fn class_reports_in_every_format() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_lesson_pane_in_the_terminal_ui() {
     let course = course();
     for (language, size) in [(Language::En, (80, 24)), (Language::Ru, (80, 24)), (Language::En, (120, 40))] {

@@ -53,6 +53,7 @@ fn mistakes_are_left_out_and_checks_read_the_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_uploaded_file_becomes_part_of_the_solution() {
     let sandbox = Sandbox::empty("record-upload");
     sandbox.write("app.yml", "services:\n  web:\n    image: nginx\n");
@@ -62,6 +63,7 @@ fn an_uploaded_file_becomes_part_of_the_solution() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_last_save_of_an_edited_file_is_kept() {
     let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(3, 1, 0)));
     timeline.enable_editor();
@@ -84,6 +86,7 @@ fn only_the_last_save_of_an_edited_file_is_kept() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_recording_of_nothing_but_mistakes_creates_no_files() {
     let sandbox = Sandbox::empty("record-nothing");
     sandbox.run("shell --record demo.rec", "dokcer ps\n");

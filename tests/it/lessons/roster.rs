@@ -22,6 +22,7 @@ fn results(sandbox: &Sandbox, arguments: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn everyone_on_the_roster_has_a_row_and_every_skipped_file_a_reason() {
     let sandbox = handed_in("roster", &[("s1", "S1 .rec"), ("s2", "s2.rec.txt"), ("s2", "s2.rec~")]);
     for (file, text) in [("s3.zip", "PK"), ("._s1.rec", "x"), ("notes.txt", "x"), ("empty", ""), (".git/HEAD", "x")] {

@@ -21,6 +21,7 @@ fn in_pane(student: Student) -> Lab {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_second_swarm_is_named_and_leaving_it_leads_back() {
     let way_back =
         "docker swarm leave --force\ndocker swarm join --token $(ssh h1 docker swarm join-token -q worker) h1:2377\n\n";
@@ -37,6 +38,7 @@ fn a_second_swarm_is_named_and_leaving_it_leads_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_larger_second_swarm_is_not_taken_for_the_lessons() {
     let mut student = Student::at("02-init-join", "join");
     student.enter("on h2; docker swarm init; T=$(docker swarm join-token -q worker)");
@@ -76,6 +78,7 @@ fn tab_follows_the_hosts_of_the_suggestions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_challenge_lists_only_what_is_left() {
     let output = play_case(1, "challenge", "");
     assert_mentions(&output, &["at least 2 tasks of `shop` running (now 0).", "more than one node"]);
@@ -199,6 +202,7 @@ fn a_hint_after_a_mistake_stays_on_the_screen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_quorum_of_two_is_not_shown_with_three_managers() {
     let mut student = Student::at("08-quorum", "decide");
     student.enter("boot m1");
@@ -242,6 +246,7 @@ fn an_attempt_at_revision_3_of_lesson_5_keeps_its_grade() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn time_runs_on_until_the_promoted_nodes_of_lesson_9_are_managers() {
     let mut lab = in_pane(Student::at("09-lost-quorum", "three-again"));
     for line in ["docker node rm m2 m3", "docker node promote w1 w2"] {

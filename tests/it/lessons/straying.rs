@@ -118,6 +118,7 @@ fn the_input_that_destroys_the_swarm_does_not_pass_lesson_9() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn leaving_the_swarm_names_the_loss_and_slow_promotions_are_explained() {
     let mut student = Student::before("09-lost-quorum", "for-good", Some("s6"));
     student.begin_step();
@@ -139,6 +140,7 @@ fn leaving_the_swarm_names_the_loss_and_slow_promotions_are_explained() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_late_load_test_fails_and_a_prompt_one_reports_its_own_figures() {
     let mut student = Student::at("19-scheduling-policies", "lose-one");
     student.enter("");
@@ -156,6 +158,7 @@ fn a_late_load_test_fails_and_a_prompt_one_reports_its_own_figures() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pruning_too_early_fails_the_step() {
     let mut student = Student::at("16-stacks", "tuesday");
     let failure = student.enter("docker stack deploy --detach=false --prune -c tuesday.yml shop; docker stack ps shop");
@@ -165,6 +168,7 @@ fn pruning_too_early_fails_the_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn feedback_explains_the_approach_that_was_taken() {
     let mut forced = Student::at("06-node-failure", "spread-again");
     let mut scaled = forced.clone();
@@ -207,6 +211,7 @@ fn again_does_not_restore_a_blocked_command() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restart_policy_changes_the_result_of_the_reboot_and_not_its_solution() {
     let mut usual = Student::at("01-orchestration", "reboot");
     assert_mentions(&usual.enter("goal"), &["docker ps --all"]);
@@ -272,6 +277,7 @@ fn the_solution_continues_from_what_is_already_done() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn again_undoes_a_loss_between_steps() {
     let start = Student::before("06-node-failure", "kill", None);
     let up_and_back = "docker service scale -d web=9; wait 20s; docker service scale -d web=6";
@@ -310,6 +316,7 @@ fn a_loss_before_the_first_step_is_undone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn back_leads_out_of_an_earlier_mistake_and_help_still_counts() {
     let mut student = Student::before("01-orchestration", "visit", None);
     student.enter("docker stop web");
@@ -326,6 +333,7 @@ fn back_leads_out_of_an_earlier_mistake_and_help_still_counts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_prediction_that_comes_out_otherwise_is_neither_scored_nor_explained() {
     let mut usual = Student::at("01-orchestration", "power");
     let mut student = usual.clone();

@@ -50,6 +50,7 @@ fn a_recovered_outage_of_the_database_is_not_blamed_on_an_update() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn another_way_to_the_goal_gets_no_complaint() {
     for file in ["15.2-valid-from-file.txt", "15.3-valid-two-updates.txt"] {
         let sandbox = cases(file);

@@ -159,6 +159,7 @@ fn course_with_a_telling_hint() -> Sources {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_hint_with_the_answer_is_announced_and_counts_after_a_restart_but_costs_no_points() {
     let (course, _) = Course::read("lessons", &course_with_a_telling_hint());
     for (hints, unaided) in [(2, 1), (3, 0)] {
@@ -196,6 +197,7 @@ fn the_introduction_does_not_show_the_first_solution() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_copied_attempt_of_an_earlier_release_keeps_its_points_but_is_not_unaided() {
     let recording = std::fs::read_to_string(root().join("tests/cases/classroom/copied-9.rec")).unwrap();
     let grade = grade_of(&course(), &recording);

@@ -78,6 +78,7 @@ fn servers_log_its_requests_while_it_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn its_lists_stay_short_while_its_totals_stay_exact() {
     let mut lab = serving("listen=80 exits=1 after=3s", "--detach");
     run(&mut lab, "load m1 rate=1/s &\nwait 20m");

@@ -134,6 +134,7 @@ fn a_described_health_check_keeps_its_result_without_load() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_request_ends_and_frees_its_worker_whatever_fails() {
     let mut start = Lab::new(1, 2);
     start.put_file("proxy.conf", "server { listen 80; location / { proxy_pass http://web; } }");

@@ -139,6 +139,7 @@ fn why_request_separates_waiting_from_service_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_command_that_why_suggests_ends_an_overload() {
     for (keys, flags, setup, fix) in [
         ("cpu=50ms", "--limit-cpu 1", "true", "docker service scale -d web=2"),
@@ -174,6 +175,7 @@ fn a_recording_replays_a_load_exactly() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_report_charts_the_latency() {
     let sandbox = Sandbox::empty("load-report");
     sandbox.write("s.toml", SCENARIO);

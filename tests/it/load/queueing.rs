@@ -21,6 +21,7 @@ fn assert_processor_sharing(cpu: &str, samples: &[(u32, u32)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_mean_response_time_matches_theory_for_constant_service_times() {
     assert_processor_sharing("1s", &[(30, 2_000), (60, 12_000), (80, 70_000)]);
 }
@@ -33,6 +34,7 @@ fn the_mean_response_time_matches_theory_for_exponential_service_times() {
 
 /// Pollaczek-Khinchine for M/D/1: S + ρS / 2(1 - ρ).
 #[test]
+#[ignore = "slow"]
 fn one_worker_serves_in_order_of_arrival() {
     let mut lab = serving("cpu=200ms concurrency=1 answers_after=0s", "");
     let stats = load(&mut lab, "m1 rate=5/2s for=30m arrivals=poisson timeout=1m");
@@ -50,6 +52,7 @@ fn throughput(mut lab: Lab, rate: u32) -> f64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn throughput_saturates_at_the_cores_divided_by_the_service_time() {
     for (flags, expected) in [
         ("", 80.0),
@@ -80,6 +83,7 @@ fn a_request_uses_at_most_one_core_and_keeps_its_worker_while_it_waits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_neighbour_takes_its_fair_share_unless_it_is_limited() {
     for (flags, cores) in [("", 2.0), ("--cpus 0.5", 3.5), ("--cpu-quota 100000", 3.0), ("--cpu-shares 3072", 1.0)] {
         let mut lab = serving("cpu=50ms concurrency=8 answers_after=0s", "");

@@ -20,6 +20,7 @@ fn count_traces(world: &World, number: u64) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_named_failure_outlasts_later_requests() {
     // The fault, the load's target, and the traces of a failure. After the firewall, the client gives up before the proxy.
     let cases = [

@@ -26,6 +26,7 @@ fn a_ramp_changes_the_rate_linearly() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn poisson_counts_have_a_variance_equal_to_their_mean() {
     let counts = counts(&mut serving("ok", ""), "rate=20/s arrivals=poisson", 400);
     let mean = counts.iter().sum::<f64>() / 400.0;

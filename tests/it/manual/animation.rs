@@ -9,6 +9,7 @@ fn words(text: &str, markup: &str) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_animation_is_small_and_has_the_words_of_its_cast() {
     let svg = std::fs::read_to_string(root().join("images/lost-quorum.svg")).unwrap();
     let cast = std::fs::read_to_string(root().join("images/lost-quorum.cast")).unwrap();

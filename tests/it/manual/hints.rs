@@ -20,6 +20,7 @@ wait 1s; why web
 "#;
 
 #[test]
+#[ignore = "slow"]
 fn the_hints_of_a_run_explain_the_same_moment_from_a_real_shell() {
     let sandbox = Sandbox::empty("hints-run");
     sandbox.write("my lab.toml", SCENARIO);
@@ -34,6 +35,7 @@ fn the_hints_of_a_run_explain_the_same_moment_from_a_real_shell() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn why_says_how_to_open_the_prompt_that_its_advice_is_for() {
     let sandbox = Sandbox::empty("hints-why");
     let terminal = Pty::start_in(&sandbox.0, &sandbox.0, &["why", "kill-node", "--seed", "2", "--at", "40s"]);

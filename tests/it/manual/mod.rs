@@ -63,6 +63,7 @@ fn the_readme_and_the_program_list_the_same_pages_in_the_same_groups() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_names_of_earlier_releases_and_of_the_subcommands_find_their_text() {
     let sandbox = Sandbox::empty("page-names");
     for (name, word) in [

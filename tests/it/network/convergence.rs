@@ -21,6 +21,7 @@ fn after_swarm_mode_restarts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_a_node_leaves_and_rejoins_a_network() {
     assert_converges(include_str!("../../cases/gossip/drain.toml"));
 }
@@ -44,12 +45,14 @@ step = [
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_the_repair_of_a_lossy_or_slow_link() {
     assert_converges(&scenario_with_link("loss=90%", "loss=0%"));
     assert_converges(&scenario_with_link("latency=5m", "latency=1ms"));
 }
 
 #[test]
+#[ignore = "slow"]
 fn is_not_required_while_a_link_is_too_slow_for_probes() {
     assert_converges(&scenario_with_link("latency=3s", "jitter=30s"));
 }

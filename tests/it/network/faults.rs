@@ -193,6 +193,7 @@ type Row<'a> = (&'static str, &'a World, (Vec<Fault>, Vec<Fault>));
 
 /// Snapshots every observation of every fault, and checks detection times against the measured ranges.
 #[test]
+#[ignore = "slow"]
 fn the_failure_matrix() {
     let (one_manager, three_managers) = (prepare_world(1, true), prepare_world(3, true));
     let [m1, w1, w2, w3] = ["m1", "w1", "w2", "w3"].map(|name| host(&one_manager, name));

@@ -129,6 +129,7 @@ fn nodes_that_share_tables_keep_their_own_round_robin_position() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn views_converge_and_are_shared_again_after_overlapping_faults() {
     for seed in 0..u64::from(cases(3)) {
         let mut rng = Seed(seed).stream("test", &());

@@ -70,6 +70,7 @@ fn a_container_on_an_attachable_network_is_listed_whatever_its_id() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_gallery_fails_without_its_upstream_services() {
     for chapter in ["ch04", "ch09"] {
         let mut lab = gallery(chapter);

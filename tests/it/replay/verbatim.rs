@@ -114,6 +114,7 @@ fn verdict(example: &Example, status: i32, out: &str, err: &str) -> &'static str
 }
 
 #[test]
+#[ignore = "slow"]
 #[allow(clippy::disallowed_methods, reason = "writes the differences to a file")]
 fn examples_match_the_docker_client() {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();

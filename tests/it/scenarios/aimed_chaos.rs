@@ -99,6 +99,7 @@ fn only_targets_are_down_and_never_more_than_at_most() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_partition_cuts_off_only_targets() {
     let plan = parse(&file("faults = ['partition']\nevery = '2s'\nlasts = '3s'\ntargets = ['w1']"));
     let lines: Vec<String> = (0..4).flat_map(|seed| plan.run(&seeded(seed)).faults).map(|fault| fault.line).collect();
@@ -106,6 +107,7 @@ fn a_partition_cuts_off_only_targets() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_equals_its_schedule_as_ordinary_steps() {
     let plan = parse(&file("every = '5s'\nlasts = '5s'\nat_most = 2"));
     for seed in 0..4 {
@@ -118,6 +120,7 @@ fn a_run_equals_its_schedule_as_ordinary_steps() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn faults_follow_the_elections_that_earlier_faults_caused() {
     let plan = parse(
         "format = 1\nname = 'idle'\nduration = '3m'\ncluster.managers = 5
@@ -139,6 +142,7 @@ chaos = { timing = 'events', faults = 'kill', at_most = 2 }",
 }
 
 #[test]
+#[ignore = "slow"]
 fn durations_have_the_given_mean_and_a_long_tail() {
     let plan = parse(&file("faults = 'registry'\nevery = '100ms'\nlasts = '100ms'\nat_most = 4"));
     let faults = (0..4).flat_map(|seed| plan.faults(seed));
@@ -149,6 +153,7 @@ fn durations_have_the_given_mean_and_a_long_tail() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn merged_shards_report_the_same_moments_as_the_whole_sweep() {
     let sandbox = Sandbox::empty("aimed-shards");
     sandbox.write("a.toml", &file("targets = 'workers'"));

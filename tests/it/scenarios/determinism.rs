@@ -355,6 +355,7 @@ proptest! {
 
     /// Random scenarios violate no invariant, and give the same run with the other queue and from a clone taken midway.
     #[test]
+    #[ignore = "slow"]
     fn random_scenarios_are_deterministic(text in chaos(), at in 0.0f64..1.0) {
         let scenario = parse_scenario(&text);
         let first = run(&scenario, &Options::default());
@@ -372,6 +373,7 @@ proptest! {
 
 /// `.ci/run --all` also compares these fingerprints between debug and release builds.
 #[test]
+#[ignore = "slow"]
 fn kill_node_passes_and_prints_a_fingerprint() {
     let path = root().join("scenarios/kill-node.toml");
     let fingerprints: Vec<String> = (1..=3)

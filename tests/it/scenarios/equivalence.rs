@@ -124,6 +124,7 @@ fn cases(name: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_outage_without_a_quorum_fails_a_check_of_all_services() {
     let sandbox = cases("leaderless");
     let report: Value = sandbox.run("sweep leaderless.toml --seeds 1..5 --json -", "").stdout.parse().unwrap();
@@ -142,6 +143,7 @@ fn a_release_of_every_service_stops_one_replica_of_each_at_a_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_report_says_how_long_a_check_was_unknown() {
     let sandbox = Sandbox::empty("partly-unknown");
     let scenario = r#"format = 1

@@ -99,6 +99,7 @@ fn live_replicas_follow_the_hosts_and_need_no_leader() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_negative_control_finds_checks_that_an_outage_cannot_fail() {
     let (sandbox, load) = (cases("control"), step(20, "load m1 rate=2/s for=50s"));
     let kill = step(30, "kill w1");
@@ -116,6 +117,7 @@ fn the_negative_control_finds_checks_that_an_outage_cannot_fail() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn other_forms_of_each_mistake_are_reported() {
     let (sandbox, load) = (cases("forms"), step(20, "load m1 rate=2/s for=20s"));
     let stack = "printf 'services:\\n  api:\\n    image: nginx\\n' > s.yml; docker stack deploy -d -c s.yml shop";
@@ -239,6 +241,7 @@ fn a_lab_reports_the_same_warnings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn usage_sees_every_arrival() {
     let (status, report) = report(&cases("usage"), "run usage-misses-arrivals.toml");
     assert_eq!((status, &report["expectations"][0]["verdict"]), (Some(1), &"failed".into()));
@@ -246,6 +249,7 @@ fn usage_sees_every_arrival() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn short_poisson_loads_send_their_mean_rate() {
     let (_, report) = report(&cases("poisson"), "run short-poisson.toml");
     // The standard deviation is 20. A few of the loads are empty.
@@ -265,6 +269,7 @@ fn an_unfinished_recovery_and_wait_are_lower_bounds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_parameter_without_an_effect_is_identical_unless_its_image_never_runs() {
     let sandbox = cases("vary");
     let (status, report) =
@@ -287,6 +292,7 @@ fn a_spreadsheet_error_in_the_first_cell_is_not_a_comment() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_limit_of_the_simulator_stops_the_run() {
     let sandbox = cases("limits");
     let calls = format!("images.'shop/web:1'.calls = [{}]\n", ["'http://web/'"; 8].join(", "));

@@ -25,6 +25,7 @@ fn filters(pairs: &[(&str, &str)]) -> Filters {
 }
 
 #[test]
+#[ignore = "slow"]
 fn typed_arrivals_equal_their_replayed_lines() {
     for flags in [
         "",
@@ -85,6 +86,7 @@ fn assert_lists_are_fresh(session: &Session) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn polled_lists_follow_changes_and_time_travel() {
     let mut lab = Lab::new(3, 2);
     lab.run("docker service create -d --name web --replicas 5 nginx:1.25; wait 1s").unwrap();

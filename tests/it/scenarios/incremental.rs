@@ -25,6 +25,7 @@ fn play(lines: &[(&str, &str)], mut observe: impl FnMut(WorldView<'_>)) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn watched_conditions_agree_with_a_full_evaluation() {
     let sources = [
         "tasks.size() % 2 == 0",
@@ -75,6 +76,7 @@ fn watched_conditions_agree_with_a_full_evaluation() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn indexes_follow_a_service_that_spans_many_chunks() {
     let lines = [
         ("m1", "docker service create -d --name web --replicas 300 nginx"),

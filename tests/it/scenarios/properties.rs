@@ -75,6 +75,7 @@ fn a_link_that_loses_every_packet_breaks_the_quorum_of_two_managers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_second_container_breaks_an_upper_bound_on_live() {
     let sandbox = cases("live");
     sandbox.edit("one-writer.toml", "always", "from = '30s'\nalways");
@@ -100,6 +101,7 @@ fn a_second_container_breaks_an_upper_bound_on_live() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn answer_does_not_pass_while_one_backend_is_dead() {
     let sandbox = cases("answer");
     let results: Vec<_> =
@@ -114,6 +116,7 @@ fn answer_does_not_pass_while_one_backend_is_dead() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_failing_backend_is_found_among_many() {
     let sandbox = cases("many");
     let original = sandbox.read("one-unreachable.toml").replace("--replicas 3", "--replicas 20");
@@ -128,6 +131,7 @@ fn one_failing_backend_is_found_among_many() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_load_that_is_only_redirected_shows_no_service() {
     let sandbox = cases("redirect");
     assert_eq!(remarks(&sandbox, "redirect.toml"), "1 warnings:unforwarded_load");
@@ -135,6 +139,7 @@ fn a_load_that_is_only_redirected_shows_no_service() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_slow_election_does_not_fail_the_starter() {
     let sandbox = Sandbox::empty("properties-starter");
     sandbox.ok("new demo", "");

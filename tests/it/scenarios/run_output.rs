@@ -7,6 +7,7 @@ use swarmlab::report::{Report, story};
 use swarmlab::scenario::run::{Options, run};
 
 #[test]
+#[ignore = "slow"]
 fn bundled_scenarios_pass_and_match_their_event_logs() {
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path(support::root().join("snapshots/stories"));

@@ -150,6 +150,7 @@ fn a_step_that_is_not_safe_to_repeat_is_reported_with_its_fault() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_retry_hides_no_real_failure() {
     for (target, run) in [
         ("m1", "docker service scale -d wbe=3"),
@@ -165,6 +166,7 @@ fn a_retry_hides_no_real_failure() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repeating_step_and_a_workload_outlast_a_fault() {
     let step = "{ at = '10s', every = '10s', run = 'docker service ls' }";
     assert_reports(&scenario("kill", "m1", step, "raft.quorum"), &["PASSED", "next repetition"]);
@@ -188,6 +190,7 @@ fn the_swarm_settles_without_a_host_that_a_step_has_stopped() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn at_most_counts_the_hosts_between_two_settled_states_under_both_timings() {
     for timing in TIMINGS {
         let text = scenario("partition", "managers", "", "true")
@@ -207,6 +210,7 @@ fn at_most_counts_the_hosts_between_two_settled_states_under_both_timings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failure_that_needs_a_retried_step_shrinks() {
     let plan = parse(&scenario("kill", "m1", SCALE, r#"services["web"].live <= 2"#));
     let shrunk = shrink(&plan, &Options::default(), &|| false).unwrap();

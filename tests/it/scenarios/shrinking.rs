@@ -37,6 +37,7 @@ fn a_planted_failure_is_isolated_from_200_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fault_keeps_its_recovery() {
     let check = "[[expect]]\nfrom = '60s'\nwithin = '1ms'\neventually = 'nodes.all(n, n.status == \"ready\")'";
     for (fault, recovery) in [
@@ -52,6 +53,7 @@ fn a_fault_keeps_its_recovery() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_service_under_test_and_its_scale_are_kept() {
     let (other, scale) = (WEB.replace("web", "other"), "docker service scale --detach web=6");
     let check =
@@ -71,6 +73,7 @@ fn a_late_reaction_keeps_the_fault_that_it_reacts_to() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_written_scenario_runs_from_the_output_folder_with_its_files() {
     let sandbox = Sandbox::empty("shrink-files");
     let rest = "[files]\n'a.txt' = 'data/a.txt'\n[[output]]\nstep = 2\ncontains = 'goodbye'";

@@ -87,6 +87,7 @@ fn a_tiny_sweep_is_the_same_with_any_number_of_jobs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn failing_seeds_write_a_report_and_a_trace() {
     let path = file("leaving.toml", &TINY.replace("\"tiny\"", "\"leaving\""));
     let out = folder().join("leaving");

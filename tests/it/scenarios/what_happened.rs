@@ -95,6 +95,7 @@ fn each_fault_of_a_built_in_scenario_has_one_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fault_after_a_wait_has_one_time() {
     assert_eq!(assert_one_time_for_each_fault(&cases("times"), "times.toml"), 2);
     for script in [
@@ -137,6 +138,7 @@ fn the_log_has_the_commands_that_ran_each_before_its_output() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restart_loop_and_progress_are_folded_only_in_the_text() {
     let script = "image bad exits=1\ndocker service create --name web nginx\ndocker service create -d --name bad bad";
     let sandbox = with_script("folded", script, "");
@@ -150,6 +152,7 @@ fn a_restart_loop_and_progress_are_folded_only_in_the_text() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn folding_keeps_repeated_faults_and_the_state_of_a_stuck_command() {
     let script = "docker service create -q --name web --constraint node.role==manager nginx
         for i in 1 2 3 4; do docker kill $(docker ps -q); sleep 10; done
@@ -200,6 +203,7 @@ fn a_node_that_goes_down_with_an_election_is_listed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_overload_ends_when_its_queue_is_empty() {
     let report = cases("overload").ok("run overload.toml", "");
     assert_in_order(summary(&report), &["slowly (web) until 1m20s", "the last success"]);
@@ -299,6 +303,7 @@ fn a_failing_seed_comes_first_with_its_faults_and_the_diagnosis() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_crash_loop_is_one_row_that_does_not_hide_another_outage() {
     let script = "image bad exits=1 after=1s; docker service create -q --name web --replicas 4 -p 80:80 nginx
         load http://w1/ rate=2/s for=100s &

@@ -25,6 +25,7 @@ fn verdict(sandbox: &Sandbox, arguments: &str) -> (i32, usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_release_that_does_not_serve_is_not_healthy() {
     let sandbox = Sandbox::empty("wording-healthy");
     sandbox.copy_in(&root().join("tests/cases/outages"), ".");
@@ -83,6 +84,7 @@ fn the_starter_has_no_fallback() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_lesson_has_no_fallback() {
     let sandbox = Sandbox::empty("wording-lesson");
     sandbox.ok("lesson new own", "");

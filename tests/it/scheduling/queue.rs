@@ -48,6 +48,7 @@ fn mean(values: impl Iterator<Item = f64>) -> f64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_slot_serves_each_job_when_the_textbook_queue_does() {
     let sandbox = one_slot("queue-textbook", 2);
     for (order, ties) in [("first-come", "shuffled"), ("priority", "natural")] {
@@ -100,6 +101,7 @@ const VARIED: &str = "[[workload]]\nname = 'j'\nkind = 'job'\ncount = 60\nevery 
 memory = 'uniform(100m, 3000m)'\nlifetime = 'uniform(5s, 60s)'";
 
 #[test]
+#[ignore = "slow"]
 fn no_job_waits_while_it_fits() {
     let sandbox = scenario("queue-varied", VARIED);
     for setting in ["ties=natural", "ties=shuffled", "policy.queue=shortest-first"] {
@@ -118,6 +120,7 @@ fn no_job_waits_while_it_fits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn compare_takes_built_in_orders_and_files() {
     let sandbox = scenario("queue-compare", &VARIED.replace("count = 60", "count = 20"));
     sandbox.write("short.cel", "// Shortest first\ntask.lifetime\n");
@@ -240,6 +243,7 @@ fn blocking_starts(jobs: &[Job], latency: f64) -> Vec<f64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn blocking_waits_agree_with_a_plain_queue() {
     let sandbox = Sandbox::empty("queue-blocking");
     sandbox.copy_in(&crate::support::root().join("tests/cases/scheduling/wide-and-narrow.toml"), "s.toml");

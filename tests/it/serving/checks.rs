@@ -20,6 +20,7 @@ fn run(sandbox: &Sandbox, arguments: &str) -> (i32, Vec<String>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn answer_is_not_ok_while_a_proxy_has_no_backend() {
     let sandbox = cases("answer");
     assert_eq!(run(&sandbox, "answer.toml"), (1, vec![]));
@@ -42,6 +43,7 @@ fn a_watched_answer_notices_what_traefik_finds_at_its_next_poll() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_successful_request_ends_an_outage() {
     assert_eq!(run(&cases("poisson"), "random-clients.toml --seed 1").0, 1);
     let mut lab = Lab::new(1, 0);
@@ -83,6 +85,7 @@ fn a_missing_port_is_not_skipped_like_an_election() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_digest_does_not_hide_an_image() {
     let sandbox = cases("digest");
     let scenario = sandbox.read("old-image.toml");

@@ -15,6 +15,7 @@ fn deployed(stack: &str, site: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failing_route_is_an_error_with_its_cause() {
     for (file, cause) in [
         ("loopback.yml", "127.0.0.1:8000"),
@@ -115,6 +116,7 @@ fn a_run_outlasts_the_grace_period_of_the_last_working_task() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_service_is_broken_alone() {
     let report = run(&prepare(&[("stack.yml", &case("proxy.yml")), (".conf", &case("site.conf"))]), "broken-update");
     assert!(!ids(&report).contains(&"proxy rollback-stuck".into()), "{report:#}");

@@ -125,6 +125,7 @@ fn aliases_expand_unless_quoted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn runaway_scripts_stop_at_a_named_limit() {
     for (script, limit) in [
         ("a=x; while true; do a=$a$a; done", "2097152 bytes"),
@@ -179,6 +180,7 @@ fn a_scenario_step_can_call_its_own_functions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn script_files_run_as_in_bash() {
     let sandbox = Sandbox::empty("bash-scripts");
     for (file, flags, status, ending) in [

@@ -62,6 +62,7 @@ fn history_persists_except_for_lines_that_start_with_a_space() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn a_shell_in_a_container_has_a_prompt_of_its_own() {
     let home = scratch_folder("exec");

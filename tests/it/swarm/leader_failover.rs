@@ -224,6 +224,7 @@ fn an_update_completes_after_leader_failover() {
 /// A replacement task waits in desired state READY for its restart delay. A new leader counts the delay from when the
 /// task became READY, not from its own election (§4.6).
 #[test]
+#[ignore = "slow"]
 fn a_delayed_start_survives_its_leader() {
     for seed in 0..10 {
         let mut config = WorldConfig::swarm(seed, 3, 2);

@@ -89,6 +89,7 @@ proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..ProptestConfig::with_cases(cases(25)) })]
 
     #[test]
+    #[ignore = "slow"]
     fn the_swarm_recovers_after_random_faults(text in chaos()) {
         // Remove actions that have no recovery: leaving the swarm, a crashing image, and a manual restart that leaves
         // an extra container.

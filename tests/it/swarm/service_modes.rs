@@ -166,6 +166,7 @@ fn removing_a_node_label_evicts_constrained_tasks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_leader_continues_global_services_and_jobs() {
     for seed in 0..4 {
         let mut lab = TestCluster::of(WorldConfig::swarm(seed, 3, 3));

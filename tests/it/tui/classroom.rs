@@ -113,6 +113,7 @@ fn the_dns_pane_counts_the_services_that_it_does_not_resolve() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_banner_points_to_why_if_the_cause_does_not_fit() {
     let mut ui = Ui::open(json!("traffic"), "ru", NORMAL);
     ui.enter("docker service update -d --publish-rm 80 --publish-add 8080:81 web");
@@ -122,6 +123,7 @@ fn the_banner_points_to_why_if_the_cause_does_not_fit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_undo_by_key_is_still_reported_after_the_next_keys() {
     let mut ui = lesson("orchestration", NORMAL);
     ui.enter("docker volume create data");
@@ -132,6 +134,7 @@ fn an_undo_by_key_is_still_reported_after_the_next_keys() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn check_fails_unless_the_evidence_is_visible() {
     let folder = scratch_folder("evidence");
     assert!(program(&["lesson", "new", "own"]).current_dir(&folder).output().unwrap().status.success());

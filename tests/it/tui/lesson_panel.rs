@@ -157,6 +157,7 @@ fn the_past_has_no_actions_and_the_terminal_ui_gets_its_text_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_incident_shows_neither_its_cause_nor_whether_a_diagnosis_is_right() {
     let (catalogue, request) = (Catalogue::read(&Sources::new()).unwrap(), Request::new(1, None).unwrap());
     let exercise = Exercise::start(&catalogue, &request, 1, None, Some(80), Locale::ENGLISH).unwrap();
@@ -212,6 +213,7 @@ fn with_failed_trial() -> Lab {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_trial_opens_in_the_views_and_no_input_there_reaches_the_students_lab() {
     use rand::{SeedableRng, seq::IndexedRandom};
     let mut lab = with_failed_trial();

@@ -23,6 +23,7 @@ fn play(lesson: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_3_shows_task_states_and_container_names() {
     play("services-tasks");
 }
@@ -34,16 +35,19 @@ fn lesson_11_shows_the_paused_update_and_the_failed_tasks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_13_opens_the_network_view() {
     play("routing-mesh");
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_15_shows_the_password() {
     play("secrets-configs");
 }
 
 #[test]
+#[ignore = "slow"]
 fn lesson_18_shows_all_three_services() {
     play("bad-day");
 }

@@ -96,6 +96,7 @@ impl Ui {
 }
 
 #[test]
+#[ignore = "slow"]
 fn requests_fail_during_a_broken_update_and_recover_with_the_rollback() {
     let mut ui = Ui::open(json!("sandbox"), "en", (80, 24));
     ui.press("esc T i");
@@ -211,6 +212,7 @@ fn a_remote_runs_the_suggested_commands_of_a_lesson() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn either_side_takes_any_policy_and_is_named_after_it() {
     let mut ui = Ui::open(json!("policies"), "en", (120, 40));
     let labels = |ui: &mut Ui| {

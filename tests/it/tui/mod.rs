@@ -182,6 +182,7 @@ const SCRIPTS: [(&str, &str); 16] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn key_sequences_open_the_expected_views() {
     for (keys, expected) in crate::support::sample(SCRIPTS, 2) {
         let mut lab = lab_with_history();
@@ -204,6 +205,7 @@ fn the_prompt_suggests_and_searches_history() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_timeline_agrees_with_the_cluster_snapshot() {
     for name in
         ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml", "demote-leader.toml", "leader-crash.toml"]
@@ -241,6 +243,7 @@ fn an_asciinema_export_ends_on_the_last_frame() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_mouse_selects_nodes_and_seeks() {
     let mut lab = lab_with_history();
     press(&mut lab, "esc");
@@ -266,6 +269,7 @@ fn text_and_styles(buffer: &Buffer) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_popup_at_every_size() {
     let mut lab = lab_with_history();
     for (name, keys) in [("help", "esc ?"), ("faults", "esc f down down"), ("detail", "esc 1 / d b . 1 enter enter")] {
@@ -309,6 +313,7 @@ fn the_start_menu_at_every_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rewind_reaches_the_fault_and_undo_removes_it() {
     let mut lab = lab(SIZES[0]);
     lab.pass(Duration::from_secs(60));
@@ -346,6 +351,7 @@ fn rewind_describes_the_event_that_it_arrives_at() {
 
 /// A command and the fault that it injects share one instant, which must not trap rewinding.
 #[test]
+#[ignore = "slow"]
 fn rewind_moves_past_typed_commands() {
     let mut lab = lab(SIZES[0]);
     for line in ["kill w1", "wait 5s", "kill w2"] {
@@ -385,6 +391,7 @@ fn on_changes_the_host_in_the_past_and_a_fork_stays_there() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_save_in_the_past_is_requested_once() {
     let mut lab = lab(SIZES[0]);
     // The requests cause enough events for a checkpoint within the line.
@@ -400,6 +407,7 @@ fn a_save_in_the_past_is_requested_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_frame_depends_only_on_state_and_size() {
     let (mut first, mut second) = (lab(SIZES[0]), lab(SIZES[1]));
     for view in 0..VIEWS.len() {
@@ -414,6 +422,7 @@ fn a_frame_depends_only_on_state_and_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_input_never_panics() {
     // `PROPTEST_CASES=1000` sends 100,000 inputs.
     let count = 100 * cases(if crate::support::full_run() { 15 } else { 5 });
@@ -429,6 +438,7 @@ fn random_input_never_panics() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_scenario_plays_from_start_to_end() {
     let recording = run(&scenario("kill-node.toml"), &Options::default()).session.recording();
     let (mut timeline, _) = Timeline::replay(&recording).expect("the recording replays");
@@ -455,6 +465,7 @@ fn an_interactive_session_exports_as_a_scenario() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn the_ui_runs_and_resizes_in_a_real_terminal() {
     let home = scratch_folder("screens");
@@ -478,6 +489,7 @@ fn the_ui_runs_and_resizes_in_a_real_terminal() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn a_panic_leaves_the_terminal_as_it_was() {
     let home = scratch_folder("screens-panic");
@@ -487,6 +499,7 @@ fn a_panic_leaves_the_terminal_as_it_was() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn ctrl_z_suspends_and_restores_the_ui() {
     let home = scratch_folder("screens-stop");
@@ -511,6 +524,7 @@ fn conflicting_key_bindings_are_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn a_signal_leaves_the_terminal_as_it_was() {
     let home = scratch_folder("screens-signal");

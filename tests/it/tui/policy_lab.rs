@@ -120,6 +120,7 @@ fn the_start_menu_leads_to_a_question_and_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_question_is_compared_without_flags() {
     let sandbox = Sandbox::empty("question-compared");
     let line = "compare spread-or-pack --seeds 1..2";

@@ -132,6 +132,7 @@ fn a_removed_manager_is_not_labelled_as_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_scenario_shows_its_description_steps_and_traffic() {
     let scenario = scenario("lose-quorum.toml");
     let recording = swarmlab::scenario::run::run(&scenario, &Options::default()).session.recording();

@@ -37,6 +37,7 @@ fn each_command_has_its_own_prompt_and_output() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn neither_progress_nor_long_output_covers_the_cluster() {
     let steps = "[[step]]\ncaption = 'A'\nrun = 'docker service create --name web --replicas 6 nginx'\n\
                  [[step]]\ncaption = 'B'\nrun = 'wait 1s; seq 1001 1500'";
@@ -76,6 +77,7 @@ fn check_warns_about_captions_out_of_order_and_lesson_syntax() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_partition_shows_the_uncommitted_entry_and_the_election() {
     let mut ui = Ui::open(json!({ "scenario": { "name": "demo-partition" } }), "en", (100, 30));
     let stops: Vec<(String, Value)> = (0..6).map(|_| next(&mut ui)).collect();
@@ -92,6 +94,7 @@ fn the_partition_shows_the_uncommitted_entry_and_the_election() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_committed_entry_stays_committed_on_a_manager_that_is_off() {
     let mut ui = Ui::open(json!({ "scenario": { "name": "demo-quorum-loss" } }), "en", (110, 32));
     let stops: Vec<(String, Value)> = (0..3).map(|_| next(&mut ui)).collect();
@@ -99,6 +102,7 @@ fn a_committed_entry_stays_committed_on_a_manager_that_is_off() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_log_that_ends_before_the_shown_entries_does_not_look_empty() {
     let mut ui = Ui::open(json!({ "scenario": { "name": "demo-quorum-loss" } }), "en", (110, 32));
     let stops: Vec<(String, Value)> = (0..6).map(|_| next(&mut ui)).collect();

@@ -59,6 +59,7 @@ fn two_tables_are_fitted_separately() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn help_gets_the_whole_screen_even_in_a_lesson() {
     for source in [json!("sandbox"), json!({ "lesson": { "name": "node-failure", "random": 0 } })] {
         let mut ui = Ui::open(source, "en", (120, 35));

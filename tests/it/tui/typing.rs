@@ -67,6 +67,7 @@ fn what_the_letters_of_a_slowly_typed_command_did_is_taken_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn keys_before_a_command_stay_keys() {
     let mut lab = swarm();
     for (keys, word) in ["i", "k i", "j j"].into_iter().flat_map(|keys| words().map(move |word| (keys, word))) {

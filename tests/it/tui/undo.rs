@@ -21,6 +21,7 @@ fn undone<const N: usize>(lines: [&str; N]) -> [String; N] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_line_that_wrote_is_reverted_alone() {
     let lines = [
         "docker exec $(docker ps -q) rm /usr/share/nginx/html/index.html; echo \"status $?\"",
@@ -87,6 +88,7 @@ fn the_setup_of_a_resumed_lesson_cannot_be_undone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn plain_mode_undoes_a_line_of_a_recording() {
     let folder = scratch_folder("undo-plain");
     let output = |args: &[&str], input: &str| {

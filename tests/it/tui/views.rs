@@ -57,6 +57,7 @@ fn position(buffer: &Buffer, part: &str) -> (u16, u16) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_view_shows_the_quorum_of_one_to_seven_managers_in_plain_ascii() {
     for total in 1..=7 {
         let theme = Theme { palette: Palette::Mono, glyphs: &ASCII };

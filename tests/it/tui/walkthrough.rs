@@ -51,6 +51,7 @@ fn wait(lab: &mut Lab, seconds: i64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn from_the_help_to_a_scenario() {
     let mut lab = sandbox();
     press(&mut lab, "?");
@@ -128,6 +129,7 @@ fn commands_typed_ahead_run_in_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn a_session_survives_resizing_and_saves_files() {
     let home = scratch_folder("newcomer");

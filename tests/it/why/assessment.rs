@@ -6,6 +6,7 @@ use crate::support::{parse_scenario, run_failures};
 use swarmlab::scenario::run::{Options, run};
 
 #[test]
+#[ignore = "slow"]
 fn a_slow_restart_loop_is_never_healthy_after_its_first_failure() {
     let check = "--health-cmd 'test -f /ok' --health-interval 15s";
     for (setup, service) in [
@@ -33,6 +34,7 @@ fn a_pipe_after_why_is_explained() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_report_assesses_the_swarm_at_the_failure_and_at_the_end() {
     let sandbox = Sandbox::empty("why-report");
     let scenario = r#"

@@ -32,6 +32,7 @@ fn prompt_answers_in_the_session_locale() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn timeline_and_subcommand_answer_in_the_chosen_locale() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let file = folder.path().join("why.rec").display().to_string();

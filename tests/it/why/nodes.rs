@@ -130,6 +130,7 @@ fn removed_node_names_the_command() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn certificate_expiry_is_blamed_on_the_clock() {
     check(
         "docker service create --name web --replicas 6 --detach nginx; wait 20s

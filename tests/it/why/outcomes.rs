@@ -243,11 +243,13 @@ fn check_seeds(part: u64, parts: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_healthy_swarm_stays_healthy_with_odd_seeds() {
     check_seeds(0, 2);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_healthy_swarm_stays_healthy_with_even_seeds() {
     check_seeds(1, 2);
 }

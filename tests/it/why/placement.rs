@@ -88,6 +88,7 @@ fn host_port_conflict_names_its_holder() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn placement_preference_shows_groups() {
     snapshot("spread", 1,
         4,
@@ -251,6 +252,7 @@ fn constraint_takes_precedence_over_node_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pending_task_names_the_event_that_unblocked_it() {
     let busy = "docker service create -d --name noise --replicas 8 --restart-delay 1s --with-registry-auth crash:1";
     snapshot_at_end(

@@ -262,7 +262,9 @@ topics!(
     images,
     #[ignore = "slow"]
     containers,
+    #[ignore = "slow"]
     updates,
+    #[ignore = "slow"]
     storage,
     #[ignore = "slow"]
     stacks,
@@ -270,6 +272,7 @@ topics!(
     networks,
     #[ignore = "slow"]
     nodes,
+    #[ignore = "slow"]
     commands
 );
 

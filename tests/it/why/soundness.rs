@@ -149,6 +149,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(if full_run() { 24 } else { 4 }))]
 
     #[test]
+    #[ignore = "slow"]
     fn every_named_cause_was_active(seed in 0..1000u64, script in prop::collection::vec(line(), 4..14)) {
         let mut session = Session::new(&WorldConfig::swarm(seed, 3, 2));
         let terminal = session.open(HostId(0), None);

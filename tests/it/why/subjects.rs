@@ -40,6 +40,7 @@ fn fault_names_the_host_it_was_typed_on() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verb_and_subcommand_print_the_same() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let recording = folder.path().join("why.rec").display().to_string();

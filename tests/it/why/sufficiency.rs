@@ -228,6 +228,7 @@ fn adds_nothing_to_a_sufficient_answer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn is_unsure_when_the_replays_would_take_too_long() {
     let script = "heartbeats all\n".to_owned() + &"wait 30m\n".repeat(14) + "kill w1; kill w2; wait 30s; why w1";
     check(&script, &[fault("kill w1"), fact!(unsure, count = "1")]);

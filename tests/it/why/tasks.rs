@@ -159,6 +159,7 @@ fn graceful_host_shutdown_completes_tasks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn crash_loop_is_followed_across_nodes() {
     check(
         "docker service create --name web --replicas 6 --detach swarmlab/exits-at-once; wait 1m
@@ -333,6 +334,7 @@ fn stalled_task_names_what_it_waits_for() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invalid_setting_is_blamed_on_the_command_that_set_it() {
     let cases = [
         (

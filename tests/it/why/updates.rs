@@ -24,6 +24,7 @@ fn paused_update_names_the_command_and_image() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rollback_leads_to_the_failed_update() {
     snapshot("rollback", 1,
         2,

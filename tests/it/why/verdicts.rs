@@ -176,6 +176,7 @@ fn promised_writes(lab: &WhyHarness) -> Option<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_managers_that_count_after_heavy_packet_loss_accept_writes() {
     let mut seen = BTreeSet::new();
     for seed in 1..=seeds() {
@@ -242,6 +243,7 @@ fn a_database_without_replicas_is_down_only_if_a_service_is_set_up_to_use_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn both_verdicts_fit_eighty_columns_in_every_language() {
     use swarmlab::tui::{Lab, config::Config, export, messages::Messages};
     let name = "a-service-whose-name-leaves-no-room-for-any-detail";

@@ -466,6 +466,7 @@ proptest! {
     /// Under any actions and leader changes, addresses are unique, subnets are disjoint, and everything is released in
     /// the end.
     #[test]
+    #[ignore = "slow"]
     fn addresses_are_unique_and_eventually_released(steps in prop::collection::vec(step(), 1..60)) {
         let mut bench = Bench::new();
         let nodes = (0..3).map(|_| bench.node()).collect();

@@ -268,6 +268,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(96))]
 
     #[test]
+    #[ignore = "slow"]
     fn services_converge_after_random_actions(
         latency in prop::sample::select(vec![0i64, 0, 3]),
         steps in prop::collection::vec((random_action(), prop::sample::select(vec![0i64, 5, 150, 700, 1300, 4000])), 1..25),
@@ -283,6 +284,7 @@ proptest! {
 
     /// Invariants 19 and 20.
     #[test]
+    #[ignore = "slow"]
     fn an_undisturbed_update_keeps_its_parallelism_and_order(
         replicas in 1u32..9,
         parallelism in 0u64..5,

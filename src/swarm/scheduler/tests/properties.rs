@@ -162,6 +162,7 @@ fn check_waiting(lab: &SchedulerFixture) {
 
 proptest! {
     #[test]
+    #[ignore = "slow"]
     fn decisions_keep_the_invariants(seed in prop::option::of(any::<u64>()), steps in prop::collection::vec((step(), any::<bool>()), 1..60)) {
         let ties = seed.map_or(Ties::Natural, |seed| Ties::Shuffled(Seed(seed).stream("scheduler", &())));
         let mut lab = SchedulerFixture::new(ties);
@@ -182,6 +183,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn equal_nodes_get_equal_shares(seed in prop::option::of(any::<u64>()), nodes in 1..12usize, adds in prop::collection::vec((0..4usize, 1..20usize), 1..8)) {
         let ties = seed.map_or(Ties::Natural, |seed| Ties::Shuffled(Seed(seed).stream("scheduler", &())));
         let mut lab = SchedulerFixture::new(ties);

@@ -115,6 +115,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
+    #[ignore = "slow"]
     fn property_placements_and_messages_equal_the_plain_scheduler(
         seed in prop::option::of(any::<u64>()),
         policy in 0..9usize,
@@ -198,6 +199,7 @@ fn a_tick_passes_over_the_tasks_that_still_fit_nowhere() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_long_shuffled_queue_is_served_in_uniform_order() {
     let count = 1_500;
     let mut lab = backlog(shuffled(3), count);

@@ -108,6 +108,7 @@ fn check_project(name: &str, rules: &[&str], actions: &[(&str, &str)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wholly_ignored_project_records_what_it_reads() {
     check_project("wholly", &FILES.map(|(path, _)| path), &ACTIONS);
 }

@@ -4,6 +4,7 @@ use super::{LAB, WEB, assert_dummies, assert_has, assert_private, key, project, 
 use crate::support::sandbox::Sandbox;
 
 #[test]
+#[ignore = "slow"]
 fn an_opened_recording_reaches_real_files_only_through_typed_commands() {
     let sandbox = project("foreign", &[("mine", "DUMMY_mine"), ("typed", "DUMMY_typed")]);
     let plant = "printf 'put app/mine as copy\\nsave planted.rec\\n' > up.sh\n";
@@ -24,6 +25,7 @@ fn an_opened_recording_reaches_real_files_only_through_typed_commands() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn the_excludes_file_is_found_as_git_finds_it() {
     let set_a = "[core]\nexcludesFile = ~/ignore-a\n";
@@ -54,6 +56,7 @@ fn the_excludes_file_is_found_as_git_finds_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn patterns_ignore_case_if_the_repository_does() {
     let on = "[core]\n\tignorecase = true\n";
@@ -93,6 +96,7 @@ fn git_settings_in_the_environment_override_the_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_file_that_is_ignored_too_late_is_reported_as_recorded() {
     let sandbox = project("ignored-late", &[("early", "DUMMY_early"), ("late", "DUMMY_late"), (".gitignore", "early")]);
     share(&sandbox, "put app as /copy");

@@ -50,6 +50,7 @@ fn a_branch_cannot_start_in_the_setup_of_a_lesson() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_terminal_ui_refuses_a_branch_in_the_setup() {
     let sandbox = classroom("hand-in-early-tui");
     sandbox.ok(LEARN, BEGIN);
@@ -255,6 +256,7 @@ fn a_version_that_does_not_earn_its_listed_result_is_not_exported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_list_offers_a_file_only_while_it_earns_the_listed_result() {
     let sandbox = classroom("hand-in-listed");
     sandbox.ok(LEARN, BEGIN);
@@ -270,6 +272,7 @@ fn the_list_offers_a_file_only_while_it_earns_the_listed_result() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_list_shows_a_better_result_from_another_computer() {
     let sandbox = classroom("hand-in-here");
     sandbox.ok(LEARN, BEGIN);

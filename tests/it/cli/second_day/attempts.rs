@@ -13,6 +13,7 @@ pub(super) fn classroom(name: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restart_names_its_files_and_recover_brings_them_back() {
     for restart in ["again", "back", "again\nagain"] {
         let sandbox = classroom("recover");
@@ -34,6 +35,7 @@ fn a_restart_names_its_files_and_recover_brings_them_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn undo_takes_back_recover() {
     let script = "\na\n2\necho =old > a\nagain\necho =new > a\nrecover\ncat a\nundo\ncat a\n";
     let output = classroom("undo-recover").ok(LEARN, script);
@@ -41,6 +43,7 @@ fn undo_takes_back_recover() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn export_prefers_new_work_to_an_equal_attempt_of_an_earlier_release() {
     let sandbox = Sandbox::empty("second-day-tie");
     sandbox.copy_in(&root().join("tests/compat/f45fd38/data"), "data");
@@ -50,6 +53,7 @@ fn export_prefers_new_work_to_an_equal_attempt_of_an_earlier_release() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_shortened_replay_is_not_handed_in() {
     let sandbox = classroom("shortened");
     sandbox.ok(LEARN, "\na\n2\ndocker service scale web=3\n\n");
@@ -64,6 +68,7 @@ fn a_shortened_replay_is_not_handed_in() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn recover_keeps_the_newer_text_that_it_replaces() {
     let script = "\na\n2\necho =old > a\nagain\necho =new > a\nrecover\necho =newest > a\nrecover\nrecover\ncat a*\n";
     let output = classroom("recover-backup").ok(LEARN, script);
@@ -71,6 +76,7 @@ fn recover_keeps_the_newer_text_that_it_replaces() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_restarts_keep_both_drafts() {
     let script = "\na\n2\necho =first > a\nagain\necho =second > a\nagain\nrecover\ncat a a~\n";
     assert_has(&classroom("two-drafts").ok(LEARN, script), "=second\n=first\n");

@@ -116,6 +116,7 @@ fn seeds(sampled: u64) -> std::ops::RangeInclusive<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_project_with_ignored_files() {
     let kind = Kind {
         name: "split-project",

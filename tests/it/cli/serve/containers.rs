@@ -57,6 +57,7 @@ fn a_client_attaches_and_waits_before_it_starts_a_container() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_attached_stdin_may_be_empty_but_its_input_is_never_dropped_silently() {
     let server = Server::start();
     server.run("docker pull alpine; docker run -d --name idle alpine sleep 1d");

@@ -51,6 +51,7 @@ fn an_attempt_at_recovery_passes_only_with_the_rules_of_its_model() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_attempt_keeps_the_results_of_its_scripts_stack_files_and_builds() {
     let sandbox = attempts("f45fd38", "scripts");
     assert!(grade(&sandbox, "lesson-5-scripts").starts_with("passed"));

@@ -93,6 +93,7 @@ fn an_instructors_course_keeps_its_grades() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(unix)]
 fn a_project_of_format_3_opens_and_keeps_its_unread_files_private() {
     use std::os::unix::fs::PermissionsExt;

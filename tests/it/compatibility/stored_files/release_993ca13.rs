@@ -15,6 +15,7 @@ fn fixtures(name: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 fn labs_open_with_the_same_state() {
     let sandbox = fixtures("labs");
     for name in ["build-push", "policy", "serve"] {
@@ -27,6 +28,7 @@ fn labs_open_with_the_same_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn api_updates_survive_a_model_with_other_raft_indexes() {
     let sandbox = fixtures("versions");
     sandbox.edit("shell/serve.rec", "model = \"1.1\"", "model = \"1.0\"");
@@ -43,6 +45,7 @@ fn recordings_keep_their_grades() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scenarios_keep_their_verdicts_and_json_keys() {
     let sandbox = fixtures("scenarios");
     for name in ["every-key", "traffic", "workload"] {

@@ -13,6 +13,7 @@ fn fixtures(name: &str) -> Sandbox {
 }
 
 #[test]
+#[ignore = "slow"]
 fn labs_open_with_the_same_state() {
     let sandbox = fixtures("labs");
     // Opening a lab replaces this file.

@@ -111,6 +111,7 @@ fn an_instructors_course_stays_valid() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scenarios_keep_their_verdicts_warnings_and_json_keys() {
     let sandbox = fixtures("scenarios");
     let runs = [

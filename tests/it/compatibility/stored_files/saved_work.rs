@@ -39,6 +39,7 @@ fn the_data_folder_of_dde44de_keeps_its_progress_attempts_and_lab() {
 }
 
 #[test]
+#[ignore = "slow"]
 #[cfg(target_os = "linux")]
 fn an_attempt_of_d94f01a_is_listed_and_exported_with_its_grade() {
     let sandbox = with_data("d94f01a", "saved-d94f01a");

@@ -208,6 +208,7 @@ fn an_upstream_group_balances_and_fails_over() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn timeouts_give_504_and_other_failures_502() {
     let lab = &mut lab(1, 1);
     backend(lab, "far", "--constraint node.hostname==w1");

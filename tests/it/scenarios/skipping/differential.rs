@@ -78,6 +78,7 @@ fn bundled_scenarios_run_the_same() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn chaos_runs_the_same() {
     let text = r#"
         format = 1

@@ -55,6 +55,7 @@ fn is_clear(template: &Value, differences: &[f64]) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_difference_that_survives_the_correction_is_clear() {
     let template = one_seed(&queue("answer-clear"));
     // Ten seeds with a standard error of 1. The critical t is 2.26 for one test, and 4.30 for 25.

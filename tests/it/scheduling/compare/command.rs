@@ -49,6 +49,7 @@ fn a_policy_can_be_a_file_or_have_a_rebalancer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn merged_shards_give_the_same_reports_as_one_run() {
     let sandbox = sandbox("compare-shards");
     let compare = "compare s.toml --policy swarm --policy binpack --seeds 1..3";

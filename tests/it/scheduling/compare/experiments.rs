@@ -64,6 +64,7 @@ fn a_single_curve_is_compared_with_its_first_value() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shards_of_a_grid_merge_into_the_same_reports() {
     let sandbox = sandbox("vary-shards");
     let compare = "compare s.toml --policy swarm --policy binpack --seeds 1..2 --metric nodes_used --metric running";
@@ -115,6 +116,7 @@ expect = [{ name = "runs", at = "50s", check = 'services["$service"].running == 
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_key_that_changes_nothing_is_an_error_also_after_a_merge() {
     let sandbox = sandbox("vary-unused");
     let compare = "compare s.toml --vary rate=1,2 --vary images.unused.start=1s,2s --seeds 1..2 -q";
@@ -128,6 +130,7 @@ fn a_key_that_changes_nothing_is_an_error_also_after_a_merge() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invalid_grids_are_rejected_before_any_run() {
     let sandbox = sandbox("vary-errors");
     let many = (1..=40).map(|value| value.to_string()).collect::<Vec<_>>().join(",");

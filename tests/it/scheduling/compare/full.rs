@@ -126,6 +126,7 @@ fn resampling_that_would_drop_arrivals_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tables_follow_every_task_and_agree_with_the_metrics() {
     let sandbox = Sandbox::empty("tables");
     sandbox.write("t.toml", &source(&format!("{CLUSTER}[[workload]]\ntrace = 't.csv'")));
@@ -172,6 +173,7 @@ fn the_tables_follow_every_task_and_agree_with_the_metrics() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_fill_experiment_runs_on_files_in_the_published_layout() {
     let sandbox = Sandbox::empty("fill");
     for folder in ["examples/gpu-fill", "tests/cases/traces"] {

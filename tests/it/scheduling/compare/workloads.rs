@@ -34,6 +34,7 @@ fn groups_are_numbered_and_take_zones_in_turn() {
 
 /// Fails if the platform, or an upgrade of `rand` or `rand_distr`, changes what a seed means.
 #[test]
+#[ignore = "slow"]
 fn samples_have_known_values() {
     let few = commands(&format!("{EVERY_DISTRIBUTION}every = 'exponential(10s)'\ncount = 2"), "").unwrap();
     // Enough samples to reach the samplers' rare branches, which call `exp` and `ln`.

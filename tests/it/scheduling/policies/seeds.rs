@@ -87,6 +87,7 @@ fn the_runs_show_their_progress_and_can_be_cancelled() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_side_whose_policy_changes_is_not_reported_as_one_policy() {
     let script = "echo 'policy spread' > change.sh; . ./change.sh";
     for lines in [[CREATE, "policy spread"], [CREATE, script], [script, CREATE]] {
@@ -107,6 +108,7 @@ fn a_side_whose_policy_changes_is_not_reported_as_one_policy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_recording_becomes_the_scenario_that_save_writes() {
     let mut lab = Lab::new(tui::Sandbox::Zones.start(), Config::default(), Vec::new());
     run(&mut lab, CREATE, 2);

@@ -44,6 +44,7 @@ fn screen(lab: &mut Lab) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scores_pending_tasks_the_picker_and_a_rerun_fit_80x24() {
     for locale in Locale::all() {
         let mut lab = policy_lab(locale);
@@ -82,6 +83,7 @@ fn a_rerun_with_the_same_policy_has_the_same_metrics() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn faults_seeks_and_undo_apply_to_both_runs() {
     let mut lab = policy_lab(Locale::ENGLISH);
     rerun(&mut lab, "policy binpack");

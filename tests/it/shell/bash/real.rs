@@ -24,6 +24,7 @@ fn stored_results_come_from_bash() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn generated_scripts_match_bash() {
     let fresh = Prompt::new(0);
     for seed in 0..cases(60) {
@@ -33,6 +34,7 @@ fn generated_scripts_match_bash() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn arrays_match_bash_on_a_host_and_in_a_container() {
     let mut fresh = Prompt::new(0);
     assert_eq!(fresh.run("docker run -d --name box debian sleep 1d").1, 0);

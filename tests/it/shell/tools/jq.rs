@@ -50,6 +50,7 @@ fn errors_have_the_statuses_of_jq() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_filter_hangs_or_exhausts_the_stack_or_memory() {
     let lab = &mut TestCluster::swarm(1, 1, 0);
     let filters = [

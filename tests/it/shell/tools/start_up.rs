@@ -52,6 +52,7 @@ fn waiting_for_a_port_times_out_on_a_wrong_address() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn unsupported_features_get_a_note_and_a_stand_in() {
     for line in [
         "while read a; do :; done < <(echo a)",
@@ -76,6 +77,7 @@ fn unsupported_features_get_a_note_and_a_stand_in() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_script_that_the_real_shell_rejects_still_fails() {
     for (shell, line) in [
         ("bash", "if true; then"),

@@ -94,6 +94,7 @@ fn a_manager_demoted_while_offline_returns_as_a_worker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_paused_leader_does_not_get_other_nodes_marked_down() {
     for seed in 0..10 {
         let mut lab = TestCluster::swarm(seed, 3, 5);

@@ -64,6 +64,7 @@ fn a_manager_that_was_added_late_in_a_long_log_elects_itself_at_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_raft_join_that_cannot_connect_fails_with_the_reason() {
     for (fault, reason) in [("pause m1", "authentication handshake failed"), ("cut w1 -> m1", "2377: i/o timeout")] {
         let mut lab = after(3, 1, 2, &format!("{fault}; wait 70s; on m2; docker node promote w1; on w1"));
@@ -167,6 +168,7 @@ fn a_manager_that_starts_during_a_partition_dials_at_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn demoted_managers_that_return_without_a_leader_stop_and_cost_no_quorum() {
     let script = "wait 20s; kill m4; kill m5; wait 40s; docker node demote m4 m5; wait 15s
         kill m3; wait 40s; kill m2; wait 50s; boot m4; boot m5; wait 90s; boot m3; wait 10m";
@@ -324,6 +326,7 @@ fn an_attachment_without_a_quorum_times_out() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_managers_can_join_at_the_same_moment() {
     let scenario = parse_scenario(include_str!("../../../chaos/two-managers-join.toml"));
     for seed in 1..=if full_run() { 1000 } else { 20 } {

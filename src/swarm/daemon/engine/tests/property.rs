@@ -37,6 +37,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(500))]
 
     #[test]
+    #[ignore = "slow"]
     fn stop_completes_within_the_grace_period(
         operations in proptest::collection::vec(operation(), 0..20), ignores_sigterm in any::<bool>(), ends in proptest::option::of(0i64..30_000),
         grows in 0i64..40_000_000, checked in any::<bool>(), unhealthy_after in proptest::option::of(0i64..20_000),

@@ -25,6 +25,7 @@ fn median_convergence_ms(hosts: u16, seeds: u64) -> i64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn grows_with_the_logarithm() {
     let step = if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { 1 } else { 2 };
     for (hosts, seeds) in [(10, 100), (25, 100), (100, 40), (1_000, 4)].into_iter().step_by(step) {

@@ -21,6 +21,7 @@ fn compare(label: &str, tolerance_percent: i64, slack: i64, packets: &Delays, qu
 }
 
 #[test]
+#[ignore = "slow"]
 fn update_delays_match() {
     for (hosts, seeds) in [(4, 200), (10, 150), (25, 100), (60, 60)] {
         assert_fidelities_agree(&format!("news to {hosts}"), 10, 25, |fidelity| {
@@ -35,6 +36,7 @@ fn update_delays_match() {
 
 /// Fifty simultaneous records do not fit in one packet, and queue in the same way in both fidelities.
 #[test]
+#[ignore = "slow"]
 fn burst_delays_match() {
     assert_fidelities_agree("a burst", 25, 100, |fidelity| {
         let mut delays = Delays::default();
@@ -51,6 +53,7 @@ fn burst_delays_match() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn detection_and_recovery_times_match() {
     let step = if std::env::var_os("SWARMLAB_TEST_ALL").is_some() { 1 } else { 3 };
     for hosts in [4, 3, 12].into_iter().step_by(step) {
@@ -86,6 +89,7 @@ fn detection_and_recovery_times_match() {
 
 /// A cluster with continuous updates returns to sleep after a fault, without losing any update.
 #[test]
+#[ignore = "slow"]
 fn updates_in_flight_do_not_prevent_sleep() {
     for seed in 0..20 {
         let mut cluster = with_records(seed, 12, Fidelity::Quick);

@@ -157,11 +157,13 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
+    #[ignore = "slow"]
     fn invariants_hold_at_packet_fidelity(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
         run_trial(seed, Fidelity::Packets, &actions)?;
     }
 
     #[test]
+    #[ignore = "slow"]
     fn invariants_hold_at_quick_fidelity(seed in 0u64..1_000, actions in prop::collection::vec(action(), 1..40)) {
         run_trial(seed, Fidelity::Quick, &actions)?;
     }

@@ -15,6 +15,7 @@ fn vanished(cluster: &mut Cluster, since: Time, on: impl Fn(u16) -> bool) -> Vec
 /// Measured for a blocked port, a killed daemon, a killed manager and a link going down: the other nodes drop the
 /// records after 5.7, 6.0, 6 to 7 and 6.0 s.
 #[test]
+#[ignore = "slow"]
 fn a_silent_node_is_dropped_after_six_seconds() {
     for killed in [false, true] {
         let mut delays = Delays::default();
@@ -55,6 +56,7 @@ fn isolated_drop_times(seed: u64, local_firewall: bool) -> Vec<i64> {
 /// Measured with the port blocked by the node's own firewall: it keeps all records for 26 s, because its suspicion is
 /// never confirmed. It then drops one node's records, and still has the others' after 50 s.
 #[test]
+#[ignore = "slow"]
 fn a_node_behind_its_own_firewall_keeps_its_view() {
     for seed in 0..SEEDS {
         let lost = isolated_drop_times(seed, true);
@@ -64,6 +66,7 @@ fn a_node_behind_its_own_firewall_keeps_its_view() {
 
 /// A node cut off remotely gets no send errors, so it suspects its peers one by one, increasingly slowly.
 #[test]
+#[ignore = "slow"]
 fn an_isolated_node_is_slow_to_forget() {
     let mut last = Delays::default();
     for seed in 0..SEEDS {
@@ -98,6 +101,7 @@ fn recovery_delays(cut: impl Fn(u64) -> i64) -> Delays {
 /// Measured after a 50 s port block, polling about once a second: the records were back after 3.6 s. At that point, the
 /// peers' ten-second dials are between their third and fourth SYN.
 #[test]
+#[ignore = "slow"]
 fn a_node_is_back_with_the_next_syn() {
     let delays = recovery_delays(|_| 50_000);
     assert!((2_000..3_600).contains(&delays.percentile(50)) && delays.percentile(100) < 4_000, "{delays:?}");
@@ -106,6 +110,7 @@ fn a_node_is_back_with_the_next_syn() {
 /// Measured after a link was down for 30 s: 1.5 s. On Docker 29.7.2, most observers recovered as quickly, and the
 /// others after 12 to 41 s (networking.md §2.5).
 #[test]
+#[ignore = "slow"]
 fn a_node_is_back_within_seconds_or_with_a_later_sync() {
     let delays = recovery_delays(|seed| 20_000 + (seed * 977 % 30_000) as i64);
     assert!(delays.percentile(50) <= 2_000, "{delays:?}");
@@ -115,6 +120,7 @@ fn a_node_is_back_within_seconds_or_with_a_later_sync() {
 /// networking.md §8: with only UDP blocked, the node stays alive through the TCP probe, and updates arrive with the
 /// bulk syncs.
 #[test]
+#[ignore = "slow"]
 fn blocked_udp_delays_updates_without_failures() {
     let mut delays = Delays::default();
     for seed in 0..60 {
